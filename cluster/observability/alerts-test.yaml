@@ -37,7 +37,7 @@ tests:
       - {series: 'tandem_webhook_storage_failed{job="tandem",instance="a"}', values: 0x30 1x30}
       - {series: 'tandem_records_failing{job="tandem",instance="a",place="postgres"}', values: 0x30 1x30}
       - {series: 'tandem_records_total{job="tandem",instance="a",outcome="dropped"}', values: 0x30 0+9x30}
-      - {series: 'tandem_recording_faults_total{job="tandem",instance="a",step="upload"}', values: _x55 1x5}
+      - {series: 'tandem_recording_errors_total{job="tandem",instance="a",step="upload"}', values: _x55 1x5}
       - {series: 'tandem_hep_dropped_total{job="tandem",instance="a"}', values: 0x30 0+9x30}
     promql_expr_test:
       - {expr: ALERTS, eval_time: 29m, exp_samples: []}

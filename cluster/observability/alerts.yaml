@@ -284,9 +284,9 @@ groups:
       - alert: TandemRecordingsFail
         expr: |
           sum by (job, instance, step) (
-            (tandem_recording_faults_total
-              unless last_over_time(tandem_recording_faults_total[1h] offset 10m))
-            or increase(tandem_recording_faults_total[10m])
+            (tandem_recording_errors_total
+              unless last_over_time(tandem_recording_errors_total[1h] offset 10m))
+            or increase(tandem_recording_errors_total[10m])
           ) > 0
         labels: {severity: warning}
         annotations:

@@ -156,7 +156,7 @@ async function search() {
 }
 
 /** The fault of the database is added to real responses, because the other parts need their records. */
-async function figures() {
+async function stats() {
   await follow("Trunks");
   await row("Berlin hotline").getByRole("cell", {name: /^\d+\s%$/}).waitFor();
   await page.route("**/GetCallStats", async (route) => {
@@ -499,7 +499,7 @@ const parts = [
   calls,
   lists,
   search,
-  figures,
+  stats,
   editing,
   history,
   accounts,

@@ -1,5 +1,5 @@
 // Places one call with RTP on each of ten trunks of an empty node, of which one loses 9 % of its packets. Exits with 0 if
-// the console's overview names that trunk and no other, both during the calls and from the stored figures, and if
+// the console's overview names that trunk and no other, both during the calls and from the stored statistics, and if
 // its export equals that of the program that TANDEM names.
 import assert from "node:assert/strict";
 import {execFileSync} from "node:child_process";
@@ -30,11 +30,11 @@ async function check() {
   await seeOnlyLossyTrunk("last minute");
 
   await Promise.all(hangUps.map((hangUp) => hangUp()));
-  await until("the figures", async () => {
+  await until("the stats", async () => {
     const {groups} = await api("GetCallStats", {by: "trunk"});
-    return groups.filter(({figures}) => figures.mos).length === TRUNKS.length;
+    return groups.filter(({stats}) => stats.mos).length === TRUNKS.length;
   });
-  // An open page would load the figures only after 20 s.
+  // An open page would load the statistics only after 20 s.
   await page.reload();
   await seeOnlyLossyTrunk("last 24 hours");
   await inspect("overview-lossy");

@@ -1,4 +1,4 @@
-"""Compares the books of carriers with a cluster's records, figures and webhooks."""
+"""Compares the books of carriers with a cluster's records, stats and webhooks."""
 import collections
 import json
 import threading
@@ -83,7 +83,7 @@ class Audit:
         records = {record["sip_call_id"]: record for record in self.world.nodes[0].calls("all")}
         for leg in self.legs():
             self.check_leg(leg, records.get(leg.dialog.call_id))
-        self.check_figures(list(records.values()))
+        self.check_stats(list(records.values()))
         reasons = collections.Counter(record.get("reason") for record in records.values())
         print(f"{len(self.legs())} answered legs: {dict(reasons)}")
         for leg, seconds in self.overstays.most_common(1):
@@ -116,15 +116,15 @@ class Audit:
         if record.get("reason") in PEER_HANGUPS and leg.ended_by != "carrier":
             self.report("the record blames a peer that has not hung up", leg)
 
-    def check_figures(self, records):
-        figures = self.world.nodes[-1].api("Admin/GetCallStats", {})["total"]["figures"]
+    def check_stats(self, records):
+        stats = self.world.nodes[-1].api("Admin/GetCallStats", {})["total"]["stats"]
         expected = {
             "answered": sum(bool(record.get("answered_at")) for record in records),
             "minutes": sum(record.get("duration_seconds", 0) for record in records) / 60,
         }
         for name, value in expected.items():
-            print(f"{name}: {float(figures[name]):.1f} in the figures, {value:.1f} in the records")
-            if abs(float(figures[name]) - value) > MAX_FIGURE_DEVIATION * value:
+            print(f"{name}: {float(stats[name]):.1f} in the stats, {value:.1f} in the records")
+            if abs(float(stats[name]) - value) > MAX_FIGURE_DEVIATION * value:
                 self.report(f"the figure `{name}` differs from the records")
 
     def report(self, violation, leg=None):

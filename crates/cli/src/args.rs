@@ -3,7 +3,7 @@
 use clap::Args;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 
-use crate::Fault;
+use crate::CliError;
 use crate::client::{Client, Connection};
 use crate::output::Output;
 
@@ -29,7 +29,7 @@ pub struct WriteArgs {
 }
 
 impl WriteArgs {
-    pub(crate) fn client(&self) -> Result<Client, Fault> {
+    pub(crate) fn client(&self) -> Result<Client, CliError> {
         // The comment travels in an HTTP header, which cannot carry line breaks or arbitrary Unicode.
         let comment = utf8_percent_encode(
             self.comment.as_deref().unwrap_or_default(),

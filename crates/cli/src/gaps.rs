@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::Fault;
+use crate::CliError;
 use crate::output::table::plain;
 use crate::style::Style;
 
@@ -49,11 +49,11 @@ impl Gaps {
     }
 
     /// Fails for any gap. `subject` names the result, such as "the export".
-    pub(crate) fn require_none(&self, subject: &str) -> Result<(), Fault> {
+    pub(crate) fn require_none(&self, subject: &str) -> Result<(), CliError> {
         let Some(causes) = self.causes() else {
             return Ok(());
         };
-        Err(Fault::new(
+        Err(CliError::new(
             format!("{subject} is incomplete: {causes}"),
             format!("{}, then run the command again", self.remedy()),
         ))
@@ -62,7 +62,7 @@ impl Gaps {
     /// Ends an export, whose rows cannot say that some are missing.
     ///
     /// A problem is an error. A missing node is only a warning, because other nodes have copies of its records.
-    pub(crate) fn finish_export(&self) -> Result<(), Fault> {
+    pub(crate) fn finish_export(&self) -> Result<(), CliError> {
         if !self.problems.is_empty() {
             return self.require_none("the export");
         }

@@ -2,7 +2,7 @@
 //!
 //! [`TelephonyCommand`], [`RecordingCommand`] and [`AdminCommand`] define the arguments and run the commands. The crate
 //! `node` joins them with the commands that need a node's configuration or disk. Results go to the given writer and
-//! warnings to standard error. A failure is a [`Fault`], which has a remedy and an exit code.
+//! warnings to standard error. A failure is a [`CliError`], which has a remedy and an exit code.
 //!
 //! A command in `commands` builds its request from options and `files`, sends it with the `client`, and prints the
 //! response through `output`. `commands/region.rs` is a short example. Commands contain no logic of the platform.
@@ -11,7 +11,7 @@ mod age;
 mod args;
 mod client;
 mod commands;
-mod fault;
+mod error;
 mod files;
 mod gaps;
 mod input;
@@ -30,7 +30,7 @@ pub use commands::{
     AdminCommand, CheckObjects, RecordingCommand, TelephonyCommand, VaultCommand, VersionArgs,
     save_recording,
 };
-pub use fault::{Exit, Fault, Mistake};
+pub use error::{CliError, Exit, FileError};
 pub use output::table::record;
 pub use output::{Output, show};
 pub use progress::Progress;

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 use tandem_model::{AccountId, DispatchRuleId, RouteSet, TrunkId};
 
-use crate::Fault;
+use crate::CliError;
 use crate::client::{Client, Connection};
 use crate::style::Style;
 
@@ -77,7 +77,7 @@ impl Named {
     ///
     /// # Errors
     /// If the request fails, or several objects have the name.
-    pub(crate) fn id(&self, connection: &Connection, text: &str) -> Result<String, Fault> {
+    pub(crate) fn id(&self, connection: &Connection, text: &str) -> Result<String, CliError> {
         let found = self.find(connection, text)?;
         Ok(found.unwrap_or_else(|| text.to_owned()))
     }
@@ -87,7 +87,7 @@ impl Named {
         &self,
         connection: &Connection,
         text: &str,
-    ) -> Result<String, Fault> {
+    ) -> Result<String, CliError> {
         let found = self.find(connection, text)?;
         if found.is_none() {
             let noun = self.noun;
@@ -104,12 +104,16 @@ impl Named {
         &self,
         connection: &Connection,
         texts: &[String],
-    ) -> Result<Vec<String>, Fault> {
+    ) -> Result<Vec<String>, CliError> {
         texts.iter().map(|text| self.id(connection, text)).collect()
     }
 
     /// Like [`Self::id`], for the field of a request. Changes nothing if the field is no text.
-    pub(crate) fn replace(&self, connection: &Connection, field: &mut Value) -> Result<(), Fault> {
+    pub(crate) fn replace(
+        &self,
+        connection: &Connection,
+        field: &mut Value,
+    ) -> Result<(), CliError> {
         if let Value::String(text) = field {
             *text = self.id(connection, text)?;
         }
@@ -126,7 +130,7 @@ impl Named {
         &self,
         connection: &Connection,
         text: &str,
-    ) -> Result<Option<String>, Fault> {
+    ) -> Result<Option<String>, CliError> {
         if self.is_id(text) {
             return Ok(Some(text.to_owned()));
         }
@@ -144,7 +148,7 @@ impl Named {
         self.choose(&objects, text)
     }
 
-    fn choose(&self, objects: &[Value], text: &str) -> Result<Option<String>, Fault> {
+    fn choose(&self, objects: &[Value], text: &str) -> Result<Option<String>, CliError> {
         // Ids from `tandem apply` need no prefix, and must keep their meaning when another object takes one as its name.
         if objects.iter().any(|object| object[self.id_key] == text) {
             return Ok(Some(text.to_owned()));
@@ -157,7 +161,7 @@ impl Named {
         match ids[..] {
             [] => Ok(None),
             [id] => Ok(Some(id.to_owned())),
-            [one, other, ..] => Err(Fault::new(
+            [one, other, ..] => Err(CliError::new(
                 format!(
                     "several {}s have the name {text:?}, such as {one} and {other}",
                     self.noun
@@ -170,7 +174,7 @@ impl Named {
 
 /// Returns the id of the outbound trunk, or else of the route set, that has `text` as its id or name. An unknown text is
 /// returned as it is.
-pub(crate) fn outbound_target(connection: &Connection, text: &str) -> Result<String, Fault> {
+pub(crate) fn outbound_target(connection: &Connection, text: &str) -> Result<String, CliError> {
     if Named::ROUTE_SET.is_id(text) {
         return Ok(text.to_owned());
     }
@@ -184,7 +188,7 @@ pub(crate) fn outbound_target(connection: &Connection, text: &str) -> Result<Str
 pub(crate) fn replace_outbound_target(
     connection: &Connection,
     field: &mut Value,
-) -> Result<(), Fault> {
+) -> Result<(), CliError> {
     if let Value::String(text) = field {
         *text = outbound_target(connection, text)?;
     }

@@ -16,7 +16,7 @@ use self::fake_node::{Request, node};
 use crate::client::{Received, to_json};
 use crate::commands::explain;
 use crate::output::table::{self, Cell, Column};
-use crate::{AdminCommand, Exit, Fault, RecordingCommand, TelephonyCommand};
+use crate::{AdminCommand, CliError, Exit, RecordingCommand, TelephonyCommand};
 
 /// The commands of this crate, joined as `node` joins them.
 #[derive(Debug, Parser)]
@@ -29,7 +29,7 @@ enum Cli {
     Admin(AdminCommand),
 }
 
-fn carry_out(command: Cli, out: &mut Vec<u8>) -> Result<(), Fault> {
+fn carry_out(command: Cli, out: &mut Vec<u8>) -> Result<(), CliError> {
     match command {
         Cli::Telephony(command) => command.run(out),
         Cli::Recording(command) => command.run(out),
@@ -37,7 +37,7 @@ fn carry_out(command: Cli, out: &mut Vec<u8>) -> Result<(), Fault> {
     }
 }
 
-fn run(url: &str, arguments: &[&str]) -> (Result<(), Fault>, String) {
+fn run(url: &str, arguments: &[&str]) -> (Result<(), CliError>, String) {
     let connection = [
         "--url",
         url,
@@ -215,7 +215,7 @@ fn update_with_id_first() {
         &["trunk", "in", "update", "ST_1", "--replace"],
     ] {
         let (outcome, _) = run("http://127.0.0.1:1", arguments);
-        assert!(matches!(outcome, Err(Fault::Input(_))), "{arguments:?}");
+        assert!(matches!(outcome, Err(CliError::Input(_))), "{arguments:?}");
     }
 }
 
@@ -247,9 +247,9 @@ fn invalid_input_names_remedy() {
         ]
         .concat();
         let (outcome, _) = run("http://127.0.0.1:1", &arguments);
-        let fault = outcome.expect_err("it is refused");
-        assert!(fault.to_string().starts_with(expected), "{fault}");
-        assert_eq!(fault.exit(), Exit::Error);
+        let error = outcome.expect_err("it is refused");
+        assert!(error.to_string().starts_with(expected), "{error}");
+        assert_eq!(error.exit(), Exit::Error);
         fs::remove_file(path).expect("the file is there");
     }
     let (outcome, _) = run(
@@ -439,7 +439,7 @@ fn exit_codes() {
         let (url, served) = node(status, answer);
         let (outcome, _) = run(&url, &["trunk", "in", "list"]);
         served.join().expect("the node answered");
-        assert_eq!(outcome.err().map_or(Exit::Ok, |fault| fault.exit()), exit);
+        assert_eq!(outcome.err().map_or(Exit::Ok, |error| error.exit()), exit);
     }
     // No test has a node at 127.0.0.2, so the port stays free.
     let free = TcpListener::bind("127.0.0.2:0").and_then(|listener| listener.local_addr());
@@ -447,9 +447,9 @@ fn exit_codes() {
         &free.expect("a free port").to_string(),
         &["trunk", "in", "list"],
     );
-    let fault = outcome.expect_err("the connection fails");
-    assert!(fault.to_string().contains("refused"), "{fault}");
-    assert_eq!(fault.exit(), Exit::Error);
+    let error = outcome.expect_err("the connection fails");
+    assert!(error.to_string().contains("refused"), "{error}");
+    assert_eq!(error.exit(), Exit::Error);
 }
 
 #[test]
@@ -536,7 +536,7 @@ fn certificate_creation() {
     let cert = |arguments: &[&str]| {
         let arguments = [&["tandem", "cluster", "cert"], arguments, &["--dir", path]].concat();
         let command = Cli::try_parse_from(arguments).expect("known");
-        carry_out(command, &mut Vec::new()).map_err(|fault| fault.to_string())
+        carry_out(command, &mut Vec::new()).map_err(|error| error.to_string())
     };
     let early = cert(&["node", "n1"]).expect_err("there is no authority");
     assert!(early.contains("tandem cluster cert ca --dir"), "{early}");

@@ -8,7 +8,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-use crate::Fault;
+use crate::CliError;
 use crate::args::Common;
 use crate::client::{Client, Method, Received};
 use crate::gaps::warn_of_problems;
@@ -63,20 +63,20 @@ impl View {
         request: &Req,
         out: &mut dyn Write,
         render: impl Fn(&Output, &Received<Res>) -> String,
-    ) -> Result<(), Fault> {
+    ) -> Result<(), CliError> {
         self.show_with(|| Ok(self.client()?.call(method, request)?), out, render)
     }
 
     /// Each poll needs a new client, because tokens expire.
-    pub(crate) fn client(&self) -> Result<Client, Fault> {
+    pub(crate) fn client(&self) -> Result<Client, CliError> {
         Ok(Client::new(&self.common.connection)?)
     }
 
     /// The format, if it has one line for each row. Fails with `--watch`, whose results would run together.
-    pub(crate) fn row_format(&self) -> Result<Option<RowFormat>, Fault> {
+    pub(crate) fn row_format(&self) -> Result<Option<RowFormat>, CliError> {
         let format = self.common.output.row_format();
         if format.is_some() && self.watch {
-            return Err(Fault::new(
+            return Err(CliError::new(
                 "--watch has neither --output csv nor --output jsonl",
                 "leave out --watch, or write -o json",
             ));
@@ -87,20 +87,20 @@ impl View {
     /// Shows the result of `fetch`. While watching, a terminal is redrawn, and other readers get each new result.
     pub(crate) fn show_with<T: AsJson>(
         &self,
-        fetch: impl Fn() -> Result<T, Fault>,
+        fetch: impl Fn() -> Result<T, CliError>,
         out: &mut dyn Write,
         render: impl Fn(&Output, &T) -> String,
-    ) -> Result<(), Fault> {
+    ) -> Result<(), CliError> {
         self.show_and_return(fetch, out, render).map(drop)
     }
 
     /// Like [`Self::show_with`], and returns the result if it is not watched.
     pub(crate) fn show_and_return<T: AsJson>(
         &self,
-        fetch: impl Fn() -> Result<T, Fault>,
+        fetch: impl Fn() -> Result<T, CliError>,
         out: &mut dyn Write,
         render: impl Fn(&Output, &T) -> String,
-    ) -> Result<T, Fault> {
+    ) -> Result<T, CliError> {
         let output = &self.common.output;
         // Only later polls are retried, so that a wrong URL fails at once.
         let mut answer = fetch()?;
@@ -136,12 +136,12 @@ impl View {
 }
 
 /// Fetches after [`POLL_INTERVAL`]. While the node is away, as in a restart, this repeats until the user ends the command.
-pub(crate) fn poll<T>(fetch: impl Fn() -> Result<T, Fault>) -> Result<T, Fault> {
+pub(crate) fn poll<T>(fetch: impl Fn() -> Result<T, CliError>) -> Result<T, CliError> {
     let mut has_warned = false;
     loop {
         std::thread::sleep(POLL_INTERVAL);
         match fetch() {
-            Err(Fault::Client(error)) if error.is_transient() => {
+            Err(CliError::Client(error)) if error.is_transient() => {
                 if !std::mem::replace(&mut has_warned, true) {
                     Style::Warn.report("warning", format!("{error}; trying again"));
                 }

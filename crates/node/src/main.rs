@@ -10,7 +10,7 @@ mod run;
 
 use std::process::ExitCode;
 
-use tandem_node::cli::{self, Command, Fault};
+use tandem_node::cli::{self, CliError, Command};
 use tandem_node::managed::Prepared;
 
 use crate::run::Mode;
@@ -29,7 +29,7 @@ fn main() -> ExitCode {
         Command::Dev(args) => {
             let config = args.to_config().map_err(|mistakes| {
                 let lines: Vec<_> = mistakes.iter().map(ToString::to_string).collect();
-                Fault::Input(lines.join("\n"))
+                CliError::Input(lines.join("\n"))
             })?;
             args.provide_certificate()
                 .map_err(|error| node_fault(&error))?;
@@ -41,12 +41,12 @@ fn main() -> ExitCode {
     exit.into()
 }
 
-fn run_node(node: Prepared, mode: Mode) -> Result<(), Fault> {
+fn run_node(node: Prepared, mode: Mode) -> Result<(), CliError> {
     run::run(&node.config, node.managed, mode).map_err(|error| node_fault(&error))
 }
 
-fn node_fault(error: &anyhow::Error) -> Fault {
-    Fault::new(
+fn node_fault(error: &anyhow::Error) -> CliError {
+    CliError::new(
         format!("{error:#}"),
         "remove the cause, and start the node again",
     )

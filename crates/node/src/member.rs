@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 
 use tandem_consensus::{Member, Roles};
-use tandem_membership::nodes::NodeFacts;
+use tandem_membership::nodes::NodeInfo;
 use tandem_model::Region;
 
 use crate::config::Config;
@@ -31,9 +31,9 @@ pub fn own(config: &Config, cluster: &Cluster) -> Member {
 
 /// Returns the facts that the node announces to the others.
 #[must_use]
-pub fn facts(config: &Config) -> NodeFacts {
+pub fn facts(config: &Config) -> NodeInfo {
     let node = &config.node;
-    NodeFacts {
+    NodeInfo {
         region: Region::try_new(&node.region).ok(),
         countries: node.countries.iter().map(|country| country.0).collect(),
         is_gateway: node.has_role(Role::Gateway),

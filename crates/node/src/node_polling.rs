@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use tandem_membership::nodes::{NodeState, Nodes, PULSE_INTERVAL};
+use tandem_membership::nodes::{HEARTBEAT_INTERVAL, NodeState, Nodes};
 use tandem_model::Region;
 use tandem_rooms::{Cluster, RoomNode, RoomNodeState};
 use tokio::time::sleep;
@@ -25,7 +25,7 @@ async fn update_room_nodes(nodes: &Nodes, rooms: &Cluster) {
         tokio::select! {
             Ok(()) = liveness.changed() => {}
             // Members and their draining flags can change while liveness stays the same, so they are polled.
-            () = sleep(PULSE_INTERVAL) => {}
+            () = sleep(HEARTBEAT_INTERVAL) => {}
         }
     }
 }
@@ -36,8 +36,8 @@ fn room_nodes(nodes: &Nodes) -> Vec<RoomNode> {
     let room_nodes = members.map(|(id, status)| {
         let liveness = liveness.get(&id);
         let is_draining = nodes
-            .pulse_of(id)
-            .is_some_and(|(pulse, _)| pulse.is_draining);
+            .heartbeat_of(id)
+            .is_some_and(|(heartbeat, _)| heartbeat.is_draining);
         // A node counts as reachable until the failure detector has a verdict on it.
         let state = match liveness.map_or(NodeState::Alive, |liveness| liveness.state) {
             NodeState::Alive if is_draining => RoomNodeState::Draining,

@@ -23,8 +23,9 @@ pub fn load_sound(key: &str, file: &Path) -> Result<Sound> {
 /// # Errors
 /// As [`load_sound`].
 pub fn load_sounds(config: &Config) -> Result<BTreeMap<String, Sound>> {
-    let files = config.sounds.iter();
-    files
+    config
+        .sounds
+        .iter()
         .map(|(name, file)| Ok((name.clone(), load_sound(&format!("sounds.{name}"), file)?)))
         .collect()
 }

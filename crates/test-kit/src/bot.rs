@@ -88,8 +88,10 @@ impl BotStream {
     /// Returns the messages so far whose `event`, or whose `type` in jambonz's form, is `name`.
     pub fn events(&self, name: &str) -> Vec<Value> {
         let state = self.state();
-        let texts = state.texts.iter();
-        let named = texts.filter(|text| text["event"] == name || text["type"] == name);
+        let named = state
+            .texts
+            .iter()
+            .filter(|text| text["event"] == name || text["type"] == name);
         named.cloned().collect()
     }
 

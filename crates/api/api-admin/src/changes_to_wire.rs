@@ -16,8 +16,7 @@ use crate::route_sets::to_wire::route_set;
 pub(crate) fn change(vault: &Vault, revision: Revision, envelope: &Envelope) -> wire::Change {
     let shows = ShownSecrets::Nothing;
     let writer = Writer { vault, shows };
-    let events = envelope.events.iter();
-    let events = events.map(|event| wire::ChangeEvent {
+    let events = envelope.events.iter().map(|event| wire::ChangeEvent {
         kind: Some(kind(&writer, event)),
     });
     wire::Change {

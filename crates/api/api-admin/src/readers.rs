@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use tandem_api_base::context::Context;
-use tandem_api_base::keys::{KeyFault, KeyLease, KeyLeases};
+use tandem_api_base::keys::{KeyLease, KeyLeases, KeyUseError};
 use tandem_api_base::{ApiError, Code};
 use tandem_tasks::CancellationToken;
 use tandem_tasks::lock;
@@ -56,11 +56,13 @@ impl Ending {
         text: "the token has expired, so send a new one",
     };
 
-    fn of_key(fault: KeyFault) -> Self {
+    fn of_key(fault: KeyUseError) -> Self {
         let text = match fault {
-            KeyFault::Unknown | KeyFault::Revoked => "the API key is revoked, so use another one",
-            KeyFault::Expired => "the API key has expired, so use another one",
-            KeyFault::Demoted => "the role of the API key was lowered",
+            KeyUseError::Unknown | KeyUseError::Revoked => {
+                "the API key is revoked, so use another one"
+            }
+            KeyUseError::Expired => "the API key has expired, so use another one",
+            KeyUseError::Demoted => "the role of the API key was lowered",
         };
         Self {
             code: Code::Unauthenticated,

@@ -16,7 +16,7 @@ use crate::missing_nodes::MissingNodes;
 
 /// The part of a client's timeout that is reserved for sending the response.
 const RESPONSE_RESERVE: Duration = Duration::from_millis(500);
-/// The longest idempotency key, in octets.
+/// The longest idempotency key, in bytes.
 const MAX_KEY_LEN: usize = 255;
 
 /// The longest comment, in bytes. The journal keeps it for ever.

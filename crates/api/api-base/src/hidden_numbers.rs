@@ -10,14 +10,14 @@ const SHOWN_CHARS: usize = 4;
 /// Shorter numbers are not looked for in other texts, where they would match parts of times and ids.
 pub const MIN_SEARCHED_LEN: usize = 7;
 
-/// As many octets as the number has, which comes without a leading `+`. A short number shows nothing.
+/// As many bytes as the number has, which comes without a leading `+`. A short number shows nothing.
 #[must_use]
 pub fn masked(number: &str) -> String {
     let hidden = number.len().saturating_sub(SHOWN_CHARS);
     let shown = number
         .get(hidden..)
-        .filter(|_| number.len() >= MIN_SEARCHED_LEN);
-    let shown = shown.unwrap_or_default();
+        .filter(|_| number.len() >= MIN_SEARCHED_LEN)
+        .unwrap_or_default();
     "*".repeat(number.len() - shown.len()) + shown
 }
 

@@ -16,7 +16,7 @@ use crate::{ApiError, Code};
 
 /// The longest body of a request without a token, which is refused in any case.
 pub const MAX_ANONYMOUS_BODY_LEN: usize = 64 << 10;
-/// The most octets of a refused body that are read before the response.
+/// The most bytes of a refused body that are read before the response.
 const DISCARDED_BYTES: usize = 1 << 20;
 /// The time limit for reading them.
 const DISCARD_TIMEOUT: Duration = Duration::from_secs(1);

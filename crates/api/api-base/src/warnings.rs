@@ -64,13 +64,12 @@ impl RuleWarnings {
     /// Lists the agents of a rule that have no worker, its unknown accounts, and its sounds that this node does not have.
     pub fn rule_warnings(&self, rule: &DispatchRule, accounts: &Accounts) -> Vec<String> {
         let policy = rule.spec.attributes.wait_policy();
-        let agents = rule
+        let mut agents: Vec<_> = rule
             .spec
             .room
             .config
             .iter()
-            .flat_map(|config| &config.agents);
-        let mut agents: Vec<_> = agents
+            .flat_map(|config| &config.agents)
             .map(|agent| (&*agent.agent_name, &*agent.deployment))
             .collect();
         if let Some(Fallback::Agent(name)) = policy.and_then(|policy| policy.fallback.as_ref()) {

@@ -3,7 +3,7 @@
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use tandem_api_base::auth::{Caller, Keys};
-use tandem_api_base::keys::KeyFault;
+use tandem_api_base::keys::KeyUseError;
 use tandem_api_base::{ApiError, Code};
 
 /// Why a request has no caller.
@@ -14,7 +14,7 @@ pub enum Unauthorized {
     /// The key is unknown, or the secret is wrong.
     Wrong,
     /// The key is revoked or has expired.
-    Ended(KeyFault),
+    Ended(KeyUseError),
 }
 
 /// Authenticates by an `Authorization` value.
@@ -25,9 +25,11 @@ pub fn caller(keys: &Keys, authorization: &str) -> Result<Caller, Unauthorized> 
     let credentials = decode(authorization).ok_or(Unauthorized::Missing)?;
     let (key, secret) = credentials.split_once(':').ok_or(Unauthorized::Missing)?;
     keys.caller_by_secret(key, secret)
-        .map_err(|fault| match fault {
-            KeyFault::Unknown => Unauthorized::Wrong,
-            KeyFault::Expired | KeyFault::Revoked | KeyFault::Demoted => Unauthorized::Ended(fault),
+        .map_err(|error| match error {
+            KeyUseError::Unknown => Unauthorized::Wrong,
+            KeyUseError::Expired | KeyUseError::Revoked | KeyUseError::Demoted => {
+                Unauthorized::Ended(error)
+            }
         })
 }
 
@@ -46,13 +48,13 @@ fn decode(authorization: &str) -> Option<String> {
 }
 
 impl From<Unauthorized> for ApiError {
-    fn from(fault: Unauthorized) -> Self {
-        let text = match fault {
+    fn from(error: Unauthorized) -> Self {
+        let text = match error {
             Unauthorized::Missing => {
                 "Authorization is missing: send an API key and its secret by Basic authentication"
             }
             Unauthorized::Wrong => "the API key or its secret is wrong",
-            Unauthorized::Ended(fault) => return fault.into(),
+            Unauthorized::Ended(error) => return error.into(),
         };
         Self::new(Code::Unauthenticated, text)
     }

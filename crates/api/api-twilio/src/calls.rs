@@ -17,7 +17,7 @@ use tandem_outbound::{LocalGateway, ScriptRefusal, ScriptRequest};
 use tandem_rooms::Cluster;
 use tandem_twiml::{ScriptChange, Verb};
 
-use crate::error::Fault;
+use crate::error::TwilioCode;
 use crate::form::Form;
 use crate::from_wire::{self, Update};
 use crate::to_wire::CallResource;
@@ -119,7 +119,7 @@ impl Calls {
         changed.await.map_err(|refusal| match refusal {
             ScriptRefusal::UnknownCall => not_found(),
             ScriptRefusal::GatewayBusy => ApiError::new(Code::Unavailable, refusal.to_string()),
-            ScriptRefusal::Script(error) => Fault::NotInProgress.with_text(error.to_string()),
+            ScriptRefusal::Script(error) => TwilioCode::NotInProgress.with_text(error.to_string()),
         })?;
         self.call_changes.flush_facts(call).await
     }
@@ -136,7 +136,7 @@ impl Calls {
                 "From is {:.40?}, which no outbound trunk lists: add it to the numbers of one",
                 from.as_str()
             );
-            Fault::UnknownFrom.with_text(text)
+            TwilioCode::UnknownFrom.with_text(text)
         })
     }
 

@@ -7,12 +7,12 @@ use serde_json::json;
 use tandem_api_base::auth::REQUIRED_ROLE;
 use tandem_api_base::{ApiError, Code};
 
-/// The entry of [`ApiError::meta`] in which a [`Fault`] travels between nodes.
+/// The entry of [`ApiError::meta`] in which a [`TwilioCode`] travels between nodes.
 const FAULT: &str = "twilio_code";
 
 /// Twilio's codes for a request with status 400.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Fault {
+pub(crate) enum TwilioCode {
     InvalidTwiml = 12_100,
     InvalidParameter = 20_001,
     MissingTo = 21_201,
@@ -25,7 +25,7 @@ pub(crate) enum Fault {
     InvalidStatusCallback = 21_609,
 }
 
-impl Fault {
+impl TwilioCode {
     pub(crate) fn with_text(self, text: impl Into<String>) -> ApiError {
         self.mark(ApiError::invalid(text))
     }
@@ -66,13 +66,13 @@ fn status_and_code(error: &ApiError) -> (StatusCode, u32) {
         Code::PermissionDenied if error.meta.contains_key(REQUIRED_ROLE) => {
             (StatusCode::FORBIDDEN, 20_403)
         }
-        Code::PermissionDenied => (StatusCode::BAD_REQUEST, Fault::CallNotAllowed as u32),
+        Code::PermissionDenied => (StatusCode::BAD_REQUEST, TwilioCode::CallNotAllowed as u32),
         Code::InvalidArgument
         | Code::Malformed
         | Code::OutOfRange
         | Code::AlreadyExists
         | Code::FailedPrecondition
-        | Code::Aborted => (StatusCode::BAD_REQUEST, Fault::InvalidParameter as u32),
+        | Code::Aborted => (StatusCode::BAD_REQUEST, TwilioCode::InvalidParameter as u32),
         Code::Canceled | Code::DeadlineExceeded | Code::Unknown | Code::Internal => {
             (StatusCode::INTERNAL_SERVER_ERROR, 20_500)
         }

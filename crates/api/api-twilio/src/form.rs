@@ -6,7 +6,7 @@ use std::time::Duration;
 use tandem_api_base::ApiError;
 use tandem_model::{HttpMethod, WebhookUrl};
 
-use crate::error::Fault;
+use crate::error::TwilioCode;
 
 /// The most fields that are read. Twilio knows about 40.
 const MAX_FIELDS: usize = 100;
@@ -24,7 +24,7 @@ impl Form {
         let fields = Vec::from_iter(fields.take(MAX_FIELDS + 1));
         if fields.len() > MAX_FIELDS {
             let text = format!("the form has too many fields: send at most {MAX_FIELDS}");
-            return Err(Fault::InvalidParameter.with_text(text));
+            return Err(TwilioCode::InvalidParameter.with_text(text));
         }
         Ok(Self(fields))
     }
@@ -43,11 +43,11 @@ impl Form {
     pub(crate) fn take_url(
         &mut self,
         name: &str,
-        fault: Fault,
+        error: TwilioCode,
     ) -> Result<Option<WebhookUrl>, ApiError> {
         let url = self.take(name).map(|text| WebhookUrl::try_new(&text));
         url.transpose()
-            .map_err(|remedy| fault.with_text(format!("{name} {remedy}")))
+            .map_err(|remedy| error.with_text(format!("{name} {remedy}")))
     }
 
     /// POST by default.
@@ -87,5 +87,5 @@ impl Form {
 
 /// The error for a field with a wrong value.
 pub(crate) fn wrong(name: &str, value: &str, remedy: &str) -> ApiError {
-    Fault::InvalidParameter.with_text(format!("{name} is {value:.40?}: {remedy}"))
+    TwilioCode::InvalidParameter.with_text(format!("{name} is {value:.40?}: {remedy}"))
 }

@@ -10,7 +10,7 @@ use tandem_settings::write_duration;
 use tandem_twiml::{Target, Verb};
 use tandem_wire::livekit::CreateSipParticipantRequest;
 
-use crate::error::Fault;
+use crate::error::TwilioCode;
 use crate::form::{Form, wrong};
 
 /// How long the callee may ring, in seconds, and Twilio's default.
@@ -40,7 +40,7 @@ enum Instructions {
 pub(crate) fn new_call(form: &mut Form) -> Result<CreateSipParticipantRequest, ApiError> {
     let to = callee(form)?;
     let from = form.take("From").ok_or_else(|| {
-        Fault::MissingFrom.with_text("From is missing: send a number of an outbound trunk")
+        TwilioCode::MissingFrom.with_text("From is missing: send a number of an outbound trunk")
     })?;
     let timeout = form.take_seconds("Timeout", TIMEOUTS_S)?;
     let time_limit = form.take_seconds("TimeLimit", TIME_LIMITS_S)?;
@@ -70,27 +70,30 @@ pub(crate) fn update(form: &mut Form) -> Result<Update, ApiError> {
         Some(Instructions::Url(target)) => Ok(Update::Replace(vec![Verb::Redirect(target)])),
         Some(Instructions::Twiml { verbs, .. }) => Ok(Update::Replace(verbs)),
         None => {
-            Err(Fault::InvalidParameter.with_text("the form is empty: send Status, Url or Twiml"))
+            Err(TwilioCode::InvalidParameter
+                .with_text("the form is empty: send Status, Url or Twiml"))
         }
     }
 }
 
 fn callee(form: &mut Form) -> Result<String, ApiError> {
-    let missing = || Fault::MissingTo.with_text("To is missing: send the number to call");
+    let missing = || TwilioCode::MissingTo.with_text("To is missing: send the number to call");
     let to = form.take("To").ok_or_else(missing)?;
     // Twilio also takes `sip:` and `client:` addresses, which the trunk would get as the user part of its URI.
     if to.contains([':', '@']) {
-        return Err(Fault::InvalidTo.with_text("To is an address: send a phone number"));
+        return Err(TwilioCode::InvalidTo.with_text("To is an address: send a phone number"));
     }
     match PhoneNumber::new(&to).check() {
         Ok(()) => Ok(to),
-        Err(fault) => Err(Fault::InvalidTo.with_text(format!("To is not a phone number: {fault}"))),
+        Err(error) => {
+            Err(TwilioCode::InvalidTo.with_text(format!("To is not a phone number: {error}")))
+        }
     }
 }
 
 /// `Url` comes before `Twiml`, as at Twilio.
 fn instructions(form: &mut Form) -> Result<Option<Instructions>, ApiError> {
-    if let Some(url) = form.take_url("Url", Fault::InvalidUrl)? {
+    if let Some(url) = form.take_url("Url", TwilioCode::InvalidUrl)? {
         let method = form.take_method("Method")?;
         return Ok(Some(Instructions::Url(Target { url, method })));
     }
@@ -99,7 +102,7 @@ fn instructions(form: &mut Form) -> Result<Option<Instructions>, ApiError> {
     };
     match tandem_twiml::parse(&text, None) {
         Ok(verbs) => Ok(Some(Instructions::Twiml { text, verbs })),
-        Err(fault) => Err(Fault::InvalidTwiml.with_text(format!("Twiml: {fault}"))),
+        Err(error) => Err(TwilioCode::InvalidTwiml.with_text(format!("Twiml: {error}"))),
     }
 }
 
@@ -114,9 +117,9 @@ fn voice_attributes(form: &mut Form) -> Result<BTreeMap<String, String>, ApiErro
             set("method", target.method.as_str());
         }
         Some(Instructions::Twiml { text, .. }) => set("twiml", &text),
-        None => return Err(Fault::InvalidUrl.with_text("Url is missing: send Url or Twiml")),
+        None => return Err(TwilioCode::InvalidUrl.with_text("Url is missing: send Url or Twiml")),
     }
-    if let Some(url) = form.take_url("StatusCallback", Fault::InvalidStatusCallback)? {
+    if let Some(url) = form.take_url("StatusCallback", TwilioCode::InvalidStatusCallback)? {
         set("status_url", url.as_str());
         set(
             "status_method",

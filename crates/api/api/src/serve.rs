@@ -60,10 +60,10 @@ use crate::webhooks::notifier::NotifierOwner;
 const KEEP_ALIVE: Duration = Duration::from_secs(60);
 /// The most requests at once on one gRPC connection.
 const MAX_STREAMS: u32 = 256;
-/// The longest request for health or reflection, in octets. These need no token.
+/// The longest request for health or reflection, in bytes. These need no token.
 const MAX_PUBLIC_MESSAGE_LEN: usize = 4 << 10;
 
-/// The most octets that a forwarded request adds to its body: claims, headers, names.
+/// The most bytes that a forwarded request adds to its body: claims, headers, names.
 const FORWARD_HEADER: usize = 64 << 10;
 
 /// The running servers.

@@ -33,8 +33,9 @@ impl Person {
         let name = name.filter(|_| is_trusted(claims, &settings.name_claim));
         let name = bounded(name.unwrap_or(subject));
         let groups = groups(claims, &settings.groups_claim, &name)?;
-        let roles = groups.iter();
-        let roles = roles.filter_map(|group| settings.role_by_group.get(*group));
+        let roles = groups
+            .iter()
+            .filter_map(|group| settings.role_by_group.get(*group));
         let Some(&role) = roles.max() else {
             let listed = groups.into_iter().take(MAX_LISTED_GROUPS);
             let groups = listed.map(bounded).collect();

@@ -222,8 +222,10 @@ impl Provider {
 
 impl Known {
     fn fault_text(&self) -> String {
-        let fault = self.fault.as_deref();
-        fault.unwrap_or("it has not answered yet").to_owned()
+        self.fault
+            .as_deref()
+            .unwrap_or("it has not answered yet")
+            .to_owned()
     }
 }
 

@@ -156,8 +156,10 @@ fn check_times(
     if now >= at {
         return Err(Refusal::Expired { at, now });
     }
-    let not_before = claims.get("nbf").and_then(serde_json::Value::as_f64);
-    let not_before = not_before.and_then(|seconds| DateTime::from_timestamp(seconds as i64, 0));
+    let not_before = claims
+        .get("nbf")
+        .and_then(serde_json::Value::as_f64)
+        .and_then(|seconds| DateTime::from_timestamp(seconds as i64, 0));
     let at = standard.issue_time().max(not_before.unwrap_or_default());
     if at.signed_duration_since(now) > CLOCK_TOLERANCE {
         return Err(Refusal::NotYetValid { at, now });

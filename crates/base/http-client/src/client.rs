@@ -17,7 +17,7 @@ use crate::{Networks, RequestError, Transport};
 const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
 /// The most unused connections. The oldest is closed first.
 const MAX_IDLE: usize = 256;
-/// The most octets of a response body that are read and ignored to keep the connection.
+/// The most bytes of a response body that are read and ignored to keep the connection.
 const MAX_IGNORED_BODY: usize = 64 << 10;
 
 /// Sends HTTP/1.1 requests, and reuses their connections. The requester limits the time of a request.
@@ -52,7 +52,7 @@ impl HttpClient {
         Ok(response.status())
     }
 
-    /// Like [`Self::send`], but returns a body of up to `max_body` octets if the status is 2xx. Other responses have only
+    /// Like [`Self::send`], but returns a body of up to `max_body` bytes if the status is 2xx. Other responses have only
     /// their status.
     ///
     /// # Errors

@@ -136,7 +136,7 @@ impl Connection {
         &self.server
     }
 
-    /// The body is `None` if it is incomplete or longer than `max_body` octets. The connection is unusable after that,
+    /// The body is `None` if it is incomplete or longer than `max_body` bytes. The connection is unusable after that,
     /// and after an error.
     pub(crate) async fn send(
         &mut self,

@@ -128,10 +128,11 @@ mod tests {
     use super::*;
 
     fn attributes(pairs: &[(&str, &str)]) -> RuleAttributes {
-        let pairs = pairs
+        pairs
             .iter()
-            .map(|&(name, value)| (name.into(), value.into()));
-        pairs.collect::<Attributes>().into()
+            .map(|&(name, value)| (name.into(), value.into()))
+            .collect::<Attributes>()
+            .into()
     }
 
     #[test]

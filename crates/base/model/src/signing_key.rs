@@ -96,8 +96,8 @@ impl SigningKeys {
     /// and the oldest key of the log.
     #[must_use]
     pub fn default_key(&self) -> Option<SigningKey> {
-        let preferred = self.preferred.as_deref();
-        preferred
+        self.preferred
+            .as_deref()
             .and_then(|name| self.named(name))
             .or_else(|| self.stored.as_ref()?.marked())
             .or_else(|| self.configured.keys().find_map(|name| self.named(name)))
@@ -116,8 +116,10 @@ impl SigningKeys {
         if self.has_ended(name) {
             return None;
         }
-        let stored = self.stored.as_ref().and_then(|stored| stored.named(name));
-        stored.or_else(|| self.configured.get(name).cloned())
+        self.stored
+            .as_ref()
+            .and_then(|stored| stored.named(name))
+            .or_else(|| self.configured.get(name).cloned())
     }
 }
 

@@ -192,8 +192,7 @@ impl WebhookUrl {
             None => (&*self.0, None),
         };
         // The first three parts are the scheme, an empty string and the host.
-        let segments = start.split('/').enumerate();
-        let segments = segments.map(|(at, segment)| {
+        let segments = start.split('/').enumerate().map(|(at, segment)| {
             if at > 2 && is_token(segment) {
                 Self::HIDDEN
             } else {

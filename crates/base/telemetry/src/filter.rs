@@ -29,7 +29,7 @@ pub(crate) fn targets(filter: &str) -> Result<Targets, InvalidDirective> {
         .map(str::trim)
         .filter(|one| !one.is_empty())
         .collect();
-    if let Some(invalid) = directives.iter().find(|one| !is_valid(one)) {
+    if let Some(invalid) = directives.iter().find(|directive| !is_valid(directive)) {
         return Err(InvalidDirective((*invalid).to_owned()));
     }
     let mut targets = if directives.is_empty() {

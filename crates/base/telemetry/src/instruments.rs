@@ -82,9 +82,9 @@ const ROOMS: &str = "tandem_rooms";
 const PARTICIPANTS: &str = "tandem_participants";
 const AGENT_WORKERS: &str = "tandem_agent_workers";
 const AGENT_JOBS: &str = "tandem_agent_jobs";
-const AGENT_JOB_FAULTS: &str = "tandem_agent_job_faults_total";
+const AGENT_JOB_ERRORS: &str = "tandem_agent_job_errors_total";
 const WAIT_FALLBACKS: &str = "tandem_wait_fallbacks_total";
-const SCRIPT_FAULTS: &str = "tandem_script_faults_total";
+const SCRIPT_ERRORS: &str = "tandem_script_errors_total";
 const SIPREC_SESSIONS: &str = "tandem_siprec_sessions_total";
 const WEBRTC_CLIENTS: &str = "tandem_webrtc_clients";
 const WEBRTC_LIMITED: &str = "tandem_webrtc_limited_total";
@@ -242,7 +242,7 @@ fn describe_calls() {
 fn describe_clients() {
     describe_counter!(WAIT_FALLBACKS, Unit::Count, "Fallbacks, by kind");
     describe_counter!(
-        SCRIPT_FAULTS,
+        SCRIPT_ERRORS,
         Unit::Count,
         "Faults of voice URLs, TwiML and the streams of calls, by reason"
     );
@@ -254,7 +254,7 @@ fn describe_clients() {
         "Jobs of this node's rooms, by state"
     );
     describe_counter!(
-        AGENT_JOB_FAULTS,
+        AGENT_JOB_ERRORS,
         Unit::Count,
         "Jobs that were delayed or interrupted, by fault"
     );
@@ -578,7 +578,7 @@ pub fn wait_fallback(kind: &'static str) {
 
 /// Counts a fault in the script of a call, by its reason code.
 pub fn script_fault(reason: &'static str) {
-    counter!(SCRIPT_FAULTS, "reason" => reason).increment(1);
+    counter!(SCRIPT_ERRORS, "reason" => reason).increment(1);
 }
 
 /// Counts an ended SIPREC session. `docs/siprec.md` lists the outcomes.
@@ -588,7 +588,7 @@ pub fn siprec_session(outcome: &'static str) {
 
 /// Counts a job without an agent. Faults: `no-worker`, `declined`, `no-answer`, `not-joined`, `worker-lost` and `failed`.
 pub fn agent_job_fault(fault: &'static str) {
-    counter!(AGENT_JOB_FAULTS, "fault" => fault).increment(1);
+    counter!(AGENT_JOB_ERRORS, "fault" => fault).increment(1);
 }
 
 /// Records an applied revision, and the number of trunks and rules in it.

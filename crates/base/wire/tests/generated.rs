@@ -187,8 +187,9 @@ fn messages(descriptors: &FileDescriptorSet) -> Vec<(String, Vec<FieldDescriptor
         });
         singular.cloned().collect()
     };
-    let files = descriptors.file.iter();
-    files
+    descriptors
+        .file
+        .iter()
         .flat_map(|file| {
             let name = |message: &DescriptorProto| format!("{}.{}", file.package(), message.name());
             file.message_type

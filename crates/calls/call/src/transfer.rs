@@ -159,8 +159,8 @@ mod tests {
         let mut transfer = Transfer::new(Duration::from_secs(30), now);
         let steps = inputs
             .iter()
-            .filter_map(|input| transfer.handle_input(*input, now));
-        let steps = steps.collect();
+            .filter_map(|input| transfer.handle_input(*input, now))
+            .collect();
         (transfer, steps)
     }
 

@@ -82,7 +82,10 @@ fn trunk(rules: Rules, trunk: usize) -> Event {
     let mut numbers: Vec<_> = (0..RULES).map(|rule| rules.number(trunk, rule)).collect();
     numbers.dedup();
     let spec = InboundTrunkSpec {
-        numbers: numbers.iter().map(|one| PhoneNumber::new(one)).collect(),
+        numbers: numbers
+            .iter()
+            .map(|number| PhoneNumber::new(number))
+            .collect(),
         ..InboundTrunkSpec::default()
     };
     Event::InboundTrunkCreated(Arc::new(InboundTrunk {
@@ -353,7 +356,7 @@ fn measure(rules: Rules, trunks: usize) {
 /// Measures each kind of catalog in its own process, because memory that an earlier run freed would not be counted.
 fn main() {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
-    let has = |argument: &str| arguments.iter().any(|one| one == argument);
+    let has = |argument: &str| arguments.iter().any(|other| other == argument);
     let trunks = if has("--quick") { 10_000 } else { 100_000 };
     if has("by-caller") {
         println!("Ten rules of each trunk, told apart by caller and PIN:");

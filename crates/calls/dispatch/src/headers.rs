@@ -56,8 +56,10 @@ where
         .into_iter()
         .map(|(name, values)| (name.into(), joined(&values)))
         .collect();
-    let custom = rules.iter().flat_map(|rules| &rules.to_attributes);
-    let custom = custom.map(|(header, name)| (&**header, &**name));
+    let custom = rules
+        .iter()
+        .flat_map(|rules| &rules.to_attributes)
+        .map(|(header, name)| (&**header, &**name));
     // The peer chooses the values of header fields, and must not tie its participant to another call or account.
     let custom = custom.filter(|(_, name)| !RESERVED_ATTRIBUTES.contains(name));
     // All well-known fields begin with `X-`, so one pass over the fields can save ten.
@@ -97,8 +99,9 @@ pub fn header_rules<'a>(
 }
 
 fn is_credential(name: &[u8]) -> bool {
-    let mut names = CREDENTIALS.iter();
-    names.any(|other| name.eq_ignore_ascii_case(other.as_bytes()))
+    CREDENTIALS
+        .iter()
+        .any(|other| name.eq_ignore_ascii_case(other.as_bytes()))
 }
 
 fn is_extension(name: &[u8]) -> bool {
@@ -142,8 +145,8 @@ mod tests {
     }
 
     fn expected(pairs: &[(&str, &str)]) -> Vec<(String, String)> {
-        let pairs = pairs.iter();
         pairs
+            .iter()
             .map(|(name, value)| ((*name).to_owned(), (*value).to_owned()))
             .collect()
     }

@@ -142,8 +142,9 @@ impl Survey {
             .gateways
             .iter()
             .filter(|other| other.node != gateway.node)
-            .filter(|other| matches!(other.state, GatewayState::Ready(_)));
-        let others = others.filter_map(|other| other.region.clone()).collect();
+            .filter(|other| matches!(other.state, GatewayState::Ready(_)))
+            .filter_map(|other| other.region.clone())
+            .collect();
         let (near, far): (Vec<_>, Vec<_>) = allowed(&others, residency)
             .into_iter()
             .partition(|region| Some(region) == gateway.region.as_ref());
@@ -178,10 +179,11 @@ pub fn external_rooms_text(residency: &Residency) -> String {
 }
 
 fn allowed(regions: &BTreeSet<Region>, residency: &Residency) -> Vec<Region> {
-    let regions = regions
+    regions
         .iter()
-        .filter(|region| residency.allows(Some(region)));
-    regions.cloned().collect()
+        .filter(|region| residency.allows(Some(region)))
+        .cloned()
+        .collect()
 }
 
 #[cfg(test)]

@@ -191,7 +191,7 @@ pub fn place_inbound(
         Some(region) => vec![region],
         None => gateways
             .iter()
-            .filter_map(|one| one.region.as_ref())
+            .filter_map(|gateway| gateway.region.as_ref())
             .collect(),
     };
     regions.sort_by_key(|region| (Some(*region) != here.region.as_ref(), *region));
@@ -215,7 +215,10 @@ fn choose(
 ) -> Placed {
     let mut steps = Vec::new();
     for (within, reason) in plan {
-        let there: Vec<&GatewayView> = gateways.iter().filter(|one| within.has(one)).collect();
+        let there: Vec<&GatewayView> = gateways
+            .iter()
+            .filter(|gateway| within.has(gateway))
+            .collect();
         let chosen = best(&there, request, here);
         let outcome = |one: &&GatewayView| {
             if chosen.is_some_and(|best| best.node == one.node) {
@@ -261,7 +264,7 @@ pub fn registrar_of(
     plan(catalog, country, None, &DecidingNode::ANY)
         .iter()
         .find_map(|(within, _)| {
-            let there = gateways.iter().filter(|one| within.has(one));
+            let there = gateways.iter().filter(|gateway| within.has(gateway));
             // A full gateway still answers inbound requests.
             let runs = |one: &&GatewayView| {
                 matches!(judge(one, country), Outcome::NotNeeded | Outcome::Full)
@@ -337,8 +340,11 @@ fn plan(
         (Some(own), _) => (own, PlacementReason::Entry),
         (None, Some(default)) => (default, PlacementReason::DefaultEntry),
         (None, None) => {
-            let near = here.region.iter().filter(|near| Some(*near) != preferred);
-            let near = near.map(|region| (region, PlacementReason::Unrestricted));
+            let near = here
+                .region
+                .iter()
+                .filter(|near| Some(*near) != preferred)
+                .map(|region| (region, PlacementReason::Unrestricted));
             let named = preferred.map(|region| (region, PlacementReason::Preferred));
             let named: Vec<(&Region, PlacementReason)> = named.into_iter().chain(near).collect();
             let excluded = named.iter().map(|(region, _)| (*region).clone()).collect();
@@ -357,8 +363,8 @@ fn plan(
         .filter(|_| reason == PlacementReason::Entry && first.spec.policy == RoutePolicy::FallBack);
     let fallback = fallback
         .into_iter()
-        .flat_map(|default| &default.spec.regions);
-    let fallback = fallback.filter(|region| !first.spec.regions.contains(region));
+        .flat_map(|default| &default.spec.regions)
+        .filter(|region| !first.spec.regions.contains(region));
     let first = first.spec.regions.iter().map(|region| (region, reason));
     let all = first.chain(fallback.map(|region| (region, PlacementReason::FellBack)));
     let mut all: Vec<(&Region, PlacementReason)> = all.collect();
@@ -396,7 +402,7 @@ fn best<'a>(
 ) -> Option<&'a GatewayView> {
     let takes = gateways
         .iter()
-        .filter(|one| request.judge(one) == Outcome::NotNeeded);
+        .filter(|gateway| request.judge(gateway) == Outcome::NotNeeded);
     let rank = |one: &&&GatewayView| {
         (
             one.state.load_step(),

@@ -83,8 +83,9 @@ impl HiddenParty {
 }
 
 fn is_among(name: &[u8], names: &[&str]) -> bool {
-    let mut names = names.iter();
-    names.any(|other| name.eq_ignore_ascii_case(other.as_bytes()))
+    names
+        .iter()
+        .any(|other| name.eq_ignore_ascii_case(other.as_bytes()))
 }
 
 /// The users of the `sip`, `sips` and `tel` URIs in a field.

@@ -33,7 +33,11 @@ pub fn first_trunk<'a>(catalog: &'a Catalog, id: &TrunkId) -> Option<&'a Arc<Out
             break;
         };
         let route = route_of(set, "").or(set.spec.routes.first())?;
-        id = &route.targets.iter().min_by_key(|one| one.priority)?.id;
+        id = &route
+            .targets
+            .iter()
+            .min_by_key(|target| target.priority)?
+            .id;
     }
     catalog.outbound_trunk(id)
 }
@@ -59,8 +63,9 @@ pub fn called_number(catalog: &Catalog, set: &RouteSet, dialled: &PhoneNumber) -
 /// The route with the longest prefix of a number in E.164.
 #[must_use]
 pub fn route_of<'a>(set: &'a RouteSet, number: &str) -> Option<&'a PrefixRoute> {
-    let routes = set.spec.routes.iter();
-    routes
+    set.spec
+        .routes
+        .iter()
         .filter(|route| number.starts_with(&*route.prefix))
         .max_by_key(|route| route.prefix.len())
 }

@@ -97,7 +97,7 @@ impl RuleSet {
             Self::Few(few) => few.iter().collect(),
             Self::Many(many) => many.buckets(call).flat_map(Bucket::candidates).collect(),
         };
-        candidates.retain(|one| one.numbers.admit(call));
+        candidates.retain(|candidate| candidate.numbers.admit(call));
         candidates
     }
 
@@ -162,9 +162,12 @@ pub(crate) fn best_admitting<'m>(
     pin: PinInput,
     refusal: &mut Option<Refusal>,
 ) -> Option<Found<'m>> {
-    let sets = sets.into_iter().flatten();
-    let mut candidates: Vec<_> = sets.flat_map(|set| set.candidates(call)).collect();
-    candidates.retain(|one| one.fits(pin));
+    let mut candidates: Vec<_> = sets
+        .into_iter()
+        .flatten()
+        .flat_map(|set| set.candidates(call))
+        .collect();
+    candidates.retain(|candidate| candidate.fits(pin));
     candidates.sort_unstable_by(|one, other| one.order(other));
     let admits = |one: &&Candidate| {
         let outcome = rule_rejection(&one.rule, caller);

@@ -88,7 +88,7 @@ impl TrunkFilter {
         let has_blocks = spec
             .numbers
             .iter()
-            .any(|one| NumberBlock::of(one).is_some());
+            .any(|number| NumberBlock::of(number).is_some());
         Self {
             trunk: Arc::clone(trunk),
             key,

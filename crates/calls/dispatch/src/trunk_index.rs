@@ -15,8 +15,10 @@ pub(crate) struct TrunkIndex {
 
 impl TrunkIndex {
     pub(crate) fn get(&self, key: Key) -> Option<TrunkMatch<'_>> {
-        let wide = self.wide.get(key).map(TrunkEntry::as_match);
-        wide.or_else(|| self.narrow.get(key).map(TrunkEntry::as_match))
+        self.wide
+            .get(key)
+            .map(TrunkEntry::as_match)
+            .or_else(|| self.narrow.get(key).map(TrunkEntry::as_match))
     }
 
     /// Inserts an entry, or replaces the one with the same key.

@@ -357,7 +357,7 @@ proptest! {
         let placed = place(&table, &wanted, &gateways, &here());
         match &placed.outcome {
             Ok(placement) => {
-                let gateway = gateways.iter().find(|one| one.node == placement.node).expect("a known one");
+                let gateway = gateways.iter().find(|gateway| gateway.node == placement.node).expect("a known one");
                 prop_assert!(may(gateway));
                 prop_assert_eq!(&placement.region, &gateway.region);
                 // No gateway in an earlier region could take the call.
@@ -375,7 +375,7 @@ proptest! {
         fewer.reverse();
         prop_assert_eq!(&place(&table, &wanted, &fewer, &here()), &placed);
         if let Ok(placement) = &placed.outcome {
-            let other = gateways.iter().map(|one| one.node).find(|node| *node != placement.node);
+            let other = gateways.iter().map(|gateway| gateway.node).find(|node| *node != placement.node);
             fewer.retain(|one| Some(one.node) != other);
             let again = place(&table, &wanted, &fewer, &here());
             prop_assert_eq!(again.outcome.as_ref(), Ok(placement));
@@ -420,10 +420,14 @@ fn trunk_has_one_registrar() {
     assert_eq!(chosen(&gateways, "ST_1"), Some(3));
     gateways[2].state = GatewayState::Starting;
     assert_eq!(chosen(&gateways, "ST_1"), None);
-    let serves = gateways.iter().map(|one| may_serve(&catalog, german, one));
+    let serves = gateways
+        .iter()
+        .map(|gateway| may_serve(&catalog, german, gateway));
     assert_eq!(serves.collect::<Vec<_>>(), [true, true, true, false]);
     gateways[3].countries = vec![country("FR")];
     let anywhere = table(&[]);
-    let serves = gateways.iter().map(|one| may_serve(&anywhere, german, one));
+    let serves = gateways
+        .iter()
+        .map(|gateway| may_serve(&anywhere, german, gateway));
     assert_eq!(serves.collect::<Vec<_>>(), [true, true, true, false]);
 }

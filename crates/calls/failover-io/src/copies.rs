@@ -7,7 +7,7 @@ use std::thread::Thread;
 use std::time::Instant;
 
 use tandem_failover::{
-    Barrier, CallCopy, Config, End, NodeId, Orphan, Process, Protocol, Saved, Standing,
+    Barrier, CallCopy, Config, End, NodeId, Orphan, Ownership, Process, Protocol, Saved,
 };
 use tandem_model::CallId;
 use tandem_tasks::lock;
@@ -112,8 +112,8 @@ impl CallCopies {
 
     /// Whether a call still belongs to this process.
     #[must_use]
-    pub fn standing(&self, id: &CallId) -> Standing {
-        self.protocol().standing(id, Instant::now())
+    pub fn ownership(&self, id: &CallId) -> Ownership {
+        self.protocol().ownership(id, Instant::now())
     }
 
     /// Notes whether the cluster has removed this node.
@@ -121,7 +121,7 @@ impl CallCopies {
         self.is_node_removed.store(is_removed, Ordering::Relaxed);
     }
 
-    /// Whether the cluster has removed this node. No member answers it then, so no answer ends a [`Standing::InDoubt`].
+    /// Whether the cluster has removed this node. No member answers it then, so no answer ends a [`Ownership::InDoubt`].
     #[must_use]
     pub fn is_node_removed(&self) -> bool {
         self.is_node_removed.load(Ordering::Relaxed)

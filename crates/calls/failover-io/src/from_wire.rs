@@ -123,8 +123,9 @@ fn outcomes(message: wire::TakeOverNotices) -> Vec<Notice> {
 }
 
 fn by_id<T>(entries: impl IntoIterator<Item = (String, T)>) -> impl Iterator<Item = (CallId, T)> {
-    let entries = entries.into_iter();
-    entries.filter_map(|(id, value)| Some((CallId::try_new(id).ok()?, value)))
+    entries
+        .into_iter()
+        .filter_map(|(id, value)| Some((CallId::try_new(id).ok()?, value)))
 }
 
 fn ids(ids: Vec<String>) -> impl Iterator<Item = CallId> {

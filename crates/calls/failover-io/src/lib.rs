@@ -37,7 +37,7 @@ pub use hand_over::{
 };
 pub use replication::Replication;
 pub use service::StandbyService;
-pub use tandem_failover::{Advice, End, EndGuard, LostCall, Orphan, Saved, Standing};
+pub use tandem_failover::{Advice, End, EndGuard, LostCall, Orphan, Ownership, Saved};
 pub use tasks::Failover;
 
 /// Settings of the copies and of take-overs.

@@ -16,10 +16,10 @@ pub(crate) fn members(nodes: &Nodes) -> Members {
     members.remove(&here.node);
     let others = members.into_iter().map(|(node, status)| {
         let liveness = verdicts.get(&node);
-        let facts = nodes.pulse_of(node).map(|(pulse, _)| pulse);
+        let facts = nodes.heartbeat_of(node).map(|(heartbeat, _)| heartbeat);
         // The heartbeat is newer than the membership, if the node's configuration has changed.
         let region = match &facts {
-            Some(pulse) => pulse.facts.region.clone(),
+            Some(heartbeat) => heartbeat.facts.region.clone(),
             None => Region::try_new(&status.member.region).ok(),
         };
         let mut round_trip = nodes.links().round_trip(node);
@@ -32,8 +32,10 @@ pub(crate) fn members(nodes: &Nodes) -> Members {
             region,
             is_gateway: facts
                 .as_ref()
-                .map_or(status.member.roles.gateway, |pulse| pulse.facts.is_gateway),
-            is_draining: facts.is_some_and(|pulse| pulse.is_draining),
+                .map_or(status.member.roles.gateway, |heartbeat| {
+                    heartbeat.facts.is_gateway
+                }),
+            is_draining: facts.is_some_and(|heartbeat| heartbeat.is_draining),
             health: match liveness.map(|liveness| liveness.state) {
                 Some(NodeState::Alive) => Health::Alive,
                 Some(NodeState::Dead) => Health::Dead,

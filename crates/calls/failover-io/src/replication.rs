@@ -82,8 +82,9 @@ impl Replication {
     /// Asks all gateways once for calls of this node's last process that its journal lacks, and adds the claimed ones
     /// to [`CallCopies::is_continued`]. Takes at most 2 s.
     pub async fn find_continued(&self, calls: BTreeSet<CallId>) {
-        let unknown = calls.into_iter();
-        let unknown = unknown.filter(|id| !self.copies.is_continued(id.as_str()));
+        let unknown = calls
+            .into_iter()
+            .filter(|id| !self.copies.is_continued(id.as_str()));
         let survey = Survey {
             owner: self.own_process(),
             epochs: unknown.map(|id| (id, 0)).collect(),

@@ -6,7 +6,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use tandem_model::{CallId, Region, Residency};
 
-use crate::fates::{Fate, Fates};
+use crate::tombstones::{Tombstone, Tombstones};
 use crate::{NodeId, Notice, Process};
 
 /// The most nodes that a copy names as its parties: those of about three take-overs.
@@ -99,7 +99,7 @@ pub struct Batch {
 pub struct Recovered {
     /// The sum of the batches.
     pub(crate) contents: Contents,
-    pub(crate) fates: Fates,
+    pub(crate) tombstones: Tombstones,
     /// The calls that have ended or moved last, the oldest first.
     pub(crate) last_ends: VecDeque<CallId>,
     /// The time since the last batch was written.
@@ -115,8 +115,8 @@ impl Recovered {
             kind,
         } in &batch.outcomes
         {
-            self.fates.record(id, Fate { epoch, kind });
-            self.fates.persist(id, Fate { epoch, kind });
+            self.tombstones.record(id, Tombstone { epoch, kind });
+            self.tombstones.persist(id, Tombstone { epoch, kind });
         }
         self.last_ends.extend(batch.ended.iter().cloned());
         let excess = self.last_ends.len().saturating_sub(MAX_LAST_ENDS);

@@ -7,13 +7,13 @@ use std::time::{Duration, Instant};
 
 use tandem_model::ReasonCode;
 
-use crate::Standing;
+use crate::Ownership;
 
 /// How long the peer's audio must go on after the decision to end its call. Packets that were on their way when the peer
 /// moved, or waited in a socket during a pause, have been read by then, and the media leg has reported the silence.
 const MEDIA_PROOF: Duration = Duration::from_secs(1);
 
-/// Decides when this process may end one call, by the call's [`Standing`] and by the signs of its peer.
+/// Decides when this process may end one call, by the call's [`Ownership`] and by the signs of its peer.
 #[derive(Default)]
 pub struct EndGuard {
     media: PeerMedia,
@@ -38,8 +38,8 @@ struct HeldEnd {
 
 impl EndGuard {
     /// Returns whether the end must wait. [`Self::may_end`] then tells for how long.
-    pub fn hold(&mut self, reason: ReasonCode, standing: Standing, now: Instant) -> bool {
-        if standing == Standing::Certain || ends_at_once(reason) {
+    pub fn hold(&mut self, reason: ReasonCode, ownership: Ownership, now: Instant) -> bool {
+        if ownership == Ownership::Certain || ends_at_once(reason) {
             return false;
         }
         self.held = Some(HeldEnd {
@@ -58,20 +58,20 @@ impl EndGuard {
     }
 
     /// Whether the end that waits may be carried out. Ask again at least every 500 ms.
-    pub fn may_end(&mut self, standing: Standing, now: Instant) -> bool {
+    pub fn may_end(&mut self, ownership: Ownership, now: Instant) -> bool {
         let Some(held) = &mut self.held else {
             return false;
         };
         // After a pause, this may run before anything else has noticed it.
         let has_paused = now > std::mem::replace(&mut held.asked_at, now) + MEDIA_PROOF;
-        match standing {
-            Standing::Certain => true,
-            Standing::InDoubt if !has_paused => {
+        match ownership {
+            Ownership::Certain => true,
+            Ownership::InDoubt if !has_paused => {
                 let has_media = self.media == PeerMedia::Flowing && now >= held.since + MEDIA_PROOF;
                 held.is_confirmed || has_media
             }
             // This process may have just woken up, and then all that it has seen of the peer is old.
-            Standing::InDoubt | Standing::Asking | Standing::Moved => {
+            Ownership::InDoubt | Ownership::Asking | Ownership::Moved => {
                 held.since = now;
                 held.is_confirmed = false;
                 false
@@ -107,11 +107,11 @@ impl EndGuard {
     }
 
     /// Takes the final response to an OPTIONS in the dialog. Returns whether the peer has followed another process.
-    pub fn handle_probe(&mut self, status: u16, standing: Standing) -> bool {
+    pub fn handle_probe(&mut self, status: u16, ownership: Ownership) -> bool {
         match status {
             // The peer has seen a higher CSeq number (RFC 3261 §12.2.2). If it had refused that re-INVITE, its audio would
             // still arrive.
-            500 => self.media == PeerMedia::Stalled && standing != Standing::Certain,
+            500 => self.media == PeerMedia::Stalled && ownership != Ownership::Certain,
             // A proxy has not reached the peer, or the call is over, and another process may have reported that.
             408 | 480 | 481 | 503 | 504 => false,
             _ => {
@@ -130,7 +130,7 @@ fn ends_at_once(reason: ReasonCode) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::Standing::{Asking, Certain, InDoubt};
+    use super::Ownership::{Asking, Certain, InDoubt};
     use super::*;
 
     fn holding(now: Instant) -> EndGuard {
@@ -163,12 +163,12 @@ mod tests {
 
     #[test]
     fn signs_from_before_a_pause_prove_nothing() {
-        for standing in [Asking, InDoubt] {
+        for ownership in [Asking, InDoubt] {
             let now = Instant::now();
             let mut guard = holding(now);
             guard.handle_request();
             let awake = now + 10 * MEDIA_PROOF;
-            assert!(!guard.may_end(standing, awake));
+            assert!(!guard.may_end(ownership, awake));
             assert!(!guard.may_end(InDoubt, awake));
         }
     }

@@ -28,7 +28,7 @@ const MAX_DOUBT: Duration = Duration::from_secs(3600);
 
 /// Whether a call still belongs to this process.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Standing {
+pub enum Ownership {
     /// No other node can have taken the call over.
     Certain,
     /// An answer is on its way. The call must hold back its outputs.
@@ -211,8 +211,8 @@ impl Fence {
             if question.pending.is_some() || now < question.next_at {
                 continue;
             }
-            let calls = own.iter();
-            let epochs: Vec<_> = calls
+            let epochs: Vec<_> = own
+                .iter()
                 .filter(|(_, call)| call.copied_since <= question.version)
                 .map(|(id, call)| (id.clone(), call.copy.epoch))
                 .collect();
@@ -302,27 +302,30 @@ impl Fence {
         self.questions.contains_key(&node)
     }
 
-    pub(crate) fn standing(&self, call: &OwnCall) -> Standing {
-        let questions = self.questions.values();
-        let mut questions = questions.filter(|question| question.may_run() || question.may_resume);
+    pub(crate) fn ownership(&self, call: &OwnCall) -> Ownership {
+        let mut questions = self
+            .questions
+            .values()
+            .filter(|question| question.may_run() || question.may_resume);
         if call.state == State::Superseded {
-            Standing::Moved
+            Ownership::Moved
         } else if self.is_asking(call.awaited_round) {
-            Standing::Asking
+            Ownership::Asking
         } else if questions.any(|question| call.copied_since <= question.version) {
-            Standing::InDoubt
+            Ownership::InDoubt
         } else {
-            Standing::Certain
+            Ownership::Certain
         }
     }
 
     /// A node that has already failed to answer delays nothing, because a far region must not stall calls.
     fn is_asking(&self, round: u64) -> bool {
-        let questions = self.questions.values();
-        let mut questions = questions.filter(|question| !question.is_dead);
-        questions.any(|question| match question.miss {
-            None => question.finished_round < round,
-            Some(_) => self.insists_until.is_some(),
-        })
+        self.questions
+            .values()
+            .filter(|question| !question.is_dead)
+            .any(|question| match question.miss {
+                None => question.finished_round < round,
+                Some(_) => self.insists_until.is_some(),
+            })
     }
 }

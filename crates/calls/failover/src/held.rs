@@ -28,7 +28,7 @@ pub(crate) struct Replica {
     heard_at: Instant,
     /// How long the owner had been gone before `heard_at`, when this process began.
     earlier_outage: Duration,
-    /// Whether an inquiry has found the owner failed since `heard_at`.
+    /// Whether a probe round has found the owner failed since `heard_at`.
     has_failed: bool,
     /// The part of the outage in which witnesses have missed the owner too.
     witnessed_outage: Duration,
@@ -134,8 +134,9 @@ impl HeldCopies {
 
     /// The replicas that have copies.
     pub(crate) fn replicas(&self) -> impl Iterator<Item = &Replica> {
-        let replicas = self.0.values();
-        replicas.filter(|replica| !replica.copies().is_empty())
+        self.0
+            .values()
+            .filter(|replica| !replica.copies().is_empty())
     }
 
     /// The calls of the last process of the node `own`, while any is left.
@@ -150,15 +151,17 @@ impl HeldCopies {
 
     /// The copy of a call with the latest epoch, and its replica.
     pub(crate) fn latest(&self, id: &CallId) -> Option<(&Replica, &CallCopy)> {
-        let replicas = self.0.values();
-        replicas
+        self.0
+            .values()
             .filter_map(|replica| Some((replica, replica.copies().get(id)?)))
             .max_by_key(|(_, copy)| copy.epoch)
     }
 
     fn forget_oldest_empty(&mut self) {
-        let replicas = self.0.values();
-        let empty = replicas.filter(|replica| replica.copies().is_empty());
+        let empty = self
+            .0
+            .values()
+            .filter(|replica| replica.copies().is_empty());
         if empty.clone().count() > MAX_EMPTY_REPLICAS
             && let Some(oldest) = empty
                 .min_by_key(|replica| replica.heard_at)

@@ -8,17 +8,15 @@
 //! | Role | Modules |
 //! |---|---|
 //! | Owner | `own` has the calls, `line` chooses the standbys, `standbys` feeds them, `fence` finds out which calls have moved, and `end_guard` holds back their ends |
-//! | Standby | `held` has the copies, `inquiry` asks the witnesses, and `verdict` decides on each call |
-//! | New owner | `fates` remembers the take-overs, and `notices` tells the other nodes |
+//! | Standby | `held` has the copies, `probe_round` asks the witnesses, and `verdict` decides on each call |
+//! | New owner | `tombstones` remembers the take-overs, and `notices` tells the other nodes |
 //!
 //! [`Protocol`] joins them; read it first.
 
 mod copy;
 mod end_guard;
-mod fates;
 mod fence;
 mod held;
-mod inquiry;
 mod leftovers;
 mod line;
 mod members;
@@ -26,9 +24,11 @@ mod message;
 mod notices;
 mod output;
 mod own;
+mod probe_round;
 mod protocol;
 mod report;
 mod standbys;
+mod tombstones;
 mod verdict;
 mod watchdog;
 
@@ -36,14 +36,14 @@ use std::time::Duration;
 
 pub use copy::{Batch, CallCopy, CopyMap, Recovered, Saved};
 pub use end_guard::EndGuard;
-pub use fates::{Notice, NoticeKind};
-pub use fence::Standing;
+pub use fence::Ownership;
 pub use held::StaleTerm;
 pub use members::{Health, Member, Members};
 pub use message::{Asker, Outgoing, Report, Request, Survey, Topic};
 pub use output::{Advice, Decision, LostCall, Orphan, Output};
 pub use protocol::{Barrier, End, Protocol};
 pub use standbys::Protection;
+pub use tombstones::{Notice, NoticeKind};
 
 /// The id of a member of the cluster.
 pub type NodeId = u64;

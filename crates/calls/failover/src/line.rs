@@ -70,8 +70,9 @@ impl Choice<'_> {
     }
 
     fn running_gateways(&self) -> impl Iterator<Item = (NodeId, &Member)> {
-        let others = self.members.others.iter();
-        others
+        self.members
+            .others
+            .iter()
             .filter(|(_, member)| member.is_gateway && member.health == Health::Alive)
             .map(|(node, member)| (*node, member))
     }

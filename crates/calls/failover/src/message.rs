@@ -35,8 +35,8 @@ pub enum Topic {
     /// The question whether a node has taken over calls of this process.
     Fence,
     /// A standby's question about a silent owner.
-    Inquiry {
-        /// Counts the inquiries of this process.
+    ProbeRound {
+        /// Counts the probe rounds of this process.
         number: u64,
     },
     /// News of take-overs.

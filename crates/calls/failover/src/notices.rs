@@ -79,8 +79,11 @@ impl Notices {
             if queue.pending.is_empty() {
                 continue;
             }
-            let pending = queue.pending.iter();
-            let notices = pending.map(|waiting| waiting.notice.clone()).collect();
+            let notices = queue
+                .pending
+                .iter()
+                .map(|waiting| waiting.notice.clone())
+                .collect();
             outputs.push_back(Output::Send(Box::new(Outgoing {
                 node,
                 topic: Topic::Notices,

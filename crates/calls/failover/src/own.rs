@@ -6,14 +6,14 @@ use tandem_model::{CallId, Residency};
 
 use crate::{Batch, CallCopy, NodeId, Process, Saved};
 
-/// A batch ends after this many octets of ids and facts.
+/// A batch ends after this many bytes of ids and facts.
 const BATCH_OCTETS: usize = 256 << 10;
 /// The most changes that wait for a place, beyond one for each call. The place then gets all calls anew.
 const MAX_BACKLOG: usize = 65_536;
 
 /// A destination of copies.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Place {
+pub(crate) enum CopyTarget {
     Disk,
     Standby(NodeId),
 }
@@ -105,7 +105,7 @@ pub(crate) struct OwnCalls {
     residencies: Vec<(Residency, usize)>,
     superseded: BTreeSet<CallId>,
     /// A place without a backlog needs all calls.
-    backlogs: BTreeMap<Place, VecDeque<CallId>>,
+    backlogs: BTreeMap<CopyTarget, VecDeque<CallId>>,
 }
 
 impl OwnCalls {
@@ -190,16 +190,16 @@ impl OwnCalls {
     }
 
     /// Makes the next batches for a place, if it gets any, contain all calls.
-    pub(crate) fn restart(&mut self, place: Place) {
+    pub(crate) fn restart(&mut self, place: CopyTarget) {
         self.backlogs.remove(&place);
     }
 
-    pub(crate) fn is_up_to_date(&self, place: Place) -> bool {
+    pub(crate) fn is_up_to_date(&self, place: CopyTarget) -> bool {
         self.backlogs.get(&place).is_some_and(VecDeque::is_empty)
     }
 
     /// The next changes for a place, which may be none. The caller fills in the owner and its line.
-    pub(crate) fn next_batch(&mut self, place: Place) -> Batch {
+    pub(crate) fn next_batch(&mut self, place: CopyTarget) -> Batch {
         let mut batch = Batch {
             version: self.version,
             is_first: !self.backlogs.contains_key(&place),
@@ -282,13 +282,13 @@ mod tests {
         let mut own = OwnCalls::default();
         let mut disk = Recovered::default();
         own.save(&id(0), Saved::default());
-        disk.apply(own.next_batch(Place::Disk));
+        disk.apply(own.next_batch(CopyTarget::Disk));
         for call in 0..MAX_BACKLOG {
             own.remove(&id(call));
             own.save(&id(call + 1), Saved::default());
         }
-        disk.apply(own.next_batch(Place::Disk));
+        disk.apply(own.next_batch(CopyTarget::Disk));
         assert!(disk.copies().keys().eq([&id(MAX_BACKLOG)]));
-        assert!(own.is_up_to_date(Place::Disk));
+        assert!(own.is_up_to_date(CopyTarget::Disk));
     }
 }

@@ -4,10 +4,10 @@ use std::cmp::Reverse;
 
 use tandem_model::CallId;
 
-use crate::fates::{Fate, Fates};
 use crate::held::{HeldCopies, Replica};
 use crate::own::{OwnCall, OwnCalls, State};
 use crate::standbys::Standbys;
+use crate::tombstones::{Tombstone, Tombstones};
 use crate::watchdog::Watchdog;
 use crate::{Asker, NoticeKind, Process, Report, Survey};
 
@@ -17,7 +17,7 @@ pub(crate) struct Knowledge<'a> {
     pub(crate) own: &'a OwnCalls,
     pub(crate) standbys: &'a Standbys,
     pub(crate) held: &'a HeldCopies,
-    pub(crate) fates: &'a Fates,
+    pub(crate) tombstones: &'a Tombstones,
     pub(crate) watchdog: &'a Watchdog,
 }
 
@@ -29,9 +29,9 @@ enum Answer {
     Lost,
 }
 
-impl From<Fate> for Answer {
-    fn from(fate: Fate) -> Self {
-        if fate.kind == NoticeKind::Lost {
+impl From<Tombstone> for Answer {
+    fn from(tombstone: Tombstone) -> Self {
+        if tombstone.kind == NoticeKind::Lost {
             Self::Lost
         } else {
             Self::Superseded
@@ -69,8 +69,8 @@ impl Knowledge<'_> {
     /// Only an accepted re-INVITE supersedes an owner, so a standby that is cut off takes nothing away.
     fn answer_owner(&self, id: &CallId, epoch: u32) -> Answer {
         let copy = self.held.latest(id).map(|(_, copy)| copy);
-        match self.fates.after(id, epoch) {
-            Some(fate) => fate.into(),
+        match self.tombstones.after(id, epoch) {
+            Some(tombstone) => tombstone.into(),
             // A restarted node has forgotten its take-overs, but has their calls on its disk.
             None if copy.is_some_and(|copy| copy.supersedes(epoch)) => Answer::Superseded,
             None if self.own.get(id).is_some() || copy.is_some() => Answer::Claimed,
@@ -100,8 +100,8 @@ impl Knowledge<'_> {
                 Answer::Claimed
             };
         }
-        if let Some(fate) = self.fates.after(id, epoch) {
-            return fate.into();
+        if let Some(tombstone) = self.tombstones.after(id, epoch) {
+            return tombstone.into();
         }
         match self.held.latest(id) {
             Some((_, copy)) if copy.supersedes(epoch) => Answer::Superseded,

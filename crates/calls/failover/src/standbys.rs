@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use crate::line::Choice;
 use crate::output::Outputs;
-use crate::own::{OwnCalls, Place};
+use crate::own::{CopyTarget, OwnCalls};
 use crate::{Decision, Members, NodeId, Outgoing, Output, Process, Request, Topic};
 
 /// The most time between two batches while calls last. A standby suspects the owner after two missing ones.
@@ -165,8 +165,10 @@ impl Standbys {
 
     /// The standbys in their order, and then the former ones.
     pub(crate) fn line(&self) -> Vec<NodeId> {
-        let chosen = self.chosen.iter();
-        let fed = chosen.filter(|node| self.feeds.contains_key(node));
+        let fed = self
+            .chosen
+            .iter()
+            .filter(|node| self.feeds.contains_key(node));
         fed.chain(self.former.keys()).copied().collect()
     }
 
@@ -180,8 +182,7 @@ impl Standbys {
             let heard = feed.stored.or(feed.pending);
             heard.is_some_and(|sent| now >= sent.at + gap_limit)
         };
-        let feeds = self.feeds.iter();
-        let overdue = feeds.filter(|(_, feed)| is_overdue(feed));
+        let overdue = self.feeds.iter().filter(|(_, feed)| is_overdue(feed));
         overdue.map(|(node, _)| *node).collect()
     }
 
@@ -219,8 +220,10 @@ impl Standbys {
     }
 
     pub(crate) fn protection(&self, members: &Members) -> Protection {
-        let chosen = self.chosen.iter();
-        let mut working = chosen.filter(|node| !self.failures.contains_key(node));
+        let mut working = self
+            .chosen
+            .iter()
+            .filter(|node| !self.failures.contains_key(node));
         Protection {
             has_standby: working.clone().next().is_some(),
             has_far_standby: working.any(|node| !members.is_near(*node)),
@@ -228,8 +231,10 @@ impl Standbys {
     }
 
     fn working(&self) -> impl Iterator<Item = &Feed> {
-        let feeds = self.feeds.iter();
-        let working = feeds.filter(|(node, _)| !self.failures.contains_key(node));
+        let working = self
+            .feeds
+            .iter()
+            .filter(|(node, _)| !self.failures.contains_key(node));
         working.map(|(_, feed)| feed)
     }
 
@@ -240,7 +245,7 @@ impl Standbys {
 
     fn close_needless_feeds(&mut self, own: &mut OwnCalls) {
         for node in self.fed().collect::<Vec<_>>() {
-            let place = Place::Standby(node);
+            let place = CopyTarget::Standby(node);
             let is_stored = self.feeds[&node].pending.is_none() && own.is_up_to_date(place);
             if own.copied() == 0 && is_stored {
                 // The standby has no copy left, so an idle gateway sends it nothing.
@@ -256,7 +261,7 @@ impl Standbys {
         let Some(feed) = self.feeds.remove(&node) else {
             return;
         };
-        own.restart(Place::Standby(node));
+        own.restart(CopyTarget::Standby(node));
         self.former.insert(node, false);
         self.closed_at = own.next_version();
         let heard_at = feed.stored.map_or(feed.sent_at, |sent| sent.at);
@@ -294,7 +299,7 @@ impl Standbys {
     ) {
         let line = self.line();
         for (&node, feed) in &mut self.feeds {
-            let place = Place::Standby(node);
+            let place = CopyTarget::Standby(node);
             let is_due = !own.is_up_to_date(place) || now >= feed.sent_at + REFRESH_INTERVAL;
             if !is_due || feed.pending.is_some() {
                 continue;

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use tandem_model::CallId;
 
 use crate::held::{Replica, Setback};
-use crate::inquiry::{Failure, OwnerState};
+use crate::probe_round::{Failure, OwnerState};
 use crate::{CallCopy, Config, Members, NodeId};
 
 /// After an outage of this length, calls are reported as lost although their owner may only be cut off.

@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use crate::held::{HeldCopies, Replica};
-use crate::inquiry::{Finding, Inquiry};
 use crate::output::Outputs;
+use crate::probe_round::{Finding, ProbeRound};
 use crate::{Config, Decision, Member, Members, NodeId, Output, Process};
 
 /// How long before the end of `silence_timeout` the witnesses are asked, so that their answers are there in time.
 const HEAD_START: Duration = Duration::from_millis(600);
-/// The least pause between two inquiries about one owner. It grows to a quarter of the outage.
+/// The least pause between two probe rounds about one owner. It grows to a quarter of the outage.
 const MIN_PAUSE: Duration = Duration::from_millis(250);
 /// The longest such pause. A change of any member ends it.
 const MAX_PAUSE: Duration = Duration::from_secs(5);
@@ -19,16 +19,16 @@ const MAX_PAUSE: Duration = Duration::from_secs(5);
 #[derive(Default)]
 pub(crate) struct Watchdog {
     suspects: BTreeMap<Process, Suspect>,
-    inquiries_begun: u64,
+    probe_rounds_begun: u64,
 }
 
 enum Suspect {
-    Asked(Inquiry),
+    Asked(ProbeRound),
     RestsUntil(Instant),
 }
 
 impl Watchdog {
-    /// Begins the inquiries that are due at the node `own`, and returns the findings of those that have ended.
+    /// Begins the probe rounds that are due at the node `own`, and returns the findings of those that have ended.
     pub(crate) fn advance(
         &mut self,
         own: NodeId,
@@ -42,48 +42,57 @@ impl Watchdog {
         let mut findings = Vec::new();
         for replica in held.replicas() {
             let owner = replica.owner();
-            let inquiry = match before.remove(&owner) {
-                Some(Suspect::Asked(inquiry)) if !inquiry.has_expired(now) => inquiry,
+            let probe_round = match before.remove(&owner) {
+                Some(Suspect::Asked(probe_round)) if !probe_round.has_expired(now) => probe_round,
                 Some(Suspect::RestsUntil(until)) if now < until => {
                     self.suspects.insert(owner, Suspect::RestsUntil(until));
                     continue;
                 }
                 _ if !is_overdue(own, replica, members, config, now) => continue,
                 Some(_) | None => {
-                    self.inquiries_begun += 1;
-                    let (inquiry, requests) =
-                        Inquiry::begin(self.inquiries_begun, own, replica, members, config, now);
+                    self.probe_rounds_begun += 1;
+                    let (probe_round, requests) = ProbeRound::begin(
+                        self.probe_rounds_begun,
+                        own,
+                        replica,
+                        members,
+                        config,
+                        now,
+                    );
                     outputs.push_back(Output::Log(Decision::Suspected(owner.node)));
                     outputs.extend(requests.into_iter().map(Box::new).map(Output::Send));
-                    inquiry
+                    probe_round
                 }
             };
-            let suspect = match inquiry.conclude(replica, members, config, now) {
+            let suspect = match probe_round.conclude(replica, members, config, now) {
                 Some(finding) => {
                     findings.push((owner, finding));
                     let pause = (replica.outage(now) / 4).clamp(MIN_PAUSE, MAX_PAUSE);
                     Suspect::RestsUntil(now + pause)
                 }
-                None => Suspect::Asked(inquiry),
+                None => Suspect::Asked(probe_round),
             };
             self.suspects.insert(owner, suspect);
         }
         findings
     }
 
-    /// The open inquiry with this number, and the owner that it is about.
-    pub(crate) fn inquiry(&mut self, number: u64) -> Option<(Process, &mut Inquiry)> {
-        let mut suspects = self.suspects.iter_mut();
-        suspects.find_map(|(owner, suspect)| match suspect {
-            Suspect::Asked(inquiry) if inquiry.number() == number => Some((*owner, inquiry)),
-            Suspect::Asked(_) | Suspect::RestsUntil(_) => None,
-        })
+    /// The open probe round with this number, and the owner that it is about.
+    pub(crate) fn probe_round(&mut self, number: u64) -> Option<(Process, &mut ProbeRound)> {
+        self.suspects
+            .iter_mut()
+            .find_map(|(owner, suspect)| match suspect {
+                Suspect::Asked(probe_round) if probe_round.number() == number => {
+                    Some((*owner, probe_round))
+                }
+                Suspect::Asked(_) | Suspect::RestsUntil(_) => None,
+            })
     }
 
     /// Notes that another standby of an owner has asked this node about it.
     pub(crate) fn note_asker(&mut self, owner: Process, node: NodeId) {
-        if let Some(Suspect::Asked(inquiry)) = self.suspects.get_mut(&owner) {
-            inquiry.note_asker(node);
+        if let Some(Suspect::Asked(probe_round)) = self.suspects.get_mut(&owner) {
+            probe_round.note_asker(node);
         }
     }
 
@@ -106,8 +115,8 @@ impl Watchdog {
             let has_returned = after.is_alive(node);
             let has_left = after.get(node).is_none();
             self.suspects.retain(|_, suspect| match suspect {
-                Suspect::Asked(inquiry) => {
-                    let is_outdated = has_left || (has_returned && inquiry.has_missed(node));
+                Suspect::Asked(probe_round) => {
+                    let is_outdated = has_left || (has_returned && probe_round.has_missed(node));
                     !is_outdated
                 }
                 Suspect::RestsUntil(_) => false,

@@ -30,7 +30,7 @@ use crate::call::{CallContext, LiveCall, failover, ringing, route};
 use crate::command::GatewayCommand;
 use crate::config::GatewayConfig;
 use crate::edge::Edge;
-use crate::login::Origin;
+use crate::login::CallSource;
 use crate::owner::Owner;
 use crate::pending_byes::PendingByes;
 use crate::phones::Phones;
@@ -304,7 +304,7 @@ impl Gateway {
                 });
             }
             Some(Owner::Bye(_)) => {
-                let login_for = |origin: &Origin, response: &Message| {
+                let login_for = |origin: &CallSource, response: &Message| {
                     origin.login_for(response, &self.services, &self.shared)
                 };
                 self.byes

@@ -13,7 +13,7 @@ use crate::services::Services;
 use crate::shared::Shared;
 use crate::sip::next_hop::{host_and_port, is_at_trunk};
 
-impl Origin {
+impl CallSource {
     pub(crate) fn new(trunk: Option<Arc<InboundTrunk>>, peer: IpAddr) -> Self {
         Self { trunk, peer }
     }
@@ -57,7 +57,7 @@ impl Origin {
 
 /// Where an inbound call came from.
 #[derive(Clone)]
-pub(crate) struct Origin {
+pub(crate) struct CallSource {
     trunk: Option<Arc<InboundTrunk>>,
     peer: IpAddr,
 }

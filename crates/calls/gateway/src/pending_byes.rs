@@ -12,7 +12,7 @@ use tandem_sip_proto::{ClientTx, Dialog, DialogClient, DialogRequest, Endpoint, 
 use tokio::sync::oneshot;
 use tracing::Span;
 
-use crate::login::Origin;
+use crate::login::CallSource;
 use crate::owner::Owner;
 use crate::phone_route::PhoneRoute;
 use crate::saved_call::SKIPPED_REQUESTS;
@@ -34,7 +34,7 @@ pub(crate) struct PendingBye {
     call: CallId,
     dialog: Dialog,
     requests: DialogClient,
-    origin: Option<Origin>,
+    origin: Option<CallSource>,
     /// Present if the peer is the phone of an account.
     follower: Option<Box<Follower>>,
     /// Present if the peer has acknowledged the call, and so has no forged address.
@@ -65,7 +65,7 @@ impl PendingBye {
         call: CallId,
         dialog: Dialog,
         requests: DialogClient,
-        origin: Option<Origin>,
+        origin: Option<CallSource>,
         span: Span,
     ) -> Self {
         Self {
@@ -266,7 +266,7 @@ impl PendingByes {
         owner: u64,
         tx: ClientTx,
         response: Message,
-        login_for: impl FnOnce(&Origin, &Message) -> Option<Login>,
+        login_for: impl FnOnce(&CallSource, &Message) -> Option<Login>,
         endpoint: &mut Endpoint,
         now: Instant,
     ) {

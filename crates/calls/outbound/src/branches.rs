@@ -52,11 +52,11 @@ fn binding_groups(
 ) -> Vec<(Option<NodeId>, Vec<u64>)> {
     let mut gateways = nodes.gateways();
     // A gateway outside the call's regions counts as lost: another one calls its phones directly.
-    gateways.retain(|one| residency.allows(one.region.as_ref()));
+    gateways.retain(|gateway| residency.allows(gateway.region.as_ref()));
     let is_alive = |node: &NodeId| {
         gateways
             .iter()
-            .any(|one| one.node == *node && one.state != GatewayState::Away)
+            .any(|gateway| gateway.node == *node && gateway.state != GatewayState::Away)
     };
     let mut bindings = registry.bindings(&phones.account);
     let only = &phones.bindings;

@@ -9,7 +9,7 @@ use tandem_model::ReasonCode;
 use tandem_usage::Denied;
 
 use crate::lines::{LineGateway, Lines};
-use crate::pacing::{Pacer, Rate, Turn};
+use crate::pacing::{Pacer, Permit, Rate};
 use crate::{ChoiceStage, ChosenTrunk, LocalGateway, OutboundRequest, TrunkChooser};
 
 /// How long a call waits for its line to be registered again. A silent gateway is given up after three seconds.
@@ -50,7 +50,7 @@ impl Departures {
         &self,
         request: &OutboundRequest,
         gateway: &LocalGateway,
-    ) -> Result<Option<Turn>, Unplaced> {
+    ) -> Result<Option<Permit>, Unplaced> {
         let Some(rate) = request.rate() else {
             return Ok(None);
         };

@@ -36,7 +36,7 @@ pub(crate) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'
     Ok(OutboundRequest {
         call: CallId::try_new(request.call_id).map_err(|_| "call_id")?,
         rule,
-        owner: CallOwner::from_wire(request.sponsor.unwrap_or_default()).ok_or("sponsor")?,
+        owner: CallOwner::from_wire(request.owner.unwrap_or_default()).ok_or("owner")?,
         dial: Dial {
             trunk_id,
             trunk: decode_trunk(request.trunk).map_err(|_| "trunk")?,

@@ -245,13 +245,15 @@ impl LocalGateway {
 
     /// On a node without a gateway all calls pass, and are checked by the gateway that places them.
     pub(crate) fn check(&self, request: &OutboundRequest) -> Result<(), Denied> {
-        let originate = self.originate.get();
-        originate.map_or(Ok(()), |gateway| gateway.check(request))
+        self.originate
+            .get()
+            .map_or(Ok(()), |gateway| gateway.check(request))
     }
 
     pub(crate) fn check_attempt(&self, request: &OutboundRequest) -> Result<(), Denied> {
-        let originate = self.originate.get();
-        originate.map_or(Ok(()), |gateway| gateway.check_attempt(request))
+        self.originate
+            .get()
+            .map_or(Ok(()), |gateway| gateway.check_attempt(request))
     }
 
     pub(crate) fn record_refusal(&self, request: &OutboundRequest, denied: &Denied) {
@@ -286,7 +288,7 @@ impl LocalGateway {
                 text: text.into(),
             })
         };
-        match self.nodes.pulse().state(Duration::ZERO) {
+        match self.nodes.heartbeat().state(Duration::ZERO) {
             GatewayState::Draining => {
                 no(ReasonCode::GatewaysDraining, "the gateway is shutting down")
             }

@@ -25,8 +25,9 @@ pub enum CallPlaced {
 impl CallPlaced {
     pub(crate) fn of(placed: &Placed) -> Self {
         // A region that only the request prefers may not exist, which is no reason to alert operators.
-        let steps = placed.steps.iter();
-        let regions = steps
+        let regions = placed
+            .steps
+            .iter()
             .filter(|step| step.reason != PlacementReason::Preferred)
             .count();
         match (&placed.outcome, regions) {

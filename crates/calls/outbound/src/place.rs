@@ -155,7 +155,7 @@ impl Outbound {
         only: Option<NodeId>,
     ) -> Placed {
         let mut gateways = self.nodes.gateways();
-        gateways.retain(|one| only.is_none_or(|only| one.node == only));
+        gateways.retain(|gateway| only.is_none_or(|only| gateway.node == only));
         // A refusal is newer than the last heartbeat of that gateway.
         for GatewayView { node, state, .. } in &mut gateways {
             if let Some(found) = tried.get(node) {
@@ -376,8 +376,8 @@ impl Outbound {
             .nodes
             .gateways()
             .into_iter()
-            .filter(|one| one.node != self.nodes.plane().node_id())
-            .filter(|one| one.state != GatewayState::Away);
+            .filter(|gateway| gateway.node != self.nodes.plane().node_id())
+            .filter(|other| other.state != GatewayState::Away);
         let asked = others.map(|one| async move {
             let request = wire::HasPlacedRequest { call_id: call.to_string() };
             let ask = |channel| async { CallsClient::new(channel).has_placed(request).await };

@@ -21,7 +21,7 @@ pub(crate) fn request(request: &OutboundRequest) -> wire::PlaceRequest {
     let millis = |span: Duration| u64::try_from(span.as_millis()).unwrap_or(u64::MAX);
     let phones = dial.phones.as_ref();
     wire::PlaceRequest {
-        sponsor: Some(request.owner.to_wire()),
+        owner: Some(request.owner.to_wire()),
         call_id: request.call.to_string(),
         trunk_id: dial
             .trunk_id

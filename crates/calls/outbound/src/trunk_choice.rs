@@ -16,7 +16,7 @@ use tandem_model::{OutboundTrunk, ReasonCode};
 use tandem_usage::Denied;
 
 use crate::lines::Lines;
-use crate::pacing::{Pacer, Rate, Turn};
+use crate::pacing::{Pacer, Permit, Rate};
 use crate::{OutboundRequest, TrunkHealth};
 
 /// A trunk is below its rate if a call gets its turn within this time.
@@ -43,7 +43,7 @@ pub struct ChosenTrunk {
     /// The request with that trunk.
     pub request: OutboundRequest,
     /// The turn at a trunk with a rate.
-    pub turn: Option<Turn>,
+    pub turn: Option<Permit>,
 }
 
 /// Chooses among the trunks that a call has not tried.
@@ -210,7 +210,10 @@ impl TrunkChooser {
             !would_wait && gateways.iter().filter(is_ready).any(serves)
         } else {
             let own = self.nodes.plane().node_id();
-            if gateways.iter().any(|one| one.node == own && !serves(one)) {
+            if gateways
+                .iter()
+                .any(|gateway| gateway.node == own && !serves(gateway))
+            {
                 return None;
             }
             self.lines.may_call_here(&trunk.id)
@@ -241,8 +244,9 @@ impl TrunkChooser {
             ChoiceStage::FirstAttempt => FIRST_ATTEMPT_WAIT,
             ChoiceStage::Placement | ChoiceStage::Failover => Duration::MAX,
         };
-        let turns = candidates.iter();
-        let turns = turns.map(|candidate| self.take_turn(candidate, stage, max_wait).boxed());
+        let turns = candidates
+            .iter()
+            .map(|candidate| self.take_turn(candidate, stage, max_wait).boxed());
         // Dropping the other futures leaves their queues.
         select_ok(turns).await.map(|(chosen, _)| chosen)
     }

@@ -118,7 +118,7 @@ impl TrunkHealth {
                 TargetHealth::Down => failed.breaker.note_probe(false),
             }
         }
-        instruments::failing_trunks(all.values().filter(|one| one.breaker.is_open()).count());
+        instruments::failing_trunks(all.values().filter(|value| value.breaker.is_open()).count());
         let silent = all.iter().filter(|(_, one)| one.breaker.wants_probes());
         silent.map(|(id, _)| id.clone()).collect()
     }

@@ -36,7 +36,7 @@ pub struct Binding {
 pub struct ContactTexts(Box<str>);
 
 impl ContactTexts {
-    /// The limit for all texts together. URIs with push tokens (RFC 8599) have some 500 octets.
+    /// The limit for all texts together. URIs with push tokens (RFC 8599) have some 500 bytes.
     const MAX_OCTETS: usize = 2048;
 
     /// Returns `None` if the texts are too long, or contain control characters other than tabs.

@@ -62,7 +62,7 @@ impl Package {
                 presence
                     .dialogs
                     .iter()
-                    .map(|one| (one.id, one.role, one.state))
+                    .map(|dialog| (dialog.id, dialog.role, dialog.state))
                     .collect(),
             ),
             Self::Presence => State::Presence {

@@ -156,7 +156,7 @@ impl Record {
         for binding in self
             .bindings
             .iter_mut()
-            .filter(|one| !one.is_removed && is_over(one))
+            .filter(|binding| !binding.is_removed && is_over(binding))
         {
             binding.is_removed = true;
             has_changed = true;

@@ -8,7 +8,7 @@ use tandem_sip_proto::{Flow, HeaderName, Message, NameAddr, RefusedNetworks, Rpo
 use crate::time::after;
 use crate::{Binding, ContactTexts, Refusal, hash};
 
-/// The octets of `User-Agent` that a binding keeps.
+/// The bytes of `User-Agent` that a binding keeps.
 const USER_AGENT_OCTETS: usize = 48;
 /// `Flow-Timer` for UDP and for connections, in seconds (RFC 5626 §4.4).
 const FLOW_TIMERS_S: (&str, &str) = ("25", "120");

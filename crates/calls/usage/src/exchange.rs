@@ -157,8 +157,8 @@ impl Usage {
         let members = plane.status().members.into_keys();
         let others = members.filter(|node| *node != plane.node_id());
         let reachable = others.filter_map(|node| {
-            let (pulse, age) = self.nodes.pulse_of(node)?;
-            (age < HEARTBEAT_EXPIRY).then_some((node, pulse.incarnation))
+            let (heartbeat, age) = self.nodes.heartbeat_of(node)?;
+            (age < HEARTBEAT_EXPIRY).then_some((node, heartbeat.incarnation))
         });
         reachable.collect()
     }

@@ -8,10 +8,10 @@ use crate::ledger::Report;
 /// Skips kinds of owners that only a later release knows.
 pub(crate) fn report(report: wire::UsageReport) -> Report {
     let counts = report.counts.into_iter().filter_map(|sent| {
-        let owner = match sent.payer? {
-            usage_count::Payer::TrunkId(id) => QuotaOwner::Trunk(TrunkId::try_new(id).ok()?),
-            usage_count::Payer::Key(key) => QuotaOwner::Key(key.into()),
-            usage_count::Payer::AccountId(id) => QuotaOwner::Account(AccountId::try_new(id).ok()?),
+        let owner = match sent.owner? {
+            usage_count::Owner::TrunkId(id) => QuotaOwner::Trunk(TrunkId::try_new(id).ok()?),
+            usage_count::Owner::Key(key) => QuotaOwner::Key(key.into()),
+            usage_count::Owner::AccountId(id) => QuotaOwner::Account(AccountId::try_new(id).ok()?),
         };
         let count = Count {
             version: sent.version,

@@ -38,8 +38,8 @@ mod tests {
     #[test]
     fn only_new_restarted_and_missed_nodes_lack_counts() {
         let processes = |nodes: &[(NodeId, u64)]| -> Processes {
-            let nodes = nodes.iter();
             nodes
+                .iter()
                 .map(|(node, run)| (*node, Incarnation(*run)))
                 .collect()
         };

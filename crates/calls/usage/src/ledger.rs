@@ -214,8 +214,9 @@ impl Ledger {
 
     /// Pairs of an owner's stored name and a destination.
     pub(crate) fn destinations(&self) -> impl Iterator<Item = (&str, &str)> {
-        let keys = self.destinations.iter();
-        keys.flat_map(|(key, known)| known.iter().map(move |one| (&**key, &**one)))
+        self.destinations
+            .iter()
+            .flat_map(|(key, known)| known.iter().map(move |one| (&**key, &**one)))
     }
 
     /// Stores the parts of a report that are newer than the known ones.

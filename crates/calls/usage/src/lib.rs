@@ -124,7 +124,7 @@ impl Usage {
         {
             return;
         }
-        tracing::info!(payer = %owner, destination, %call, "the first call to a destination");
+        tracing::info!(owner = %owner, destination, %call, "the first call to a destination");
         let label = match owner {
             QuotaOwner::Key(key) => key,
             // A series for each account would be too many.

@@ -10,9 +10,9 @@ use crate::CallOwner;
 impl CallOwner {
     /// The message for another node.
     #[must_use]
-    pub fn to_wire(&self) -> wire::Sponsor {
+    pub fn to_wire(&self) -> wire::CallOwner {
         let quota = self.limits.quota;
-        wire::Sponsor {
+        wire::CallOwner {
             key: self.key.to_string(),
             account_id: self
                 .account
@@ -32,7 +32,7 @@ impl CallOwner {
 
     /// Reads the output of [`Self::to_wire`]; `None` if it is malformed.
     #[must_use]
-    pub fn from_wire(owner: wire::Sponsor) -> Option<Self> {
+    pub fn from_wire(owner: wire::CallOwner) -> Option<Self> {
         Some(Self {
             key: owner.key.into(),
             account: AccountId::try_new(owner.account_id).ok(),
@@ -60,6 +60,6 @@ impl CallOwner {
     /// Decodes the output of [`Self::encode`]; `None` if it is malformed.
     #[must_use]
     pub fn decode(bytes: Bytes) -> Option<Self> {
-        Self::from_wire(wire::Sponsor::decode(bytes).ok()?)
+        Self::from_wire(wire::CallOwner::decode(bytes).ok()?)
     }
 }

@@ -8,10 +8,10 @@ pub(crate) fn report(report: Report) -> wire::UsageReport {
         .counts
         .into_iter()
         .map(|(owner, node, count)| wire::UsageCount {
-            payer: Some(match owner {
-                QuotaOwner::Trunk(id) => usage_count::Payer::TrunkId(id.to_string()),
-                QuotaOwner::Key(key) => usage_count::Payer::Key(key.into()),
-                QuotaOwner::Account(id) => usage_count::Payer::AccountId(id.to_string()),
+            owner: Some(match owner {
+                QuotaOwner::Trunk(id) => usage_count::Owner::TrunkId(id.to_string()),
+                QuotaOwner::Key(key) => usage_count::Owner::Key(key.into()),
+                QuotaOwner::Account(id) => usage_count::Owner::AccountId(id.to_string()),
             }),
             node,
             version: count.version,

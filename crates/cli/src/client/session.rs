@@ -77,8 +77,10 @@ fn renew(url: &str, session: &Session) -> Result<Session, ClientError> {
         let name = &session.name;
         ClientError::SignedOut(format!("the session of {name} has expired: {cause}"))
     };
-    let refresh_token = session.refresh_token.as_ref();
-    let refresh_token = refresh_token.ok_or_else(|| ended("it has no refresh token"))?;
+    let refresh_token = session
+        .refresh_token
+        .as_ref()
+        .ok_or_else(|| ended("it has no refresh token"))?;
     let request = json!({ "refresh_token": refresh_token });
     match Client::anonymous(url)?.sign_in_step::<Issued>("refresh", &request) {
         Ok(issued) => Ok(issued.to_session()),

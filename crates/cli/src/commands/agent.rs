@@ -5,7 +5,7 @@ use std::io::Write;
 use tandem_wire::admin::{AgentWorker, ListAgentsRequest};
 use tandem_wire::livekit::{Job, JobState};
 
-use crate::Fault;
+use crate::CliError;
 use crate::client::{Received, field, methods};
 use crate::output::table::{Cell, Column};
 use crate::view::View;
@@ -40,7 +40,7 @@ pub enum AgentCommand {
     Jobs(View),
 }
 
-pub(crate) fn run(command: &AgentCommand, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(command: &AgentCommand, out: &mut dyn Write) -> Result<(), CliError> {
     match command {
         AgentCommand::List(view) => view.show_with(
             || workers(view),
@@ -55,14 +55,14 @@ pub(crate) fn run(command: &AgentCommand, out: &mut dyn Write) -> Result<(), Fau
     }
 }
 
-fn workers(view: &View) -> Result<Received<Vec<Received<AgentWorker>>>, Fault> {
+fn workers(view: &View) -> Result<Received<Vec<Received<AgentWorker>>>, CliError> {
     let all = view
         .client()?
         .call(&methods::LIST_AGENTS, &ListAgentsRequest::default())?;
     Ok(Received::list("workers", field!(all.workers).into_items()))
 }
 
-fn jobs(view: &View) -> Result<Received<Vec<Received<Job>>>, Fault> {
+fn jobs(view: &View) -> Result<Received<Vec<Received<Job>>>, CliError> {
     let all = view
         .client()?
         .call(&methods::LIST_AGENTS, &ListAgentsRequest::default())?;

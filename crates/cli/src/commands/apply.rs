@@ -7,7 +7,7 @@ use clap::Args;
 use serde_json::json;
 use tandem_wire::admin::{ApplyRequest, ApplyResponse};
 
-use crate::Fault;
+use crate::CliError;
 use crate::args::Common;
 use crate::client::{Client, ClientError, methods, to_json};
 use crate::files::test_files::TestFiles;
@@ -66,7 +66,7 @@ fn expectation(text: &str) -> Result<Expectation, &'static str> {
     }
 }
 
-pub(crate) fn run(args: &ApplyArgs, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(args: &ApplyArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let client = Client::new(&args.common.connection)?;
     // The revision is fetched before the files are read, so that only one of two overlapping commands succeeds.
     let expected = expected_revision(args, &client);
@@ -98,20 +98,20 @@ pub(crate) fn run(args: &ApplyArgs, out: &mut dyn Write) -> Result<(), Fault> {
         for warning in response
             .warnings
             .iter()
-            .filter_map(|one| loaded.mistake(one))
+            .filter_map(|warning| loaded.mistake(warning))
         {
             Style::Warn.report("warning", warning);
         }
         plan::render(&response.changes) + &conclusion(&response)
     })?;
     if args.exit_code && !response.changes.is_empty() {
-        Err(Fault::Difference)
+        Err(CliError::Difference)
     } else {
         Ok(())
     }
 }
 
-fn expected_revision(args: &ApplyArgs, client: &Client) -> Result<Option<u64>, Fault> {
+fn expected_revision(args: &ApplyArgs, client: &Client) -> Result<Option<u64>, CliError> {
     match args.expect {
         Some(Expectation::Revision(revision)) => Ok(Some(revision)),
         None if !args.dry_run => {
@@ -126,10 +126,10 @@ fn expected_revision(args: &ApplyArgs, client: &Client) -> Result<Option<u64>, F
     }
 }
 
-fn explained(error: ClientError, loaded: &Loaded) -> Fault {
+fn explained(error: ClientError, loaded: &Loaded) -> CliError {
     if let ClientError::Refused { code, meta, .. } = &error {
         if let Some(count) = meta.get("deletions") {
-            return Fault::new(
+            return CliError::new(
                 format!(
                     "--prune would delete {count} of the cluster's objects, so nothing was applied"
                 ),
@@ -137,7 +137,7 @@ fn explained(error: ClientError, loaded: &Loaded) -> Fault {
             );
         }
         if let Some(revision) = meta.get("revision").filter(|_| code == "aborted") {
-            return Fault::conflict(
+            return CliError::conflict(
                 format!(
                     "conflict: the cluster is at revision {revision}, not the expected one, so nothing was applied"
                 ),
@@ -147,13 +147,13 @@ fn explained(error: ClientError, loaded: &Loaded) -> Fault {
     }
     if matches!(error, ClientError::NotTwirp { status: 413, .. }) {
         let remedy = "apply the files in parts, or raise http.max_body_bytes of all nodes";
-        return Fault::new("the files are too large for one request", remedy);
+        return CliError::new("the files are too large for one request", remedy);
     }
     // The change may or may not have been applied. Repeating it is safe in both cases.
     if matches!(error, ClientError::Unreachable { .. }) {
         let remedy =
             "repeat the command at a running node: a change is applied completely or not at all";
-        return Fault::new(error.to_string(), remedy);
+        return CliError::new(error.to_string(), remedy);
     }
     loaded.locate(error)
 }

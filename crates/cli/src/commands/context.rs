@@ -6,7 +6,7 @@ use clap::{Args, Subcommand};
 use serde::Serialize;
 use serde_json::json;
 
-use crate::Fault;
+use crate::CliError;
 use crate::args::Common;
 use crate::client::base_url;
 use crate::client::connection::overriding_variable;
@@ -54,13 +54,13 @@ pub struct NameArgs {
     output: Output,
 }
 
-impl From<ContextError> for Fault {
+impl From<ContextError> for CliError {
     fn from(error: ContextError) -> Self {
         Self::Client(error.into())
     }
 }
 
-pub(crate) fn run(command: &ContextCommand, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(command: &ContextCommand, out: &mut dyn Write) -> Result<(), CliError> {
     let is_read = matches!(
         command,
         ContextCommand::List(_) | ContextCommand::Current(_)
@@ -71,7 +71,7 @@ pub(crate) fn run(command: &ContextCommand, out: &mut dyn Write) -> Result<(), F
         ContextCommand::List(output) => return list(&contexts, output, out),
         ContextCommand::Current(output) => {
             let none = || {
-                Fault::new(
+                CliError::new(
                     "no context is current",
                     "run `tandem context add NAME` or `tandem context use NAME`",
                 )
@@ -126,7 +126,7 @@ struct ListedContext {
     person: Option<String>,
 }
 
-fn list(contexts: &Contexts, output: &Output, out: &mut dyn Write) -> Result<(), Fault> {
+fn list(contexts: &Contexts, output: &Output, out: &mut dyn Write) -> Result<(), CliError> {
     let items: Vec<_> = contexts
         .by_name
         .iter()

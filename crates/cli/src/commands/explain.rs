@@ -6,7 +6,7 @@ use std::net::IpAddr;
 
 use tandem_wire::admin::{Candidate, ExplainRequest, ExplainResponse};
 
-use crate::Fault;
+use crate::CliError;
 use crate::args::Common;
 use crate::client::{Client, Received, methods, to_json};
 use crate::files::draft_args::DraftArgs;
@@ -77,7 +77,7 @@ pub struct ExplainArgs {
     common: Common,
 }
 
-pub(crate) fn run(args: &ExplainArgs, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(args: &ExplainArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let request = ExplainRequest {
         call_id: args.call.clone().unwrap_or_default(),
         from: args.from.clone().unwrap_or_default(),
@@ -100,12 +100,12 @@ pub(crate) fn run(args: &ExplainArgs, out: &mut dyn Write) -> Result<(), Fault> 
     })
 }
 
-fn headers(given: &[String]) -> Result<BTreeMap<String, String>, Fault> {
+fn headers(given: &[String]) -> Result<BTreeMap<String, String>, CliError> {
     let mut headers = BTreeMap::<String, String>::new();
     for header in given {
         let Some((name, value)) = header.split_once(':') else {
             let text = format!("{header:?} is not a header: write \"Name: value\"");
-            return Err(Fault::Input(text));
+            return Err(CliError::Input(text));
         };
         // A repeated field equals one field with a list of values (RFC 3261 §7.3.1).
         let values = headers.entry(name.trim().to_owned()).or_default();

@@ -13,7 +13,7 @@ use crate::args::Common;
 use crate::client::{Client, methods};
 use crate::output::{Format, Output, show, yaml};
 use crate::progress::Progress;
-use crate::{Fault, files};
+use crate::{CliError, files};
 
 /// Arguments of `export`.
 #[derive(Debug, Args)]
@@ -35,7 +35,7 @@ pub(crate) struct ExportTarget {
     force: bool,
 }
 
-pub(crate) fn run(args: &ExportArgs, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(args: &ExportArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let client = Client::new(&args.common.connection)?;
     let response = Progress::during("exporting", || {
         client.call(&methods::EXPORT, &ExportRequest::default())
@@ -51,7 +51,7 @@ impl ExportTarget {
         mut document: Value,
         output: &Output,
         out: &mut dyn Write,
-    ) -> Result<(), Fault> {
+    ) -> Result<(), CliError> {
         let Some(dir) = &self.dir else {
             return show(output, &document, out, yaml::to_string);
         };
@@ -64,7 +64,7 @@ impl ExportTarget {
         // All paths are checked before the first write, so that a refusal leaves no partial export.
         if let Some(path) = paths.iter().find(|path| !self.force && path.exists()) {
             let problem = format!("{} exists already", path.display());
-            return Err(Fault::new(
+            return Err(CliError::new(
                 problem,
                 "name another folder, or add --force to overwrite it",
             ));
@@ -90,7 +90,7 @@ impl ExportTarget {
     }
 }
 
-pub(crate) fn unwritable(path: &Path, error: &io::Error) -> Fault {
+pub(crate) fn unwritable(path: &Path, error: &io::Error) -> CliError {
     let problem = format!("{} cannot be written: {error}", path.display());
-    Fault::new(problem, "name a writable folder with free space")
+    CliError::new(problem, "name a writable folder with free space")
 }

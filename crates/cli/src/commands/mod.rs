@@ -36,7 +36,7 @@ pub use self::import::CheckObjects;
 pub use self::recording::{RecordingCommand, save_recording};
 pub use self::vault::VaultCommand;
 pub use self::version::VersionArgs;
-use crate::Fault;
+use crate::CliError;
 use crate::args::Common;
 use crate::view::View;
 
@@ -70,7 +70,7 @@ pub enum TelephonyCommand {
     /// Search, export, show, place, transfer, end and erase calls
     #[command(subcommand)]
     Call(call::CallCommand),
-    /// Show the figures of ended calls, such as ASR, ACD and MOS, by trunk or another group
+    /// Show the statistics of ended calls, such as ASR, ACD and MOS, by trunk or another group
     Stats(stats::StatsArgs),
     /// List, open and close rooms
     #[command(subcommand)]
@@ -134,8 +134,8 @@ impl TelephonyCommand {
     /// Runs the command, and writes its result to `out`.
     ///
     /// # Errors
-    /// [`Fault`] if the input is unusable, or if the node refuses or does not answer.
-    pub fn run(self, out: &mut dyn Write) -> Result<(), Fault> {
+    /// [`CliError`] if the input is unusable, or if the node refuses or does not answer.
+    pub fn run(self, out: &mut dyn Write) -> Result<(), CliError> {
         match self {
             Self::Usage(view) => usage::run(&view, out),
             Self::Agent(command) => agent::run(&command, out),
@@ -161,8 +161,8 @@ impl AdminCommand {
     /// Runs the command, and writes its result to `out`. Only `import` uses `check_objects`.
     ///
     /// # Errors
-    /// [`Fault`] if the input is unusable, or if the node refuses or does not answer.
-    pub fn run(self, check_objects: CheckObjects, out: &mut dyn Write) -> Result<(), Fault> {
+    /// [`CliError`] if the input is unusable, or if the node refuses or does not answer.
+    pub fn run(self, check_objects: CheckObjects, out: &mut dyn Write) -> Result<(), CliError> {
         match self {
             Self::History(args) => history::list::run(&args, out),
             Self::Get(args) => history::get::run(&args, out),

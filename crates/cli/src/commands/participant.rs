@@ -10,7 +10,7 @@ use tandem_wire::livekit::{
 };
 
 use super::room;
-use crate::Fault;
+use crate::CliError;
 use crate::age::from_unix_seconds;
 use crate::args::Common;
 use crate::client::{Client, ClientError, Received, field, methods};
@@ -129,7 +129,7 @@ impl Participant {
         }
     }
 
-    fn get(&self, common: &Common) -> Result<Received<ParticipantInfo>, Fault> {
+    fn get(&self, common: &Common) -> Result<Received<ParticipantInfo>, CliError> {
         Ok(self
             .client(common)?
             .call(&methods::GET_PARTICIPANT, &self.to_wire())?)
@@ -142,14 +142,14 @@ impl Target {
     }
 
     /// Shows a response. For people, `done` says what happened.
-    fn show(&self, done: &str, response: &Value, out: &mut dyn Write) -> Result<(), Fault> {
+    fn show(&self, done: &str, response: &Value, out: &mut dyn Write) -> Result<(), CliError> {
         show(&self.common.output, response, out, |_| {
             format!("{done} {}\n", self.participant.identity)
         })
     }
 
     /// Mutes or unmutes each audio track, and returns these tracks.
-    fn set_muted(&self, muted: bool) -> Result<Value, Fault> {
+    fn set_muted(&self, muted: bool) -> Result<Value, CliError> {
         let info = self.participant.get(&self.common)?;
         let mut tracks = Vec::new();
         for track in field!(info.tracks).into_items() {
@@ -170,7 +170,7 @@ impl Target {
         }
         if tracks.is_empty() {
             let problem = format!("{} publishes no audio", self.participant.identity);
-            return Err(Fault::new(
+            return Err(CliError::new(
                 problem,
                 "try again when `tandem participant list` shows its track",
             ));
@@ -178,7 +178,7 @@ impl Target {
         Ok(Received::list("tracks", tracks).into_json())
     }
 
-    fn move_to(&self, destination: &str, out: &mut dyn Write) -> Result<(), Fault> {
+    fn move_to(&self, destination: &str, out: &mut dyn Write) -> Result<(), CliError> {
         let Participant { identity, room } = &self.participant;
         let request = MoveParticipantRequest {
             room: room.clone(),
@@ -191,7 +191,7 @@ impl Target {
     }
 }
 
-pub(crate) fn run(command: &ParticipantCommand, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(command: &ParticipantCommand, out: &mut dyn Write) -> Result<(), CliError> {
     match command {
         ParticipantCommand::List { name, room, view } => list(
             name.as_deref().or(room.as_deref()).unwrap_or_default(),
@@ -236,7 +236,7 @@ pub(crate) fn run(command: &ParticipantCommand, out: &mut dyn Write) -> Result<(
     }
 }
 
-fn list(name: &str, view: &View, out: &mut dyn Write) -> Result<(), Fault> {
+fn list(name: &str, view: &View, out: &mut dyn Write) -> Result<(), CliError> {
     // The API lists an unknown room as empty, which would hide a typing error. A watched room may open later.
     if !view.watch {
         room::get(view, name)?;

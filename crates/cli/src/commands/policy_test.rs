@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use serde_json::{Value, json};
 use tandem_wire::admin::{PolicyTests, RunPolicyTestsResponse};
 
-use crate::Fault;
+use crate::CliError;
 use crate::args::Common;
 use crate::client::{Client, Received, methods};
 use crate::files::draft_args::DraftArgs;
@@ -38,7 +38,7 @@ pub struct TestArgs {
     common: Common,
 }
 
-pub(crate) fn run(args: &TestArgs, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(args: &TestArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let client = Client::new(&args.common.connection)?;
     let output = &args.common.output;
     if args.require_none {
@@ -55,7 +55,7 @@ pub(crate) fn run(args: &TestArgs, out: &mut dyn Write) -> Result<(), Fault> {
     let report = args
         .draft
         .call(&client, &methods::RUN_POLICY_TESTS, request.clone())
-        .map_err(|fault| files.locate(fault))?;
+        .map_err(|error| files.locate(error))?;
     let has_passed = report.results.iter().all(|result| result.passed);
     if args.require && has_passed {
         client.call_with_json(&methods::REQUIRE_POLICY_TESTS, &request)?;
@@ -74,7 +74,7 @@ pub(crate) fn run(args: &TestArgs, out: &mut dyn Write) -> Result<(), Fault> {
     if has_passed {
         Ok(())
     } else {
-        Err(Fault::Difference)
+        Err(CliError::Difference)
     }
 }
 

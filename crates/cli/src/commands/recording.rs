@@ -17,7 +17,7 @@ use crate::output::table::{Cell, Column, plain};
 use crate::output::{Output, show};
 use crate::progress::Progress;
 use crate::view::View;
-use crate::{Fault, private_files};
+use crate::{CliError, private_files};
 
 const COLUMNS: &[Column<Received<EgressInfo>>] = &[
     ("ID", |info| Cell::text(&info.egress_id)),
@@ -93,8 +93,8 @@ impl RecordingCommand {
     /// Runs the command, and writes its result to `out`.
     ///
     /// # Errors
-    /// [`Fault`] if the node refuses or does not answer.
-    pub fn run(&self, out: &mut dyn Write) -> Result<(), Fault> {
+    /// [`CliError`] if the node refuses or does not answer.
+    pub fn run(&self, out: &mut dyn Write) -> Result<(), CliError> {
         match self {
             Self::List {
                 room,
@@ -165,7 +165,7 @@ fn change<Req: Serialize>(
     method: &Method<Req, EgressInfo>,
     request: &Req,
     out: &mut dyn Write,
-) -> Result<(), Fault> {
+) -> Result<(), CliError> {
     let info = Client::new(&common.connection)?.call(method, request)?;
     show(&common.output, info.json(), out, |_| {
         render(&common.output, std::slice::from_ref(&info))
@@ -210,14 +210,14 @@ fn status(info: &Received<EgressInfo>) -> String {
 /// Writes a new file that only its owner can read, and removes it if that fails.
 ///
 /// # Errors
-/// [`Fault`] if the file exists or cannot be created, or the one that `write` returns.
+/// [`CliError`] if the file exists or cannot be created, or the one that `write` returns.
 pub fn save_recording(
     path: &Path,
-    write: impl FnOnce(&mut File) -> Result<(), Fault>,
-) -> Result<(), Fault> {
+    write: impl FnOnce(&mut File) -> Result<(), CliError>,
+) -> Result<(), CliError> {
     private_files::restrict_new_files();
     let mut file = File::create_new(path).map_err(|error| {
-        Fault::Input(format!("{}: {error}: choose another name", path.display()))
+        CliError::Input(format!("{}: {error}: choose another name", path.display()))
     })?;
     let _progress = Progress::start("saving the recording");
     write(&mut file).inspect_err(|_| drop(fs::remove_file(path)))

@@ -8,7 +8,7 @@ use tandem_wire::admin::{
     ListCountryRoutesRequest, PlacementStep, SetCountryRouteRequest,
 };
 
-use crate::Fault;
+use crate::CliError;
 use crate::args::{Common, WriteArgs};
 use crate::client::{Client, methods};
 use crate::names::Named;
@@ -122,7 +122,7 @@ pub struct RouteDeleteArgs {
     pub write: WriteArgs,
 }
 
-pub(crate) fn run(command: &RegionCommand, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(command: &RegionCommand, out: &mut dyn Write) -> Result<(), CliError> {
     match command {
         RegionCommand::Route(RouteCommand::Set(args)) => set(args, out),
         RegionCommand::Route(RouteCommand::List(view)) => view.show(
@@ -136,7 +136,7 @@ pub(crate) fn run(command: &RegionCommand, out: &mut dyn Write) -> Result<(), Fa
     }
 }
 
-fn set(args: &RouteSetArgs, out: &mut dyn Write) -> Result<(), Fault> {
+fn set(args: &RouteSetArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let policy = if args.never_leave {
         "never_leave"
     } else {
@@ -156,7 +156,7 @@ fn set(args: &RouteSetArgs, out: &mut dyn Write) -> Result<(), Fault> {
     })
 }
 
-fn delete(args: &RouteDeleteArgs, out: &mut dyn Write) -> Result<(), Fault> {
+fn delete(args: &RouteDeleteArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let client = args.write.client()?;
     args.countries.iter().try_for_each(|country| {
         let request = DeleteCountryRouteRequest {
@@ -171,7 +171,7 @@ fn delete(args: &RouteDeleteArgs, out: &mut dyn Write) -> Result<(), Fault> {
 
 /// Shows the chosen gateway or the reason for none, then tables of the call's parts and of the gateways that were
 /// considered.
-fn explain(args: &PlacementArgs, out: &mut dyn Write) -> Result<(), Fault> {
+fn explain(args: &PlacementArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let request = ExplainPlacementRequest {
         country: args.country.clone(),
         region: args.region.clone(),

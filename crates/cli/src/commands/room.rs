@@ -9,7 +9,7 @@ use tandem_wire::livekit::{
     UpdateRoomMetadataRequest,
 };
 
-use crate::Fault;
+use crate::CliError;
 use crate::age::{from_unix_seconds, parse_duration};
 use crate::args::Common;
 use crate::client::{Client, Received, field, methods, to_json};
@@ -108,7 +108,7 @@ fn seconds(text: &str) -> Result<u32, String> {
     u32::try_from(duration.as_secs()).map_err(|_| format!("write at most {} seconds", u32::MAX))
 }
 
-pub(crate) fn run(command: &RoomCommand, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(command: &RoomCommand, out: &mut dyn Write) -> Result<(), CliError> {
     match command {
         RoomCommand::List { names, view } => {
             let request = ListRoomsRequest {
@@ -169,7 +169,7 @@ impl CreateArgs {
 }
 
 /// The API has no method for a single room, so this lists by name.
-pub(super) fn get(view: &View, name: &str) -> Result<Received<Room>, Fault> {
+pub(super) fn get(view: &View, name: &str) -> Result<Received<Room>, CliError> {
     let request = ListRoomsRequest {
         names: vec![name.to_owned()],
     };
@@ -178,10 +178,10 @@ pub(super) fn get(view: &View, name: &str) -> Result<Received<Room>, Fault> {
         .into_items()
         .into_iter()
         .next()
-        .ok_or_else(|| Fault::not_found(format!("no room {name:?} is open"), "room list"))
+        .ok_or_else(|| CliError::not_found(format!("no room {name:?} is open"), "room list"))
 }
 
-fn show_room(output: &Output, room: &Received<Room>, out: &mut dyn Write) -> Result<(), Fault> {
+fn show_room(output: &Output, room: &Received<Room>, out: &mut dyn Write) -> Result<(), CliError> {
     show(output, room.json(), out, |_| {
         output.table(COLUMNS, WIDE, std::slice::from_ref(&**room))
     })

@@ -10,7 +10,7 @@ use tandem_wire::livekit::sip_dispatch_rule::Rule;
 use tandem_wire::livekit::{ListSipDispatchRuleRequest, SipDispatchRuleInfo};
 
 use super::resource::{Resource, ResourceCommand};
-use crate::Fault;
+use crate::CliError;
 use crate::client::methods;
 use crate::input::{agents, list, map, pair};
 use crate::names::Named;
@@ -137,7 +137,7 @@ fn room_config<S: Serializer>(names: &[String], serializer: S) -> Result<S::Ok, 
         .serialize(serializer)
 }
 
-pub(crate) fn run(command: RuleCommand, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(command: RuleCommand, out: &mut dyn Write) -> Result<(), CliError> {
     RULE.run(
         command,
         |ids, filter, view, out| list_rules(ids, &filter, view, out),
@@ -150,7 +150,7 @@ fn list_rules(
     filter: &RuleFilter,
     view: &View,
     out: &mut dyn Write,
-) -> Result<(), Fault> {
+) -> Result<(), CliError> {
     let request = ListSipDispatchRuleRequest {
         dispatch_rule_ids: ids,
         trunk_ids: Named::INBOUND_TRUNK.ids(&view.common.connection, &filter.trunk_ids)?,

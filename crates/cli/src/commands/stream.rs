@@ -5,7 +5,7 @@ use std::io::Write;
 use clap::{Args, Subcommand};
 use tandem_wire::admin::{AddStreamRequest, ListStreamsRequest, MediaStream, RemoveStreamRequest};
 
-use crate::Fault;
+use crate::CliError;
 use crate::args::Common;
 use crate::client::{Client, methods};
 use crate::input::pair;
@@ -87,7 +87,7 @@ pub struct Target {
     common: Common,
 }
 
-pub(crate) fn run(command: StreamCommand, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(command: StreamCommand, out: &mut dyn Write) -> Result<(), CliError> {
     match command {
         StreamCommand::Add(args) => add(args, out),
         StreamCommand::List { room, view } => {
@@ -107,7 +107,7 @@ pub(crate) fn run(command: StreamCommand, out: &mut dyn Write) -> Result<(), Fau
     }
 }
 
-fn add(args: AddArgs, out: &mut dyn Write) -> Result<(), Fault> {
+fn add(args: AddArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let Target { room, call, common } = args.target;
     let client = Client::for_room(&common.connection, &room)?;
     let request = AddStreamRequest {
@@ -129,7 +129,7 @@ fn add(args: AddArgs, out: &mut dyn Write) -> Result<(), Fault> {
     })
 }
 
-fn remove(name: String, target: Target, out: &mut dyn Write) -> Result<(), Fault> {
+fn remove(name: String, target: Target, out: &mut dyn Write) -> Result<(), CliError> {
     let Target { room, call, common } = target;
     let client = Client::for_room(&common.connection, &room)?;
     let request = RemoveStreamRequest {

@@ -7,7 +7,7 @@ use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 use tandem_model::{AllowedDestinations, InvalidDestination};
 
-use crate::Fault;
+use crate::CliError;
 use crate::age::{from_unix_seconds, parse_duration};
 use crate::args::Common;
 use crate::client::token::sign_claims;
@@ -89,29 +89,29 @@ struct Grants {
 pub(crate) fn run(
     TokenCommand::Create(args): &TokenCommand,
     out: &mut dyn Write,
-) -> Result<(), Fault> {
+) -> Result<(), CliError> {
     let mut claims = args.claims()?;
     let context = args.common.connection.resolve()?;
     if !context.has_api_key() {
-        return Err(Fault::new(
+        return Err(CliError::new(
             "a token is signed with an API secret, and this context has only a person's session",
             "use --api-key and --api-secret",
         ));
     }
     let token = sign_claims(&context, &mut claims, args.valid_for)
-        .map_err(|error| Fault::new(error.to_string(), "check the API secret"))?;
+        .map_err(|error| CliError::new(error.to_string(), "check the API secret"))?;
     let answer = json!({"token": token, "expires_at": claims["exp"].as_u64().and_then(from_unix_seconds), "claims": claims});
     show(&args.common.output, &answer, out, |_| token + "\n")
 }
 
 impl CreateArgs {
-    fn claims(&self) -> Result<Value, Fault> {
+    fn claims(&self) -> Result<Value, CliError> {
         let grants = &self.grants;
         // A token without any grant would be useless, so joining is the default.
         let joins = grants.join || *grants == Grants::default();
         if joins && (self.room.is_none() || self.identity.is_none()) {
             let remedy = "use --room and --identity, or choose other grants, such as --sip-admin";
-            return Err(Fault::new(
+            return Err(CliError::new(
                 "a token for joining needs a room and an identity",
                 remedy,
             ));

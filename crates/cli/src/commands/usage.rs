@@ -6,7 +6,7 @@ use serde::Serialize;
 use tandem_wire::admin::{ListUsageRequest, Usage};
 use tandem_wire::livekit::SipUsageLimits;
 
-use crate::Fault;
+use crate::CliError;
 use crate::client::methods;
 use crate::output::table::{Cell, Column};
 use crate::view::View;
@@ -38,7 +38,7 @@ const WIDE: &[Column<Usage>] = &[
     ("CALLED", |usage| Cell::text(&usage.known_destinations)),
 ];
 
-pub(crate) fn run(view: &View, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(view: &View, out: &mut dyn Write) -> Result<(), CliError> {
     view.show(
         &methods::LIST_USAGE,
         &ListUsageRequest::default(),

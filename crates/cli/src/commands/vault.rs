@@ -13,7 +13,7 @@ use crate::output::table::{Cell, Column};
 use crate::output::{Output, show};
 use crate::style::Style;
 use crate::view::{View, poll};
-use crate::{Fault, Progress};
+use crate::{CliError, Progress};
 
 const KEYS: &[Column<VaultKey>] = &[
     ("KEY", |key| Cell::text(&key.id)),
@@ -43,8 +43,8 @@ impl VaultCommand {
     /// Runs the command, and writes its result to `out`.
     ///
     /// # Errors
-    /// [`Fault`] if the node refuses or does not answer.
-    pub fn run(&self, out: &mut dyn Write) -> Result<(), Fault> {
+    /// [`CliError`] if the node refuses or does not answer.
+    pub fn run(&self, out: &mut dyn Write) -> Result<(), CliError> {
         match self {
             Self::Status(view) => {
                 let request = GetVaultStatusRequest {
@@ -62,7 +62,7 @@ impl VaultCommand {
     }
 }
 
-fn rotate(common: &Common, out: &mut dyn Write) -> Result<(), Fault> {
+fn rotate(common: &Common, out: &mut dyn Write) -> Result<(), CliError> {
     let client = || Client::new(&common.connection);
     let rotated = client()?.call(&methods::ROTATE_VAULT_KEY, &RotateVaultKeyRequest {})?;
     for warning in &rotated.warnings {

@@ -7,7 +7,7 @@ use serde::Serialize;
 use serde_json::json;
 use tandem_wire::admin::ClusterStatusRequest;
 
-use crate::Fault;
+use crate::CliError;
 use crate::args::Common;
 use crate::client::{Client, ClientError, methods};
 use crate::output::show;
@@ -36,8 +36,8 @@ impl VersionArgs {
     /// Prints the command's version even if no node answers, and then fails, as `kubectl version` does.
     ///
     /// # Errors
-    /// [`Fault`] if the node refuses or does not answer, or if `out` takes no more.
-    pub fn run(&self, out: &mut dyn Write) -> Result<(), Fault> {
+    /// [`CliError`] if the node refuses or does not answer, or if `out` takes no more.
+    pub fn run(&self, out: &mut dyn Write) -> Result<(), CliError> {
         let outcome = if self.client {
             Ok(Vec::new())
         } else {

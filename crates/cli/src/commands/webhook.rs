@@ -10,7 +10,7 @@ use tandem_wire::admin::{
 };
 use tandem_wire::document::Section;
 
-use crate::Fault;
+use crate::CliError;
 use crate::args::{Common, WriteArgs};
 use crate::client::{Client, Received, field, methods, to_json};
 use crate::output::show;
@@ -127,7 +127,7 @@ impl Filter {
     }
 }
 
-pub(crate) fn run(command: &WebhookCommand, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(command: &WebhookCommand, out: &mut dyn Write) -> Result<(), CliError> {
     match command {
         WebhookCommand::List {
             filter,
@@ -174,7 +174,7 @@ fn create(
     events: &[String],
     write: &WriteArgs,
     out: &mut dyn Write,
-) -> Result<(), Fault> {
+) -> Result<(), CliError> {
     // Without an id of its own, the new receiver would replace one whose URL differs only in a token.
     let id = tandem_model::WebhookId::from_random(rand::random());
     let webhook = Webhook {
@@ -201,7 +201,7 @@ fn create(
 }
 
 /// The admin service has no list of receivers, so they are taken from an export.
-fn receivers(client: &Client) -> Result<Received<Vec<Received<Webhook>>>, Fault> {
+fn receivers(client: &Client) -> Result<Received<Vec<Received<Webhook>>>, CliError> {
     let export = client.call(&methods::EXPORT, &ExportRequest::default())?;
     let mut webhooks = Vec::new();
     for object in field!(export.objects).into_items() {
@@ -212,7 +212,7 @@ fn receivers(client: &Client) -> Result<Received<Vec<Received<Webhook>>>, Fault>
     Ok(Received::list("items", webhooks))
 }
 
-fn show_event(id: &str, common: &Common, out: &mut dyn Write) -> Result<(), Fault> {
+fn show_event(id: &str, common: &Common, out: &mut dyn Write) -> Result<(), CliError> {
     let filter = WebhookEventFilter {
         id: id.to_owned(),
         ..WebhookEventFilter::default()
@@ -223,7 +223,7 @@ fn show_event(id: &str, common: &Common, out: &mut dyn Write) -> Result<(), Faul
     };
     let list = Client::new(&common.connection)?.call(&methods::LIST_WEBHOOK_EVENTS, &request)?;
     if list.events.is_empty() {
-        return Err(Fault::not_found(
+        return Err(CliError::not_found(
             format!("event {id:?} is unknown"),
             "webhook list",
         ));
@@ -233,14 +233,14 @@ fn show_event(id: &str, common: &Common, out: &mut dyn Write) -> Result<(), Faul
     show(&common.output, list.json(), out, |_| records.join("\n"))
 }
 
-fn resend(filter: &Filter, common: &Common, out: &mut dyn Write) -> Result<(), Fault> {
+fn resend(filter: &Filter, common: &Common, out: &mut dyn Write) -> Result<(), CliError> {
     let request = ResendWebhookEventsRequest {
         filter: Some(filter.to_wire()),
     };
     let response =
         Client::new(&common.connection)?.call(&methods::RESEND_WEBHOOK_EVENTS, &request)?;
     if let Some(id) = filter.id.as_ref().filter(|_| response.queued == 0) {
-        return Err(Fault::not_found(
+        return Err(CliError::not_found(
             format!("event {id:?} is unknown or still pending"),
             "webhook list",
         ));

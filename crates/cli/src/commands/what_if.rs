@@ -5,7 +5,7 @@ use std::io::Write;
 use chrono::{DateTime, SecondsFormat, Utc};
 use tandem_wire::admin::{CallRouting, ChangedCall, WhatIfRequest, WhatIfResponse};
 
-use crate::Fault;
+use crate::CliError;
 use crate::age::{parse_time, to_timestamp};
 use crate::args::Common;
 use crate::client::{Client, methods, to_json};
@@ -54,7 +54,7 @@ pub struct WhatIfArgs {
     common: Common,
 }
 
-pub(crate) fn run(args: &WhatIfArgs, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(args: &WhatIfArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let client = Client::new(&args.common.connection)?;
     let output = &args.common.output;
     let request = WhatIfRequest {
@@ -75,22 +75,22 @@ pub(crate) fn run(args: &WhatIfArgs, out: &mut dyn Write) -> Result<(), Fault> {
     if report.calls.is_empty() {
         Ok(())
     } else {
-        Err(Fault::Difference)
+        Err(CliError::Difference)
     }
 }
 
-fn nothing_replayed(since: Option<DateTime<Utc>>) -> Fault {
+fn nothing_replayed(since: Option<DateTime<Utc>>) -> CliError {
     const WITHOUT_CALLS: &str =
         "check the files without past calls, with `tandem test -f` or `tandem explain -f`";
     match since {
-        Some(since) => Fault::new(
+        Some(since) => CliError::new(
             format!(
                 "no call was replayed: no recorded call began at {} or later",
                 since.to_rfc3339_opts(SecondsFormat::Secs, true)
             ),
             format!("choose an earlier --since, or {WITHOUT_CALLS}"),
         ),
-        None => Fault::new(
+        None => CliError::new(
             "no call was replayed: there were no calls yet, or their records have expired",
             format!("place a call, or {WITHOUT_CALLS}"),
         ),

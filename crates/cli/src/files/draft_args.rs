@@ -6,7 +6,7 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use crate::client::{Client, Method, Received};
-use crate::{Fault, files};
+use crate::{CliError, files};
 
 /// Changes that a command assumes without making them.
 #[derive(Clone, Debug, clap::Args)]
@@ -26,7 +26,7 @@ impl DraftArgs {
         client: &Client,
         method: &Method<Req, Res>,
         mut request: Value,
-    ) -> Result<Received<Res>, Fault> {
+    ) -> Result<Received<Res>, CliError> {
         if self.files.is_empty() {
             return Ok(client.call_with_json(method, &request)?);
         }

@@ -7,9 +7,9 @@ use tandem_wire::admin::Problem;
 use tandem_wire::document::Section;
 
 use super::{conform, find, is_test, message, references};
-use crate::Fault;
+use crate::CliError;
 use crate::client::ClientError;
-use crate::fault::Mistake;
+use crate::error::FileError;
 use crate::input::document::Document;
 use crate::input::pointer::{child, field_pointer, snake};
 use crate::suggest::suggest;
@@ -29,13 +29,13 @@ pub(crate) struct Loaded {
 }
 
 /// Reads files, folders, and standard input for `-`. Policy tests are skipped.
-pub(crate) fn load(paths: &[PathBuf]) -> Result<Loaded, Fault> {
+pub(crate) fn load(paths: &[PathBuf]) -> Result<Loaded, CliError> {
     let mut files = find(paths)?;
     files.retain(|file| !is_test(file));
     if files.is_empty() {
         let remedy =
             "name a folder with .yaml, .yml or .json files; `tandem export --dir DIR` writes some";
-        return Err(Fault::new("no file with objects was found", remedy));
+        return Err(CliError::new("no file with objects was found", remedy));
     }
     let mut loaded = Loaded::default();
     let mut mistakes = Vec::new();
@@ -46,8 +46,8 @@ pub(crate) fn load(paths: &[PathBuf]) -> Result<Loaded, Fault> {
                     mistakes.extend(loaded.add(document, file.parent().unwrap_or(file)));
                 }
             }
-            Err(Fault::Mistakes(more)) => mistakes.extend(more),
-            Err(fault) => return Err(fault),
+            Err(CliError::Mistakes(more)) => mistakes.extend(more),
+            Err(error) => return Err(error),
         }
     }
     match mistakes.len() {
@@ -67,13 +67,16 @@ impl Loaded {
     }
 
     /// Gives a node's complaints about the draft their files and lines. Other errors stay as they are.
-    pub(crate) fn locate(&self, error: ClientError) -> Fault {
+    pub(crate) fn locate(&self, error: ClientError) -> CliError {
         let located = || {
             let ClientError::Refused { meta, .. } = &error else {
                 return None;
             };
             let problems: Vec<Problem> = serde_json::from_str(meta.get("problems")?).ok()?;
-            let mistakes: Option<Vec<_>> = problems.iter().map(|one| self.mistake(one)).collect();
+            let mistakes: Option<Vec<_>> = problems
+                .iter()
+                .map(|problem| self.mistake(problem))
+                .collect();
             let count = meta.get("problem_count")?.parse().ok()?;
             Some(first_of(mistakes.filter(|all| !all.is_empty())?, count))
         };
@@ -81,7 +84,7 @@ impl Loaded {
     }
 
     /// `None` if the problem names no object of the draft.
-    pub(crate) fn mistake(&self, problem: &Problem) -> Option<Mistake> {
+    pub(crate) fn mistake(&self, problem: &Problem) -> Option<FileError> {
         let place = |index: u32| {
             let (document, pointer) = self.places.get(index as usize)?;
             Some((&self.documents[*document], pointer))
@@ -99,7 +102,7 @@ impl Loaded {
         Some(document.mistake(&field_pointer(pointer, &problem.field), cause, remedy))
     }
 
-    fn add(&mut self, mut document: Document, folder: &Path) -> Vec<Mistake> {
+    fn add(&mut self, mut document: Document, folder: &Path) -> Vec<FileError> {
         let known = Section::ALL.map(|section| section.list);
         let remedy = format!("list the objects below {}", known.join(", "));
         let Value::Object(lists) = document.value.take() else {
@@ -157,11 +160,11 @@ fn split_remedy(text: &str) -> (&str, &str) {
         .unwrap_or((text, "correct this field"))
 }
 
-fn first_of(mut mistakes: Vec<Mistake>, count: usize) -> Fault {
+fn first_of(mut mistakes: Vec<FileError>, count: usize) -> CliError {
     mistakes.truncate(MAX_MISTAKES);
     let more = count.saturating_sub(mistakes.len());
     if let Some(last) = mistakes.last_mut().filter(|_| more > 0) {
         last.remedy += &format!(" ({more} more mistakes are not shown)");
     }
-    Fault::Mistakes(mistakes)
+    CliError::Mistakes(mistakes)
 }

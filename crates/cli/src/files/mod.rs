@@ -12,7 +12,7 @@ use serde_json::{Map, Value, json};
 use tandem_wire::admin;
 use tandem_wire::document::{self, Section};
 
-use crate::Fault;
+use crate::CliError;
 use crate::input::schema::{self, Violation};
 use crate::suggest::suggest;
 
@@ -23,12 +23,12 @@ const EXTENSIONS: [&str; 3] = ["yaml", "yml", "json"];
 const MAX_DEPTH: usize = 16;
 
 /// Replaces each folder by the YAML and JSON files below it, in the order of their names. Hidden entries are skipped.
-pub(crate) fn find(paths: &[PathBuf]) -> Result<Vec<PathBuf>, Fault> {
+pub(crate) fn find(paths: &[PathBuf]) -> Result<Vec<PathBuf>, CliError> {
     let mut files = Vec::new();
     for path in paths {
         collect(path, 0, &mut files).map_err(|error| {
             let problem = format!("{} cannot be searched: {error}", path.display());
-            Fault::new(problem, "check the permissions and links in this folder")
+            CliError::new(problem, "check the permissions and links in this folder")
         })?;
     }
     Ok(files)

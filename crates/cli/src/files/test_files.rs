@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use crate::client::ClientError;
 use crate::input::document::Document;
-use crate::{Fault, files};
+use crate::{CliError, files};
 
 /// The policy tests of `*.test.yaml` files.
 #[derive(Default)]
@@ -14,7 +14,7 @@ pub(crate) struct TestFiles(Vec<Document>);
 
 impl TestFiles {
     /// Reads these files, and the test files in these directories and below. Finding no test is an error.
-    pub(crate) fn load(paths: &[PathBuf]) -> Result<Self, Fault> {
+    pub(crate) fn load(paths: &[PathBuf]) -> Result<Self, CliError> {
         let mut documents = Vec::new();
         let found = files::find(paths)?.into_iter();
         for file in found.filter(|file| files::is_test(file) || paths.contains(file)) {
@@ -23,19 +23,19 @@ impl TestFiles {
         let conform = |document: &mut Document| document.conform("", "tandem.admin.v1.PolicyTests");
         let mistakes: Vec<_> = documents.iter_mut().flat_map(conform).collect();
         if !mistakes.is_empty() {
-            return Err(Fault::Mistakes(mistakes));
+            return Err(CliError::Mistakes(mistakes));
         }
         let loaded = Self(documents);
         if loaded.places().next().is_none() {
             let remedy = "write a file routing.test.yaml such as `tests: [{name: support, call: {to: +14155550100}, \
                           expect: {room: support}}]`, and name it or its directory";
-            return Err(Fault::new("no policy test was found", remedy));
+            return Err(CliError::new("no policy test was found", remedy));
         }
         Ok(loaded)
     }
 
     /// The tests for a request, with references to secrets resolved.
-    pub(crate) fn tests(&self) -> Result<Vec<Value>, Fault> {
+    pub(crate) fn tests(&self) -> Result<Vec<Value>, CliError> {
         let test = |(document, pointer): (&Document, String)| {
             let mut test = document
                 .value
@@ -47,7 +47,7 @@ impl TestFiles {
                 // A literal is allowed, because tests also dial wrong PINs.
                 *pin = files::references::expand(pin, false, folder).map_err(
                     |(problem, remedy)| {
-                        Fault::Mistakes(vec![document.mistake(
+                        CliError::Mistakes(vec![document.mistake(
                             &format!("{pointer}/call/pin"),
                             problem,
                             remedy,
@@ -69,16 +69,16 @@ impl TestFiles {
     }
 
     /// Adds file and line to a node's refusal of one test.
-    pub(crate) fn locate(&self, fault: Fault) -> Fault {
-        if let Fault::Client(ClientError::Refused { message, meta, .. }) = &fault
+    pub(crate) fn locate(&self, error: CliError) -> CliError {
+        if let CliError::Client(ClientError::Refused { message, meta, .. }) = &error
             && let Some(index) = meta.get("test").and_then(|index| index.parse().ok())
             && let Some((document, test)) = self.places().nth(index)
             && let Some((field, text)) = message.split_once(": ")
         {
             let (problem, remedy) = text.rsplit_once(": ").unwrap_or((text, ""));
             let pointer = format!("{test}/{}", field.replace('.', "/"));
-            return Fault::Mistakes(vec![document.mistake(&pointer, problem, remedy)]);
+            return CliError::Mistakes(vec![document.mistake(&pointer, problem, remedy)]);
         }
-        fault
+        error
     }
 }

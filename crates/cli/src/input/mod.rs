@@ -12,12 +12,12 @@ use serde::{Serialize, Serializer};
 use serde_json::{Map, Value, json};
 
 use self::document::Document;
-use crate::Fault;
+use crate::CliError;
 
 pub(crate) type Fields = Map<String, Value>;
 
 /// Reads one object from a file, from standard input for `-`, or from the argument itself if that is JSON, as `lk` does.
-pub(crate) fn read(source: &str) -> Result<Document, Fault> {
+pub(crate) fn read(source: &str) -> Result<Document, CliError> {
     let documents = if source.trim_start().starts_with('{') {
         Document::parse("argument", source)?
     } else {
@@ -25,7 +25,7 @@ pub(crate) fn read(source: &str) -> Result<Document, Fault> {
     };
     match <[Document; 1]>::try_from(documents) {
         Ok([document]) if document.value.is_object() => Ok(document),
-        Ok(_) | Err(_) => Err(Fault::new(
+        Ok(_) | Err(_) => Err(CliError::new(
             "the file must contain one object",
             "write its fields in YAML or JSON; for several objects, use `tandem apply`",
         )),
@@ -33,21 +33,21 @@ pub(crate) fn read(source: &str) -> Result<Document, Fault> {
 }
 
 /// The fields of a document that is a `message`.
-pub(crate) fn from_file(mut document: Document, message: &str) -> Result<Fields, Fault> {
+pub(crate) fn from_file(mut document: Document, message: &str) -> Result<Fields, CliError> {
     let mistakes = document.conform("", message);
     if !mistakes.is_empty() {
-        return Err(Fault::Mistakes(mistakes));
+        return Err(CliError::Mistakes(mistakes));
     }
     Ok(into_fields(document.value))
 }
 
 /// The fields of a `message` that options set.
-pub(crate) fn from_options(options: &impl Serialize, message: &str) -> Result<Fields, Fault> {
+pub(crate) fn from_options(options: &impl Serialize, message: &str) -> Result<Fields, CliError> {
     let mut value = json!(options);
     match schema::conform(&mut value, "", message).pop() {
         Some(violation) => {
             let field = violation.pointer.trim_start_matches('/');
-            Err(Fault::new(
+            Err(CliError::new(
                 format!("{field}: {}", violation.problem),
                 violation.remedy,
             ))

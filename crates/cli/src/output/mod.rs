@@ -13,8 +13,8 @@ use serde_json::Value;
 
 use self::rows::RowFormat;
 use self::table::Column;
-use crate::Fault;
-use crate::fault::Exit;
+use crate::CliError;
+use crate::error::Exit;
 use crate::style::Style;
 
 /// The commands that have the formats `csv` and `jsonl`.
@@ -99,7 +99,7 @@ impl Output {
     ///
     /// # Errors
     /// If the command lacks the format.
-    pub fn check_for(&self, command: &str) -> Result<(), Fault> {
+    pub fn check_for(&self, command: &str) -> Result<(), CliError> {
         if self.row_format().is_some() && !COMMANDS_WITH_ROWS.contains(&command) {
             return Err(no_rows(&format!("`{command}`")));
         }
@@ -107,13 +107,13 @@ impl Output {
     }
 
     /// Writes the fault of a command such as `tandem rule get` to standard error, and returns the exit code.
-    pub fn report(&self, fault: &Fault, command: &str) -> Exit {
-        let exit = fault.exit();
+    pub fn report(&self, error: &CliError, command: &str) -> Exit {
+        let exit = error.exit();
         // A closed pipe is not an error, and a difference has been printed already.
         if matches!(exit, Exit::Ok | Exit::Difference) {
             return exit;
         }
-        let remedy = fault
+        let remedy = error
             .remedy(command)
             .unwrap_or_else(|| format!("see `{command} --help` for options and examples"));
         if self.has_text_errors() {
@@ -121,13 +121,13 @@ impl Output {
             let printable = |text: &str| {
                 text.replace(|letter: char| letter.is_control() && letter != '\n', " ")
             };
-            Style::Bad.report("error", printable(&fault.to_string()));
+            Style::Bad.report("error", printable(&error.to_string()));
             Style::Bold.report("next", printable(&remedy));
         } else {
             // A closed standard error leaves nowhere to report to.
             let _ = show(
                 self,
-                &fault.to_json(&remedy),
+                &error.to_json(&remedy),
                 &mut io::stderr(),
                 Value::to_string,
             );
@@ -149,13 +149,13 @@ impl Output {
 /// Writes a result in the requested format; `render` makes the text for people.
 ///
 /// # Errors
-/// [`Fault::Write`] if `out` takes no more.
+/// [`CliError::Write`] if `out` takes no more.
 pub fn show(
     output: &Output,
     answer: &Value,
     out: &mut dyn Write,
     render: impl FnOnce(&Value) -> String,
-) -> Result<(), Fault> {
+) -> Result<(), CliError> {
     let text = match output.format() {
         Format::Json => format!("{answer:#}\n"),
         Format::Yaml => yaml::to_string(answer),
@@ -171,7 +171,7 @@ pub(crate) fn show_item(
     item: &Value,
     out: &mut dyn Write,
     render: impl FnOnce(&Value) -> String,
-) -> Result<(), Fault> {
+) -> Result<(), CliError> {
     let text = match output.format() {
         Format::Json | Format::Jsonl => format!("{item}\n"),
         Format::Yaml => format!("---\n{}", yaml::to_string(item)),
@@ -182,8 +182,8 @@ pub(crate) fn show_item(
     Ok(out.flush()?)
 }
 
-fn no_rows(command: &str) -> Fault {
-    Fault::new(
+fn no_rows(command: &str) -> CliError {
+    CliError::new(
         format!("{command} has neither --output csv nor --output jsonl"),
         format!(
             "write -o json, -o yaml, -o table or -o wide; only `{}` have csv and jsonl",

@@ -44,8 +44,12 @@ fn audited_verb(action: &str) -> Option<&'static str> {
 fn audit_entry(verb: &str, entry: &ObjectChange) -> String {
     let title = format!("{verb} {} {}", entry.kind, entry.id);
     let mut text = format!("* {}\n", Style::Bold.paint(title.trim_end()));
-    let width = entry.fields.iter().map(|field| field.path.len()).max();
-    let width = width.unwrap_or(0);
+    let width = entry
+        .fields
+        .iter()
+        .map(|field| field.path.len())
+        .max()
+        .unwrap_or(0);
     for FieldChange { path, after, .. } in &entry.fields {
         text += &format!("      {path:width$} = {after}\n");
     }
@@ -60,8 +64,12 @@ pub(crate) fn summary(changes: &[ObjectChange]) -> String {
 
 /// The numbers of created, updated and deleted objects.
 pub(crate) fn counts(changes: &[ObjectChange]) -> [usize; 3] {
-    ["create", "update", "delete"]
-        .map(|action| changes.iter().filter(|one| one.action == action).count())
+    ["create", "update", "delete"].map(|action| {
+        changes
+            .iter()
+            .filter(|change| change.action == action)
+            .count()
+    })
 }
 
 fn sign(action: &str) -> String {

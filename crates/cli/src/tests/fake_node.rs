@@ -24,8 +24,8 @@ pub(super) fn node(status: u16, answer: Value) -> (String, JoinHandle<Request>) 
 pub(super) fn node_with_answers(answers: Vec<Value>) -> (String, JoinHandle<Vec<Request>>) {
     let (url, listener) = listen();
     let served = std::thread::spawn(move || {
-        let answers = answers.into_iter();
         answers
+            .into_iter()
             .map(|answer| serve(&listener, 200, &answer))
             .collect()
     });

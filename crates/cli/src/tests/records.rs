@@ -1,15 +1,15 @@
-//! The commands for stored calls: search, export, erasure, figures and what-if.
+//! The commands for stored calls: search, export, erasure, statistics and what-if.
 
 use serde_json::{Value, json};
 use tandem_wire::admin::{GetCallStatsRequest, ListCallsRequest};
 
 use super::fake_node::{Request, node_with_answers};
 use super::{file, run, with_defaults};
-use crate::{Exit, Fault};
+use crate::{CliError, Exit};
 
 /// A command that has ended.
 struct Ran {
-    outcome: Result<(), Fault>,
+    outcome: Result<(), CliError>,
     printed: String,
     requests: Vec<Request>,
 }
@@ -34,14 +34,14 @@ impl Ran {
 
     /// The message and the remedy of a failure with exit code 1.
     fn failure(&self) -> String {
-        let fault = self.outcome.as_ref().expect_err("the command fails");
-        assert_eq!(fault.exit(), Exit::Error);
-        format!("{fault}. {}", fault.remedy("tandem").expect("a remedy"))
+        let error = self.outcome.as_ref().expect_err("the command fails");
+        assert_eq!(error.exit(), Exit::Error);
+        format!("{error}. {}", error.remedy("tandem").expect("a remedy"))
     }
 
     fn sent(&self, field: &str) -> Value {
-        let requests = self.requests.iter();
-        requests
+        self.requests
+            .iter()
             .map(|request| request.body[field].clone())
             .collect()
     }
@@ -215,8 +215,8 @@ fn stats() -> Value {
     total["asr"] = 0.72.into();
     total["ner"] = 0.9408.into();
     json!({
-        "since": "2026-03-01T00:00:00Z", "until": "2026-03-02T00:00:00Z", "total": {"figures": total},
-        "groups": [{"key": "ST_1", "name": "carrier", "figures": good}, {"key": "ST_2", "figures": dead}],
+        "since": "2026-03-01T00:00:00Z", "until": "2026-03-02T00:00:00Z", "total": {"stats": total},
+        "groups": [{"key": "ST_1", "name": "carrier", "stats": good}, {"key": "ST_2", "stats": dead}],
     })
 }
 
@@ -260,7 +260,7 @@ fn stats_rows_count_each_call_once() {
 
     let mut stepped = stats();
     stepped["total"]["steps"] =
-        json!([{"start_time": "2026-03-01T09:00:00Z", "figures": {"attempts": "1250"}}]);
+        json!([{"start_time": "2026-03-01T09:00:00Z", "stats": {"attempts": "1250"}}]);
     let ran = Ran::with("stats --step 1h -o jsonl", &[stepped.clone()]);
     assert_eq!(ran.sent("step_seconds"), json!([3_600]));
     let row: Value = serde_json::from_str(&ran.printed).expect("one row");

@@ -88,10 +88,10 @@ fn all_events_of(
     if matches!(command, Command::Apply(_)) {
         return Ok(events);
     }
-    let followers = events
+    let followers: Vec<Event> = events
         .iter()
-        .flat_map(|event| follow::rules(catalog, event, facts.recorded_at));
-    let followers: Vec<Event> = followers.collect();
+        .flat_map(|event| follow::rules(catalog, event, facts.recorded_at))
+        .collect();
     events.extend(followers);
     Ok(events)
 }

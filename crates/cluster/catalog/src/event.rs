@@ -294,8 +294,7 @@ impl Envelope {
     /// writes them by itself at any time.
     #[must_use]
     pub fn is_bookkeeping(&self) -> bool {
-        let mut events = self.events.iter();
-        events.all(|event| {
+        self.events.iter().all(|event| {
             matches!(
                 event,
                 Event::Audited(_) | Event::Joining(_) | Event::Trust(_) | Event::Vault(_)

@@ -56,7 +56,9 @@ impl<'a> Resealing<'a> {
             Command::SetPolicyTests(tests) => self.tags(test_tags_mut(tests)),
             Command::Apply(draft) => self.objects(&mut draft.put),
             Command::Rollback(rollback) => self.rollback(rollback),
-            Command::All(commands) => commands.iter_mut().for_each(|one| self.command(one)),
+            Command::All(commands) => commands
+                .iter_mut()
+                .for_each(|command| self.command(command)),
             _ => {}
         }
     }

@@ -50,8 +50,11 @@ impl Rollback {
             }
         }
         // `plan` stamps an object that had been deleted as new, so its time of creation is put back.
-        let earlier = draft.put.iter().map(|one| (one.id(), one.stamps()));
-        let earlier: HashMap<_, _> = earlier.collect();
+        let earlier: HashMap<_, _> = draft
+            .put
+            .iter()
+            .map(|one| (one.id(), one.stamps()))
+            .collect();
         for event in &mut plan.events {
             if let Some(object) = event.object()
                 && catalog.object(&object.id()).is_none()
@@ -197,8 +200,14 @@ fn not_restored(object: &Object, mut refusal: Refusal) -> Refusal {
     if let Object::DispatchRule(rule) = object
         && !rule.spec.scope.numbers.is_empty()
     {
-        let numbers = rule.spec.scope.numbers.iter().take(MAX_LISTED_NUMBERS);
-        let numbers: Vec<_> = numbers.map(PhoneNumber::as_str).collect();
+        let numbers: Vec<_> = rule
+            .spec
+            .scope
+            .numbers
+            .iter()
+            .take(MAX_LISTED_NUMBERS)
+            .map(PhoneNumber::as_str)
+            .collect();
         subject = format!("{subject} for calls to {}", numbers.join(", "));
     }
     if let Refusal::Conflict { text, .. } | Refusal::Invalid { text, .. } = &mut refusal {

@@ -77,8 +77,12 @@ impl<'a> RouteGraph<'a> {
 /// The sets that are 0, 1, 2 and more steps away from `start`. Stops one level beyond the allowed depth, so loops end.
 fn levels<'a>(edges: &Edges<'a>, start: &'a TrunkId) -> Vec<BTreeSet<&'a TrunkId>> {
     let next = |level: &BTreeSet<&'a TrunkId>| {
-        let neighbours = level.iter().filter_map(|id| edges.get(*id)).flatten();
-        let neighbours: BTreeSet<_> = neighbours.copied().collect();
+        let neighbours: BTreeSet<_> = level
+            .iter()
+            .filter_map(|id| edges.get(*id))
+            .flatten()
+            .copied()
+            .collect();
         (!neighbours.is_empty()).then_some(neighbours)
     };
     let levels = std::iter::successors(Some(BTreeSet::from([start])), next);

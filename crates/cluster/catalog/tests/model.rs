@@ -54,8 +54,8 @@ fn spellings(numbers: &[PhoneNumber]) -> Vec<String> {
     if numbers.is_empty() {
         return vec!["any".to_owned()];
     }
-    let numbers = numbers.iter();
     numbers
+        .iter()
         .map(|number| format!("is {}", number.normalized()))
         .collect()
 }

@@ -113,8 +113,8 @@ impl ChangeReader {
         self.cursor = Some(cursor);
         let envelopes = envelopes
             .into_iter()
-            .map(|(revision, bytes)| decode(revision, bytes));
-        let envelopes = envelopes.map(|read| read.map(|(_, envelope)| Arc::new(envelope)));
+            .map(|(revision, bytes)| decode(revision, bytes))
+            .map(|read| read.map(|(_, envelope)| Arc::new(envelope)));
         self.ahead = envelopes.collect::<Result<_, _>>()?;
         Ok(true)
     }

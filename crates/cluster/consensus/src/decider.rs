@@ -115,8 +115,10 @@ impl Decider {
                 NextBatch::At(time) => Some(time),
                 NextBatch::Now | NextBatch::AfterAnswers => None,
             };
-            let timeout_at = self.in_flight.get(self.given_up);
-            let timeout_at = timeout_at.map(PendingBatch::deadline);
+            let timeout_at = self
+                .in_flight
+                .get(self.given_up)
+                .map(PendingBatch::deadline);
             let room = MAX_BATCH_SUBMISSIONS - waiting.len();
             tokio::select! {
                 biased;

@@ -34,7 +34,7 @@ impl Findings {
             report
                 .findings
                 .iter()
-                .find(|one| one.node_id == node)
+                .find(|finding| finding.node_id == node)
                 .cloned()
         });
         found.unwrap_or(Finding {

@@ -259,9 +259,10 @@ impl Connection {
     fn peer(&self, purpose: Purpose) -> Arc<dyn Peer> {
         let metrics = self.network.metrics.get();
         let membership = metrics.map(|metrics| metrics.borrow_watched().membership_config.clone());
-        let member = membership.as_ref();
-        let member = member.and_then(|members| members.membership().get_node(&self.target));
-        let member = member.unwrap_or(&self.member);
+        let member = membership
+            .as_ref()
+            .and_then(|members| members.membership().get_node(&self.target))
+            .unwrap_or(&self.member);
         self.network.peer(self.target, member, purpose)
     }
 

@@ -59,8 +59,7 @@ impl EventIds {
 
     /// All ids in the format of a snapshot, oldest first.
     pub(crate) fn to_wire(&self) -> Vec<String> {
-        let ids = self.order.iter();
-        ids.map(|id| id.as_str().to_owned()).collect()
+        self.order.iter().map(|id| id.as_str().to_owned()).collect()
     }
 }
 

@@ -168,8 +168,11 @@ fn set_aside(dir: &Path, aside: &Path) -> io::Result<()> {
 async fn found(config: &ConsensusConfig, backup: &Path, former: &Membership) -> io::Result<()> {
     let renewed = |(id, member): (&RaftId, &Member)| (RaftId::placeholder(id.node), member.clone());
     let members: BTreeMap<_, _> = former.nodes().map(renewed).collect();
-    let own = members.keys().find(|id| id.node == config.node_id).copied();
-    let own = own.ok_or_else(|| io::Error::other("this node is not among the members"))?;
+    let own = members
+        .keys()
+        .find(|id| id.node == config.node_id)
+        .copied()
+        .ok_or_else(|| io::Error::other("this node is not among the members"))?;
     let made = populate_dir(backup, &config.dir, &config.cluster, own, members).await;
     made.map(drop).map_err(io::Error::other)
 }

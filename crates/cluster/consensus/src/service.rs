@@ -234,8 +234,10 @@ fn accept(
         tracing::error!(%error, "the leader sent a malformed message");
         failed(error)
     })?;
-    let entries = request.entries.iter().map(|entry| entry.log_id);
-    let ids = entries
+    let ids = request
+        .entries
+        .iter()
+        .map(|entry| entry.log_id)
         .chain(request.prev_log_id)
         .chain(request.leader_commit);
     check_leader(context, request.vote, ids)?;

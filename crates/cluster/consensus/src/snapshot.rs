@@ -240,8 +240,11 @@ impl SnapshotFile {
             return Err(error);
         }
         reader.verify_checksum()?;
-        let event_ids = head.event_ids.iter().map(EventId::try_new);
-        let event_ids = event_ids.collect::<Result<_, _>>();
+        let event_ids = head
+            .event_ids
+            .iter()
+            .map(EventId::try_new)
+            .collect::<Result<_, _>>();
         Ok(Content {
             meta: meta_from_wire(&head)?,
             catalog,

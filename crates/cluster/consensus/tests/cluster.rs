@@ -27,8 +27,12 @@ async fn replicates(cluster: Cluster) {
     cluster.record(leader, 1..=500).await;
     cluster.assert_equal(Revision(500)).await;
 
-    let follower = cluster.nodes.keys().copied().find(|id| *id != leader);
-    let follower = follower.expect("three nodes");
+    let follower = cluster
+        .nodes
+        .keys()
+        .copied()
+        .find(|id| *id != leader)
+        .expect("three nodes");
     let refused = cluster.node(follower).submit(create_trunk(501)).await;
     let not_leader = NotApplied::NotLeader {
         leader: Some(leader),
@@ -135,8 +139,12 @@ async fn duplicate_event_after_leader_change() {
         .node(new)
         .submit_once::<_, &'static str>(event.clone(), unasked);
     assert_eq!(again.await, Ok(first.clone()));
-    let follower = cluster.nodes.keys().copied().find(|id| *id != new);
-    let follower = follower.expect("two nodes");
+    let follower = cluster
+        .nodes
+        .keys()
+        .copied()
+        .find(|id| *id != new)
+        .expect("two nodes");
     cluster.until_revision(follower, Revision(10)).await;
     let again = cluster
         .node(follower)
@@ -331,8 +339,12 @@ async fn unknown_callers_are_refused() {
 async fn changes_stream_survives_leader_change() {
     let mut cluster = Cluster::memory().with_voters(3).await;
     let old = cluster.leader().await;
-    let watched = cluster.nodes.keys().copied().find(|id| *id != old);
-    let watched = watched.expect("three nodes");
+    let watched = cluster
+        .nodes
+        .keys()
+        .copied()
+        .find(|id| *id != old)
+        .expect("three nodes");
     cluster.record(old, 1..=50).await;
     let changes = cluster.node(watched).changes(Revision(20));
     let seen = tokio::spawn(async move {

@@ -589,8 +589,8 @@ fn numbers(texts: &[&str]) -> Vec<PhoneNumber> {
 }
 
 fn pairs(pairs: &[(&str, &str)]) -> Headers {
-    let pairs = pairs.iter();
     pairs
+        .iter()
         .map(|(key, value)| ((*key).into(), (*value).into()))
         .collect()
 }

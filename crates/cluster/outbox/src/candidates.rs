@@ -56,8 +56,8 @@ impl Candidates {
             {
                 Availability::Down
             } else if nodes
-                .pulse_of(node)
-                .is_some_and(|(pulse, _)| pulse.is_draining)
+                .heartbeat_of(node)
+                .is_some_and(|(heartbeat, _)| heartbeat.is_draining)
             {
                 Availability::Draining
             } else {

@@ -249,8 +249,8 @@ impl Outboxes {
         delivered.retain(|node, _| voters.contains_key(node));
         let incarnation = |node| {
             self.nodes
-                .pulse_of(node)
-                .map(|(pulse, _)| pulse.incarnation)
+                .heartbeat_of(node)
+                .map(|(heartbeat, _)| heartbeat.incarnation)
         };
         let lacking: Vec<_> = Candidates::of(&self.nodes)
             .running()

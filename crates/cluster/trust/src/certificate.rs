@@ -35,7 +35,7 @@ pub struct Claims {
     pub node: u64,
     /// Whether the node may be a voter.
     pub may_vote: bool,
-    /// The [`Roster::version`](crate::Roster::version) in which the signer found the node. By it, a peer that does not
+    /// The [`MemberList::version`](crate::MemberList::version) in which the signer found the node. By it, a peer that does not
     /// find the node tells whether the node is new or removed.
     pub membership: u64,
 }

@@ -19,7 +19,7 @@ use crate::certificate::{Claims, NODE_NAME, now};
 use crate::guarded::{Guarded, refusal_of};
 use crate::peer::{Peer, Proof, Verifier, server_name};
 use crate::refusal::Refusal;
-use crate::state::Standing;
+use crate::state::PeerStatus;
 use crate::tls::{self, FILES_NAME, HANDSHAKE_TIMEOUT};
 use crate::trust::Trust;
 
@@ -69,11 +69,11 @@ impl Trust {
 
     fn check_server(&self, address: &str, peer: &Peer) -> Result<(), Refusal> {
         let state = self.state();
-        if let Standing::Refused(refusal) = state.standing(peer) {
+        if let PeerStatus::Refused(refusal) = state.peer_status(peer) {
             return Err(refusal);
         }
         // No member has the address yet while the leader moves one there.
-        let expected = state.roster.members_at(address);
+        let expected = state.member_list.members_at(address);
         let is_expected = |node: &u64| {
             expected.is_empty() || expected.contains(node) || state.invited.contains(node)
         };
@@ -100,7 +100,7 @@ pub async fn connect_to_voter(trust: &Trust, address: &str) -> Result<Channel, C
     let name = if accepts_files { FILES_NAME } else { NODE_NAME };
     let stream = handshake(trust.client()?, name, dial(address).await?).await?;
     let peer = trust.verify(chain(&stream), Side::Server);
-    if let Standing::Refused(refusal) = trust.state().standing(&peer) {
+    if let PeerStatus::Refused(refusal) = trust.state().peer_status(&peer) {
         return Err(refusal.into());
     }
     if let Some(claims) = peer.claims().filter(|claims| !claims.may_vote) {

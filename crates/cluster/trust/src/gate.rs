@@ -18,7 +18,7 @@ use crate::key::PublicKey;
 use crate::listen::Client;
 use crate::peer::Peer;
 use crate::refusal::Refusal;
-use crate::state::{Standing, State};
+use crate::state::{PeerStatus, State};
 use crate::trust::Trust;
 
 /// The services that authenticate their callers by themselves: by a token, or by a pinned key.
@@ -124,7 +124,7 @@ struct Pass {
 
 impl Pass {
     async fn wait_for_membership(&self) {
-        let is_known = |state: &State| state.standing(&self.peer) != Standing::Newcomer;
+        let is_known = |state: &State| state.peer_status(&self.peer) != PeerStatus::Newcomer;
         if self.admits_newcomer || is_known(&self.trust.state()) {
             return;
         }
@@ -134,18 +134,18 @@ impl Pass {
     }
 
     fn check(&self) -> Result<(), Status> {
-        match self.trust.state().standing(&self.peer) {
-            Standing::Member => Ok(()),
-            Standing::Newcomer if self.admits_newcomer => Ok(()),
-            Standing::Outdated if self.admits_outdated => Ok(()),
-            Standing::Newcomer => Err(Status::unavailable(
+        match self.trust.state().peer_status(&self.peer) {
+            PeerStatus::Member => Ok(()),
+            PeerStatus::Newcomer if self.admits_newcomer => Ok(()),
+            PeerStatus::Outdated if self.admits_outdated => Ok(()),
+            PeerStatus::Newcomer => Err(Status::unavailable(
                 "the caller is no member as far as this node's log reaches",
             )),
             // A member repeats the request on a new connection.
-            Standing::Outdated => Err(Status::unavailable(
+            PeerStatus::Outdated => Err(Status::unavailable(
                 "the authority of this connection's certificate has been replaced",
             )),
-            Standing::Refused(refusal) => Err(refused(&refusal)),
+            PeerStatus::Refused(refusal) => Err(refused(&refusal)),
         }
     }
 }

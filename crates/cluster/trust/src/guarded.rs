@@ -15,7 +15,7 @@ use tokio::time::sleep;
 use tonic::transport::server::Connected;
 
 use crate::peer::Peer;
-use crate::state::{Standing, State};
+use crate::state::{PeerStatus, State};
 
 /// How long the connection of a refused peer stays open. It carries no more requests, but the last answers must arrive:
 /// a node learns over it that it has been removed.
@@ -42,7 +42,7 @@ impl<S, I> Guarded<S, I> {
 
 /// Resolves shortly after a peer is refused.
 pub(crate) async fn refusal_of(peer: Arc<Peer>, mut state: watch::Receiver<State>) {
-    let is_refused = |state: &State| matches!(state.standing(&peer), Standing::Refused(_));
+    let is_refused = |state: &State| matches!(state.peer_status(&peer), PeerStatus::Refused(_));
     while state.wait_for(is_refused).await.is_ok() {
         sleep(CLOSE_DELAY).await;
         // A node that is joining may have become a member meanwhile.

@@ -35,6 +35,6 @@ pub use identity::{CertificateFiles, InvalidFiles};
 pub use issued::{InvalidIssued, Issued, Signing, WrongClock};
 pub use key::{InvalidKey, NodeKey, PublicKey};
 pub use refusal::Refusal;
-pub use state::Roster;
+pub use state::MemberList;
 pub use tandem_catalog::trust::Fingerprint;
 pub use trust::{Invitation, Trust, TrustConfig};

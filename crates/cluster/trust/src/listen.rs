@@ -15,7 +15,7 @@ use tokio_rustls::server::TlsStream;
 
 use crate::guarded::{Guarded, refusal_of};
 use crate::peer::Peer;
-use crate::state::Standing;
+use crate::state::PeerStatus;
 use crate::tls::{FILES_NAME, HANDSHAKE_TIMEOUT};
 use crate::trust::Trust;
 
@@ -71,7 +71,10 @@ impl Trust {
             connection,
             dismissal: Arc::default(),
         };
-        let is_stranger = matches!(self.state().standing(&client.peer), Standing::Refused(_));
+        let is_stranger = matches!(
+            self.state().peer_status(&client.peer),
+            PeerStatus::Refused(_)
+        );
         let dismissal = Arc::clone(&client.dismissal);
         let refusal = refusal_of(Arc::clone(&client.peer), self.subscribe());
         let end = async move {

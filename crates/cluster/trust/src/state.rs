@@ -14,7 +14,7 @@ use crate::refusal::Refusal;
 
 /// The members of the cluster, as a node knows them.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
-pub struct Roster {
+pub struct MemberList {
     /// Increases with each change of the membership, alike on all nodes; 0 for an empty log.
     pub version: u64,
     /// The address of each member, as `host:port`.
@@ -25,7 +25,7 @@ pub struct Roster {
 
 /// What a peer may do.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) enum Standing {
+pub(crate) enum PeerStatus {
     /// It is a member, and may use all services.
     Member,
     /// It has joined later than this node's log reaches. It may have been removed since, so it may do nothing but bring
@@ -44,7 +44,7 @@ pub(crate) struct State {
     /// The parsed authorities of `anchors`.
     pub(crate) roots: Vec<Root>,
     pub(crate) authority_keys: BTreeMap<Fingerprint, Arc<AuthorityKey>>,
-    pub(crate) roster: Roster,
+    pub(crate) member_list: MemberList,
     /// The node of each [`crate::Invitation`].
     pub(crate) invited: Vec<u64>,
     pub(crate) file_keys: FileKeys,
@@ -52,34 +52,33 @@ pub(crate) struct State {
     pub(crate) generation: u64,
 }
 
-impl Roster {
+impl MemberList {
     /// The members at an address. A node that has replaced another may have the same one.
     pub(crate) fn members_at(&self, address: &str) -> Vec<u64> {
-        let members = self.addresses.iter();
-        let members = members.filter(|(_, known)| *known == address);
+        let members = self.addresses.iter().filter(|(_, known)| *known == address);
         members.map(|(node, _)| *node).collect()
     }
 }
 
 impl State {
-    pub(crate) fn standing(&self, peer: &Peer) -> Standing {
+    pub(crate) fn peer_status(&self, peer: &Peer) -> PeerStatus {
         match &peer.proof {
-            Err(refusal) => Standing::Refused(refusal.clone()),
-            Ok(Proof::File) => self.standing_of_file(peer),
+            Err(refusal) => PeerStatus::Refused(refusal.clone()),
+            Ok(Proof::File) => self.peer_status_of_file(peer),
             Ok(Proof::Node {
                 certificate,
                 signers,
             }) => {
                 let is_trusted = signers.iter().any(|signer| self.trusts(*signer));
                 let claims = &certificate.claims;
-                let is_new =
-                    claims.membership > self.roster.version || self.invited.contains(&claims.node);
-                if self.roster.addresses.contains_key(&claims.node) {
+                let is_new = claims.membership > self.member_list.version
+                    || self.invited.contains(&claims.node);
+                if self.member_list.addresses.contains_key(&claims.node) {
                     member(is_trusted)
                 } else if is_trusted && is_new {
-                    Standing::Newcomer
+                    PeerStatus::Newcomer
                 } else {
-                    Standing::Refused(Refusal::Removed)
+                    PeerStatus::Refused(Refusal::Removed)
                 }
             }
         }
@@ -90,8 +89,11 @@ impl State {
         let drops_files = self.anchors.accepts_files() && !anchors.accepts_files();
         let before = std::mem::replace(&mut self.roots, anchors.roots());
         self.anchors = anchors;
-        let before = before.iter().map(|root| root.id);
-        let dropped: Vec<_> = before.filter(|id| !self.trusts(*id)).collect();
+        let dropped: Vec<_> = before
+            .iter()
+            .map(|root| root.id)
+            .filter(|id| !self.trusts(*id))
+            .collect();
         self.authority_keys.retain(|id, _| !dropped.contains(id));
         if drops_files || !dropped.is_empty() {
             self.generation += 1;
@@ -103,23 +105,23 @@ impl State {
         self.roots.iter().any(|root| root.id == authority)
     }
 
-    fn standing_of_file(&self, peer: &Peer) -> Standing {
+    fn peer_status_of_file(&self, peer: &Peer) -> PeerStatus {
         let key = peer.key.as_ref();
         if !key.is_some_and(|key| self.file_keys.is_removed(key.fingerprint())) {
             return member(self.anchors.accepts_files());
         }
         // While this node was away, the removed node may have been added again, and may lead now.
-        if !self.roster.hears_leader && self.anchors.accepts_files() {
-            return Standing::Newcomer;
+        if !self.member_list.hears_leader && self.anchors.accepts_files() {
+            return PeerStatus::Newcomer;
         }
-        Standing::Refused(Refusal::Removed)
+        PeerStatus::Refused(Refusal::Removed)
     }
 }
 
-fn member(is_trusted: bool) -> Standing {
+fn member(is_trusted: bool) -> PeerStatus {
     if is_trusted {
-        Standing::Member
+        PeerStatus::Member
     } else {
-        Standing::Outdated
+        PeerStatus::Outdated
     }
 }

@@ -105,7 +105,7 @@ impl Signer {
 
 impl Node {
     fn set_members(&self, version: u64, members: &[u64]) {
-        self.trust.set_roster(|| Roster {
+        self.trust.set_member_list(|| MemberList {
             version,
             addresses: members.iter().map(|id| (*id, id.to_string())).collect(),
             hears_leader: true,

@@ -20,7 +20,7 @@ use crate::issued::Issued;
 use crate::key::{NodeKey, PublicKey};
 use crate::peer::{Peer, Verifier};
 use crate::refusal::Refusal;
-use crate::state::{Roster, State};
+use crate::state::{MemberList, State};
 
 /// The settings of a [`Trust`].
 pub struct TrustConfig {
@@ -66,7 +66,7 @@ impl Drop for Invitation<'_> {
 }
 
 impl Trust {
-    /// Reads the directory. The node accepts no member until [`Self::set_roster`].
+    /// Reads the directory. The node accepts no member until [`Self::set_member_list`].
     ///
     /// # Errors
     /// The errors of the file system; `InvalidData` if a file is damaged.
@@ -170,18 +170,18 @@ impl Trust {
 
     /// Sets the members. The connections of all others are closed.
     ///
-    /// `read` runs under a lock, so that of two callers the one with the older roster cannot be the last.
-    pub fn set_roster(&self, read: impl FnOnce() -> Roster) {
+    /// `read` runs under a lock, so that of two callers the one with the older member list cannot be the last.
+    pub fn set_member_list(&self, read: impl FnOnce() -> MemberList) {
         let mut out_of_date = lock(&self.0.out_of_date);
-        let roster = read();
-        let is_member = |node: u64| roster.addresses.contains_key(&node);
+        let member_list = read();
+        let is_member = |node: u64| member_list.addresses.contains_key(&node);
         out_of_date.retain(|node, _| is_member(*node));
         self.0.state.send_if_modified(|state| {
-            if state.roster == roster {
+            if state.member_list == member_list {
                 return false;
             }
-            state.file_keys.follow(roster.version, is_member);
-            state.roster = roster.clone();
+            state.file_keys.follow(member_list.version, is_member);
+            state.member_list = member_list.clone();
             true
         });
     }
@@ -331,8 +331,8 @@ impl Trust {
     pub(crate) fn learn_file_key(&self, address: &str, key: Fingerprint) {
         self.0.state.send_if_modified(|state| {
             let mut is_news = false;
-            for node in state.roster.members_at(address) {
-                is_news |= state.file_keys.learn(node, key, state.roster.version);
+            for node in state.member_list.members_at(address) {
+                is_news |= state.file_keys.learn(node, key, state.member_list.version);
             }
             is_news
         });
@@ -347,7 +347,8 @@ impl Trust {
         self.0
             .state
             .send_modify(|state| dropped = state.set_anchors(anchors));
-        let mut dropped = dropped.into_iter();
-        dropped.try_for_each(|id| self.directory().remove_authority_key(id))
+        dropped
+            .into_iter()
+            .try_for_each(|id| self.directory().remove_authority_key(id))
     }
 }

@@ -116,8 +116,10 @@ fn peaks(coarse: &[f32; COARSE_HISTORY]) -> Vec<usize> {
     let is_peak = |at: usize| {
         let before = at.checked_sub(1).and_then(|before| scores.get(before));
         let neighbours = [before, scores.get(at + 1)];
-        let mut neighbours = neighbours.into_iter().flatten();
-        neighbours.all(|neighbour| *neighbour <= scores[at])
+        neighbours
+            .into_iter()
+            .flatten()
+            .all(|neighbour| *neighbour <= scores[at])
     };
     let mut peaks: Vec<usize> = (0..scores.len()).filter(|at| is_peak(*at)).collect();
     peaks.sort_unstable_by(|one, other| scores[*other].total_cmp(&scores[*one]));

@@ -59,7 +59,10 @@ mod tests {
     use crate::Prompt;
 
     fn power(samples: &[i16]) -> f64 {
-        let sum: f64 = samples.iter().map(|one| f64::from(*one).powi(2)).sum();
+        let sum: f64 = samples
+            .iter()
+            .map(|sample| f64::from(*sample).powi(2))
+            .sum();
         sum / samples.len() as f64
     }
 

@@ -543,8 +543,7 @@ impl Engine {
         }
         let tracks = match link.map(|link| link.end) {
             Some(End::Room { .. }) => {
-                let tracks = self.tracks.iter();
-                let own = tracks.filter(|(_, track)| {
+                let own = self.tracks.iter().filter(|(_, track)| {
                     track.peer == Some(peer) || track.subscribers.contains(&peer)
                 });
                 own.map(|(id, _)| id.clone()).collect()

@@ -57,7 +57,10 @@ impl Interceptors {
             self.nacks.get_or_insert_with(|| Box::new(nack_generator()));
         }
         let extensions = &info.rtp_header_extensions;
-        if extensions.iter().any(|one| one.uri == TRANSPORT_CC_URI) {
+        if extensions
+            .iter()
+            .any(|extension| extension.uri == TRANSPORT_CC_URI)
+        {
             self.transport_cc
                 .get_or_insert_with(|| Box::new(TwccReceiverBuilder::new().build()));
         }

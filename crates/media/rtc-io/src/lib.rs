@@ -56,7 +56,7 @@ pub use peer_command::{PeerCommand, TrackHeader};
 pub use peer_event::{Answer, Offer, OfferedTrack, PeerEvent, PeerEvents};
 pub use peer_id::{MAX_PEERS, PeerId};
 pub use quality::Quality;
-pub use relay::{Outbox, ReceiverReport, RelayedEvent};
+pub use relay::{ReceiverReport, RelayedEvent, Uplink};
 pub use rtc_handle::{RoomKey, Rtc, RtcConfig, start};
 pub use speaker::Speaker;
 pub use threads::RtcOwner;

@@ -50,7 +50,7 @@ impl fmt::Display for LocalDescription<'_> {
         let accepted = || {
             self.sections
                 .iter()
-                .filter(|one| one.content != Content::Declined)
+                .filter(|section| section.content != Content::Declined)
         };
         accepted().try_for_each(|section| write!(f, " {}", section.mid))?;
         f.write_str("\r\n")?;
@@ -115,9 +115,12 @@ impl LocalDescription<'_> {
 
     /// A section without a track does not send. Otherwise browsers would report a track without a name.
     fn write_direction(&self, f: &mut Formatter<'_>, mid: &str, media: &Media) -> fmt::Result {
-        let mut subscriptions = self.subscriptions.iter();
-        let sent = subscriptions
-            .find_map(|one| Some((one, one.sent.as_ref().filter(|sent| sent.mid == mid)?)));
+        let sent = self.subscriptions.iter().find_map(|subscription| {
+            Some((
+                subscription,
+                subscription.sent.as_ref().filter(|sent| sent.mid == mid)?,
+            ))
+        });
         f.write_str(match (sent.is_some(), media.sends) {
             (true, true) => "a=sendrecv\r\n",
             (true, false) => "a=sendonly\r\n",
@@ -186,8 +189,10 @@ fn write_codec(f: &mut Formatter<'_>, media: &Media, options: AnswerOptions) -> 
     for feedback in &media.feedback {
         write!(f, "a=rtcp-fb:{format} {feedback}\r\n")?;
     }
-    let mut extensions = media.extensions.iter();
-    extensions.try_for_each(|(number, uri)| write!(f, "a=extmap:{number} {uri}\r\n"))
+    media
+        .extensions
+        .iter()
+        .try_for_each(|(number, uri)| write!(f, "a=extmap:{number} {uri}\r\n"))
 }
 
 /// Pauses all layers of a simulcast video but the largest (RFC 8853 §5.1), because only one is forwarded.

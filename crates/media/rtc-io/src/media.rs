@@ -125,8 +125,10 @@ impl Media {
             // The number may be followed by a direction, such as `1/recvonly`.
             Some((number.split('/').next()?.parse().ok()?, *uri))
         });
-        let layers = lines.values("a=simulcast:send ").take(1);
-        let layers = layers.flat_map(|list| list.split([';', ',']));
+        let layers = lines
+            .values("a=simulcast:send ")
+            .take(1)
+            .flat_map(|list| list.split([';', ',']));
         let layers = layers.filter_map(|layer| token(layer.trim_start_matches('~')));
         let layers: Vec<_> = layers.take(MAX_LAYERS).collect();
         // Further SSRCs are those of retransmissions, which are not negotiated.

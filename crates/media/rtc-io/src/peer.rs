@@ -82,8 +82,15 @@ impl Peer {
 
     /// The tracks that the client sends or receives.
     pub(crate) fn tracks(&self) -> impl Iterator<Item = &TrackId> {
-        let published = self.publications.iter().map(|one| &one.track);
-        published.chain(self.subscriptions.iter().map(|one| &one.track))
+        let published = self
+            .publications
+            .iter()
+            .map(|publication| &publication.track);
+        published.chain(
+            self.subscriptions
+                .iter()
+                .map(|subscription| &subscription.track),
+        )
     }
 
     /// Carries out a command. Returns the event that follows at once.
@@ -95,7 +102,9 @@ impl Peer {
             PeerCommand::Answer { id, sdp } => self.take_answer(id, sdp, now),
             PeerCommand::RestartIce => self.restart_ice(),
             PeerCommand::Publish { track, client_id } => self.publish(client_id, track, now),
-            PeerCommand::Unpublish(track) => self.publications.retain(|one| one.track != track),
+            PeerCommand::Unpublish(track) => self
+                .publications
+                .retain(|publication| publication.track != track),
             // Packets are withheld where they are forwarded.
             PeerCommand::SetMuted(..) => {}
             PeerCommand::RequestPicture(track) => {
@@ -138,7 +147,7 @@ impl Peer {
     fn unsubscribe(&mut self, track: &TrackId) {
         // A track that has a section stays in the list, marked as ended, until a description has told the client.
         self.subscriptions
-            .retain(|one| one.track != *track || one.sent.is_some());
+            .retain(|subscription| subscription.track != *track || subscription.sent.is_some());
         if let Some(subscription) = self.subscription(track) {
             subscription.is_ended = true;
             self.negotiation.needs_offer = true;
@@ -152,8 +161,9 @@ impl Peer {
     }
 
     fn subscription(&mut self, track: &TrackId) -> Option<&mut Subscription> {
-        let mut subscriptions = self.subscriptions.iter_mut();
-        subscriptions.find(|one| one.track == *track && !one.is_ended)
+        self.subscriptions
+            .iter_mut()
+            .find(|subscription| subscription.track == *track && !subscription.is_ended)
     }
 
     /// Answers a connectivity check.
@@ -213,8 +223,10 @@ impl Peer {
     fn receive_rtp(&mut self, mut octets: Bytes, now: Instant) -> Option<Received> {
         let packet = rtc::rtp::Packet::unmarshal(&mut octets).ok()?;
         let (packet, media) = self.rtp.receive_rtp(packet, now)?;
-        let mut publications = self.publications.iter_mut();
-        let publication = publications.find(|one| media.published() == Some(&one.client_id))?;
+        let publication = self
+            .publications
+            .iter_mut()
+            .find(|publication| media.published() == Some(&publication.client_id))?;
         if !publication.rate.admits(&packet.payload, now) {
             webrtc_limited(WebrtcLimit::TrackRate);
             return None;
@@ -226,8 +238,8 @@ impl Peer {
     fn receive_rtcp(&mut self, octets: Bytes, received: impl FnMut(Received), now: Instant) {
         let packets = used_packets(octets);
         let requested = requested_pictures(&packets);
-        let lost = self.subscriptions.iter().filter(|one| {
-            let sent = one.sent.as_ref();
+        let lost = self.subscriptions.iter().filter(|subscription| {
+            let sent = subscription.sent.as_ref();
             sent.is_some_and(|sent| requested.contains(&sent.ssrc))
         });
         lost.map(|one| Received::PictureLost(one.track.clone()))
@@ -242,8 +254,10 @@ impl Peer {
     }
 
     fn receive_report(&mut self, report: &ReceptionReport, now: Instant) {
-        let subscriptions = self.subscriptions.iter_mut();
-        let audio = subscriptions.filter(|one| one.kind == MediaKind::Audio);
+        let audio = self
+            .subscriptions
+            .iter_mut()
+            .filter(|subscription| subscription.kind == MediaKind::Audio);
         let mut sent = audio.filter_map(|one| one.sent.as_mut());
         let ssrc = report.ssrc;
         if let Some(sent) = sent.find(|sent| sent.ssrc == ssrc)
@@ -301,10 +315,9 @@ impl Peer {
 
     /// The bit/s that the client can receive of each of its videos; `None` if no limit is known.
     pub(crate) fn video_bitrate(&self, now: Instant) -> Option<u32> {
-        let videos = self
-            .subscriptions
-            .iter()
-            .filter(|one| one.kind == MediaKind::Video && !one.is_paused);
+        let videos = self.subscriptions.iter().filter(|subscription| {
+            subscription.kind == MediaKind::Video && !subscription.is_paused
+        });
         self.bandwidth.share(videos.count(), now)
     }
 
@@ -324,7 +337,11 @@ impl Peer {
 
     /// Sends feedback on a track that the client publishes.
     fn send_feedback(&mut self, track: &TrackId, feedback: Feedback, now: Instant) {
-        let Some(publication) = self.publications.iter().find(|one| one.track == *track) else {
+        let Some(publication) = self
+            .publications
+            .iter()
+            .find(|publication| publication.track == *track)
+        else {
             return;
         };
         let source = self
@@ -352,7 +369,7 @@ impl Peer {
             for packet in self
                 .subscriptions
                 .iter_mut()
-                .filter_map(|one| one.poll_filler(now))
+                .filter_map(|subscription| subscription.poll_filler(now))
             {
                 self.rtp.send(Packet::Rtp(packet), now);
             }

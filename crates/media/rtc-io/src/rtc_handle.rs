@@ -20,7 +20,7 @@ use crate::peer_event::PeerEvents;
 use crate::peer_id::PeerId;
 use crate::relay::{End, Link};
 use crate::threads::RtcOwner;
-use crate::{MediaKind, Outbox, PeerCommand, ReceiverReport, RelayedEvent, TrackHeader};
+use crate::{MediaKind, PeerCommand, ReceiverReport, RelayedEvent, TrackHeader, Uplink};
 
 /// The sockets for WebRTC, which are bound to the same IP address.
 #[derive(Debug)]
@@ -148,7 +148,7 @@ impl Rtc {
         &self,
         relay: &Relay,
         session: &RelaySession,
-        commands: Box<dyn Outbox<PeerCommand>>,
+        commands: Box<dyn Uplink<PeerCommand>>,
         events: Arc<dyn PeerEvents>,
     ) -> Result<PeerId, NoSession> {
         self.link(relay, session, End::Room { commands, events })
@@ -164,7 +164,7 @@ impl Rtc {
         session: &RelaySession,
         client: IpAddr,
         offerer: Offerer,
-        events: Arc<dyn Outbox<RelayedEvent>>,
+        events: Arc<dyn Uplink<RelayedEvent>>,
     ) -> Result<PeerId, NoSession> {
         let end = End::Connection(events);
         let events = end.events();

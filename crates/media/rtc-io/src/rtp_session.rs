@@ -80,7 +80,7 @@ impl RtpSession {
             let is_new = |id| {
                 self.sources
                     .iter()
-                    .all(|one| one.media.published() != Some(id))
+                    .all(|source| source.media.published() != Some(id))
             };
             let Some(media) = section
                 .media()
@@ -156,7 +156,7 @@ impl RtpSession {
     fn admit(&mut self, header: &Header, source: Option<usize>, now: Instant) -> bool {
         let extension = self
             .sources()
-            .find_map(|one| one.media.extension(TRANSPORT_CC_URI));
+            .find_map(|source| source.media.extension(TRANSPORT_CC_URI));
         let number = extension.and_then(|extension| header.get_extension(extension));
         let number = number.and_then(|octets| Some(u16::from_be_bytes(*octets.first_chunk()?)));
         let sequence =
@@ -188,14 +188,14 @@ impl RtpSession {
         if let Some(index) = self
             .sources
             .iter()
-            .position(|one| one.ssrc == Some(header.ssrc))
+            .position(|source| source.ssrc == Some(header.ssrc))
         {
             return Some(index);
         }
         let index = self
             .sources
             .iter()
-            .position(|one| one.ssrc.is_none() && one.is_named_by(header))?;
+            .position(|source| source.ssrc.is_none() && source.is_named_by(header))?;
         let source = &mut self.sources[index];
         source.ssrc = Some(header.ssrc);
         self.interceptors

@@ -223,8 +223,10 @@ impl Sctp {
     }
 
     pub(crate) fn poll_timeout(&self) -> Option<Instant> {
-        let associations = self.associations.iter();
-        associations.filter_map(|(_, one)| one.poll_timeout()).min()
+        self.associations
+            .iter()
+            .filter_map(|(_, one)| one.poll_timeout())
+            .min()
     }
 
     pub(crate) fn handle_timeout(&mut self, now: Instant) {

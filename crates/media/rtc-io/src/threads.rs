@@ -117,8 +117,10 @@ impl RtcOwner {
     }
 
     fn handles(&self) -> impl Iterator<Item = &JoinHandle<()>> {
-        let engines = self.engines.iter().map(|engine| &engine.handle);
-        engines.chain(self.reader.iter().map(|reader| &reader.handle))
+        self.engines
+            .iter()
+            .map(|engine| &engine.handle)
+            .chain(self.reader.iter().map(|reader| &reader.handle))
     }
 
     /// Closes all connections and joins the threads.

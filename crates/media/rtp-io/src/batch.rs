@@ -117,8 +117,11 @@ impl ReceiveBatch {
 
     fn receive_from<A: Address>(&mut self, socket: &UdpSocket) -> usize {
         self.buffers.resize(BATCH, [0; MAX_PACKET_LEN]);
-        let buffers = self.buffers.iter_mut();
-        let mut slices: Vec<_> = buffers.map(|buffer| [IoSliceMut::new(buffer)]).collect();
+        let mut slices: Vec<_> = self
+            .buffers
+            .iter_mut()
+            .map(|buffer| [IoSliceMut::new(buffer)])
+            .collect();
         let mut headers = MultiHeaders::preallocate(BATCH, None);
         self.received.clear();
         if let Ok(packets) = recvmmsg(

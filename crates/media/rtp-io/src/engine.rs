@@ -28,7 +28,7 @@ use crate::dropped::DropReason;
 use crate::event::{MediaEvent, MediaEvents};
 use crate::handover::Handover;
 use crate::id::{LegId, MixId};
-use crate::leg::{Leg, Place, Work};
+use crate::leg::{Leg, Route, Work};
 use crate::mixer::Mixer;
 use crate::ntp::ntp_now;
 use crate::port_table::{LatePackets, PortTable};
@@ -270,9 +270,9 @@ impl Engine {
                 self.with(leg, |leg| leg.update_webrtc(stream, &parameters, now));
             }
             Command::Trust(leg, signalling) => self.with(leg, |leg| leg.trust(signalling, now)),
-            Command::Join(leg, mix) => self.place(leg, Place::Mix(mix)),
-            Command::Leave(leg) => self.place(leg, Place::Alone),
-            Command::Echo(leg) => self.place(leg, Place::Echo),
+            Command::Join(leg, mix) => self.place(leg, Route::Mix(mix)),
+            Command::Leave(leg) => self.place(leg, Route::Alone),
+            Command::Echo(leg) => self.place(leg, Route::Echo),
             Command::Play(leg, clip) => self.with(leg, |leg| leg.transcoder_mut().queue(clip)),
             Command::Music(leg, music) => {
                 self.with(leg, |leg| leg.transcoder_mut().set_music(music))
@@ -336,7 +336,7 @@ impl Engine {
         });
         // On the room's node, the leg has a new gateway and stays in its mix.
         if is_at_gateway {
-            self.place(id, Place::Relayed);
+            self.place(id, Route::Relayed);
         }
     }
 
@@ -398,7 +398,7 @@ impl Engine {
 
     /// Removes a leg from its mix and from this shard.
     fn take(&mut self, id: LegId) -> Option<Box<Leg>> {
-        self.place(id, Place::Alone);
+        self.place(id, Route::Alone);
         let index = self.index_by_leg.remove(&id)?;
         remove(&mut self.slots[index % SLOTS].solos, index);
         self.free.push(index);
@@ -414,7 +414,7 @@ impl Engine {
     }
 
     /// Changes where a leg's audio goes.
-    fn place(&mut self, id: LegId, place: Place) {
+    fn place(&mut self, id: LegId, place: Route) {
         let Some(index) = self.index_by_leg.get(&id).copied() else {
             return;
         };
@@ -426,14 +426,14 @@ impl Engine {
             return;
         }
         // The link to the former room's node would time out, and end the call.
-        if old == Place::Relayed {
+        if old == Route::Relayed {
             leg.detach(Instant::now());
         }
         match old {
-            Place::Alone | Place::Echo | Place::Relayed => {
+            Route::Alone | Route::Echo | Route::Relayed => {
                 remove(&mut self.slots[index % SLOTS].solos, index)
             }
-            Place::Mix(mix) => {
+            Route::Mix(mix) => {
                 let mixes = &mut self.slots[slot_of(mix, self.config.shards)].mixes;
                 if let Some(members) = mixes.get_mut(&mix) {
                     members.retain(|other| *other != index);
@@ -447,10 +447,10 @@ impl Engine {
             }
         }
         match place {
-            Place::Alone | Place::Echo | Place::Relayed => {
+            Route::Alone | Route::Echo | Route::Relayed => {
                 self.slots[index % SLOTS].solos.push(index);
             }
-            Place::Mix(mix) => self.slots[slot_of(mix, self.config.shards)]
+            Route::Mix(mix) => self.slots[slot_of(mix, self.config.shards)]
                 .mixes
                 .entry(mix)
                 .or_default()

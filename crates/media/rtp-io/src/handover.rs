@@ -110,7 +110,7 @@ impl KeptCommands {
             | Kind::Start
             | Kind::Agreement
             | Kind::Trust
-            | Kind::Place
+            | Kind::Route
             | Kind::Relay
             | Kind::SignalToPeer
             | Kind::SignalToRoom
@@ -152,7 +152,7 @@ enum Kind {
     Start,
     Agreement,
     Trust,
-    Place,
+    Route,
     Relay,
     Prompt,
     Music,
@@ -182,7 +182,7 @@ impl Kind {
             Command::Start(_) => Self::Start,
             Command::Update(..) | Command::UpdateWebRtc(..) => Self::Agreement,
             Command::Trust(..) => Self::Trust,
-            Command::Join(..) | Command::Leave(_) | Command::Echo(_) => Self::Place,
+            Command::Join(..) | Command::Leave(_) | Command::Echo(_) => Self::Route,
             Command::Play(..) => Self::Prompt,
             Command::Music(..) => Self::Music,
             Command::Fork(..) => Self::Fork,

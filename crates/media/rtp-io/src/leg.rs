@@ -1,4 +1,7 @@
+//! The audio of one call. [`Leg`] has the parts, and each module below has one way in which audio passes through them.
+
 mod clock;
+mod dialling;
 mod direct;
 mod forwarding;
 mod mixing;
@@ -6,19 +9,22 @@ mod prefetch;
 mod receiving;
 mod relaying;
 mod reports;
+mod sending;
 mod streaming;
 mod webrtc;
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::time::{Duration, Instant};
 
-use tandem_audio::PcmFrame;
 use tandem_rtp_proto::sdp::{AudioStream, Direction, OpusPreferences, PayloadTypes};
-use tandem_rtp_proto::{Codec, DialString, DtmfSender, Signalling, SourceLatch, rtcp};
+use tandem_rtp_proto::{Codec, Signalling, SourceLatch, rtcp};
 
 use self::clock::Clock;
+use self::dialling::Dialler;
 use self::direct::{DirectSpeaker, Lead};
 use self::mixing::Unheard;
+use self::receiving::Receiving;
+use self::sending::Sending;
 use crate::batch::SendBatch;
 use crate::config::{LegConfig, MediaConfig};
 use crate::detectors::Detectors;
@@ -31,12 +37,11 @@ use crate::reception::Reception;
 use crate::relay::{RelayEnd, RelayedLeg};
 use crate::relay_link::RelayLink;
 use crate::security::Security;
-use crate::sender::{Destination, RtpSender};
 use crate::sent_audio::SentAudio;
 use crate::shared_port::Claim;
 use crate::sockets::LegSockets;
 use crate::stats::{LegStats, StatsDelta};
-use crate::stream::{StreamEnds, TapSide};
+use crate::stream::StreamEnds;
 use crate::track::TrackOutput;
 use crate::transcoder::Transcoder;
 
@@ -78,7 +83,7 @@ pub(crate) struct Leg {
     id: LegId,
     /// Chosen by the opener of the leg, and returned with every event.
     cookie: u64,
-    place: Place,
+    place: Route,
     transcoder: Transcoder,
     /// The RTP and RTCP ports. `None` if the caller is connected to another node.
     sockets: Option<LegSockets>,
@@ -99,41 +104,25 @@ pub(crate) struct Leg {
     latch: SourceLatch,
     /// Created with the peer's first packet, because a call without media then takes a tenth of the memory.
     reception: Option<Box<Reception>>,
-    sender: RtpSender,
-    /// Created with the peer's first reception report, or when speech is awaited.
-    sent_audio: Option<Box<SentAudio>>,
-    /// A prompt or a key has already used the current 20 ms.
-    has_prompted: bool,
-    /// Late frames that the peer is waiting for.
-    awaited: u8,
-    /// DTMF keys that are being sent.
-    dialling: Option<Box<DtmfSender>>,
-    /// A key replaces the audio of the current 20 ms.
-    is_sounding: bool,
+    receiving: Receiving,
+    sending: Sending,
+    dialler: Option<Box<Dialler>>,
     /// See [`LegConfig::drops_audio_during_dtmf`].
     drops_audio_during_dtmf: bool,
-    /// See [`LegConfig::detects_dtmf`].
-    detects_dtmf: Option<bool>,
     detectors: Detectors,
     /// The leg may send and receive audio.
     is_open: bool,
-    /// Nobody hears the peer.
-    is_muted: bool,
     /// The peer hears silence instead of the mix.
     is_deaf: bool,
     /// `None` if the peer hears all other legs of its mix, as nearly all do.
     unheard: Option<Box<Unheard>>,
-    /// The audio that arrives now has waited during a pause of this node, and is dropped.
-    has_backlog: bool,
     clock: Clock,
     stats: LegStats,
-    /// The last payload type reported as not negotiated.
-    other_payload_type: Option<u8>,
 }
 
 /// Where the audio of a leg goes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Place {
+pub(crate) enum Route {
     /// Nowhere. The peer hears only prompts.
     Alone,
     /// Back to the peer.
@@ -172,7 +161,7 @@ impl Leg {
         Self {
             id,
             cookie: config.cookie,
-            place: Place::Alone,
+            place: Route::Alone,
             transcoder: Transcoder::new(stream.codec, stream.opus),
             sockets: Some(LegSockets::new(reservation)),
             ends: None,
@@ -185,20 +174,14 @@ impl Leg {
             secure: stream.srtp.map(Security::sdes),
             latch: latch(&stream, config.signalling),
             reception: None,
-            sender: RtpSender::new(&stream),
-            sent_audio: None,
-            has_prompted: false,
-            awaited: 0,
-            dialling: None,
-            is_sounding: false,
+            sending: Sending::new(&stream),
+            dialler: None,
             drops_audio_during_dtmf: config.drops_audio_during_dtmf,
-            detects_dtmf: config.detects_dtmf,
+            receiving: Receiving::new(config.detects_dtmf),
             detectors: Detectors::default(),
             is_open: false,
-            is_muted: false,
             is_deaf: false,
             unheard: None,
-            has_backlog: false,
             clock: Clock::new(
                 config.media_timeout,
                 defaults,
@@ -206,7 +189,6 @@ impl Leg {
                 now + rtcp::interval(rand::random()) / 2,
             ),
             stats: LegStats::default(),
-            other_payload_type: None,
         }
     }
 
@@ -224,7 +206,7 @@ impl Leg {
         Self {
             id,
             cookie: 0,
-            place: Place::Alone,
+            place: Route::Alone,
             transcoder: Transcoder::new(codec, stream.opus),
             sockets: None,
             ends: None,
@@ -237,23 +219,16 @@ impl Leg {
             secure: None,
             latch: SourceLatch::new(peer),
             reception: None,
-            sender: RtpSender::new(&stream),
-            sent_audio: None,
-            has_prompted: false,
-            awaited: 0,
-            dialling: None,
-            is_sounding: false,
+            sending: Sending::new(&stream),
+            dialler: None,
             drops_audio_during_dtmf: false,
-            detects_dtmf: Some(false),
+            receiving: Receiving::new(Some(false)),
             detectors: Detectors::default(),
             is_open: true,
-            is_muted: false,
             is_deaf: false,
             unheard: None,
-            has_backlog: false,
             clock: Clock::of_relayed(now),
             stats: LegStats::default(),
-            other_payload_type: None,
         }
     }
 
@@ -265,12 +240,12 @@ impl Leg {
         self.cookie
     }
 
-    pub(crate) fn place(&self) -> Place {
+    pub(crate) fn place(&self) -> Route {
         self.place
     }
 
     /// Returns the former place.
-    pub(crate) fn replace_place(&mut self, place: Place) -> Place {
+    pub(crate) fn replace_place(&mut self, place: Route) -> Route {
         if place != self.place {
             self.end_direct();
         }
@@ -302,53 +277,12 @@ impl Leg {
     }
 
     pub(crate) fn set_muted(&mut self, is_muted: bool) {
-        self.is_muted = is_muted;
+        self.receiving.set_muted(is_muted);
     }
 
     /// Starts sending and receiving before the answer. No timeout runs yet.
     pub(crate) fn start_early(&mut self) {
         self.is_open = true;
-    }
-
-    /// Adds keys to those that are waiting to be sent.
-    pub(crate) fn queue_keys(&mut self, digits: &DialString) {
-        self.dialling.get_or_insert_default().queue(digits);
-    }
-
-    /// Sends 20 ms of the queued keys. Returns whether they were the last.
-    pub(crate) fn dial(&mut self) -> bool {
-        self.is_sounding = false;
-        let may_play = self.may_play();
-        let dialling = self.dialling.as_mut().filter(|_| may_play);
-        let Some(tick) = dialling.and_then(|dialling| dialling.tick()) else {
-            return false;
-        };
-        let sends_event = tick.event.is_some() && self.stream.sends.dtmf.is_some();
-        self.is_sounding = tick.is_sounding || (sends_event && self.drops_audio_during_dtmf);
-        if self.is_sounding {
-            self.skip_awaited();
-        }
-        match (tick.event, self.stream.sends.dtmf, &self.sockets) {
-            (Some(event), Some(payload_type), Some(_)) => {
-                if self.stream.direction.sends() {
-                    self.send(|sender, to| sender.event(to, payload_type, &event));
-                }
-                if self.is_sounding {
-                    self.sender.skip();
-                    self.has_prompted = true;
-                }
-            }
-            // Without telephone events, or on the room's node, the key is sent as a tone in the audio.
-            (Some(event), _, _) if tick.is_sounding => {
-                let payload = self.transcoder.key(event.key(), event.is_first);
-                self.send_prompt(&payload);
-            }
-            (Some(_) | None, _, _) => {}
-        }
-        if tick.is_last {
-            self.dialling = None;
-        }
-        tick.is_last
     }
 
     /// Takes the DTMF key detected in the peer's audio, if there is a new one.
@@ -419,7 +353,7 @@ impl Leg {
                 reception.change(stream.codec);
             }
         }
-        self.sender.change(&stream);
+        self.sending.rtp.change(&stream);
         // An existing context is changed and not replaced, so that an unchanged key keeps its packet indexes and its
         // replay window.
         match (self.secure.as_deref_mut(), stream.srtp) {
@@ -427,101 +361,8 @@ impl Leg {
             (_, keys) => self.secure = keys.map(Security::sdes),
         }
         self.clock.renew(now);
-        self.other_payload_type = None;
+        self.receiving.forget_payload_type();
         self.stream = stream;
-    }
-
-    /// Sends 20 ms of a prompt, instead of any other audio for the same 20 ms.
-    pub(crate) fn send_prompt(&mut self, payload: &[u8]) {
-        self.skip_awaited();
-        self.transmit(Some(payload));
-        self.has_prompted = true;
-    }
-
-    /// Sends 20 ms; `None` is silence.
-    pub(crate) fn send_frame(&mut self, payload: Option<&[u8]>) {
-        self.skip_awaited();
-        self.send_next(payload);
-    }
-
-    /// Sends 20 ms of the room, at any rate.
-    pub(crate) fn send_audio(&mut self, audio: PcmFrame) {
-        // A stream may take linear audio, which a codec in between would only degrade.
-        if let Some(ends) = &mut self.ends {
-            return ends.write_samples(audio);
-        }
-        let payload = self.transcoder.encode_for_peer(audio);
-        self.send_frame(Some(&payload));
-    }
-
-    /// Sends the next 20 ms, without skipping the frames that the peer is waiting for.
-    fn send_next(&mut self, payload: Option<&[u8]>) {
-        if std::mem::take(&mut self.has_prompted) {
-            return;
-        }
-        match payload {
-            Some(payload) => self.note_room_audio(payload),
-            None => self.transcoder.record_silence(),
-        }
-        self.transmit(payload);
-    }
-
-    /// Sends 20 ms to the peer or to its gateway, if the leg may send.
-    fn transmit(&mut self, payload: Option<&[u8]>) {
-        if let Some(ends) = &mut self.ends {
-            return ends.write_payload(payload);
-        }
-        let may_send = self.is_open && self.stream.direction.sends();
-        match (&self.sockets, &mut self.relay) {
-            (Some(_), _) if may_send => self.send(|sender, to| sender.send(to, payload)),
-            (None, Some(relay)) => self.sender.send(Destination::Node(relay), payload),
-            (Some(_), _) | (None, None) => self.sender.skip(),
-        }
-    }
-
-    /// Sends a packet if the peer's address is verified. Otherwise the packet is lost.
-    fn send(&mut self, packet: impl FnOnce(&mut RtpSender, Destination<'_>)) {
-        let Some(sockets) = &self.sockets else { return };
-        let before = self.sender.packets;
-        let to = Destination::Peer {
-            socket: sockets.rtp(),
-            batch: sockets.batch.as_ref(),
-            peer: self.destination().unwrap_or(NOWHERE),
-            protector: self
-                .secure
-                .as_deref_mut()
-                .and_then(Security::srtp)
-                .map(|srtp| &mut srtp.protector),
-            tap: self.forks.side(TapSide::Sent),
-        };
-        packet(&mut self.sender, to);
-        self.latch.count_sent(self.sender.packets - before);
-    }
-
-    /// Begins to look for speech in the room's audio.
-    pub(crate) fn await_speech(&mut self) {
-        let sent_audio = self.sent_audio.get_or_insert_default();
-        sent_audio.await_speech(self.stream.codec);
-    }
-
-    /// Whether the awaited speech was sent. Returns `true` once.
-    pub(crate) fn take_speech_sent(&mut self) -> bool {
-        let sent_audio = self.sent_audio.as_deref_mut();
-        sent_audio.is_some_and(SentAudio::take_speech)
-    }
-
-    fn note_room_audio(&mut self, payload: &[u8]) {
-        if let Some(sent_audio) = &mut self.sent_audio
-            && self.is_open
-            && self.stream.direction.sends()
-        {
-            sent_audio.examine(self.stream.codec, payload);
-        }
-    }
-
-    /// Ends 20 ms in which another node provides the audio.
-    pub(crate) fn end_frame(&mut self) {
-        self.has_prompted = false;
     }
 
     /// Counts a packet that cannot be played as a sign of life, if it comes from the peer.
@@ -559,11 +400,11 @@ impl Leg {
     /// Counts since the last call.
     pub(crate) fn take_stats_delta(&mut self) -> StatsDelta {
         let delta = StatsDelta {
-            packets_out: self.sender.packets - self.stats.reported_packets_out,
+            packets_out: self.sending.rtp.packets - self.stats.reported_packets_out,
             concealed: self.stats.concealed - self.stats.reported_concealed,
             ..StatsDelta::default()
         };
-        self.stats.reported_packets_out = self.sender.packets;
+        self.stats.reported_packets_out = self.sending.rtp.packets;
         self.stats.reported_concealed = self.stats.concealed;
         delta
     }
@@ -577,7 +418,7 @@ impl Leg {
         let late = reception.map_or(0, |reception| reception.jitter.counters().late);
         LegReport {
             packets_in: self.stats.packets_in,
-            packets_out: self.sender.packets,
+            packets_out: self.sending.rtp.packets,
             lost,
             concealed: self.stats.concealed,
             late,
@@ -590,9 +431,9 @@ impl Leg {
                 .and_then(|reception| reception.level.mean())
                 .or(self.transcoder.level.mean()),
             octets_in: self.stats.octets_in,
-            octets_out: self.sender.octets,
+            octets_out: self.sending.rtp.octets,
             mos_hundredths: self.stats.score(self.stream.codec, lost, jitter_us),
-            peer: self.sent_audio.as_deref().and_then(SentAudio::report),
+            peer: self.sending.audio.as_deref().and_then(SentAudio::report),
         }
     }
 }

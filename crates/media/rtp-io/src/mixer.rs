@@ -7,7 +7,7 @@ use crate::MixId;
 use crate::audience::{Audience, MIN_PHONES};
 use crate::direct::{self, Ends};
 use crate::input::InputFrame;
-use crate::leg::{Leg, Place};
+use crate::leg::{Leg, Route};
 
 /// Mixes the audio of legs. Its buffers are shared by all mixes of a thread.
 #[derive(Default)]
@@ -51,17 +51,17 @@ fn mix_rate(legs: &[&mut Leg]) -> u32 {
 impl Mixer {
     /// Processes a leg without partners: it hears its own echo or silence.
     pub(crate) fn solo(&mut self, leg: &mut Leg, now: Instant) {
-        if leg.place() == Place::Relayed {
+        if leg.place() == Route::Relayed {
             leg.relay_signal(now);
             leg.relay_stream(now);
             leg.end_frame();
             return;
         }
-        if leg.place() != Place::Alone && leg.transcoder().is_recorded() {
+        if leg.place() != Route::Alone && leg.transcoder().is_recorded() {
             let input = leg.next_frame(now);
             return self.room(&mut [leg], &[input], now);
         }
-        if leg.place() == Place::Echo && !leg.transcoder().is_prompting() {
+        if leg.place() == Route::Echo && !leg.transcoder().is_prompting() {
             return leg.echo(now);
         }
         // The frame has no listener, but taking it drains the jitter buffer and detects DTMF tones.
@@ -146,7 +146,7 @@ impl Mixer {
     fn send_mix(&mut self, legs: &mut [&mut Leg]) {
         let mut audience = &mut Audience::default();
         if legs.len() >= MIN_PHONES
-            && let Place::Mix(mix) = legs[0].place()
+            && let Route::Mix(mix) = legs[0].place()
         {
             audience = self.audiences.entry(mix).or_default();
             for (leg, own) in legs.iter_mut().zip(&self.voices) {
@@ -162,7 +162,7 @@ impl Mixer {
                 continue;
             }
             // In the echo room, the peer's own voice stays in its mix.
-            let own = own.as_deref().filter(|_| leg.place() != Place::Echo);
+            let own = own.as_deref().filter(|_| leg.place() != Route::Echo);
             let others = self.mix.voices() - usize::from(own.is_some());
             if others == 0 || leg.is_deaf() {
                 leg.send_frame(None);

@@ -114,8 +114,9 @@ fn measured() -> [u64; 3] {
     let figures = printed
         .split(FIGURES)
         .nth(1)
-        .and_then(|printed| printed.lines().next());
-    let figures = figures.expect("the process prints the figures").split(' ');
+        .and_then(|printed| printed.lines().next())
+        .expect("the process prints the figures")
+        .split(' ');
     let figures: Vec<u64> = figures.map(|one| one.parse().expect("a number")).collect();
     figures.try_into().expect("three figures")
 }

@@ -226,14 +226,14 @@ impl Run {
     }
 
     fn held_up(&self) -> Duration {
-        let stalls = self.stalls.iter();
-        let longest = stalls.map(|(from, until)| *until - *from).max();
+        let longest = self.stalls.iter().map(|(from, until)| *until - *from).max();
         longest.unwrap_or_default()
     }
 
     fn is_disturbed(&self, at: Instant) -> bool {
-        let mut stalls = self.stalls.iter();
-        stalls.any(|(from, until)| at >= *from && at <= *until + RECOVERY_TIME)
+        self.stalls
+            .iter()
+            .any(|(from, until)| at >= *from && at <= *until + RECOVERY_TIME)
     }
 }
 
@@ -258,7 +258,9 @@ fn check(network: Network, codecs: [Codec; 2], is_good: fn(&Figures) -> bool) {
         let figures = [run.figures(0), run.figures(1)];
         println!("{} hold-ups, {figures:?}", run.stalls.len());
         // If the machine stalls half of the time, the run shows nothing about the engine.
-        let is_judged = figures.iter().all(|one| one.judged > FRAMES as usize / 2);
+        let is_judged = figures
+            .iter()
+            .all(|figure| figure.judged > FRAMES as usize / 2);
         if is_judged && figures.iter().all(is_good) {
             return;
         }

@@ -146,7 +146,7 @@ impl Drop for Permit {
             && let Some(index) = entry
                 .allocations
                 .iter()
-                .position(|one| Arc::ptr_eq(one, &self.revoked))
+                .position(|allocation| Arc::ptr_eq(allocation, &self.revoked))
         {
             entry.allocations.remove(index);
             state.allocations -= 1;

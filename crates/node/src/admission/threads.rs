@@ -69,8 +69,10 @@ impl AudioThreads {
     pub(super) fn room(&self, max_load: f64) -> u64 {
         let mut room = (max_load - self.total.get()) * f64::from(self.cores) / CALL_COST;
         for (kind, part) in KINDS {
-            let threads = self.threads.iter();
-            let threads = threads.filter(|thread| is_of_kind(&thread.name, kind));
+            let threads = self
+                .threads
+                .iter()
+                .filter(|thread| is_of_kind(&thread.name, kind));
             // New rooms spread evenly, so the busiest thread gets its part of them, too.
             let cost = CALL_COST * part / threads.clone().count() as f64;
             for thread in threads {

@@ -6,7 +6,7 @@ use std::os::unix::fs::{OpenOptionsExt as _, PermissionsExt as _};
 use std::path::Path;
 
 use serde_json::{Value, json};
-use tandem_cli::{Client, Fault, Progress, record, show};
+use tandem_cli::{CliError, Client, Progress, record, show};
 use tandem_control_plane::{Summary, restore};
 use tandem_trust::Directory;
 use tokio::runtime::Builder;
@@ -21,7 +21,7 @@ use crate::{member, private_data, secrets};
 const PARTIAL_EXTENSION: &str = "new";
 
 /// Writes a backup. An existing file is replaced only after the new one is verified.
-pub(super) fn run_backup(args: &BackupArgs, out: &mut dyn Write) -> Result<(), Fault> {
+pub(super) fn run_backup(args: &BackupArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let client = Client::new(&args.common.connection)?;
     let partial = args.file.with_added_extension(PARTIAL_EXTENSION);
     let outcome = fetch(&client, &partial).and_then(|summary| {
@@ -39,14 +39,14 @@ pub(super) fn run_backup(args: &BackupArgs, out: &mut dyn Write) -> Result<(), F
 }
 
 /// Verifies a backup.
-pub(super) fn run_verify(args: &VerifyArgs, out: &mut dyn Write) -> Result<(), Fault> {
+pub(super) fn run_verify(args: &VerifyArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let summary = Progress::during("verifying", || verify(&args.file))
         .map_err(|error| file_error(&args.file, &error))?;
     show(&args.output, &summary, out, record)
 }
 
 /// Creates the data of the configured node from a backup.
-pub(super) fn run_restore(args: &RestoreArgs, out: &mut dyn Write) -> Result<(), Fault> {
+pub(super) fn run_restore(args: &RestoreArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let config = if args.init {
         load_for_restore(&args.config)?
     } else {
@@ -144,7 +144,7 @@ fn remarks(config: &Config, summary: &Summary, left_out: u64) -> Vec<String> {
 }
 
 /// Downloads a backup to a file that only its owner can read, syncs it to disk, and verifies it.
-fn fetch(client: &Client, partial: &Path) -> Result<Value, Fault> {
+fn fetch(client: &Client, partial: &Path) -> Result<Value, CliError> {
     let _progress = Progress::start("backing up");
     let mut options = OpenOptions::new();
     let options = options.write(true).create(true).truncate(true).mode(0o600);
@@ -183,6 +183,6 @@ fn summary_json(backup: &BackupFile<'_>, summary: &Summary) -> Value {
     })
 }
 
-fn file_error(file: &Path, error: &dyn std::fmt::Display) -> Fault {
-    Fault::Input(format!("{}: {error}", file.display()))
+fn file_error(file: &Path, error: &dyn std::fmt::Display) -> CliError {
+    CliError::Input(format!("{}: {error}", file.display()))
 }

@@ -5,11 +5,11 @@ use std::io::{self, Write};
 use clap::builder::PossibleValue;
 use clap::{Command, CommandFactory};
 use clap_complete::Shell;
-use tandem_cli::Fault;
+use tandem_cli::CliError;
 
 use super::Cli;
 
-pub(super) fn run(shell: Shell, out: &mut dyn Write) -> Result<(), Fault> {
+pub(super) fn run(shell: Shell, out: &mut dyn Write) -> Result<(), CliError> {
     // The script goes to a buffer first, because the generator panics if a write fails, for example to a closed pipe.
     let mut script = Vec::new();
     clap_complete::generate(shell, &mut Cli::command(), "tandem", &mut script);

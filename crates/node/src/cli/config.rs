@@ -3,7 +3,7 @@
 use std::io::Write;
 
 use serde_json::json;
-use tandem_cli::{Fault, show};
+use tandem_cli::{CliError, show};
 
 use super::args::ConfigCommand;
 use crate::certificates::sip_tls;
@@ -12,7 +12,7 @@ use crate::config::{Config, ConfigError, load};
 use crate::managed::load_for_joining;
 use crate::sounds::{load_recording_announcement, load_sounds};
 
-impl From<ConfigError> for Fault {
+impl From<ConfigError> for CliError {
     fn from(error: ConfigError) -> Self {
         Self::new(
             error.to_string(),
@@ -21,7 +21,7 @@ impl From<ConfigError> for Fault {
     }
 }
 
-pub(super) fn run(command: &ConfigCommand, out: &mut dyn Write) -> Result<(), Fault> {
+pub(super) fn run(command: &ConfigCommand, out: &mut dyn Write) -> Result<(), CliError> {
     match command {
         ConfigCommand::Check {
             file,
@@ -34,13 +34,13 @@ pub(super) fn run(command: &ConfigCommand, out: &mut dyn Write) -> Result<(), Fa
                 load(file)?
             };
             // `load` opens no other file, but a bad certificate or sound would also keep the node from starting.
-            sip_tls(&config).map_err(|error| Fault::Input(format!("sip.tls: {error}")))?;
+            sip_tls(&config).map_err(|error| CliError::Input(format!("sip.tls: {error}")))?;
             if let Some(Err(error)) = config.oidc.as_ref().map(Oidc::http_client) {
-                return Err(Fault::Input(format!("oidc.ca: {error}")));
+                return Err(CliError::Input(format!("oidc.ca: {error}")));
             }
             load_sounds(&config)
                 .and_then(|_| load_recording_announcement(&config))
-                .map_err(|error| Fault::Input(format!("{error:#}")))?;
+                .map_err(|error| CliError::Input(format!("{error:#}")))?;
             let file = file.display().to_string();
             show(output, &json!({"file": file, "mistakes": []}), out, |_| {
                 format!("{file}: no mistakes\n")
@@ -84,14 +84,14 @@ mod tests {
             let outcome = run(&command, &mut out);
             (outcome, String::from_utf8(out).expect("text"))
         };
-        let fault = check(&["check", name]).0.expect_err("a mistake");
+        let error = check(&["check", name]).0.expect_err("a mistake");
         assert!(
-            fault
+            error
                 .to_string()
                 .starts_with(&format!("{name}:2:1: unknown key")),
-            "{fault}"
+            "{error}"
         );
-        assert_eq!(fault.exit(), Exit::Error);
+        assert_eq!(error.exit(), Exit::Error);
         fs::write(&path, "[http]\n").expect("the file is written");
         let (outcome, printed) = check(&["check", name]);
         outcome.expect("no mistake");

@@ -14,7 +14,9 @@ use crate::config::sections::{
     Answer, Listener, ReceiverUrl, Refusals, Sip, SipTls, Transport, WebRtc,
 };
 use crate::config::values::{Network, PortRange, Secret, parse_origin};
-use crate::config::{Config, DEV_KEY, DEV_SECRET, DEV_VIDEOSDK_KEY, DEV_VIDEOSDK_SECRET, Mistake};
+use crate::config::{
+    Config, DEV_KEY, DEV_SECRET, DEV_VIDEOSDK_KEY, DEV_VIDEOSDK_SECRET, SettingError,
+};
 use crate::dev_certificate::{self, CERTIFICATE_FILE, KEY_FILE};
 
 /// The port of `tandem dev` for SIP over WebSocket. Browsers refuse to connect to 5060 and 5061.
@@ -82,8 +84,8 @@ impl DevArgs {
     /// Returns the configuration of `tandem dev`: defaults, well-known API keys, and the options.
     ///
     /// # Errors
-    /// Every [`Mistake`] in the options, under the names of the equivalent configuration keys.
-    pub fn to_config(&self) -> Result<Config, Vec<Mistake>> {
+    /// Every [`SettingError`] in the options, under the names of the equivalent configuration keys.
+    pub fn to_config(&self) -> Result<Config, Vec<SettingError>> {
         let mut config = Config::default();
         let api = &mut config.api;
         api.keys.insert(DEV_KEY.to_owned(), Secret::new(DEV_SECRET));
@@ -248,8 +250,12 @@ mod tests {
     fn dev_defaults() {
         let config = dev_args(&[]).to_config().expect("no mistakes");
         assert_eq!(config.api.keys["devkey"].reveal(), "secret");
-        let networks = config.webhooks.allowed_networks.iter();
-        let networks: Vec<_> = networks.map(|network| network.0.as_str()).collect();
+        let networks: Vec<_> = config
+            .webhooks
+            .allowed_networks
+            .iter()
+            .map(|network| network.0.as_str())
+            .collect();
         assert_eq!(networks, ["127.0.0.0/8", "::1"]);
         assert_eq!(
             config.sip.calls_without_trunk,
@@ -293,8 +299,11 @@ mod tests {
         let config = dev_args(&["--bind", "::"])
             .to_config()
             .expect("no mistakes");
-        let listeners = config.sip.listeners.iter();
-        let addresses = listeners.map(|listener| listener.address.to_string());
+        let addresses = config
+            .sip
+            .listeners
+            .iter()
+            .map(|listener| listener.address.to_string());
         let expected = [
             "[::]:5060",
             "[::]:5060",

@@ -5,12 +5,12 @@ use std::iter::successors;
 
 use clap::error::ErrorKind;
 use clap::{Args, CommandFactory, FromArgMatches};
-use tandem_cli::{Common, Exit, Fault, Output};
+use tandem_cli::{CliError, Common, Exit, Output};
 
 use super::{Cli, Command, help};
 
 /// Parses the arguments, passes the command to `run`, and reports a failure in the requested format.
-pub fn invoke(run: impl FnOnce(Command) -> Result<(), Fault>) -> Exit {
+pub fn invoke(run: impl FnOnce(Command) -> Result<(), CliError>) -> Exit {
     let arguments: Vec<OsString> = std::env::args_os().collect();
     // Looked up before parsing, so that an error in the arguments also comes in the requested format.
     let output = Output::find_in(&arguments);
@@ -75,6 +75,6 @@ fn report_usage(error: &clap::Error, output: &Output) -> Exit {
     let text = error.to_string();
     // clap's first paragraph is the error. The rest are tips and the usage.
     let (message, remedy) = text.split_once("\n\n").unwrap_or((&text, "add --help"));
-    let fault = Fault::new(message.trim_start_matches("error: "), remedy.trim());
+    let fault = CliError::new(message.trim_start_matches("error: "), remedy.trim());
     output.report(&fault, "tandem")
 }

@@ -28,7 +28,7 @@ use self::public_ip::PublicIpArgs;
 use self::recording::RecordingCommand;
 pub use self::serve::ServeArgs;
 use self::vault::VaultCommand;
-pub use tandem_cli::Fault;
+pub use tandem_cli::CliError;
 
 /// A SIP platform in one binary: trunks, dispatch rules, rooms
 #[derive(Debug, Parser)]
@@ -90,8 +90,8 @@ pub enum ClientCommand {
 /// Carries out a command other than `dev` and `serve`.
 ///
 /// # Errors
-/// [`Fault`], for [`invoke`] to report.
-pub fn run(command: ClientCommand) -> Result<(), Fault> {
+/// [`CliError`], for [`invoke`] to report.
+pub fn run(command: ClientCommand) -> Result<(), CliError> {
     let out = &mut io::stdout().lock();
     match command {
         ClientCommand::Config(command) => config::run(&command, out),

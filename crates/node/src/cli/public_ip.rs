@@ -4,7 +4,7 @@ use std::io::{self, ErrorKind, Write};
 use std::net::{IpAddr, SocketAddr, ToSocketAddrs as _};
 
 use clap::Args;
-use tandem_cli::Fault;
+use tandem_cli::CliError;
 
 /// Arguments of `public-ip`.
 #[derive(Debug, Args)]
@@ -14,10 +14,10 @@ pub struct PublicIpArgs {
     stun: String,
 }
 
-pub(super) fn run(args: &PublicIpArgs, out: &mut dyn Write) -> Result<(), Fault> {
+pub(super) fn run(args: &PublicIpArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let server = &args.stun;
     let ip = ask(server).map_err(|error| {
-        Fault::Input(format!(
+        CliError::Input(format!(
             "--stun {server}: {error}; name a STUN server as HOST:PORT, and let UDP reach it"
         ))
     })?;

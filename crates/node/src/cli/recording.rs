@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::{BufReader, Write};
 use std::path::{Path, PathBuf};
 
-use tandem_cli::{Fault, save_recording};
+use tandem_cli::{CliError, save_recording};
 use tandem_recorder::RecordingKeys;
 
 use crate::{managed, secrets};
@@ -27,7 +27,7 @@ pub enum RecordingCommand {
     },
 }
 
-pub(super) fn run(command: &RecordingCommand, out: &mut dyn Write) -> Result<(), Fault> {
+pub(super) fn run(command: &RecordingCommand, out: &mut dyn Write) -> Result<(), CliError> {
     match command {
         RecordingCommand::Client(command) => command.run(out),
         RecordingCommand::Decrypt {
@@ -38,13 +38,13 @@ pub(super) fn run(command: &RecordingCommand, out: &mut dyn Write) -> Result<(),
     }
 }
 
-fn decrypt(encrypted: &Path, file: &Path, config: &Path) -> Result<(), Fault> {
+fn decrypt(encrypted: &Path, file: &Path, config: &Path) -> Result<(), CliError> {
     let vault = secrets::existing_vault(&managed::load_for_joining(config)?)
-        .map_err(|error| Fault::Input(format!("{error:#}")))?;
+        .map_err(|error| CliError::Input(format!("{error:#}")))?;
     let keys = RecordingKeys::new(move || vault.recording_keys());
     save_recording(file, |to| {
         File::open(encrypted)
             .and_then(|from| tandem_recorder::decrypt(&keys, &mut BufReader::new(from), to))
-            .map_err(|error| Fault::Input(format!("{}: {error}", encrypted.display())))
+            .map_err(|error| CliError::Input(format!("{}: {error}", encrypted.display())))
     })
 }

@@ -4,7 +4,7 @@ use std::net::IpAddr;
 use std::path::PathBuf;
 
 use clap::{ArgGroup, Args};
-use tandem_cli::Fault;
+use tandem_cli::CliError;
 use tandem_membership::enrolment::ClusterUrl;
 use tandem_model::Region;
 
@@ -54,8 +54,8 @@ impl ServeArgs {
     /// Reads the configuration. A new node with `--join` also enrols, and this blocks until its cluster has answered.
     ///
     /// # Errors
-    /// [`Fault`] for a mistake in the configuration, an unusable data directory, or a refusal of the cluster.
-    pub fn prepare(self) -> Result<Prepared, Fault> {
+    /// [`CliError`] for a mistake in the configuration, an unusable data directory, or a refusal of the cluster.
+    pub fn prepare(self) -> Result<Prepared, CliError> {
         let file = self.token_file.map(TokenSource::File);
         let token = file.or(self.token.map(TokenSource::Text));
         let entry = match self.join {

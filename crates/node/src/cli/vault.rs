@@ -3,7 +3,7 @@
 use std::io::Write;
 use std::path::PathBuf;
 
-use tandem_cli::Fault;
+use tandem_cli::CliError;
 use tandem_control_plane::VaultKey;
 use tandem_model::VaultKeyId;
 
@@ -33,14 +33,14 @@ pub struct ExportArgs {
     data_dir: Option<PathBuf>,
 }
 
-pub(super) fn run(command: &VaultCommand, out: &mut dyn Write) -> Result<(), Fault> {
+pub(super) fn run(command: &VaultCommand, out: &mut dyn Write) -> Result<(), CliError> {
     match command {
         VaultCommand::Client(command) => command.run(out),
         VaultCommand::Export(args) => export(args, out),
     }
 }
 
-fn export(args: &ExportArgs, out: &mut dyn Write) -> Result<(), Fault> {
+fn export(args: &ExportArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let mut config = match &args.config {
         Some(file) => managed::load_for_joining(file)?,
         None => Config::default(),
@@ -49,12 +49,12 @@ fn export(args: &ExportArgs, out: &mut dyn Write) -> Result<(), Fault> {
         config.storage.dir.clone_from(dir);
     }
     let vault =
-        secrets::existing_vault(&config).map_err(|error| Fault::Input(format!("{error:#}")))?;
+        secrets::existing_vault(&config).map_err(|error| CliError::Input(format!("{error:#}")))?;
     let id = args.id.unwrap_or_else(|| vault.holder().last_used());
     let ring = vault.ring();
     let key = ring.get(id).ok_or_else(|| {
         let ids: Vec<_> = ring.keys().map(VaultKey::id).collect();
-        Fault::Input(format!(
+        CliError::Input(format!(
             "this node has no vault key {id}, only {ids:?}: ask another node"
         ))
     })?;

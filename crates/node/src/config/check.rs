@@ -7,13 +7,13 @@ use tandem_model::ApiKeyId;
 
 use super::Config;
 use super::duration::format_duration;
-use super::mistakes::Mistakes;
+use super::mistakes::SettingErrors;
 use super::sections::{
     Api, Backend, Recordings, Records, Registrar, Role, Rooms, Secrets, Sip, Transport,
 };
 
 /// Reports the mistakes in relations between keys.
-pub(super) fn check(config: &Config, mistakes: &mut Mistakes<'_>) {
+pub(super) fn check(config: &Config, mistakes: &mut SettingErrors<'_>) {
     check_roles(config, mistakes);
     check_ports(config, mistakes);
     check_listeners(&config.sip, mistakes);
@@ -33,7 +33,7 @@ pub(super) fn check(config: &Config, mistakes: &mut Mistakes<'_>) {
     check_people(config, mistakes);
 }
 
-fn check_people(config: &Config, mistakes: &mut Mistakes<'_>) {
+fn check_people(config: &Config, mistakes: &mut SettingErrors<'_>) {
     let api = &config.api;
     let keys = api.keys.keys().chain(api.videosdk_keys.keys());
     for key in keys.filter(|key| key.starts_with(PERSON_PREFIX)) {
@@ -55,7 +55,7 @@ fn check_people(config: &Config, mistakes: &mut Mistakes<'_>) {
     }
 }
 
-fn check_roles(config: &Config, mistakes: &mut Mistakes<'_>) {
+fn check_roles(config: &Config, mistakes: &mut SettingErrors<'_>) {
     let roles = &config.node.roles;
     if roles.is_empty() {
         let text = "node.roles is empty: list one or more of \"voter\", \"gateway\" and \"rooms\"";
@@ -68,7 +68,7 @@ fn check_roles(config: &Config, mistakes: &mut Mistakes<'_>) {
     }
 }
 
-fn check_ports(config: &Config, mistakes: &mut Mistakes<'_>) {
+fn check_ports(config: &Config, mistakes: &mut SettingErrors<'_>) {
     let ports = config.rtp.ports;
     if ports.pairs() == 0 {
         let text = format!("rtp.ports is {ports}: it needs an even port and the odd port after it");
@@ -76,7 +76,7 @@ fn check_ports(config: &Config, mistakes: &mut Mistakes<'_>) {
     }
 }
 
-fn check_listeners(sip: &Sip, mistakes: &mut Mistakes<'_>) {
+fn check_listeners(sip: &Sip, mistakes: &mut SettingErrors<'_>) {
     if sip.listeners.is_empty() {
         let text = "sip.listeners is empty: add at least one";
         mistakes.at_key("sip.listeners", text.to_owned());
@@ -149,7 +149,7 @@ fn sip_listeners(sip: &Sip, is_wanted: fn(Transport) -> bool) -> Vec<Binding> {
 }
 
 /// Reports each binding whose port an earlier one has taken at the same address.
-fn check_port_conflicts(bindings: &[Binding], mistakes: &mut Mistakes<'_>) {
+fn check_port_conflicts(bindings: &[Binding], mistakes: &mut SettingErrors<'_>) {
     for (number, binding) in bindings.iter().enumerate() {
         let earlier = &bindings[..number];
         if let Some(other) = earlier.iter().find(|other| binding.conflicts_with(other)) {
@@ -162,7 +162,7 @@ fn check_port_conflicts(bindings: &[Binding], mistakes: &mut Mistakes<'_>) {
     }
 }
 
-fn check_calls(config: &Config, mistakes: &mut Mistakes<'_>) {
+fn check_calls(config: &Config, mistakes: &mut SettingErrors<'_>) {
     let pairs = config.rtp.ports.pairs();
     // `check_ports` already reports a range without any pair.
     if pairs > 0 && config.limits.calls > pairs {
@@ -191,7 +191,7 @@ fn check_calls(config: &Config, mistakes: &mut Mistakes<'_>) {
     }
 }
 
-fn check_expiry(registrar: &Registrar, mistakes: &mut Mistakes<'_>) {
+fn check_expiry(registrar: &Registrar, mistakes: &mut SettingErrors<'_>) {
     if registrar.max_expiry < registrar.min_expiry {
         let key = "sip.registrar.max_expiry";
         let text = format!(
@@ -204,7 +204,7 @@ fn check_expiry(registrar: &Registrar, mistakes: &mut Mistakes<'_>) {
 }
 
 /// Peers only receive addresses of their own IP family.
-fn check_networks(sip: &Sip, mistakes: &mut Mistakes<'_>) {
+fn check_networks(sip: &Sip, mistakes: &mut SettingErrors<'_>) {
     for (number, peers) in sip.networks.iter().enumerate() {
         let network = &peers.network.0;
         if let Some(ip) = peers.advertised_ip
@@ -220,7 +220,7 @@ fn check_networks(sip: &Sip, mistakes: &mut Mistakes<'_>) {
     }
 }
 
-fn check_webhooks(config: &Config, mistakes: &mut Mistakes<'_>) {
+fn check_webhooks(config: &Config, mistakes: &mut SettingErrors<'_>) {
     let keys = &config.api.keys;
     match &config.webhooks.api_key {
         // The log is not open yet, so only the form of its keys can be checked.
@@ -242,7 +242,7 @@ fn check_webhooks(config: &Config, mistakes: &mut Mistakes<'_>) {
 }
 
 /// A mistyped name would leave the key without limits.
-fn check_key_limits(api: &Api, mistakes: &mut Mistakes<'_>) {
+fn check_key_limits(api: &Api, mistakes: &mut SettingErrors<'_>) {
     for key in api.limits_without_key() {
         let text = format!(
             "api.key_limits has the unknown key {key:?}: name one of [api.keys] or [api.videosdk_keys]"
@@ -251,7 +251,7 @@ fn check_key_limits(api: &Api, mistakes: &mut Mistakes<'_>) {
     }
 }
 
-fn check_backend(rooms: &Rooms, mistakes: &mut Mistakes<'_>) {
+fn check_backend(rooms: &Rooms, mistakes: &mut SettingErrors<'_>) {
     match (rooms.backend, &rooms.livekit) {
         (Backend::LiveKit, None) => {
             let text = "rooms.backend is \"livekit\": add [rooms.livekit] with url, api_key and api_secret";
@@ -266,7 +266,7 @@ fn check_backend(rooms: &Rooms, mistakes: &mut Mistakes<'_>) {
 }
 
 /// Without certificates, any program that reaches the port between nodes can read and change everything.
-fn check_cluster(config: &Config, mistakes: &mut Mistakes<'_>) {
+fn check_cluster(config: &Config, mistakes: &mut SettingErrors<'_>) {
     let Some(cluster) = &config.cluster else {
         return;
     };
@@ -287,7 +287,7 @@ fn check_cluster(config: &Config, mistakes: &mut Mistakes<'_>) {
     }
 }
 
-fn check_certificates(config: &Config, mistakes: &mut Mistakes<'_>) {
+fn check_certificates(config: &Config, mistakes: &mut SettingErrors<'_>) {
     for (number, listener) in config.sip.listeners.iter().enumerate() {
         if listener.transport == Transport::Wss && config.sip.tls.is_none() {
             let key = format!("sip.listeners[{number}].transport");
@@ -310,7 +310,7 @@ fn check_certificates(config: &Config, mistakes: &mut Mistakes<'_>) {
     }
 }
 
-fn check_key_source(secrets: &Secrets, mistakes: &mut Mistakes<'_>) {
+fn check_key_source(secrets: &Secrets, mistakes: &mut SettingErrors<'_>) {
     if let (Some(file), Some(variable)) = (&secrets.key_file, &secrets.key_env) {
         let text = format!(
             "secrets.key_file is {:?} and secrets.key_env is {variable:?}: keep one of them",
@@ -320,7 +320,7 @@ fn check_key_source(secrets: &Secrets, mistakes: &mut Mistakes<'_>) {
     }
 }
 
-fn check_postgres(records: &Records, mistakes: &mut Mistakes<'_>) {
+fn check_postgres(records: &Records, mistakes: &mut SettingErrors<'_>) {
     if let Err(error) = records.postgres() {
         let text = format!(
             "records.postgres_url: {error}: write postgres://USER:PASSWORD@HOST:5432/DATABASE"
@@ -329,7 +329,7 @@ fn check_postgres(records: &Records, mistakes: &mut Mistakes<'_>) {
     }
 }
 
-fn check_bucket(recordings: &Recordings, mistakes: &mut Mistakes<'_>) {
+fn check_bucket(recordings: &Recordings, mistakes: &mut SettingErrors<'_>) {
     if let Some(s3) = &recordings.s3
         && let Err(text) = s3.to_bucket().check()
     {

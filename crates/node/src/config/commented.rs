@@ -125,8 +125,9 @@ impl File {
 
 /// Whether the default of a list has items.
 fn has_items(key: &Schema) -> bool {
-    let default = key.notes.default.as_ref();
-    default
+    key.notes
+        .default
+        .as_ref()
         .and_then(serde_json::Value::as_array)
         .is_some_and(|items| !items.is_empty())
 }

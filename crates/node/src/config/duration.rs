@@ -77,7 +77,7 @@ impl<const MIN: u64, const MAX: u64> JsonSchema for Between<MIN, MAX> {
 
 /// Parses whole numbers that are each followed by one of the [`UNITS`].
 pub(super) fn parse_duration(text: &str) -> Result<Duration, String> {
-    let fault = || {
+    let error = || {
         format!(
             "{text:?} is not a duration: write a number and a unit, such as \"500ms\", \"30s\", \"5m\" or \"24h\""
         )
@@ -87,9 +87,9 @@ pub(super) fn parse_duration(text: &str) -> Result<Duration, String> {
     let mut units = unsigned.split(is_digit).filter(|unit| !unit.is_empty());
     // A number without a unit is refused. `humantime` would accept a bare `0`.
     if unsigned.ends_with(is_digit) || !units.all(|unit| UNITS.contains(&unit)) {
-        return Err(fault());
+        return Err(error());
     }
-    humantime::parse_duration(unsigned).map_err(|_| fault())
+    humantime::parse_duration(unsigned).map_err(|_| error())
 }
 
 /// Formats a duration in the largest unit that fits exactly, up to hours.

@@ -1,4 +1,4 @@
-//! Mistakes in a configuration, with their positions in the file.
+//! SettingErrors in a configuration, with their positions in the file.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -11,7 +11,7 @@ pub struct ConfigError {
     /// The file.
     pub file: PathBuf,
     /// At least one.
-    pub mistakes: Vec<Mistake>,
+    pub mistakes: Vec<SettingError>,
 }
 
 impl fmt::Display for ConfigError {
@@ -28,14 +28,14 @@ impl fmt::Display for ConfigError {
 
 /// One mistake.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub struct Mistake {
+pub struct SettingError {
     /// Position in the file, if the mistake has one.
     pub position: Option<Position>,
     /// The key, the value and the remedy.
     pub text: String,
 }
 
-impl fmt::Display for Mistake {
+impl fmt::Display for SettingError {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         if let Some(Position { line, column }) = self.position {
             write!(formatter, "{line}:{column}:")?;
@@ -66,13 +66,13 @@ impl GivenKeys {
 }
 
 /// Collects mistakes while a file is read, and remembers the position of each key.
-pub(super) struct Mistakes<'t> {
+pub(super) struct SettingErrors<'t> {
     source: &'t str,
-    found: Vec<Mistake>,
+    found: Vec<SettingError>,
     positions: BTreeMap<String, Position>,
 }
 
-impl<'t> Mistakes<'t> {
+impl<'t> SettingErrors<'t> {
     pub(super) fn new(source: &'t str) -> Self {
         Self {
             source,
@@ -84,13 +84,13 @@ impl<'t> Mistakes<'t> {
     /// Reports a mistake at a position.
     pub(super) fn at(&mut self, span: Range<usize>, text: String) {
         let position = Some(self.position(span));
-        self.found.push(Mistake { position, text });
+        self.found.push(SettingError { position, text });
     }
 
     /// Reports a mistake in the value of a key; a default value has no position.
     pub(super) fn at_key(&mut self, key: &str, text: String) {
         let position = self.positions.get(key).copied();
-        self.found.push(Mistake { position, text });
+        self.found.push(SettingError { position, text });
     }
 
     /// Remembers the position of a key's value.
@@ -105,13 +105,13 @@ impl<'t> Mistakes<'t> {
     }
 
     /// All mistakes, in the order of the file.
-    pub(super) fn into_sorted(mut self) -> Vec<Mistake> {
+    pub(super) fn into_sorted(mut self) -> Vec<SettingError> {
         self.found.sort();
         self.found
     }
 
     /// Returns `value` if there is no mistake.
-    pub(super) fn into_result<T>(self, value: T) -> Result<T, Vec<Mistake>> {
+    pub(super) fn into_result<T>(self, value: T) -> Result<T, Vec<SettingError>> {
         if self.found.is_empty() {
             Ok(value)
         } else {

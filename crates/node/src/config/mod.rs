@@ -26,8 +26,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use self::commented::commented;
-use self::mistakes::Mistakes;
-pub use self::mistakes::{ConfigError, GivenKeys, Mistake, Position};
+use self::mistakes::SettingErrors;
+pub use self::mistakes::{ConfigError, GivenKeys, Position, SettingError};
 use self::schema::Schema;
 use self::sections::{
     Api, Capture, Cluster, Failover, Grpc, Http, Limits, Metrics, Node, Oidc, Recordings, Records,
@@ -72,7 +72,7 @@ pub fn load_with(
         mistakes,
     };
     let text = file.map(fs::read_to_string).transpose().map_err(|error| {
-        failure(vec![Mistake {
+        failure(vec![SettingError {
             position: None,
             text: format!("cannot be read: {error}"),
         }])
@@ -83,16 +83,16 @@ pub fn load_with(
 /// Parses the text of a configuration file.
 ///
 /// # Errors
-/// Every [`Mistake`], in the order of the text.
-pub fn parse(text: &str) -> Result<Config, Vec<Mistake>> {
+/// Every [`SettingError`], in the order of the text.
+pub fn parse(text: &str) -> Result<Config, Vec<SettingError>> {
     parse_with(text, |_, _| {})
 }
 
 pub(crate) fn parse_with(
     text: &str,
     adjust: impl FnOnce(&mut Config, &GivenKeys),
-) -> Result<Config, Vec<Mistake>> {
-    let mut mistakes = Mistakes::new(text);
+) -> Result<Config, Vec<SettingError>> {
+    let mut mistakes = SettingErrors::new(text);
     let Some(mut config) = read::read(text, &mut mistakes) else {
         return Err(mistakes.into_sorted());
     };
@@ -132,7 +132,7 @@ pub struct Config {
     pub limits: Limits,
     /// Recorded SIP messages and media events, for `tandem call trace` and Homer.
     pub capture: Capture,
-    /// The database of call records, SIP traces and figures.
+    /// The database of call records, SIP traces and statistics.
     pub records: Records,
     /// Audio recordings. Each node makes and keeps those of its own rooms.
     pub recordings: Recordings,
@@ -158,9 +158,9 @@ impl Config {
     /// Checks the relations between the keys of a configuration that comes from no file.
     ///
     /// # Errors
-    /// Every [`Mistake`], without positions.
-    pub fn checked(self) -> Result<Self, Vec<Mistake>> {
-        let mut mistakes = Mistakes::new("");
+    /// Every [`SettingError`], without positions.
+    pub fn checked(self) -> Result<Self, Vec<SettingError>> {
+        let mut mistakes = SettingErrors::new("");
         check::check(&self, &mut mistakes);
         mistakes.into_result(self)
     }

@@ -10,14 +10,14 @@ use toml::Spanned;
 use toml::de::{DeTable, DeValue, ValueDeserializer};
 
 use super::Config;
-use super::mistakes::Mistakes;
+use super::mistakes::SettingErrors;
 use super::schema::Schema;
 
 /// A value of the file, with its position.
 type Value<'t> = Spanned<DeValue<'t>>;
 
 /// Returns the configuration with defaults in place of wrong values; `None` after syntax errors.
-pub(super) fn read(source: &str, mistakes: &mut Mistakes<'_>) -> Option<Config> {
+pub(super) fn read(source: &str, mistakes: &mut SettingErrors<'_>) -> Option<Config> {
     let (file, errors) = DeTable::parse_recoverable(source);
     for error in &errors {
         mistakes.at(error.span().unwrap_or_default(), error.message().to_owned());
@@ -60,7 +60,7 @@ fn without_position<T>(value: T) -> Spanned<T> {
 
 /// Reports the mistakes in a file. Each method returns the part of its input that has none.
 struct Reader<'m, 's> {
-    mistakes: &'m mut Mistakes<'s>,
+    mistakes: &'m mut SettingErrors<'s>,
 }
 
 impl Reader<'_, '_> {
@@ -79,7 +79,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// The error is about the value as a whole. Mistakes inside its tables are reported at once.
+    /// The error is about the value as a whole. SettingErrors inside its tables are reported at once.
     fn try_value<'t>(
         &mut self,
         path: &KeyPath<'_>,
@@ -108,7 +108,7 @@ impl Reader<'_, '_> {
             // The schema knows types and ranges. Only `Deserialize` knows the syntax inside a string.
             .check(value)
             .and_then(|()| deserialize(path.file_with(value.clone())))
-            .map_err(|fault| format!("{path}: {fault}"))?;
+            .map_err(|error| format!("{path}: {error}"))?;
         Ok(value.clone())
     }
 

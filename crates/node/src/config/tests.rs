@@ -71,7 +71,7 @@ fn complete_file() {
         address = "[::]:5070"
         [rtp]
         ports = "30000-30099"
-        shards = 2
+        threads = 2
         [rooms]
         departure_timeout = "0s"
         [limits]
@@ -103,8 +103,12 @@ fn complete_file() {
         (3, "eu-central")
     );
     assert_eq!(config.node.roles, [Role::Voter, Role::Gateway]);
-    let countries = config.node.countries.iter();
-    let countries: Vec<_> = countries.map(|country| country.0.to_string()).collect();
+    let countries: Vec<_> = config
+        .node
+        .countries
+        .iter()
+        .map(|country| country.0.to_string())
+        .collect();
     assert_eq!(countries, ["DE", "AT"]);
     let cluster = config.cluster.as_ref().expect("a cluster");
     assert_eq!(
@@ -144,8 +148,11 @@ fn complete_file() {
         (2, &[500, 503][..])
     );
     assert_eq!(outbound.redirect_hosts[1].0, ".carrier.example");
-    let refused = outbound.refused_networks.iter();
-    let refused: Vec<_> = refused.map(|network| network.0.as_str()).collect();
+    let refused: Vec<_> = outbound
+        .refused_networks
+        .iter()
+        .map(|network| network.0.as_str())
+        .collect();
     assert_eq!(refused, ["10.0.0.0/8", "fd00::1"]);
     let refused = |ip: &str| outbound.refused().contains(ip.parse().expect("an address"));
     assert!(refused("10.1.2.3") && refused("169.254.169.254") && refused("fe80::1"));
@@ -154,20 +161,25 @@ fn complete_file() {
         config.sip.advertised_host.as_deref(),
         Some("sbc.example.com")
     );
-    let advertised = config.sip.networks.iter();
-    let advertised: Vec<_> = advertised
-        .map(|one| (one.network.0.as_str(), one.advertised_ip))
+    let advertised: Vec<_> = config
+        .sip
+        .networks
+        .iter()
+        .map(|network| (network.network.0.as_str(), network.advertised_ip))
         .collect();
     let own = ("192.0.2.0/24", "192.0.2.7".parse().ok());
     assert_eq!(advertised, [("10.0.0.0/8", None), own]);
     assert_eq!(config.sip.listeners.len(), 1);
     assert_eq!(config.sip.listeners[0].transport, Transport::Tcp);
-    assert_eq!((config.rtp.shards, config.limits.calls), (Some(2), 50));
+    assert_eq!((config.rtp.threads, config.limits.calls), (Some(2), 50));
     assert!(config.rooms.departure_timeout.is_zero());
     let webhooks = &config.webhooks;
     assert_eq!(webhooks.ca.as_deref(), Some(Path::new("receivers.pem")));
-    let networks = webhooks.allowed_networks.iter();
-    let networks: Vec<_> = networks.map(|network| network.0.as_str()).collect();
+    let networks: Vec<_> = webhooks
+        .allowed_networks
+        .iter()
+        .map(|network| network.0.as_str())
+        .collect();
     assert_eq!(networks, ["10.1.0.0/16", "::1"]);
     let capture = &config.capture;
     assert_eq!((capture.calls, capture.hep_id), (500, 7));
@@ -261,7 +273,7 @@ ringing_timeout = "25h"
 listeners = "udp"
 [rtp]
 ports = "20000-10000"
-shards = 0
+threads = 0
 [api]
 keys = "secret"
 "#;
@@ -275,7 +287,7 @@ keys = "secret"
             "8:19: sip.ringing_timeout: 25h is out of range: write 1s to 24h",
             "9:13: sip.listeners: write an array of tables, [[sip.listeners]]",
             "11:9: rtp.ports: the port range begins at 20000 and ends at 10000: swap them",
-            "12:10: rtp.shards: 0 is out of range: write 1 to 64",
+            "12:10: rtp.threads: 0 is out of range: write 1 to 64",
             "14:8: api.keys must be a table, not a value of type string",
         ]
     );

@@ -38,7 +38,7 @@ impl Threads {
         let sip = one_for_every(CORES_PER_SIP_THREAD, cores, MAX_DEFAULT_SIP);
         Self {
             cores,
-            media: config.rtp.shards.unwrap_or(cores.min(MAX_DEFAULT_MEDIA)),
+            media: config.rtp.threads.unwrap_or(cores.min(MAX_DEFAULT_MEDIA)),
             webrtc: config.webrtc.threads.unwrap_or(webrtc),
             sip: config.sip.threads.unwrap_or(sip),
         }
@@ -70,7 +70,7 @@ mod tests {
     #[test]
     fn settings_replace_the_defaults() {
         let mut config = Config::default();
-        config.rtp.shards = Some(40);
+        config.rtp.threads = Some(40);
         config.webrtc.threads = NonZero::new(3);
         config.sip.threads = NonZero::new(1);
         assert_eq!(counts(&config, 8), [40, 3, 1]);

@@ -34,15 +34,15 @@ impl FromStr for PortRange {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let fault = || {
+        let error = || {
             format!(
                 "{text:?} is not a port range: write the first and last port, such as \"10000-20000\""
             )
         };
-        let (first, last) = text.split_once('-').ok_or_else(fault)?;
+        let (first, last) = text.split_once('-').ok_or_else(error)?;
         let port = |text: &str| {
             let port = text.trim().parse::<u16>().ok();
-            port.filter(|port| *port > 0).ok_or_else(fault)
+            port.filter(|port| *port > 0).ok_or_else(error)
         };
         let first = port(first)?;
         let last = port(last)?;
@@ -154,7 +154,7 @@ impl FromStr for Network {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let network = AllowedAddress::try_new(text);
-        network.map(Self).map_err(|fault| fault.to_string())
+        network.map(Self).map_err(|error| error.to_string())
     }
 }
 

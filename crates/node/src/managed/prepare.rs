@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use anyhow::{Context as _, Result, ensure};
-use tandem_cli::Fault;
+use tandem_cli::CliError;
 use tandem_membership::enrolment::Secret;
 use tandem_trust::Directory;
 
@@ -59,20 +59,20 @@ pub fn load_for_joining(file: &Path) -> Result<Config, ConfigError> {
 /// Reads a file for `restore --init`. The next `serve --init` goes on with the restored log.
 ///
 /// # Errors
-/// [`Fault`] for mistakes in the file, or an unusable data directory.
-pub fn load_for_restore(file: &Path) -> Result<Config, Fault> {
+/// [`CliError`] for mistakes in the file, or an unusable data directory.
+pub fn load_for_restore(file: &Path) -> Result<Config, CliError> {
     Ok(prepare(Some(file), &Overrides::default(), Entry::Found)?.config)
 }
 
 /// Completes the configuration. A new node that joins waits here until it is enrolled.
 ///
 /// # Errors
-/// [`Fault`] for mistakes in the file, an unusable data directory, or a refusal of the cluster.
+/// [`CliError`] for mistakes in the file, an unusable data directory, or a refusal of the cluster.
 pub fn prepare(
     file: Option<&Path>,
     overrides: &Overrides,
     entry: Entry,
-) -> Result<Prepared, Fault> {
+) -> Result<Prepared, CliError> {
     let mut keys = GivenKeys::default();
     let mut is_managed = false;
     let mut config = config::load_with(file, |config, given| {
@@ -94,7 +94,7 @@ pub fn prepare(
         check_has_cluster(&config, &entry).map(|()| None)
     };
     let managed = managed.map_err(|error| {
-        Fault::new(
+        CliError::new(
             format!("{error:#}"),
             "remove the cause, and start the node again",
         )

@@ -69,11 +69,13 @@ pub(super) async fn transfer_leadership(nodes: &Nodes) {
     if status.state != RaftRole::Leader {
         return;
     }
-    let others = status.members.iter();
-    let voters = others.filter(|(id, member)| member.is_voter && **id != status.node_id);
+    let voters = status
+        .members
+        .iter()
+        .filter(|(id, member)| member.is_voter && **id != status.node_id);
     let is_ready = |id: u64| {
-        let heard = nodes.pulse_of(id);
-        heard.is_some_and(|(pulse, age)| !pulse.is_draining && age < HEARTBEAT_EXPIRY)
+        let heard = nodes.heartbeat_of(id);
+        heard.is_some_and(|(heartbeat, age)| !heartbeat.is_draining && age < HEARTBEAT_EXPIRY)
     };
     // Readiness is only a preference: if no voter is ready, the most current one is still tried.
     let Some((next, _)) = voters.max_by_key(|(id, member)| (is_ready(**id), member.matched_index))

@@ -43,10 +43,13 @@ pub(super) fn sip_listeners(config: &Config) -> Vec<Listener> {
     };
     let is_gateway = config.node.has_role(Role::Gateway);
     let listeners = sip.listeners.iter().map(listener);
-    let secure = sip.tls.iter().flat_map(|tls| &tls.listen);
-    let secure = secure.map(|address| Listener {
-        transport: Transport::Tls,
-        address: *address,
-    });
+    let secure = sip
+        .tls
+        .iter()
+        .flat_map(|tls| &tls.listen)
+        .map(|address| Listener {
+            transport: Transport::Tls,
+            address: *address,
+        });
     listeners.chain(secure).filter(|_| is_gateway).collect()
 }

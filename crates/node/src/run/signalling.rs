@@ -338,7 +338,10 @@ fn resolver_config(config: &Config, refused: RefusedNetworks) -> ResolverConfig 
 
 /// Returns the addresses that peers receive: `default_ip`, unless `sip.networks` has another one for them.
 fn advertised(config: &Config, default_ip: Option<IpAddr>) -> Advertised {
-    let networks = config.sip.networks.iter();
-    let by_network = networks.map(|one| (one.network.0.network(), one.advertised_ip));
+    let by_network = config
+        .sip
+        .networks
+        .iter()
+        .map(|network| (network.network.0.network(), network.advertised_ip));
     Advertised::new(default_ip, by_network)
 }

@@ -43,7 +43,7 @@ fn every_page_on_a_cluster_with_calls() {
     let parts = [
         "calls",
         "lists",
-        "figures",
+        "stats",
         "editing",
         "history",
         "agentRule",

@@ -245,8 +245,8 @@ fn replayed_credentials_refused() {
         taken.expect("the challenge is supported");
         let uri = format!("sip:100@{}", node.sip);
         let credentials = digest.fields(Method::Invite, uri.as_bytes());
-        let lines = credentials.iter();
-        lines
+        credentials
+            .iter()
             .map(|(name, value)| format!("{name}: {}\r\n", String::from_utf8_lossy(value)))
             .collect()
     };

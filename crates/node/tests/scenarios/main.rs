@@ -311,8 +311,10 @@ fn refusal_reasons() {
     anna.acknowledge(&challenge, 3);
     let challenge = challenge.header_by_text(b"Proxy-Authenticate");
     let challenge = String::from_utf8_lossy(challenge.unwrap_or_default());
-    let nonce = challenge.split("nonce=\"").nth(1);
-    let nonce = nonce.and_then(|rest| rest.split('"').next());
+    let nonce = challenge
+        .split("nonce=\"")
+        .nth(1)
+        .and_then(|rest| rest.split('"').next());
     let wrong = format!(
         "Proxy-Authorization: Digest username=\"u\", realm=\"LiveKit\", nonce=\"{}\", uri=\"sip:+4930222@{}\", \
          algorithm=MD5, response=\"00000000000000000000000000000000\"\r\n",

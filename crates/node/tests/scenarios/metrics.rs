@@ -18,8 +18,8 @@ fn page(node: &Node) -> String {
 
 pub(crate) fn value(node: &Node, series: &str) -> Option<f64> {
     let page = page(node);
-    let mut lines = page.lines();
-    lines.find_map(|line| line.strip_prefix(series)?.strip_prefix(' ')?.parse().ok())
+    page.lines()
+        .find_map(|line| line.strip_prefix(series)?.strip_prefix(' ')?.parse().ok())
 }
 
 fn expect(node: &Node, series: &str, expected: f64) {
@@ -52,7 +52,7 @@ fn call_out(node: &Node, address: &str) -> String {
 }
 
 #[test]
-fn figures_of_an_inbound_trunk() {
+fn stats_of_an_inbound_trunk() {
     let folder = tempfile::tempdir().expect("a folder");
     let node = Node::start(folder.path(), &["--answer", "at-once"]);
     let trunk = inbound_trunk(&node, "+4930100");

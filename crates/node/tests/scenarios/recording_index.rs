@@ -114,8 +114,8 @@ fn complete(http: SocketAddr, count: usize) -> Vec<Value> {
     until("the recordings are complete", || {
         let list = ask(http, "livekit.Egress/ListEgress", &json!({}));
         let items = list["items"].as_array()?;
-        let is_complete = items.iter().all(|one| one["status"] == "EGRESS_COMPLETE");
-        let ids = items.iter().rev().map(|one| one["egress_id"].clone());
+        let is_complete = items.iter().all(|item| item["status"] == "EGRESS_COMPLETE");
+        let ids = items.iter().rev().map(|item| item["egress_id"].clone());
         (is_complete && items.len() == count).then(|| ids.collect())
     })
 }

@@ -44,8 +44,10 @@ impl TraceService for Collector {
         for of_node in request.into_inner().resource_spans {
             let resource = of_node.resource.unwrap_or_default();
             let node = text(&resource.attributes, "service.instance.id").expect("a node's id");
-            let scopes = of_node.scope_spans.into_iter();
-            let spans = scopes.flat_map(|scope| scope.spans);
+            let spans = of_node
+                .scope_spans
+                .into_iter()
+                .flat_map(|scope| scope.spans);
             let mut all = self.0.lock().expect("no panics");
             all.extend(spans.map(|span| (node.clone(), span)));
         }

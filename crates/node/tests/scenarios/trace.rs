@@ -97,11 +97,11 @@ pub(crate) fn check_except(
     // A message may reach the peer before the trace, and the peer's last one may still be on its way to the node.
     until("everything is in the trace", || {
         let messages = traced_messages(node, call);
-        (messages.iter().filter(|one| *one != loose).count() >= wanted.len()).then_some(())
+        (messages.iter().filter(|message| *message != loose).count() >= wanted.len()).then_some(())
     });
     let start_lines = start_lines(node, call, &["--pcap", file_name]);
     let mut messages = short_forms(&start_lines);
-    messages.retain(|one| one != loose);
+    messages.retain(|message| message != loose);
     let ladder = ladder(node, call);
     assert_eq!(messages, wanted, "{ladder}");
     let arrows = ladder
@@ -238,8 +238,10 @@ fn replaced_call_is_one_trace() {
     for id in [anna.call_id(), desk.call_id()] {
         assert_eq!(ladder(&node, id), shown);
     }
-    let titles = shown.lines().find(|line| line.contains("Tandem"));
-    let titles = titles.expect("titles");
+    let titles = shown
+        .lines()
+        .find(|line| line.contains("Tandem"))
+        .expect("titles");
     for peer in [&anna, &desk] {
         assert!(titles.contains(&peer.sip_address().to_string()), "{shown}");
     }

@@ -75,8 +75,10 @@ impl CallRecord {
 
     /// All known `Call-ID`s of the call, oldest first.
     pub fn sip_call_ids(&self) -> impl Iterator<Item = &str> {
-        let former = self.former_sip_call_ids.iter();
-        former.chain([&self.sip_call_id]).map(|id| &**id)
+        self.former_sip_call_ids
+            .iter()
+            .chain([&self.sip_call_id])
+            .map(|id| &**id)
     }
 
     /// The trunk that admitted or carried the call.
@@ -256,9 +258,9 @@ pub struct MediaReport {
     pub jitter_ms: f32,
     /// RTP packets sent.
     pub packets_sent: u64,
-    /// Payload octets received.
+    /// Payload bytes received.
     pub octets_received: u64,
-    /// Payload octets sent.
+    /// Payload bytes sent.
     pub octets_sent: u64,
     /// Frames for which no packet had arrived in time.
     pub underruns: u64,

@@ -124,8 +124,10 @@ impl TrunkStates {
     #[must_use]
     pub fn list(&self) -> Vec<(TrunkId, TrunkState)> {
         let states = self.lock();
-        let all = states.iter();
-        all.map(|(id, state)| (id.clone(), state.clone())).collect()
+        states
+            .iter()
+            .map(|(id, state)| (id.clone(), state.clone()))
+            .collect()
     }
 
     /// `Up` if any target of a trunk is up, and `Down` if all are down.
@@ -133,7 +135,7 @@ impl TrunkStates {
     pub fn health(&self, trunk: &TrunkId) -> TargetHealth {
         let states = self.lock();
         let targets = states.get(trunk).map_or(&[][..], |state| &state.targets);
-        let is_any = |health: &TargetHealth| targets.iter().any(|one| one.health == *health);
+        let is_any = |health: &TargetHealth| targets.iter().any(|target| target.health == *health);
         let best_first = [TargetHealth::Up, TargetHealth::Unknown, TargetHealth::Down];
         let best = best_first.into_iter().find(is_any);
         best.unwrap_or(TargetHealth::Unknown)

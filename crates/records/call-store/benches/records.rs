@@ -1,4 +1,4 @@
-//! Fills a store with a month of calls, and measures writes, searches and figures.
+//! Fills a store with a month of calls, and measures writes, searches and statistics.
 //!
 //! `cargo bench -p tandem-call-store --bench records`. `CALLS` is the number of calls, ten million by default, which need
 //! about 11 GB in `TMPDIR`. With `POSTGRES_URL`, that empty database is used.
@@ -13,7 +13,7 @@ use tandem_call_store::{
 };
 use tandem_model::{CallId, PhoneNumber, RoomName, Timestamp};
 use tandem_sip_trace::{Bounds, Capture};
-use tandem_wire::internal::FiguresRequest;
+use tandem_wire::internal::StatsRequest;
 
 #[path = "../tests/store/records.rs"]
 #[expect(dead_code, clippy::unwrap_used, reason = "these are parts of tests")]
@@ -49,7 +49,7 @@ async fn main() {
         .len();
     println!("calls.db: {} octets a record", size / count);
     search(owner.store(), count).await;
-    figures(owner.store()).await;
+    stats(owner.store()).await;
     owner.shutdown(Duration::from_secs(5)).await;
 }
 
@@ -172,18 +172,18 @@ async fn search(store: &CallStore, count: u64) {
     }
 }
 
-async fn figures(store: &CallStore) {
+async fn stats(store: &CallStore) {
     let now = tandem_telemetry::now().unix_nanos / 1_000_000_000;
     let month = Period::new(now - MONTH.as_secs()..now, 0, now).expect("a period");
-    let request = FiguresRequest {
+    let request = StatsRequest {
         dimension: "trunk".to_owned(),
         since_unix_seconds: month.since,
         until_unix_seconds: month.until,
-        ..FiguresRequest::default()
+        ..StatsRequest::default()
     };
     let mut reader = store.reader(Scope::All).await;
     let began = Instant::now();
-    let rows = reader.figures(request).await;
+    let rows = reader.stats(request).await;
     let attempts: i64 = rows.iter().map(|row| row.sums[0]).sum();
     println!(
         "a month by trunk: {} trunks, {attempts} attempts in {:.1?}",

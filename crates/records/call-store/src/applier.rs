@@ -11,7 +11,7 @@ use tokio::sync::watch;
 use crate::database::{self, Sweep};
 use crate::local::LocalFile;
 use crate::outbox::{OutboxFile, is_for_all_databases};
-use crate::progress::{Place, Progress};
+use crate::progress::{Progress, Storage};
 use crate::sql::{Server, Sql};
 use crate::{Retention, StoreError};
 
@@ -39,10 +39,10 @@ pub(crate) enum Target {
 }
 
 impl Target {
-    fn place(&self) -> Place {
+    fn place(&self) -> Storage {
         match self {
-            Self::Local { .. } => Place::Local,
-            Self::Postgres(_) => Place::Postgres,
+            Self::Local { .. } => Storage::Local,
+            Self::Postgres(_) => Storage::Postgres,
         }
     }
 
@@ -50,7 +50,7 @@ impl Target {
         match self {
             _ if is_for_all_databases(entry) => true,
             Self::Postgres(_) => entry.is_for_postgres,
-            Self::Local { origin, .. } if is_figures_of(entry, *origin) => false,
+            Self::Local { origin, .. } if is_stats_of(entry, *origin) => false,
             Self::Local {
                 region,
                 is_only_database,
@@ -77,8 +77,8 @@ impl Target {
 }
 
 /// The origin's own rows are the original, and may be newer by now.
-fn is_figures_of(entry: &wire::RecordEntry, origin: u64) -> bool {
-    matches!(entry.change, Some(Change::Figures(_)))
+fn is_stats_of(entry: &wire::RecordEntry, origin: u64) -> bool {
+    matches!(entry.change, Some(Change::Stats(_)))
         && entry
             .writer
             .as_ref()
@@ -158,7 +158,8 @@ impl Applier {
     }
 
     fn must_repair(&mut self) -> bool {
-        let may_repair = self.target.place() == Place::Local && Instant::now() >= self.next_repair;
+        let may_repair =
+            self.target.place() == Storage::Local && Instant::now() >= self.next_repair;
         let must_repair = may_repair && self.progress.take_damage();
         if must_repair {
             self.next_repair = Instant::now() + REPAIR_INTERVAL;
@@ -179,16 +180,19 @@ impl Applier {
         let rows =
             rows.map_err(|error| StoreError::Other(format!("records/outbox.db: {error}")))?;
         let last = rows.last().map_or(head, |row| row.sequence);
-        let entries = rows.into_iter().flat_map(|row| row.entries);
-        let entries: Vec<_> = entries.filter(|entry| self.target.takes(entry)).collect();
+        let entries: Vec<_> = rows
+            .into_iter()
+            .flat_map(|row| row.entries)
+            .filter(|entry| self.target.takes(entry))
+            .collect();
         if !entries.is_empty() {
             database::apply(sql, &entries)?;
         }
         // First, so that a request which has waited for these entries sees no earlier failure.
         self.report(Ok(()));
         self.progress.advance(|positions| match place {
-            Place::Postgres => positions.postgres = last,
-            Place::Local | Place::Outbox => positions.local = last,
+            Storage::Postgres => positions.postgres = last,
+            Storage::Local | Storage::Outbox => positions.local = last,
         });
         Ok(last < head)
     }

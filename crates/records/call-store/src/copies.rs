@@ -5,7 +5,7 @@ use std::time::Duration;
 use tandem_wire::internal as wire;
 
 use crate::outbox::{OutboxFile, Pending, is_for_all_databases};
-use crate::progress::{Place, State};
+use crate::progress::{State, Storage};
 use crate::{CallStore, StoreError};
 
 /// How long PostgreSQL may take for an entry before a second node gets it too. With the writer's interval and a far
@@ -51,7 +51,7 @@ impl Copies {
         let head = progress.state().positions.head;
         if self.store.databases.has_postgres() {
             let is_settled = |state: &State| {
-                state.positions.postgres >= head || state.failures.contains_key(&Place::Postgres)
+                state.positions.postgres >= head || state.failures.contains_key(&Storage::Postgres)
             };
             progress.wait(POSTGRES_GRACE, is_settled).await;
         }

@@ -1,4 +1,4 @@
-//! Keeps the records of ended calls, their SIP traces, their figures and the index of recordings in a database.
+//! Keeps the records of ended calls, their SIP traces, their statistics and the index of recordings in a database.
 //!
 //! A SIP thread only queues a record. One thread appends the queue to the *outbox* on disk, and others apply the outbox to
 //! the node's own SQLite database and to PostgreSQL. `replication` copies it to a second node. Read [`CallStore`]
@@ -11,7 +11,6 @@ mod copies;
 mod database;
 mod entries;
 mod error;
-mod figures;
 mod intake;
 mod local;
 mod outbox;
@@ -23,6 +22,7 @@ mod reader;
 mod recordings;
 mod replication;
 mod sql;
+mod stats;
 mod store;
 mod waiting_traces;
 mod writer;
@@ -32,10 +32,10 @@ pub use config::{PostgresConfig, Retention, StoreConfig};
 pub use copies::{Copies, Uncopied};
 pub use database::{AbandonedCall, CallName, Search, StoredCall, Table};
 pub use error::StoreError;
-pub use figures::{Dimension, Figures, Sums};
 pub use owner::{StoreNode, StoreOwner};
 pub use period::{InvalidPeriod, Period};
 pub use reader::Reader;
 pub use recordings::{IndexedRecording, RecordingIndex, RecordingSearch};
-pub use replication::{ClusterFigures, RecordPeers, Records, RecordsService};
+pub use replication::{ClusterStats, RecordPeers, Records, RecordsService};
+pub use stats::{Dimension, Stats, Sums};
 pub use store::{CallStore, Scope};

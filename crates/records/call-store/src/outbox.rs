@@ -9,9 +9,9 @@ use tandem_wire::internal::record_entry::Change;
 use crate::StoreError;
 use crate::sql::{DamagedFile, Sql as _, Sqlite, Value, check_space, copy_table};
 
-/// The octets after which a read ends. It bounds the memory, and a request to the second node.
+/// The bytes after which a read ends. It bounds the memory, and a request to the second node.
 const READ_BYTES: usize = 1 << 20;
-/// The octets after which a row ends.
+/// The bytes after which a row ends.
 const ROW_BYTES: usize = 1 << 20;
 /// The number of free pages above which an empty file is shrunk. That is 64 MiB.
 const MAX_FREE_PAGES: u64 = 16_384;
@@ -194,7 +194,7 @@ impl Outbox {
         check_space(&self.dir)
     }
 
-    /// The octets of the entries that wait.
+    /// The bytes of the entries that wait.
     pub(crate) fn size(&mut self) -> Result<u64, StoreError> {
         let select = "SELECT (page_count - freelist_count) * page_size FROM pragma_page_count, pragma_freelist_count, pragma_page_size";
         Ok(self.sqlite.number(select, &[])?.unwrap_or(0))

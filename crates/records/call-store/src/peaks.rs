@@ -6,7 +6,7 @@ use tandem_call_log::CallRecord;
 use tandem_model::CallId;
 use tandem_wire::internal as wire;
 
-use crate::figures::{Dimension, Group};
+use crate::stats::{Dimension, Group};
 
 /// The answered calls of this process, and their peaks in the current minute.
 pub(crate) struct Peaks {

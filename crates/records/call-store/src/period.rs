@@ -1,15 +1,15 @@
-//! The period of figures, and the minutes and hours that cover it. Times are Unix seconds.
+//! The period of statistics, and the minutes and hours that cover it. Times are Unix seconds.
 
 use std::ops::Range;
 
 pub(crate) const MINUTE: u64 = 60;
 pub(crate) const HOUR: u64 = 60 * MINUTE;
-/// How long the figures of single minutes can be asked for.
+/// How long the statistics of single minutes can be asked for.
 pub(crate) const MINUTES_KEPT: u64 = 72 * HOUR;
 /// The most steps of one answer. A day in minutes has 1,440.
 const MAX_STEPS: u64 = 1_500;
 
-/// A period whose limits the stored figures can meet.
+/// A period whose limits the stored statistics can meet.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Period {
     /// The first second.
@@ -20,7 +20,7 @@ pub struct Period {
     pub step: u64,
 }
 
-/// Why there are no figures for a period.
+/// Why there are no statistics for a period.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum InvalidPeriod {
     /// The period is empty.
@@ -81,7 +81,7 @@ impl Period {
         }
     }
 
-    /// The lengths of the stored figures to read, each with its part of the period. Hours are preferred.
+    /// The lengths of the stored statistics to read, each with its part of the period. Hours are preferred.
     pub(crate) fn parts(&self) -> Vec<(u64, Range<u64>)> {
         let hours = self.since.next_multiple_of(HOUR)..round_down(self.until, HOUR);
         if hours.is_empty() || !self.step.is_multiple_of(HOUR) {

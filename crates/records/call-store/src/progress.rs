@@ -12,13 +12,13 @@ use crate::outbox::Positions;
 
 /// A file or a server that has records.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) enum Place {
+pub(crate) enum Storage {
     Outbox,
     Local,
     Postgres,
 }
 
-impl Place {
+impl Storage {
     /// The label of metrics.
     fn name(self) -> &'static str {
         match self {
@@ -42,7 +42,7 @@ impl Place {
 pub(crate) struct State {
     pub(crate) positions: Positions,
     /// The places whose last write has failed.
-    pub(crate) failures: BTreeMap<Place, StoreError>,
+    pub(crate) failures: BTreeMap<Storage, StoreError>,
     /// Whether so much waits in the outbox that only the records of admitted calls are added.
     pub(crate) is_backlogged: bool,
     pub(crate) is_copying_stalled: bool,
@@ -56,16 +56,16 @@ impl State {
         };
         // Without PostgreSQL its position is that of the node's own database, whose failure then excuses both.
         let has_own_position = self.positions.postgres != self.positions.local;
-        is_done(Place::Local)
-            && (is_done(Place::Postgres) || !has_own_position)
+        is_done(Storage::Local)
+            && (is_done(Storage::Postgres) || !has_own_position)
             && (self.positions.copied == self.positions.head || self.is_copying_stalled)
     }
 
-    pub(crate) fn position(&self, place: Place) -> u64 {
+    pub(crate) fn position(&self, place: Storage) -> u64 {
         match place {
-            Place::Outbox => self.positions.head,
-            Place::Local => self.positions.local,
-            Place::Postgres => self.positions.postgres,
+            Storage::Outbox => self.positions.head,
+            Storage::Local => self.positions.local,
+            Storage::Postgres => self.positions.postgres,
         }
     }
 }
@@ -82,8 +82,8 @@ impl Progress {
     pub(crate) fn new(has_postgres: bool, is_copied: bool) -> Self {
         // An alert on an increase needs the series before its first count.
         instruments::records("dropped", 0);
-        instruments::records_failing(Place::Outbox.name(), false);
-        instruments::records_failing(Place::Local.name(), false);
+        instruments::records_failing(Storage::Outbox.name(), false);
+        instruments::records_failing(Storage::Local.name(), false);
         Self {
             state: watch::Sender::default(),
             has_postgres,
@@ -135,7 +135,7 @@ impl Progress {
     }
 
     /// Tells the operator when a place begins to fail, and when it works again.
-    pub(crate) fn report(&self, place: Place, outcome: Result<(), StoreError>) {
+    pub(crate) fn report(&self, place: Storage, outcome: Result<(), StoreError>) {
         instruments::records_failing(place.name(), outcome.is_err());
         self.state.send_if_modified(|state| match outcome {
             Ok(()) => {

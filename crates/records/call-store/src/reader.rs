@@ -9,7 +9,7 @@ use tandem_wire::internal as wire;
 use tokio::sync::Semaphore;
 
 use crate::local::LocalFile;
-use crate::progress::{Place, Progress};
+use crate::progress::{Progress, Storage};
 use crate::sql::{Postgres, Server, Sql};
 use crate::{CallName, Retention, Search, StoreError, StoredCall, Table, codec, database};
 
@@ -66,20 +66,24 @@ impl Databases {
 
     pub(crate) async fn read<T: Send + 'static>(
         self: Arc<Self>,
-        place: Place,
+        place: Storage,
         read: impl Read<T>,
     ) -> Result<T, StoreError> {
         let deadline = Instant::now() + READ_TIMEOUT;
         let turns = match place {
-            Place::Postgres => &self.postgres_turns,
-            Place::Local | Place::Outbox => &self.local_turns,
+            Storage::Postgres => &self.postgres_turns,
+            Storage::Local | Storage::Outbox => &self.local_turns,
         };
         let turn = tokio::time::timeout(READ_TIMEOUT, Arc::clone(turns).acquire_owned()).await;
         let turn = turn.map_err(|_| StoreError::TooSlow)?;
         let reading = tokio::task::spawn_blocking(move || {
             // Held by the thread, which goes on if the request is cancelled.
             let _turn = turn;
-            match self.postgres.as_ref().filter(|_| place == Place::Postgres) {
+            match self
+                .postgres
+                .as_ref()
+                .filter(|_| place == Storage::Postgres)
+            {
                 Some(server) => self.read_postgres(server, &read),
                 None => self.read_local(deadline, &read),
             }
@@ -123,17 +127,17 @@ impl<T, F: Fn(&mut dyn Sql) -> Result<T, StoreError> + Clone + Send + 'static> R
 pub struct Reader {
     databases: Arc<Databases>,
     /// A place is removed when it has failed, so that a request waits for it only once.
-    places: Vec<Place>,
+    places: Vec<Storage>,
     problems: Vec<String>,
 }
 
 impl Reader {
-    pub(crate) fn new(databases: Arc<Databases>, mut places: Vec<Place>) -> Self {
+    pub(crate) fn new(databases: Arc<Databases>, mut places: Vec<Storage>) -> Self {
         let state = databases.progress.state();
         let mut failures = state.failures.clone();
-        failures.retain(|place, _| *place == Place::Outbox || places.contains(place));
+        failures.retain(|place, _| *place == Storage::Outbox || places.contains(place));
         // A server that takes no writes would most likely make this request wait in vain. A file answers at once.
-        places.retain(|place| *place != Place::Postgres || !failures.contains_key(place));
+        places.retain(|place| *place != Storage::Postgres || !failures.contains_key(place));
         for place in places
             .iter()
             .filter(|place| state.positions.head > state.position(**place) + MAX_ROWS_BEHIND)
@@ -185,9 +189,9 @@ impl Reader {
         self.gather(read).await.pop()
     }
 
-    /// The figures of all origins that the databases have.
-    pub async fn figures(&mut self, request: wire::FiguresRequest) -> Vec<wire::FiguresRow> {
-        self.gather(move |sql: &mut dyn Sql| database::read_figures(sql, &request))
+    /// The statistics of all origins that the databases have.
+    pub async fn stats(&mut self, request: wire::StatsRequest) -> Vec<wire::StatsRow> {
+        self.gather(move |sql: &mut dyn Sql| database::read_stats(sql, &request))
             .await
     }
 
@@ -226,7 +230,7 @@ impl Reader {
         all
     }
 
-    fn add_problem(&mut self, place: Place, error: &StoreError) {
+    fn add_problem(&mut self, place: Storage, error: &StoreError) {
         let problem = place.describe(self.databases.node_id, error);
         tracing::debug!(problem, "call records could not be read");
         if !self.problems.contains(&problem) {

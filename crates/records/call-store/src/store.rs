@@ -11,7 +11,7 @@ use tokio::sync::oneshot;
 
 use crate::database::{self, Silence};
 use crate::entries::Author;
-use crate::progress::{Place, Progress, State};
+use crate::progress::{Progress, State, Storage};
 use crate::reader::{Databases, Read};
 use crate::sql::Sql;
 use crate::writer::{Append, Command};
@@ -92,13 +92,13 @@ impl CallStore {
         &self,
         read: impl Read<T>,
     ) -> Result<T, StoreError> {
-        Arc::clone(&self.databases).read(Place::Local, read).await
+        Arc::clone(&self.databases).read(Storage::Local, read).await
     }
 
-    fn places(&self, scope: Scope) -> Vec<Place> {
-        let local = (scope != Scope::Shared).then_some(Place::Local);
+    fn places(&self, scope: Scope) -> Vec<Storage> {
+        let local = (scope != Scope::Shared).then_some(Storage::Local);
         let postgres =
-            (scope != Scope::Node && self.databases.has_postgres()).then_some(Place::Postgres);
+            (scope != Scope::Node && self.databases.has_postgres()).then_some(Storage::Postgres);
         local.into_iter().chain(postgres).collect()
     }
 
@@ -142,7 +142,7 @@ impl CallStore {
         let mut entries = Vec::new();
         for mut call in lost {
             tracing::debug!(call = %call.record.id, node = call.writer.node_id, "the end of an abandoned call is estimated");
-            // This node has the record as its own from now on, so that it counts in the figures even if the other returns.
+            // This node has the record as its own from now on, so that it counts in the statistics even if the other returns.
             call.writer.origin = self.origin();
             entries.push(self.entry_for(&call, Change::Ended(codec::record::encode(&call.record))));
         }
@@ -210,8 +210,8 @@ impl CallStore {
         let appended = tokio::time::timeout(limit, self.append(entries, false)).await;
         let head = appended.map_err(|_| StoreError::Behind)??;
         let limit = limit.saturating_sub(began.elapsed());
-        let is_behind = |state: &State, place: Place| state.position(place) < head;
-        let is_working = |state: &State, place: Place| {
+        let is_behind = |state: &State, place: Storage| state.position(place) < head;
+        let is_working = |state: &State, place: Storage| {
             is_behind(state, place) && !state.failures.contains_key(&place)
         };
         self.wake_appliers();

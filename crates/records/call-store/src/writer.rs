@@ -13,7 +13,7 @@ use crate::StoreError;
 use crate::entries::{Circumstances, Entries};
 use crate::intake::Intake;
 use crate::outbox::{Outbox, OutboxFile, Positions};
-use crate::progress::{Place, Progress};
+use crate::progress::{Progress, Storage};
 
 /// The longest time for which a record is only in memory.
 const FLUSH_INTERVAL: Duration = Duration::from_millis(200);
@@ -64,7 +64,7 @@ impl Writer {
         let mut file = OpenFile::new(file, Arc::clone(&progress));
         // The second attempt opens the replacement of a damaged file.
         let opened = file.write(&[], false).or_else(|_| file.write(&[], false));
-        progress.report(Place::Outbox, opened);
+        progress.report(Storage::Outbox, opened);
         Self {
             intake,
             entries,
@@ -109,7 +109,7 @@ impl Writer {
     }
 
     fn failure(&self) -> Option<StoreError> {
-        self.progress.state().failures.remove(&Place::Outbox)
+        self.progress.state().failures.remove(&Storage::Outbox)
     }
 
     fn append(&mut self, append: Append) {
@@ -149,7 +149,7 @@ impl Writer {
         if written.is_ok() && entries.is_empty() && self.failure() == Some(StoreError::DiskFull) {
             written = self.file.outbox().and_then(|outbox| outbox.check_space());
         }
-        self.progress.report(Place::Outbox, written.clone());
+        self.progress.report(Storage::Outbox, written.clone());
         if !entries.is_empty() {
             // A full queue means that it is woken already.
             let _ = self.postgres.try_send(());

@@ -26,7 +26,7 @@ use crate::{
     RecordingId, Status,
 };
 
-/// The most stored octets of a [`FilePart`].
+/// The most stored bytes of a [`FilePart`].
 const PART_OCTETS: u64 = 1 << 20;
 
 /// A part of an audio file, decrypted.

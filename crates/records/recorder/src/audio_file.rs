@@ -8,9 +8,9 @@ use crate::format::FileEncoder;
 use crate::timeline::Frame;
 use crate::{Format, SampleRate};
 
-/// Octets that wait in memory while the disk is full: a minute of stereo WAV at 16 kHz.
+/// Bytes that wait in memory while the disk is full: a minute of stereo WAV at 16 kHz.
 const MAX_PENDING: usize = 4 << 20;
-/// Free space that recordings leave to the replicated log: this many octets, or a twentieth of a smaller disk.
+/// Free space that recordings leave to the replicated log: this many bytes, or a twentieth of a smaller disk.
 const RESERVED_OCTETS: u64 = 128 << 20;
 
 /// A growing audio file, which can be played after every [`Self::flush`].

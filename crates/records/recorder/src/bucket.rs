@@ -12,7 +12,7 @@ use tokio::io::AsyncReadExt as _;
 
 use crate::http_client::Transport;
 
-/// The octets of one request of an upload. S3 requires at least 5 MiB.
+/// The bytes of one request of an upload. S3 requires at least 5 MiB.
 pub(crate) const PART_OCTETS: u64 = 8 << 20;
 /// Immediate repetitions of a failed request. The archive repeats the whole upload later.
 const MAX_RETRIES: usize = 2;

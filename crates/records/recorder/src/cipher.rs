@@ -5,7 +5,7 @@
 //! chunk   = length(4, big-endian) nonce(12) ciphertext tag(16)
 //! ```
 //!
-//! Chunks use AES-256-GCM with the key HMAC-SHA-256(node key, first 24 octets), and their position in the file as
+//! Chunks use AES-256-GCM with the key HMAC-SHA-256(node key, first 24 bytes), and their position in the file as
 //! associated data. A file that ends early is valid up to its last whole chunk, because a crash leaves such a file. After a
 //! rotation of the vault key, the further chunks of an open file have the new key.
 
@@ -16,11 +16,11 @@ use ring::aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use ring::hmac;
 
 const MAGIC: &[u8] = b"TANDEM-1";
-/// The octets before the first chunk.
+/// The bytes before the first chunk.
 pub(crate) const PREAMBLE: u64 = 24;
-/// The most plaintext in a chunk, in octets.
+/// The most plaintext in a chunk, in bytes.
 const MAX_PLAINTEXT: usize = 64 << 10;
-/// The most octets of a chunk after its length.
+/// The most bytes of a chunk after its length.
 const MAX_CHUNK: usize = NONCE_LEN + MAX_PLAINTEXT + 16;
 
 /// The keys of a node, which may change at any time.
@@ -41,7 +41,7 @@ pub(crate) struct Cipher {
 }
 
 impl Cipher {
-    /// The keys and the first octets of a new file.
+    /// The keys and the first bytes of a new file.
     pub(crate) fn create(keys: &RecordingKeys) -> (Self, Vec<u8>) {
         let preamble = [MAGIC, &rand::random::<[u8; 16]>()].concat();
         (Self::of_file(keys, &preamble), preamble)

@@ -19,7 +19,7 @@ use tokio::time::timeout;
 
 /// The time limit of one request, which carries at most one part of an upload.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(120);
-/// The longest response in octets. Files are read in smaller parts.
+/// The longest response in bytes. Files are read in smaller parts.
 const MAX_RESPONSE: usize = 4 << 20;
 
 /// A client that trusts the certificate authorities of this machine. Blocks while it reads them.

@@ -22,7 +22,7 @@ const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Why a track is not sent, or no longer. The texts contain nothing of the URL or of a response.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum SocketFault {
+pub(crate) enum SocketError {
     #[error("websocket_url cannot be used, because {0}")]
     Unreachable(#[from] ConnectError),
     #[error(
@@ -41,7 +41,7 @@ pub(crate) enum SocketFault {
     OutsideResidency(String),
 }
 
-impl From<tungstenite::Error> for SocketFault {
+impl From<tungstenite::Error> for SocketError {
     fn from(_: tungstenite::Error) -> Self {
         Self::Lost
     }
@@ -69,14 +69,14 @@ impl<S: AsyncRead + AsyncWrite + Unpin> PcmSocket<S> {
         &mut self,
         frames: &[Frame],
         is_muted: bool,
-    ) -> Result<(), SocketFault> {
+    ) -> Result<(), SocketError> {
         // One timeout for all frames, so that a server that reads too slowly cannot fall behind without end.
         let sent = timeout(SEND_TIMEOUT, self.write(frames, is_muted)).await;
-        sent.map_err(|_| SocketFault::Stalled)?
+        sent.map_err(|_| SocketError::Stalled)?
     }
 
     /// Waits until the server closes the socket. Its pings are answered meanwhile, and its other messages ignored.
-    pub(crate) async fn closed(&mut self) -> Result<(), SocketFault> {
+    pub(crate) async fn closed(&mut self) -> Result<(), SocketError> {
         while let Some(message) = self.socket.next().await {
             if message?.is_close() {
                 break;
@@ -95,7 +95,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> PcmSocket<S> {
         let _ = timeout(CLOSE_TIMEOUT, closing).await;
     }
 
-    async fn write(&mut self, frames: &[Frame], is_muted: bool) -> Result<(), SocketFault> {
+    async fn write(&mut self, frames: &[Frame], is_muted: bool) -> Result<(), SocketError> {
         if std::mem::replace(&mut self.is_muted, is_muted) != is_muted {
             let text = format!(r#"{{"muted":{is_muted}}}"#);
             self.socket.feed(Message::text(text)).await?;
@@ -124,6 +124,6 @@ mod tests {
         let frames = [Frame::default(), Frame::default()];
         assert!(socket.send(&frames, false).await.is_ok());
         let sent = socket.send(&frames, false).await;
-        assert!(matches!(sent, Err(SocketFault::Stalled)));
+        assert!(matches!(sent, Err(SocketError::Stalled)));
     }
 }

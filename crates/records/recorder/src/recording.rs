@@ -61,7 +61,7 @@ pub struct Recording {
     pub is_streamed: bool,
     /// The path or URL at which the file is now.
     pub location: String,
-    /// The octets of the stored file; 0 until the recording has ended.
+    /// The bytes of the stored file; 0 until the recording has ended.
     pub size: u64,
     /// The reason for [`Status::Failed`], or for a delay in another status.
     pub error: Option<String>,

@@ -8,7 +8,7 @@ use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::time::{MissedTickBehavior, timeout};
 
 use crate::Recording;
-use crate::pcm_socket::{CONTENT_TYPE, PcmSocket, SocketFault};
+use crate::pcm_socket::{CONTENT_TYPE, PcmSocket, SocketError};
 use crate::recording::now;
 use crate::session::Session;
 use crate::timeline::{Frame, MEDIA_DELAY};
@@ -40,7 +40,7 @@ impl<'a> SocketSession<'a> {
         self.recording.ended_at = Some(now());
     }
 
-    async fn connect_and_send(&mut self, url: &SocketUrl) -> Result<(), SocketFault> {
+    async fn connect_and_send(&mut self, url: &SocketUrl) -> Result<(), SocketError> {
         self.check_residency()?;
         self.read_first_muting();
         let mut socket = PcmSocket::new(self.connect(url).await?);
@@ -49,20 +49,20 @@ impl<'a> SocketSession<'a> {
         Ok(())
     }
 
-    async fn connect(&self, url: &SocketUrl) -> Result<Socket, SocketFault> {
+    async fn connect(&self, url: &SocketUrl) -> Result<Socket, SocketError> {
         let http = self.session.archive.http_client().await;
         let http = http.map_err(|error| ConnectError::Connection(error.into()))?;
         let content_type = HeaderValue::from_static(CONTENT_TYPE);
         let headers = HeaderMap::from_iter([(header::CONTENT_TYPE, content_type)]);
         let connecting = tandem_streams::connect(http, url, headers);
         let connected = timeout(CONNECT_TIMEOUT, connecting).await;
-        Ok(connected.map_err(|_| SocketFault::Unanswered(CONNECT_TIMEOUT))??)
+        Ok(connected.map_err(|_| SocketError::Unanswered(CONNECT_TIMEOUT))??)
     }
 
     async fn send_to_end(
         &mut self,
         socket: &mut PcmSocket<impl AsyncRead + AsyncWrite + Unpin>,
-    ) -> Result<(), SocketFault> {
+    ) -> Result<(), SocketError> {
         let mut ticks = tokio::time::interval(SEND_INTERVAL);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Skip);
         loop {
@@ -102,13 +102,15 @@ impl<'a> SocketSession<'a> {
             return;
         };
         let participant = &self.session.participant;
-        let mut publishers = room.participants.iter();
-        let is_muted = publishers.find_map(|one| participant.layout.is_muted_by(one));
+        let is_muted = room
+            .participants
+            .iter()
+            .find_map(|other| participant.layout.is_muted_by(other));
         let mut state = participant.state();
         state.is_track_muted = state.is_track_muted.or(is_muted);
     }
 
-    fn check_residency(&mut self) -> Result<(), SocketFault> {
+    fn check_residency(&mut self) -> Result<(), SocketError> {
         let Some(residency) = self.session.rooms.residency(&self.session.handle.room) else {
             return Ok(());
         };
@@ -116,7 +118,7 @@ impl<'a> SocketSession<'a> {
         if residency.allows(None) {
             return Ok(());
         }
-        Err(SocketFault::OutsideResidency(residency.to_string()))
+        Err(SocketError::OutsideResidency(residency.to_string()))
     }
 }
 

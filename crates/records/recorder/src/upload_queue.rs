@@ -8,9 +8,9 @@ const MAX_RUNNING: usize = 8;
 /// The most files that wait for one endpoint, and for all. Further ones are added again by a later sweep.
 const MAX_WAITING: usize = 4_096;
 const MAX_QUEUED: usize = 65_536;
-/// The memory of all uploads to the endpoints of requests, in octets.
+/// The memory of all uploads to the endpoints of requests, in bytes.
 const BUDGET: u64 = 256 << 20;
-/// An upload counts as at least this many octets, which also bounds the connections.
+/// An upload counts as at least this many bytes, which also bounds the connections.
 const MIN_COST: u64 = 1 << 20;
 
 /// The server that gets a file.

@@ -70,8 +70,9 @@ impl Dispatcher {
             {
                 return;
             }
-            let states = self.state_by_receiver.values();
-            let retry = states
+            let retry = self
+                .state_by_receiver
+                .values()
                 .filter_map(|state| state.schedule.poll_timeout())
                 .min();
             tokio::select! {

@@ -127,8 +127,10 @@ async fn read_request(
     let fields: Vec<String> = lines[1..].iter().map(|line| line.to_lowercase()).collect();
     let length = fields
         .iter()
-        .find_map(|field| field.strip_prefix("content-length: "));
-    let length = length.expect("a length").parse().expect("a number");
+        .find_map(|field| field.strip_prefix("content-length: "))
+        .expect("a length")
+        .parse()
+        .expect("a number");
     let mut body = vec![0; length];
     stream.read_exact(&mut body).await.expect("a body");
     Some(ReceivedRequest {

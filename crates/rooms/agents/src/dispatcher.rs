@@ -11,7 +11,7 @@ use tandem_room::{Departure, JobRecord, RoomSnapshot};
 
 use crate::pause::PauseDetector;
 use crate::pool::Pool;
-use crate::{Job, JobFault, JobPhase, JobState, Output, Sites, Worker, WorkerStatus};
+use crate::{Job, JobError, JobPhase, JobState, Output, Sites, Worker, WorkerStatus};
 
 /// The jobs of the rooms on one node, and all workers.
 ///
@@ -167,7 +167,7 @@ impl Dispatcher {
             }
             Availability::Terminated => self.pool.enter(job, JobState::Succeeded, now),
             Availability::Declined if job.is_at(worker) => {
-                self.pool.report(job, JobFault::Declined);
+                self.pool.report(job, JobError::Declined);
                 self.pool.offer(job, now);
             }
             // The worker's turn has passed, and the next one has been asked already.
@@ -188,7 +188,7 @@ impl Dispatcher {
             self.pool.remove_agent(job);
             match error {
                 None => self.pool.enter(job, JobState::Succeeded, now),
-                Some(error) => self.pool.restart(job, JobFault::Reported(error), now),
+                Some(error) => self.pool.restart(job, JobError::Reported(error), now),
             }
         }
     }
@@ -222,7 +222,7 @@ impl Dispatcher {
         }
         let Some(room) = room else { return };
         // The snapshot still has the records of the jobs that have just ended.
-        for record in room.jobs.iter().filter(|one| !ended.contains(&one.id)) {
+        for record in room.jobs.iter().filter(|job| !ended.contains(&job.id)) {
             if jobs.iter().all(|job| job.id != record.id) {
                 jobs.extend(self.resume(record, room, residency, now));
             }
@@ -308,19 +308,19 @@ impl Dispatcher {
                     if let Some(worker) = &job.worker {
                         pool.note_silence(worker);
                     }
-                    pool.report(job, JobFault::NoAnswer);
+                    pool.report(job, JobError::NoAnswer);
                     pool.offer(job, now);
                 }
                 JobState::Assigned if job.worker_lost_at.is_some() => {
-                    pool.restart(job, JobFault::WorkerLost, now)
+                    pool.restart(job, JobError::WorkerLost, now)
                 }
                 JobState::Assigned => {
                     if let Some(worker) = &job.worker {
                         pool.demote(worker, now);
                     }
-                    pool.restart(job, JobFault::NotJoined, now);
+                    pool.restart(job, JobError::NotJoined, now);
                 }
-                JobState::Left if job.is_agent_lost => pool.restart(job, JobFault::AgentLost, now),
+                JobState::Left if job.is_agent_lost => pool.restart(job, JobError::AgentLost, now),
                 JobState::Left => pool.enter(job, JobState::Succeeded, now),
                 JobState::Running | JobState::Succeeded | JobState::Failed => {}
             }
@@ -369,13 +369,13 @@ impl Dispatcher {
         if room
             .participants
             .iter()
-            .any(|one| Some(&one.identity) == job.identity.as_ref())
+            .any(|participant| Some(&participant.identity) == job.identity.as_ref())
         {
             self.pool.remove_agent(job);
         }
         if job.is_assigned() {
             self.pool.terminate(job);
-            self.pool.restart(job, JobFault::OutsideRegions, now);
+            self.pool.restart(job, JobError::OutsideRegions, now);
         }
     }
 
@@ -387,7 +387,7 @@ impl Dispatcher {
         let is_present = room
             .participants
             .iter()
-            .any(|one| one.identity == *identity);
+            .any(|participant| participant.identity == *identity);
         // An agent that comes late, or returns, keeps its job as long as no other worker has accepted it.
         if is_present && job.state != JobState::Running && job.phase() != JobPhase::Ended {
             job.fault = None;
@@ -408,7 +408,7 @@ impl Dispatcher {
         let may_wait = reason == Some(Departure::Lost) && !job.may_restart();
         if has_failed && !may_wait && !self.pauses.is_recovering(now) {
             self.pool.terminate(job);
-            return self.pool.restart(job, JobFault::AgentLost, now);
+            return self.pool.restart(job, JobError::AgentLost, now);
         }
         job.is_agent_lost =
             has_failed || matches!(reason, Some(Departure::Rejoining | Departure::Shutdown));

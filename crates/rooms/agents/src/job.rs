@@ -42,7 +42,7 @@ pub struct Job {
     /// The identity of the agent; `None` before the first assignment.
     pub identity: Option<Box<str>>,
     /// The reason for the last delay or restart, until an agent is in the room.
-    pub fault: Option<JobFault>,
+    pub fault: Option<JobError>,
     pub created_at: Instant,
     /// When the state was entered.
     pub updated_at: Instant,
@@ -104,7 +104,7 @@ pub enum JobState {
 
 /// Why a job has no agent.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum JobFault {
+pub enum JobError {
     NoWorker,
     /// The free workers, or the agent, are outside the regions that a call in the room never leaves.
     OutsideRegions,
@@ -306,7 +306,7 @@ impl WantedJob<'_> {
     }
 }
 
-impl JobFault {
+impl JobError {
     /// The notice in the records of the room's calls.
     #[must_use]
     pub fn reason(&self) -> ReasonCode {
@@ -340,7 +340,7 @@ impl JobFault {
     }
 }
 
-impl fmt::Display for JobFault {
+impl fmt::Display for JobError {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str(match self {
             Self::NoWorker => "no worker is available: start one with this agent name",

@@ -14,7 +14,7 @@ mod supervisor;
 mod worker;
 
 pub use dispatcher::{Availability, Dispatcher};
-pub use job::{FOLLOW_TIMEOUT, Job, JobFault, JobPhase, JobState};
+pub use job::{FOLLOW_TIMEOUT, Job, JobError, JobPhase, JobState};
 pub use output::Output;
 pub use site::{Site, Sites};
 pub use supervisor::{Action, ListedDispatch, Supervisor};

@@ -1,7 +1,7 @@
 use tandem_model::{DispatchId, JobId, RoomName, WorkerId};
 use tandem_room::JobRecord;
 
-use crate::{Job, JobFault};
+use crate::{Job, JobError};
 
 /// An action for the adapter.
 #[derive(Clone, Debug)]
@@ -13,7 +13,7 @@ pub enum Output {
     /// Remove the agent with this identity from a room, if it is there.
     Remove(RoomName, Box<str>),
     /// Tell the operator that a job is delayed or interrupted.
-    Report(JobId, JobFault),
+    Report(JobId, JobError),
     /// Tell the application that a job has entered another [`JobPhase`](crate::JobPhase).
     NewPhase(Box<Job>),
     /// The agent of this dispatch has placed a call, so the room must not request it again on another node.

@@ -7,7 +7,7 @@ use tandem_model::WorkerId;
 use tandem_room::{Dispatch, ParticipantInfo, RoomSnapshot};
 
 use crate::job::WantedJob;
-use crate::{Job, JobFault, JobKind, JobState, Output, Site, Sites, Worker};
+use crate::{Job, JobError, JobKind, JobState, Output, Site, Sites, Worker};
 
 /// How long a worker is asked last after its agent did not join. A worker that accepts jobs and does nothing has the
 /// lowest load, and would otherwise delay every call.
@@ -79,7 +79,7 @@ impl Pool {
                 let people = room
                     .participants
                     .iter()
-                    .filter(|one| !one.kind.is_dependent());
+                    .filter(|participant| !participant.kind.is_dependent());
                 let job = |participant| WantedJob {
                     dispatch,
                     kind,
@@ -106,7 +106,9 @@ impl Pool {
             let mut people = room.participants.iter().chain(&room.expected);
             people.any(|one| one.sid == own.sid)
         };
-        room.dispatches.iter().any(|one| one.id == job.dispatch.id)
+        room.dispatches
+            .iter()
+            .any(|dispatch| dispatch.id == job.dispatch.id)
             && job.participant.as_ref().is_none_or(is_present)
             && (job.worker.is_some() || self.kinds(&job.dispatch).contains(&job.kind))
     }
@@ -159,21 +161,21 @@ impl Pool {
             self.enter(job, JobState::Pending, now);
         } else if job.fault.is_none() {
             let fault = if self.free_workers(job).next().is_some() {
-                JobFault::OutsideRegions
+                JobError::OutsideRegions
             } else {
-                JobFault::NoWorker
+                JobError::NoWorker
             };
             self.report(job, fault);
         }
     }
 
     /// Offers a job again after its agent has failed, or ends it if it must not be repeated.
-    pub(crate) fn restart(&mut self, job: &mut Job, fault: JobFault, now: Instant) {
-        if !matches!(fault, JobFault::Reported(_)) {
+    pub(crate) fn restart(&mut self, job: &mut Job, fault: JobError, now: Instant) {
+        if !matches!(fault, JobError::Reported(_)) {
             job.former_worker.clone_from(&job.worker);
         }
         if job.has_dialled() {
-            self.report(job, JobFault::LostAfterDialling);
+            self.report(job, JobError::LostAfterDialling);
         } else {
             self.report(job, fault);
         }
@@ -205,7 +207,7 @@ impl Pool {
             .push_back(Output::Keep(job.room.name.clone(), record));
     }
 
-    pub(crate) fn report(&mut self, job: &mut Job, fault: JobFault) {
+    pub(crate) fn report(&mut self, job: &mut Job, fault: JobError) {
         // Rounds of offers repeat, so a fault is only reported when it changes.
         if job.fault.replace(fault.clone()).as_ref() != Some(&fault) {
             self.outputs

@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use tandem_model::{AgentDispatch, DispatchId, ParticipantSid};
 use tandem_room::Dispatch;
 
-use crate::JobFault;
+use crate::JobError;
 use crate::job::{JOIN_TIMEOUT, MAX_ASSIGNMENTS};
 
 /// How long a dispatch may have no job. livekit-server lists a new job up to 5 s late.
@@ -54,7 +54,7 @@ pub enum Action {
     /// Send the agent with this identity a message that its SDK acknowledges.
     Probe(Box<str>),
     /// Delete a dispatch and, if it still existed, create an equal one. So only one of a room's callers does.
-    Replace(DispatchId, JobFault),
+    Replace(DispatchId, JobError),
     /// Remove the agent with this identity from the room.
     Remove(Box<str>),
 }
@@ -93,7 +93,7 @@ impl Supervisor {
 
     /// Adds an agent that is in the room, unless it is known or has another name than the supervised ones.
     pub fn add_agent(&mut self, sid: &ParticipantSid, identity: &str, name: &str, now: Instant) {
-        if self.agents.contains_key(sid) || self.names.iter().all(|one| **one != *name) {
+        if self.agents.contains_key(sid) || self.names.iter().all(|other| **other != *name) {
             return;
         }
         let agent = WatchedAgent {
@@ -111,7 +111,7 @@ impl Supervisor {
     /// Forgets an agent that has left. Unless it has failed, its work is done.
     pub fn remove_agent(&mut self, sid: &ParticipantSid, has_failed: bool, now: Instant) {
         if let Some(agent) = self.agents.remove(sid).filter(|_| has_failed) {
-            self.restart(agent.dispatch, JobFault::WorkerLost, now);
+            self.restart(agent.dispatch, JobError::WorkerLost, now);
         }
     }
 
@@ -127,7 +127,7 @@ impl Supervisor {
         if let Some(agent) = self
             .agents
             .values_mut()
-            .find(|one| *one.identity == *identity)
+            .find(|agent| *agent.identity == *identity)
         {
             agent.has_answered = true;
             agent.mark_alive(now);
@@ -170,7 +170,7 @@ impl Supervisor {
         }
         // A caller with company needs neither an agent that may have finished, nor one that no rule names.
         let is_needed = is_alone || !(has_job || listed.agent.agent_name.is_empty());
-        let is_queued = listed.identities.iter().any(|one| one.is_empty());
+        let is_queued = listed.identities.iter().any(|identity| identity.is_empty());
         if watched.has_had_agent || is_queued || !is_needed {
             return;
         }
@@ -178,9 +178,9 @@ impl Supervisor {
         if now < due {
             self.list_by(due);
         } else if has_job {
-            self.restart(Some(listed.id.clone()), JobFault::NotJoined, now);
+            self.restart(Some(listed.id.clone()), JobError::NotJoined, now);
         } else {
-            self.replace(listed.id.clone(), JobFault::NoWorker, now);
+            self.replace(listed.id.clone(), JobError::NoWorker, now);
         }
     }
 
@@ -210,7 +210,7 @@ impl Supervisor {
             }
         }
         for (identity, dispatch) in lost {
-            if self.restart(dispatch, JobFault::WorkerLost, now) {
+            if self.restart(dispatch, JobError::WorkerLost, now) {
                 self.agents.retain(|_, agent| agent.identity != identity);
                 self.actions.push_back(Action::Remove(identity));
             }
@@ -223,7 +223,7 @@ impl Supervisor {
     }
 
     /// Replaces a dispatch whose job has failed. Returns whether its policy and the limit allow that.
-    fn restart(&mut self, id: Option<DispatchId>, fault: JobFault, now: Instant) -> bool {
+    fn restart(&mut self, id: Option<DispatchId>, fault: JobError, now: Instant) -> bool {
         let may_restart = |id: &DispatchId| {
             self.assignments < MAX_ASSIGNMENTS
                 && self.dispatches.get(id).is_some_and(|one| one.may_restart)
@@ -236,7 +236,7 @@ impl Supervisor {
         true
     }
 
-    fn replace(&mut self, id: DispatchId, fault: JobFault, now: Instant) {
+    fn replace(&mut self, id: DispatchId, fault: JobError, now: Instant) {
         self.dispatches.remove(&id);
         self.actions.push_back(Action::Replace(id, fault));
         self.list_by(now + REPLACEMENT_TIME);

@@ -263,13 +263,13 @@ impl World {
         let states: Vec<_> = jobs.iter().map(|job| job.state).collect();
         assert_eq!(states, [JobState::Running], "seed {seed}");
         assert!(
-            self.agents.iter().all(|one| one.job == jobs[0].id),
+            self.agents.iter().all(|agent| agent.job == jobs[0].id),
             "seed {seed}"
         );
         let alive = self
             .agents
             .iter()
-            .filter(|one| !matches!(one.place, Place::Ended));
+            .filter(|agent| !matches!(agent.place, Place::Ended));
         assert_eq!(alive.count(), 1, "seed {seed}");
     }
 }

@@ -125,10 +125,10 @@ impl Roster {
         is_complete: bool,
     ) -> Vec<ParticipantSid> {
         let gone = self.members.iter().filter(|(sid, member)| {
-            let is_replaced = infos
-                .iter()
-                .any(|one| one.identity == member.identity && one.state() != State::Disconnected);
-            (is_complete || is_replaced) && infos.iter().all(|one| one.sid != sid.as_str())
+            let is_replaced = infos.iter().any(|info| {
+                info.identity == member.identity && info.state() != State::Disconnected
+            });
+            (is_complete || is_replaced) && infos.iter().all(|info| info.sid != sid.as_str())
         });
         gone.map(|(sid, _)| sid.clone()).collect()
     }
@@ -179,8 +179,8 @@ impl Roster {
 
     /// Returns each track once, to be subscribed to.
     pub(crate) fn take_unrequested(&mut self) -> Vec<String> {
-        let tracks = self.tracks.iter_mut();
-        tracks
+        self.tracks
+            .iter_mut()
             .filter_map(|(id, track)| {
                 (!std::mem::replace(&mut track.is_requested, true)).then(|| id.clone())
             })

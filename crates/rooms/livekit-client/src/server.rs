@@ -30,11 +30,11 @@ use crate::{LiveKitConfig, to_wire};
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long a token is valid, in seconds. Every request has a new one; the rest allows for wrong clocks.
 const TOKEN_VALIDITY_S: u64 = 60 * 60;
-/// The longest response or signalling message, in octets.
+/// The longest response or signalling message, in bytes.
 const LONGEST_MESSAGE: usize = 8 << 20;
 /// The characters of the server's error text that are kept.
 const LONGEST_ERROR: usize = 200;
-/// Octets of a WebSocket's read buffer. The default of 128 KiB is cleared for every read.
+/// Bytes of a WebSocket's read buffer. The default of 128 KiB is cleared for every read.
 const READ_BUFFER: usize = 4 << 10;
 /// The most connections that wait for further requests.
 const MAX_IDLE_CONNECTIONS: usize = 8;
@@ -191,7 +191,7 @@ impl Server {
                 let text = String::from_utf8_lossy(&text);
                 let text = text
                     .chars()
-                    .filter(|one| !one.is_control())
+                    .filter(|char| !char.is_control())
                     .take(LONGEST_ERROR);
                 Err(ServerError::Status(status, text.collect()))
             }

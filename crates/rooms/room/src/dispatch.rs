@@ -96,8 +96,9 @@ impl Dispatches {
     }
 
     pub(crate) fn has_started_job(&self) -> bool {
-        let mut jobs = self.jobs.iter();
-        jobs.any(|job| job.progress == JobProgress::Started)
+        self.jobs
+            .iter()
+            .any(|job| job.progress == JobProgress::Started)
     }
 
     /// Takes all dispatches and jobs of a room that was handed over.

@@ -19,8 +19,9 @@ impl HaltedRecordings {
 
     /// The names of the subjects with this halt.
     pub fn with(&self, halt: Halt) -> impl Iterator<Item = &str> {
-        let entries = self.0.iter();
-        entries.filter_map(move |(name, one)| (*one == halt).then_some(&**name))
+        self.0
+            .iter()
+            .filter_map(move |(name, one)| (*one == halt).then_some(&**name))
     }
 
     /// Adds a halt, unless the subject has a greater one.

@@ -41,7 +41,10 @@ impl SavedRoom {
     #[must_use]
     pub fn for_agent(&self, job: &str) -> Option<Self> {
         let job = self.jobs.iter().find(|one| one.id.as_str() == job)?;
-        let dispatch = self.dispatches.iter().find(|one| one.id == job.dispatch)?;
+        let dispatch = self
+            .dispatches
+            .iter()
+            .find(|dispatch| dispatch.id == job.dispatch)?;
         Some(Self {
             sid: self.sid.clone(),
             created_at: self.created_at,

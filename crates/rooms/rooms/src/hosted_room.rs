@@ -347,7 +347,7 @@ impl HostedRoom {
         ChangedCalls(
             participants
                 .iter()
-                .filter_map(|one| self.call(one))
+                .filter_map(|participant| self.call(participant))
                 .collect(),
         )
     }

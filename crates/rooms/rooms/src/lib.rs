@@ -48,9 +48,9 @@ pub use tandem_room::{
     TrackPermission, TrackSource, UnknownParticipant, UnknownTrack,
 };
 pub use tandem_rtc_io::{
-    Answer, Budget, Channel, Description, MediaKind, Offer, OfferedTrack, Offerer, Outbox,
-    PROBE_TIMEOUT, PeerCommand, PeerEvent, PeerEvents, PeerId, Quality, ReceiverReport,
-    RelayedEvent, RoomKey, Rtc, RtcConfig, RtcOwner, Speaker, TrackHeader, start as start_rtc,
+    Answer, Budget, Channel, Description, MediaKind, Offer, OfferedTrack, Offerer, PROBE_TIMEOUT,
+    PeerCommand, PeerEvent, PeerEvents, PeerId, Quality, ReceiverReport, RelayedEvent, RoomKey,
+    Rtc, RtcConfig, RtcOwner, Speaker, TrackHeader, Uplink, start as start_rtc,
 };
 pub use tandem_rtp_io::{NoSession, Relay, RelayKeys, RelaySession};
 

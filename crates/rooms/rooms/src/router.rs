@@ -348,11 +348,11 @@ impl MediaRouter {
     }
 
     fn apply_unheard(&self, leg: &RoutedLeg) {
-        let others = leg
+        let others: Vec<_> = leg
             .unheard
             .iter()
-            .filter_map(|track| self.leg_of_track(track));
-        let others: Vec<_> = others.collect();
+            .filter_map(|track| self.leg_of_track(track))
+            .collect();
         self.bridge.set_unheard(leg.id, &others);
     }
 

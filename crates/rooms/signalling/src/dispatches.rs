@@ -116,8 +116,9 @@ impl DispatchService {
                 .await;
         };
         let mut agent_dispatches = self.dispatches(&name);
-        agent_dispatches
-            .retain(|one| request.dispatch_id.is_empty() || one.id == request.dispatch_id);
+        agent_dispatches.retain(|dispatch| {
+            request.dispatch_id.is_empty() || dispatch.id == request.dispatch_id
+        });
         Ok(wire::ListAgentDispatchResponse { agent_dispatches }.into())
     }
 

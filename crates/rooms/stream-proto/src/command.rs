@@ -9,7 +9,7 @@ use serde::Deserialize;
 use serde::de::IgnoredAny;
 use tandem_model::StreamFormat;
 
-use crate::Fault;
+use crate::ProtocolError;
 
 /// Also accepts Base64 without padding.
 const BASE64: GeneralPurpose = GeneralPurpose::new(
@@ -76,8 +76,8 @@ impl Command {
     /// Reads a text message. Its `streamSid` is not checked.
     ///
     /// # Errors
-    /// [`Fault`] for broken JSON, and for a known message with a wrong field.
-    pub fn from_text(format: StreamFormat, text: &str) -> Result<Self, Fault> {
+    /// [`ProtocolError`] for broken JSON, and for a known message with a wrong field.
+    pub fn from_text(format: StreamFormat, text: &str) -> Result<Self, ProtocolError> {
         match format {
             StreamFormat::Twilio => from_twilio(text),
             StreamFormat::Pcm(_) => from_jambonz(text),
@@ -87,43 +87,43 @@ impl Command {
     /// Reads a binary message.
     ///
     /// # Errors
-    /// [`Fault::Binary`] in Twilio's form. If the message were ignored, the caller would hear silence without end.
-    pub fn from_binary(format: StreamFormat, octets: &[u8]) -> Result<Self, Fault> {
+    /// [`ProtocolError::Binary`] in Twilio's form. If the message were ignored, the caller would hear silence without end.
+    pub fn from_binary(format: StreamFormat, octets: &[u8]) -> Result<Self, ProtocolError> {
         match format {
-            StreamFormat::Twilio => Err(Fault::Binary),
+            StreamFormat::Twilio => Err(ProtocolError::Binary),
             StreamFormat::Pcm(_) => Ok(Self::Audio(octets.to_vec())),
         }
     }
 }
 
-fn from_twilio(text: &str) -> Result<Command, Fault> {
+fn from_twilio(text: &str) -> Result<Command, ProtocolError> {
     if let Ok(message) = serde_json::from_str::<MediaMessage<'_>>(text)
         && message.event == "media"
     {
         let audio = BASE64.decode(&*message.media.payload);
-        return audio.map(Command::Audio).map_err(|_| Fault::Base64);
+        return audio.map(Command::Audio).map_err(|_| ProtocolError::Base64);
     }
     let Ok(head) = serde_json::from_str::<TwilioHead>(text) else {
         return unknown(text);
     };
     match &*head.event {
-        "media" => Err(Fault::Field("media.payload")),
-        "mark" => mark(text).ok_or(Fault::Field("mark.name")),
+        "media" => Err(ProtocolError::Field("media.payload")),
+        "mark" => mark(text).ok_or(ProtocolError::Field("mark.name")),
         "clear" => Ok(Command::Clear),
         _ => Ok(Command::Unknown),
     }
 }
 
-fn from_jambonz(text: &str) -> Result<Command, Fault> {
+fn from_jambonz(text: &str) -> Result<Command, ProtocolError> {
     let Ok(head) = serde_json::from_str::<JambonzHead>(text) else {
         return unknown(text);
     };
     match &*head.r#type {
-        "mark" => mark(text).ok_or(Fault::Field("data.name")),
+        "mark" => mark(text).ok_or(ProtocolError::Field("data.name")),
         "killAudio" => Ok(Command::Clear),
         "clearMarks" => Ok(Command::ClearMarks),
         "disconnect" => Ok(Command::Disconnect),
-        "playAudio" => Err(Fault::PlayAudio),
+        "playAudio" => Err(ProtocolError::PlayAudio),
         _ => Ok(Command::Unknown),
     }
 }
@@ -134,7 +134,7 @@ fn mark(text: &str) -> Option<Command> {
     Some(Command::Mark(name))
 }
 
-fn unknown(text: &str) -> Result<Command, Fault> {
-    serde_json::from_str::<IgnoredAny>(text).map_err(|_| Fault::Json)?;
+fn unknown(text: &str) -> Result<Command, ProtocolError> {
+    serde_json::from_str::<IgnoredAny>(text).map_err(|_| ProtocolError::Json)?;
     Ok(Command::Unknown)
 }

@@ -7,7 +7,7 @@
 mod catch_up;
 mod command;
 mod encoding;
-mod fault;
+mod error;
 mod info;
 mod jambonz;
 mod message;
@@ -18,7 +18,7 @@ mod twilio;
 mod watchdog;
 
 pub use command::Command;
-pub use fault::Fault;
+pub use error::ProtocolError;
 pub use info::{CallInfo, StreamInfo};
 pub use message::{Message, Track};
 pub use playout::{MAX_MARK_LEN, MAX_MARKS, MAX_QUEUED_AUDIO};

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::time::Duration;
 
-use crate::Fault;
+use crate::ProtocolError;
 use crate::catch_up::CatchUp;
 use crate::encoding::Encoding;
 
@@ -66,9 +66,9 @@ impl Playout {
         }
     }
 
-    pub(crate) fn push_audio(&mut self, mut audio: Vec<u8>) -> Result<(), Fault> {
+    pub(crate) fn push_audio(&mut self, mut audio: Vec<u8>) -> Result<(), ProtocolError> {
         if self.encoding.duration(self.queued() + audio.len()) > MAX_QUEUED_AUDIO {
-            return Err(Fault::TooMuchAudio);
+            return Err(ProtocolError::TooMuchAudio);
         }
         if let Some(first_half) = self.split_sample.take() {
             audio.insert(0, first_half);
@@ -85,12 +85,12 @@ impl Playout {
         Ok(())
     }
 
-    pub(crate) fn push_mark(&mut self, name: Box<str>) -> Result<(), Fault> {
+    pub(crate) fn push_mark(&mut self, name: Box<str>) -> Result<(), ProtocolError> {
         if name.len() > MAX_MARK_LEN {
-            return Err(Fault::MarkName);
+            return Err(ProtocolError::MarkName);
         }
         if self.marks.len() + self.returned.len() >= MAX_MARKS {
-            return Err(Fault::TooManyMarks);
+            return Err(ProtocolError::TooManyMarks);
         }
         self.marks.push_back((self.end, name));
         self.return_played_marks();

@@ -7,7 +7,7 @@ use crate::encoding::Encoding;
 use crate::playout::Playout;
 use crate::stereo::Stereo;
 use crate::twilio::TwilioWriter;
-use crate::{Command, Fault, Message, StreamInfo, Track, jambonz};
+use crate::{Command, Message, ProtocolError, StreamInfo, Track, jambonz};
 
 /// The most messages that may wait for a bot, besides those in the socket: 30 s of one track.
 pub const MAX_UNSENT_MESSAGES: usize = 1_500;
@@ -110,8 +110,8 @@ impl Session {
     /// [`Command::Disconnect`] is left to the owner of the socket.
     ///
     /// # Errors
-    /// [`Fault`] if the message exceeds a limit of the queue.
-    pub fn handle_command(&mut self, command: Command) -> Result<(), Fault> {
+    /// [`ProtocolError`] if the message exceeds a limit of the queue.
+    pub fn handle_command(&mut self, command: Command) -> Result<(), ProtocolError> {
         match command {
             Command::Audio(_) if self.info.listen.is_some() => {}
             Command::Audio(audio) => self.playout.push_audio(audio)?,

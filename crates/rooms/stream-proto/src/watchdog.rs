@@ -1,6 +1,6 @@
 use std::time::Duration;
 
-use crate::Fault;
+use crate::ProtocolError;
 
 /// The longest message of a bot, in octets: 3 minutes of audio in Twilio's form, and 43 s at 24 kHz.
 pub const MAX_MESSAGE_LEN: usize = 2 << 20;
@@ -40,12 +40,12 @@ impl Watchdog {
     /// Returns whether a ping must be sent now.
     ///
     /// # Errors
-    /// [`Fault::Stalled`] if the last ping has had no answer in time.
-    pub fn handle_tick(&mut self) -> Result<bool, Fault> {
+    /// [`ProtocolError::Stalled`] if the last ping has had no answer in time.
+    pub fn handle_tick(&mut self) -> Result<bool, ProtocolError> {
         self.octets_in_tick = 0;
         self.ticks_since_ping += 1;
         if self.awaits_pong && Self::TICK * self.ticks_since_ping >= self.timeout {
-            return Err(Fault::Stalled);
+            return Err(ProtocolError::Stalled);
         }
         let is_due = !self.awaits_pong && self.ticks_since_ping >= TICKS_PER_PING;
         if is_due {

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use futures::{SinkExt as _, StreamExt as _};
 use tandem_model::{ReasonCode, StreamFormat, StreamSpec};
-use tandem_stream_proto::{Command, Fault, Watchdog};
+use tandem_stream_proto::{Command, ProtocolError, Watchdog};
 use tokio::time::{Instant, Interval, MissedTickBehavior, interval_at, timeout};
 use tokio_tungstenite::tungstenite::protocol::CloseFrame;
 use tokio_tungstenite::tungstenite::protocol::frame::coding::CloseCode;
@@ -46,7 +46,7 @@ pub(crate) enum BotEnd {
     #[error("the bot has finished")]
     Finished,
     #[error(transparent)]
-    Fault(Fault),
+    ProtocolError(ProtocolError),
     #[error("a message is longer than 2 MiB, or is no valid UTF-8")]
     BadFrame,
     #[error("the bot has closed the socket with the code {0}")]
@@ -125,11 +125,11 @@ impl Connection {
 
     fn tick(&mut self) -> ControlFlow<BotEnd> {
         if self.pipe.session().has_overflowed() {
-            return Break(BotEnd::Fault(Fault::Stalled));
+            return Break(BotEnd::ProtocolError(ProtocolError::Stalled));
         }
         match self.watchdog.handle_tick() {
             Ok(is_due) => self.is_ping_due |= is_due,
-            Err(fault) => return Break(BotEnd::Fault(fault)),
+            Err(fault) => return Break(BotEnd::ProtocolError(fault)),
         }
         Continue(())
     }
@@ -152,7 +152,7 @@ impl Connection {
         }
     }
 
-    fn obey(&self, command: Result<Command, Fault>) -> ControlFlow<BotEnd> {
+    fn obey(&self, command: Result<Command, ProtocolError>) -> ControlFlow<BotEnd> {
         let result = match command {
             Ok(Command::Disconnect) => return Break(BotEnd::Finished),
             Ok(command) => self.pipe.session().handle_command(command),
@@ -160,7 +160,7 @@ impl Connection {
             Err(_) if self.listens => Ok(()),
             Err(fault) => Err(fault),
         };
-        result.map_or_else(|fault| Break(BotEnd::Fault(fault)), Continue)
+        result.map_or_else(|fault| Break(BotEnd::ProtocolError(fault)), Continue)
     }
 
     /// Ready when all messages are in the kernel.
@@ -197,7 +197,7 @@ impl BotEnd {
     pub(crate) fn failure(&self) -> Option<ReasonCode> {
         match self {
             Self::Finished => None,
-            Self::Fault(fault) => Some(fault.reason()),
+            Self::ProtocolError(fault) => Some(fault.reason()),
             Self::BadFrame => Some(ReasonCode::StreamBadMessage),
             Self::Closed(_) | Self::Lost => Some(ReasonCode::StreamLost),
         }

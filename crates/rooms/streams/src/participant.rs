@@ -16,27 +16,27 @@ use crate::config::Context;
 use crate::pipe::Pipe;
 use crate::{StreamEvent, StreamRequest};
 
-/// The news that may wait for the task. A room has at most two for a participant: its admission, and its end or move.
-const NEWS_BOUND: usize = 8;
+/// The notices that may wait for the task. A room has at most two for a participant: its admission, and its end or move.
+const NOTICES_BOUND: usize = 8;
 
 /// A stream in a room, which may be on another node. Dropping it leaves the room, and closes the leg.
 pub(crate) struct Participant {
-    place: Place,
+    place: Presence,
     rooms: Cluster,
     residency: Residency,
     sink: Arc<dyn ParticipantSink>,
-    news: mpsc::Receiver<News>,
+    notices: mpsc::Receiver<RoomNotice>,
     leg: StreamLeg,
 }
 
-enum Place {
+enum Presence {
     Absent,
     Local(ParticipantHandle),
     /// Dropping it leaves the room.
     Remote(RemoteParticipant),
 }
 
-enum News {
+enum RoomNotice {
     Entered,
     Moved(Box<Checkpoint>),
     Ended(StreamEvent),
@@ -44,7 +44,7 @@ enum News {
 
 /// Passes the events of the room to the stream's task, and keys straight to its session.
 struct Inbox {
-    news: mpsc::Sender<News>,
+    notices: mpsc::Sender<RoomNotice>,
     pipe: Arc<Pipe>,
 }
 
@@ -59,11 +59,11 @@ impl Participant {
         let mut participant = Self::new(request, pipe, context);
         let join = participant.join(sid, request);
         match context.rooms.enter(join, participant.relayed_audio()) {
-            Entering::Now(Ok(joined)) => participant.place = Place::Local(joined.handle),
+            Entering::Now(Ok(joined)) => participant.place = Presence::Local(joined.handle),
             Entering::Now(Err(error)) => return Err(refusal(error.into())),
             Entering::Later(remote) => {
-                participant.place = Place::Remote(remote);
-                participant.follow_news().await?;
+                participant.place = Presence::Remote(remote);
+                participant.follow_notices().await?;
             }
         }
         Ok(participant)
@@ -72,26 +72,26 @@ impl Participant {
     /// Stays in the room, also when that moves, and returns the last event of the stream. May be cancelled and called again.
     pub(crate) async fn stay(&mut self) -> StreamEvent {
         loop {
-            if let Err(last) = self.follow_news().await {
+            if let Err(last) = self.follow_notices().await {
                 return last;
             }
         }
     }
 
     fn new(request: &StreamRequest, pipe: &Arc<Pipe>, context: &Context) -> Self {
-        let (sender, news) = mpsc::channel(NEWS_BOUND);
+        let (sender, notices) = mpsc::channel(NOTICES_BOUND);
         let inbox = Inbox {
-            news: sender,
+            notices: sender,
             pipe: Arc::clone(pipe),
         };
         let audio = stream_audio(request.spec.format);
         let source = Arc::clone(pipe);
         Self {
-            place: Place::Absent,
+            place: Presence::Absent,
             rooms: context.rooms.clone(),
             residency: request.residency.clone(),
             sink: Arc::new(inbox),
-            news,
+            notices,
             leg: context
                 .media
                 .open_stream(audio, pipe.sink(Track::Inbound), source),
@@ -126,26 +126,26 @@ impl Participant {
         }
     }
 
-    async fn follow_news(&mut self) -> Result<(), StreamEvent> {
+    async fn follow_notices(&mut self) -> Result<(), StreamEvent> {
         match self
-            .news
+            .notices
             .recv()
             .await
             .expect("this participant has the sender")
         {
-            News::Entered => self.become_local(),
-            News::Moved(checkpoint) => self.follow_room(*checkpoint),
-            News::Ended(last) => return Err(last),
+            RoomNotice::Entered => self.become_local(),
+            RoomNotice::Moved(checkpoint) => self.follow_room(*checkpoint),
+            RoomNotice::Ended(last) => return Err(last),
         }
         Ok(())
     }
 
     /// The search for the room may have ended on this node.
     fn become_local(&mut self) {
-        if let Place::Remote(remote) = &mut self.place
+        if let Presence::Remote(remote) = &mut self.place
             && let Some(handle) = remote.take_local()
         {
-            self.place = Place::Local(handle);
+            self.place = Presence::Local(handle);
         }
     }
 
@@ -159,32 +159,34 @@ impl Participant {
             Arc::clone(&self.sink),
             tandem_telemetry::now(),
         );
-        self.place = remote.map_or(Place::Absent, Place::Remote);
+        self.place = remote.map_or(Presence::Absent, Presence::Remote);
     }
 }
 
 impl Drop for Participant {
     fn drop(&mut self) {
-        if let Place::Local(handle) = &self.place {
+        if let Presence::Local(handle) = &self.place {
             self.rooms.here().leave(handle);
         }
     }
 }
 
 impl Inbox {
-    fn post(&self, news: News) {
+    fn post(&self, notices: RoomNotice) {
         // Fails only if the stream has ended.
-        let _ = self.news.try_send(news);
+        let _ = self.notices.try_send(notices);
     }
 }
 
 impl ParticipantSink for Inbox {
     fn room_event(&self, event: RoomEvent) {
         match event {
-            RoomEvent::Entered { .. } => self.post(News::Entered),
-            RoomEvent::NotEntered(why) => self.post(News::Ended(refusal(why))),
-            RoomEvent::Lost => self.post(News::Ended(StreamEvent::Failed(ReasonCode::RoomLost))),
-            RoomEvent::Removed(_) => self.post(News::Ended(StreamEvent::Removed)),
+            RoomEvent::Entered { .. } => self.post(RoomNotice::Entered),
+            RoomEvent::NotEntered(why) => self.post(RoomNotice::Ended(refusal(why))),
+            RoomEvent::Lost => {
+                self.post(RoomNotice::Ended(StreamEvent::Failed(ReasonCode::RoomLost)))
+            }
+            RoomEvent::Removed(_) => self.post(RoomNotice::Ended(StreamEvent::Removed)),
             RoomEvent::Heard
             | RoomEvent::Unattended
             | RoomEvent::Recorded
@@ -203,7 +205,7 @@ impl ParticipantSink for Inbox {
     }
 
     fn room_moved(&self, checkpoint: Checkpoint) {
-        self.post(News::Moved(Box::new(checkpoint)));
+        self.post(RoomNotice::Moved(Box::new(checkpoint)));
     }
 }
 

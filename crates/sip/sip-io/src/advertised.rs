@@ -30,8 +30,9 @@ impl Advertised {
     #[must_use]
     pub fn to(&self, peer: IpAddr) -> Option<IpAddr> {
         let peer = peer.to_canonical();
-        let mut networks = self.networks.iter();
-        let address = networks
+        let address = self
+            .networks
+            .iter()
             .find(|(network, _)| network.contains(&peer))
             .map_or(self.usual, |(_, address)| *address);
         address.filter(|ip| ip.is_ipv4() == peer.is_ipv4())

@@ -47,10 +47,10 @@ pub(crate) fn send_many(
     local: IpAddr,
     datagrams: &[Transmit],
 ) -> usize {
-    let parts = datagrams.iter().map(|one| {
+    let parts = datagrams.iter().map(|datagram| {
         (
-            [IoSlice::new(&one.bytes)],
-            Some(SockaddrStorage::from(one.flow.peer)),
+            [IoSlice::new(&datagram.bytes)],
+            Some(SockaddrStorage::from(datagram.flow.peer)),
         )
     });
     let (slices, peers): (Vec<_>, Vec<_>) = parts.unzip();

@@ -66,8 +66,12 @@ impl Locals {
         let fits = |listener: &&Listener| {
             listener.transport == transport && listener.address.is_ipv4() == peer.is_ipv4()
         };
-        let fitting = self.listeners.iter().filter(fits);
-        let fitting: Vec<SocketAddr> = fitting.map(|listener| listener.address).collect();
+        let fitting: Vec<SocketAddr> = self
+            .listeners
+            .iter()
+            .filter(fits)
+            .map(|listener| listener.address)
+            .collect();
         let first = *fitting.first()?;
         // Not every listener reaches the peer: one on the loopback address reaches only this host.
         let source = match fitting.len() {

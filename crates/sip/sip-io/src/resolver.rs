@@ -264,19 +264,19 @@ impl Search {
         if targets.is_empty() {
             return Err(LookupError::NoAddress);
         }
-        let allowed = targets
+        let allowed: Vec<&Target> = targets
             .iter()
-            .filter(|target| !self.config.refused.contains(target.address.ip()));
-        let allowed: Vec<&Target> = allowed.collect();
+            .filter(|target| !self.config.refused.contains(target.address.ip()))
+            .collect();
         if allowed.is_empty() {
             return Err(LookupError::Refused);
         }
         // The certificate must have the original name, not one that the DNS returned (RFC 5922 §4).
         let name = &destination.host;
-        let flows = allowed
+        let flows: Vec<Flow> = allowed
             .iter()
-            .filter_map(|target| self.locals.flow(target.transport, target.address, name));
-        let flows: Vec<Flow> = flows.collect();
+            .filter_map(|target| self.locals.flow(target.transport, target.address, name))
+            .collect();
         let is_own = |flow: &Flow| {
             let refused = &self.config.refused;
             !reaches_own && refused.is_own(flow.transport, flow.peer, flow.local.ip())

@@ -85,8 +85,10 @@ impl RefusedNetworks {
         let ip = ip.to_canonical();
         let has_no_host =
             ip.is_unspecified() || ip.is_multicast() || ip == IpAddr::V4(Ipv4Addr::BROADCAST);
-        let mut networks = self.networks.iter();
-        let narrowest = networks.find(|(network, _)| network.contains(&ip));
+        let narrowest = self
+            .networks
+            .iter()
+            .find(|(network, _)| network.contains(&ip));
         has_no_host || narrowest.is_some_and(|(_, is_refused)| *is_refused)
     }
 

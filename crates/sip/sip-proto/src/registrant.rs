@@ -177,7 +177,8 @@ impl Registrant {
     /// them.
     pub fn set_targets(&mut self, targets: Vec<Flow>, now: Instant) {
         let current = self.targets.get(self.at).copied();
-        let kept = current.and_then(|flow| targets.iter().position(|one| is_same(one, &flow)));
+        let kept =
+            current.and_then(|flow| targets.iter().position(|target| is_same(target, &flow)));
         let had_none = self.targets.is_empty();
         self.at = kept.unwrap_or(0);
         self.targets = targets;
@@ -464,8 +465,10 @@ impl Registrant {
             ("Supported", "path".to_owned()),
         ];
         let contacts = contacts.into_iter().map(|contact| ("Contact", contact));
-        let headers = headers.into_iter().chain(contacts);
-        let headers = headers.map(|(name, value)| (name.to_owned(), value.into_bytes()));
+        let headers = headers
+            .into_iter()
+            .chain(contacts)
+            .map(|(name, value)| (name.to_owned(), value.into_bytes()));
         let request = OutgoingRequest::new(Method::Register, registrar.clone(), headers.collect());
         let mut request = request.of(self.owner).with_host_name(host.clone());
         let uri = request.uri.clone();

@@ -147,8 +147,8 @@ fn torture_messages_match_rsip() {
         .filter(|(_, octets)| well_formed(octets).is_some());
     let accepted: Vec<_> = accepted.map(|(name, _)| name).collect();
     let but = |left_out: &[&str]| -> Vec<String> {
-        let names = accepted.iter();
-        names
+        accepted
+            .iter()
             .filter(|name| !left_out.contains(&name.as_str()))
             .cloned()
             .collect()

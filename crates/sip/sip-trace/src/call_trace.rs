@@ -176,7 +176,10 @@ impl CallTrace {
     pub(crate) fn octets(&self, stored: &StoredMessage, arena: &Arena) -> Option<Vec<u8>> {
         let stored = match stored.repeats {
             None => stored,
-            Some(serial) => self.messages.iter().find(|one| one.serial == serial)?,
+            Some(serial) => self
+                .messages
+                .iter()
+                .find(|message| message.serial == serial)?,
         };
         Some(arena.read(stored.run))
     }

@@ -131,8 +131,9 @@ impl SipMessage {
 impl FieldView {
     fn of(field: HeaderField<'_>) -> Self {
         let is_in = |names: &[&str]| {
-            let mut names = names.iter();
-            names.any(|name| field.name.eq_ignore_ascii_case(name.as_bytes()))
+            names
+                .iter()
+                .any(|name| field.name.eq_ignore_ascii_case(name.as_bytes()))
         };
         let parts = if is_in(&ADDRESSES) {
             address(field.value)
@@ -350,8 +351,9 @@ mod tests {
             ("Subject", FieldParts::Text),
             ("Content-Length", FieldParts::Text),
         ];
-        let fields = view.fields.iter();
-        let found: Vec<_> = fields
+        let found: Vec<_> = view
+            .fields
+            .iter()
             .map(|field| (&*field.name, field.parts.clone()))
             .collect();
         assert_eq!(found, expected);

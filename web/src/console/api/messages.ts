@@ -84,7 +84,7 @@ export interface QualitySample {
   sent?: Impairment;
 }
 
-export interface CallFigures {
+export interface CallStats {
   attempts: Uint64;
   answered: Uint64;
   asr?: number;
@@ -101,11 +101,11 @@ export interface CallFigures {
 export interface CallStatsGroup {
   key: string;
   name: string;
-  figures: CallFigures;
-  steps: {start_time: string; figures: CallFigures}[];
+  stats: CallStats;
+  steps: {start_time: string; stats: CallStats}[];
 }
 
-export interface CallStats extends Gaps {
+export interface StatsResponse extends Gaps {
   since: string;
   until: string;
   total?: CallStatsGroup;
@@ -480,7 +480,7 @@ export interface AdminResponses {
   ExplainPlacement: Placement;
   ExplainRouteSet: {choices: RouteChoice[]};
   GetCall: Call;
-  GetCallStats: CallStats;
+  GetCallStats: StatsResponse;
   GetObjects: {objects: CatalogObject[]; next_page_token: string; revision: Uint64};
   HangUpCall: object;
   ListKeys: Gaps & {items: Key[]};

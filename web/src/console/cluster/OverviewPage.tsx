@@ -1,6 +1,6 @@
 import {Alert, Card, Empty} from "../../shared/components";
 import {admin} from "../api/client";
-import type {Call, CallFigures, HistoryEntry, Member} from "../api/messages";
+import type {Call, CallStats, HistoryEntry, Member} from "../api/messages";
 import {useQuery} from "../api/query";
 import {CallTable, hasFailed} from "../calls/CallTable";
 import {useLatestCalls} from "../calls/latest";
@@ -34,7 +34,7 @@ const NODE_COLUMNS: Column<Member>[] = [
   {title: "Lag", cell: (member) => member.lag},
 ];
 
-function Figures({figures}: {figures?: CallFigures}) {
+function Figures({figures}: {figures?: CallStats}) {
   const members = cluster.value?.members;
   return (
     <div class="figures six">
@@ -124,7 +124,7 @@ export function OverviewPage() {
         </Alert>
       )}
       <Missing gaps={stats.data?.problems?.length ? stats.data : query.data} />
-      <Figures figures={stats.data?.total?.figures} />
+      <Figures figures={stats.data?.total?.stats} />
       <TroubledTrunks latest={query} />
       <PeriodCharts query={stats} />
       <div class="columns">

@@ -2,7 +2,7 @@
 import type {ComponentChild} from "preact";
 import {Card} from "../../shared/components";
 import {admin} from "../api/client";
-import type {CallFigures, CallStatsGroup} from "../api/messages";
+import type {CallStats, CallStatsGroup} from "../api/messages";
 import {useQuery} from "../api/query";
 import {ScoreBadge} from "../calls/Quality";
 import {link} from "../shell/location";
@@ -21,13 +21,13 @@ const CALL_FILTERS: Record<string, string> = {
 
 const column = (
   title: string,
-  cell: (figures: CallFigures) => ComponentChild,
+  cell: (figures: CallStats) => ComponentChild,
   optional = true,
 ): Column<CallStatsGroup> => ({
   title,
   optional,
   numeric: true,
-  cell: ({figures}) => cell(figures),
+  cell: ({stats: figures}) => cell(figures),
 });
 
 const FIGURES = [
@@ -52,7 +52,7 @@ function groupCell(by: string, {key, name}: CallStatsGroup) {
 }
 
 /** The main figures in one line, for tables that are too narrow for their columns. */
-function summaryOf({asr, first_word_seconds, mos}: CallFigures) {
+function summaryOf({asr, first_word_seconds, mos}: CallStats) {
   const parts = [
     ifSet(asr, (value) => `ASR\u00a0${percent(value)}`),
     ifSet(mos, (value) => `MOS\u00a0${score(value)}`),
@@ -68,7 +68,7 @@ export function GroupTable({by, aside}: {by: string; aside: ComponentChild}) {
   const cell = (group: CallStatsGroup) => (
     <>
       {groupCell(by, group)}
-      <small class="narrow-only">{summaryOf(group.figures)}</small>
+      <small class="narrow-only">{summaryOf(group.stats)}</small>
     </>
   );
   const columns = [{title: capitalized(by), cell}, ...FIGURES];

@@ -1,7 +1,7 @@
 // The figures of a period, as totals and as charts.
 import {Card, Empty} from "../../shared/components";
 import {admin} from "../api/client";
-import type {CallFigures, CallStats} from "../api/messages";
+import type {CallStats, StatsResponse} from "../api/messages";
 import {useQuery, type Query} from "../api/query";
 import {BEST_SCORE} from "../calls/Quality";
 import {Chart, type Axis, type Series} from "../ui/Chart";
@@ -17,7 +17,7 @@ export function useSteps(trunk_id?: string) {
   return useQuery("slow", load, [key, trunk_id]);
 }
 
-export function PeriodFigures({figures}: {figures?: CallFigures}) {
+export function PeriodFigures({figures}: {figures?: CallStats}) {
   const {attempts, minutes, asr, ner, pdd_seconds, acd_seconds, mos, packet_loss} = figures ?? {};
   return (
     <>
@@ -48,7 +48,7 @@ export function PeriodFigures({figures}: {figures?: CallFigures}) {
 }
 
 /** All steps of the period. A response has only those with calls. */
-function axisOf({since, until}: CallStats, {stepMs, ticks}: Period): Axis {
+function axisOf({since, until}: StatsResponse, {stepMs, ticks}: Period): Axis {
   const first = Math.floor(Date.parse(since) / stepMs);
   const steps = Math.ceil(Date.parse(until) / stepMs) - first;
   const edges = Array.from({length: steps + 1}, (_, step) => (first + step) * stepMs);
@@ -59,13 +59,13 @@ function axisOf({since, until}: CallStats, {stepMs, ticks}: Period): Axis {
   };
 }
 
-function Charts({stats}: {stats: CallStats}) {
+function Charts({stats}: {stats: StatsResponse}) {
   const axis = axisOf(stats, chosenPeriod());
-  const byStart = new Map(stats.total?.steps.map((step) => [Date.parse(step.start_time), step.figures]));
+  const byStart = new Map(stats.total?.steps.map((step) => [Date.parse(step.start_time), step.stats]));
   const steps = axis.edges.slice(0, -1).map((start) => byStart.get(start));
   const series = (
     label: string,
-    read: (figures: CallFigures) => number | undefined,
+    read: (figures: CallStats) => number | undefined,
     look?: Partial<Series>,
   ): Series => ({
     label,
@@ -116,7 +116,7 @@ function Charts({stats}: {stats: CallStats}) {
   );
 }
 
-export function PeriodCharts({query}: {query: Query<CallStats>}) {
+export function PeriodCharts({query}: {query: Query<StatsResponse>}) {
   const {words} = chosenPeriod();
   return (
     <Card title={`The ${words}`}>

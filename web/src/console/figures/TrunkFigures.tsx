@@ -17,7 +17,7 @@ export function TrunkFigures({id}: {id: string}) {
         </Alert>
       )}
       <div class="figures">
-        <PeriodFigures figures={stats.data?.total?.figures} />
+        <PeriodFigures figures={stats.data?.total?.stats} />
       </div>
       <PeriodCharts query={stats} />
     </>

@@ -1,4 +1,4 @@
-import type {CallFigures} from "../api/messages";
+import type {CallStats} from "../api/messages";
 import {useLatestCalls} from "../calls/latest";
 import {ScoreBadge} from "../calls/Quality";
 import {ListPage, type ListProps} from "../catalog/ListPage";
@@ -9,7 +9,7 @@ import {ConditionBadge, useConditions, type Condition} from "./conditions";
 import {PeriodPicker} from "./period";
 
 /** The figures in one line, for tables that are too narrow for their columns. */
-function summaryOf({attempts, asr, pdd_seconds, mos}: CallFigures) {
+function summaryOf({attempts, asr, pdd_seconds, mos}: CallStats) {
   const parts = [
     count(Number(attempts), "call"),
     ifSet(asr, (value) => `ASR\u00a0${percent(value)}`),
@@ -23,7 +23,7 @@ function healthCell(condition?: Condition) {
   return (
     <>
       <ConditionBadge condition={condition} />
-      {condition?.figures && <small class="narrow-only">{summaryOf(condition.figures)}</small>}
+      {condition?.stats && <small class="narrow-only">{summaryOf(condition.stats)}</small>}
     </>
   );
 }
@@ -31,12 +31,12 @@ function healthCell(condition?: Condition) {
 /** The list of trunks, with their figures. */
 export function TrunksPage(list: ListProps) {
   const {data: conditions, error, gaps} = useConditions(useLatestCalls());
-  const figure = (title: string, cell: Column<CallFigures>["cell"]): Column<string> => ({
+  const figure = (title: string, cell: Column<CallStats>["cell"]): Column<string> => ({
     title,
     optional: true,
     numeric: true,
     cell: (id) => {
-      const figures = conditions?.get(id)?.figures;
+      const figures = conditions?.get(id)?.stats;
       return figures && cell(figures);
     },
   });

@@ -2,7 +2,7 @@
 import {useMemo} from "preact/hooks";
 import {Badge, type Tone} from "../../shared/components";
 import {admin, now} from "../api/client";
-import type {Call, CallFigures, CallStats, TrunkHealth} from "../api/messages";
+import type {Call, CallStats, StatsResponse, TrunkHealth} from "../api/messages";
 import {useQuery} from "../api/query";
 import type {LatestCalls} from "../calls/latest";
 import {count, percent, score, seconds} from "../ui/format";
@@ -37,7 +37,7 @@ export interface Trouble {
 }
 
 export interface Condition {
-  figures?: CallFigures;
+  stats?: CallStats;
   isUp: boolean;
   /** An outage first, then the findings of the last hour, of the period, and of the last minute. */
   troubles: Trouble[];
@@ -108,14 +108,14 @@ function withLatestLoss(troubles: Map<string, Trouble[]>, latest: Call[]) {
   return all;
 }
 
-function combine(present: CallStats, troubles: Map<string, Trouble[]>, probes: TrunkHealth[]) {
-  const figures = new Map(present.groups.map((group) => [group.key, group.figures]));
+function combine(present: StatsResponse, troubles: Map<string, Trouble[]>, probes: TrunkHealth[]) {
+  const figures = new Map(present.groups.map((group) => [group.key, group.stats]));
   const ids = new Set([...troubles.keys(), ...probes.map(({trunk_id}) => trunk_id)].filter(Boolean));
   const conditionOf = (id: string): Condition => {
     const reachability = reachabilityOf(probes.filter(({trunk_id}) => trunk_id === id));
     const outage = reachability && OUTAGES[reachability];
     return {
-      figures: figures.get(id),
+      stats: figures.get(id),
       isUp: reachability === "up",
       troubles: [outage ?? [], troubles.get(id) ?? []].flat(),
     };
@@ -139,7 +139,7 @@ export function useConditions(latest: LatestCalls) {
 export function ConditionBadge({condition}: {condition?: Condition}) {
   const [trouble] = condition?.troubles ?? [];
   if (trouble) return <Badge tone={trouble.tone}>{trouble.label}</Badge>;
-  if (Number(condition?.figures?.answered) >= MIN_CALLS) return <Badge tone="success">Good</Badge>;
+  if (Number(condition?.stats?.answered) >= MIN_CALLS) return <Badge tone="success">Good</Badge>;
   if (condition?.isUp) return <Badge tone="success">Up</Badge>;
-  return <Badge>{condition?.figures ? "Few calls" : "No calls"}</Badge>;
+  return <Badge>{condition?.stats ? "Few calls" : "No calls"}</Badge>;
 }

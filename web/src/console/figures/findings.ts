@@ -1,5 +1,5 @@
 // Decides which trunks need attention. docs/console.md lists the limits for operators.
-import type {Call, CallFigures, CallStatsGroup, TrunkHealth} from "../api/messages";
+import type {Call, CallStats, CallStatsGroup, TrunkHealth} from "../api/messages";
 
 /** Fewer calls say more about their callers than about their trunk. */
 export const MIN_CALLS = 3;
@@ -21,7 +21,7 @@ interface Check {
   basis: "attempts" | "answered";
   minCalls?: number;
   /** Whether the figures are enough for the fixed limit even with fewer calls. */
-  isEvident?(figures: CallFigures): boolean;
+  isEvident?(figures: CallStats): boolean;
   /** The measure depends on who is called, so other trunks are no standard. */
   onlyOwnPast?: boolean;
   isBad(value: number): boolean;
@@ -68,20 +68,20 @@ export interface Finding {
 }
 
 /** The measure, if enough calls stand behind it. */
-function measured(check: Check, figures: CallFigures | undefined, minCalls: number) {
+function measured(check: Check, figures: CallStats | undefined, minCalls: number) {
   return figures && Number(figures[check.basis]) >= minCalls ? (figures[check.measure] ?? undefined) : undefined;
 }
 
 /** The trunk's own past, or else the median of the other trunks. */
-function standardOf(check: Check, others: CallStatsGroup[], past?: CallFigures): Standard | undefined {
+function standardOf(check: Check, others: CallStatsGroup[], past?: CallStats): Standard | undefined {
   const own = measured(check, past, MIN_CALLS_TO_COMPARE);
   if (own !== undefined) return {value: own, source: "past"};
-  const values = others.flatMap(({figures}) => measured(check, figures, MIN_CALLS) ?? []);
+  const values = others.flatMap(({stats: figures}) => measured(check, figures, MIN_CALLS) ?? []);
   if (check.onlyOwnPast || values.length < MIN_OTHER_TRUNKS) return undefined;
   return {value: values.sort((one, other) => one - other)[Math.floor(values.length / 2)], source: "others"};
 }
 
-function findingsOf(figures: CallFigures, others: CallStatsGroup[], past?: CallFigures) {
+function findingsOf(figures: CallStats, others: CallStatsGroup[], past?: CallStats) {
   return CHECKS.flatMap((check): Finding[] => {
     const minCalls = check.isEvident?.(figures) ? 1 : (check.minCalls ?? MIN_CALLS);
     const value = measured(check, figures, minCalls);
@@ -97,11 +97,11 @@ function findingsOf(figures: CallFigures, others: CallStatsGroup[], past?: CallF
 export function findWorseTrunks(present: CallStatsGroup[], past: CallStatsGroup[]) {
   // The group without a key has the calls of accounts.
   const trunks = present.filter(({key}) => key);
-  const pastOf = new Map(past.map(({key, figures}) => [key, figures]));
+  const pastOf = new Map(past.map(({key, stats: figures}) => [key, figures]));
   const found = new Map<string, Finding[]>();
   for (const trunk of trunks) {
     const others = trunks.filter((other) => other !== trunk);
-    const findings = findingsOf(trunk.figures, others, pastOf.get(trunk.key));
+    const findings = findingsOf(trunk.stats, others, pastOf.get(trunk.key));
     if (findings.length > 0) found.set(trunk.key, findings);
   }
   return found;

@@ -83,10 +83,10 @@ impl CallLogService {
             } else {
                 self.forwarder.ask_other_nodes(method, &asked).await
             };
-            let lists = replies
+            let lists: Vec<_> = replies
                 .into_iter()
-                .flat_map(Reply::read::<wire::ListCallsResponse>);
-            let lists: Vec<_> = lists.collect();
+                .flat_map(Reply::read::<wire::ListCallsResponse>)
+                .collect();
             let missing = self
                 .plane
                 .peers()

@@ -70,8 +70,8 @@ impl AuthorityService {
         status.authority_rotation = self.rotation(&status.members).to_owned();
         status.certificate_problem = certificates.problem().unwrap_or_default();
         for member in &mut status.members {
-            let pulse = self.nodes.pulse_of(member.node_id);
-            let report = pulse.and_then(|(pulse, _)| pulse.certificate);
+            let heartbeat = self.nodes.heartbeat_of(member.node_id);
+            let report = heartbeat.and_then(|(heartbeat, _)| heartbeat.certificate);
             member.certificate = report.map(certificate);
             if let Some(refusal) = self.out_of_date(member.node_id) {
                 member.notice = refusal;
@@ -105,8 +105,8 @@ impl AuthorityService {
     }
 
     fn fresh_report(&self, node: NodeId) -> Option<CertificateReport> {
-        let (pulse, age) = self.nodes.pulse_of(node)?;
-        pulse.certificate.filter(|_| age < HEARTBEAT_EXPIRY)
+        let (heartbeat, age) = self.nodes.heartbeat_of(node)?;
+        heartbeat.certificate.filter(|_| age < HEARTBEAT_EXPIRY)
     }
 }
 

@@ -222,7 +222,7 @@ impl ClusterService {
         let members = status.members.iter();
         let is_heard = |id: u64| {
             self.nodes
-                .pulse_of(id)
+                .heartbeat_of(id)
                 .is_some_and(|(_, age)| age < HEARTBEAT_EXPIRY)
         };
         // The last measurements of a silent member are outdated, so they are left out.
@@ -320,8 +320,11 @@ fn roles_to_wire(roles: Roles) -> Vec<String> {
         (roles.gateway, "gateway"),
         (roles.rooms, "rooms"),
     ];
-    let words = words.into_iter().filter(|(has, _)| *has);
-    words.map(|(_, word)| word.to_owned()).collect()
+    words
+        .into_iter()
+        .filter(|(has, _)| *has)
+        .map(|(_, word)| word.to_owned())
+        .collect()
 }
 
 fn roles_from_wire(words: &[String]) -> Result<Roles, ApiError> {

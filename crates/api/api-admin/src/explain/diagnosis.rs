@@ -114,7 +114,7 @@ impl<'a> Diagnosis<'a> {
             (ReasonCode::CallsAtOnce, quota.concurrent_calls),
             (ReasonCode::CallsPerSecond, quota.calls_per_second),
         ];
-        let cause = match quotas.iter().find(|one| one.0 == reason) {
+        let cause = match quotas.iter().find(|quota| quota.0 == reason) {
             // A quota of 0 means that the trunk has no such limit, so it was not the trunk that refused.
             Some((_, 0)) => {
                 "The limit is that of the API key, in [api.key_limits] or `tandem key list`."
@@ -295,8 +295,11 @@ impl<'a> Diagnosis<'a> {
 
     fn empty_room(&self) -> Option<Finding> {
         let config = self.rule?.spec.room.config.as_ref();
-        let agents = config.into_iter().flat_map(|config| &config.agents);
-        let mut agents: Vec<_> = agents.map(|agent| &*agent.agent_name).collect();
+        let mut agents: Vec<_> = config
+            .into_iter()
+            .flat_map(|config| &config.agents)
+            .map(|agent| &*agent.agent_name)
+            .collect();
         // A callback or a weight may have chosen another agent, or none.
         if self.rule?.spec.attributes.routing_policy().is_some() {
             agents = vec![self.record.details.agent.as_deref()?];

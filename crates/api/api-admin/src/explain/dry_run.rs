@@ -84,8 +84,10 @@ fn account<'a>(routing: &'a Routing, name: &str) -> Result<Option<&'a Account>, 
 }
 
 fn fields(request: &wire::ExplainRequest) -> impl Iterator<Item = (&[u8], &[u8])> {
-    let headers = request.headers.iter();
-    headers.map(|(name, value)| (name.as_bytes(), value.as_bytes()))
+    request
+        .headers
+        .iter()
+        .map(|(name, value)| (name.as_bytes(), value.as_bytes()))
 }
 
 /// Adds the regions of the call. A dry run has no gateway, so it only refuses a call that every gateway would refuse.

@@ -110,11 +110,13 @@ fn number(
 
 fn response(parties: Parties, trunk: &OutboundTrunkSpec) -> wire::ExplainInviteResponse {
     let addresses = [("From", parties.from), ("To", parties.to)];
-    let fields = addresses.into_iter().chain(parties.fields);
-    let fields = fields.map(|(name, value)| wire::InviteField {
-        name: name.to_owned(),
-        value,
-    });
+    let fields = addresses
+        .into_iter()
+        .chain(parties.fields)
+        .map(|(name, value)| wire::InviteField {
+            name: name.to_owned(),
+            value,
+        });
     let method = trunk.profile().dtmf_method.unwrap_or_default();
     wire::ExplainInviteResponse {
         request_uri: parties.request_uri,

@@ -148,7 +148,7 @@ fn append(text: &mut String, sentences: &[String]) {
         .to_owned();
 }
 
-/// The figures of one direction.
+/// The statistics of one direction.
 struct Stream {
     name: &'static str,
     path: &'static str,
@@ -212,8 +212,11 @@ fn worst_sample(
     record: &CallRecord,
     direction: fn(&QualitySample) -> Option<Impairment>,
 ) -> Option<(f32, Duration)> {
-    let samples = record.details.quality.iter();
-    let losses = samples.filter_map(|sample| Some((direction(sample)?.loss, sample.offset)));
+    let losses = record
+        .details
+        .quality
+        .iter()
+        .filter_map(|sample| Some((direction(sample)?.loss, sample.offset)));
     losses.max_by(|one, other| one.0.total_cmp(&other.0))
 }
 

@@ -191,8 +191,9 @@ impl ExplainService {
 /// A sentence on the outcome of a routing callback, which is not asked again.
 fn callback_text(route: &RouteRecord) -> String {
     let millis = route.duration.as_millis();
-    let fields = route.answer.iter();
-    let fields: Vec<_> = fields
+    let fields: Vec<_> = route
+        .answer
+        .iter()
         .map(|(name, value)| format!("{name} {}", quoted(value)))
         .collect();
     match &*route.outcome {

@@ -117,7 +117,9 @@ fn entries(
     };
     // One more than the limit, because the next revision becomes the page token.
     let revisions = history.revisions(&filter, after, until, order, limit(request.limit) + 1)?;
-    let found = revisions.into_iter().map(|one| Ok((one, one)));
+    let found = revisions
+        .into_iter()
+        .map(|revision| Ok((revision, revision)));
     let (entries, next_page_token) = page(found, request.limit, |revision| {
         let entry = history.entry(revision, &filter, max_changes)?;
         let mut entry = to_wire::entry(vault, revision, &entry);

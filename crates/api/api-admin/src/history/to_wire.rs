@@ -15,8 +15,10 @@ use crate::{keys, objects};
 pub(super) fn entry(vault: &Vault, revision: Revision, entry: &Entry) -> wire::HistoryEntry {
     let envelope = &entry.envelope;
     let origin = envelope.actor.origin.as_ref();
-    let changes = entry.changes.iter();
-    let changes = changes.map(|one| change(vault, one).unwrap_or_else(|| rewritten(one)));
+    let changes = entry
+        .changes
+        .iter()
+        .map(|other| change(vault, other).unwrap_or_else(|| rewritten(other)));
     let settings = envelope.events.iter().filter_map(setting);
     let audited = envelope.audit_entry().map(audit_entry);
     wire::HistoryEntry {

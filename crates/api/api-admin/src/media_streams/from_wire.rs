@@ -2,7 +2,7 @@ use tandem_api_base::ApiError;
 use tandem_model::{SocketUrl, StreamFormat, StreamSides, StreamSpec, WebhookUrl};
 use tandem_wire::admin::AddStreamRequest;
 
-/// The most parameters of a stream, and the most octets of all their names and values. The streams of a call are saved
+/// The most parameters of a stream, and the most bytes of all their names and values. The streams of a call are saved
 /// as one TwiML document, whose size is limited.
 const MAX_PARAMETERS: usize = 32;
 const MAX_PARAMETERS_LEN: usize = 4 << 10;

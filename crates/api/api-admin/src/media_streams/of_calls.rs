@@ -67,8 +67,10 @@ impl CallScripts {
         name: &str,
     ) -> Result<StreamSpec, ApiError> {
         let streams = self.ask(room, call, None).await?;
-        let stream = streams.into_iter().find(|stream| *stream.name == *name);
-        let stream = stream.ok_or_else(|| refused(ScriptError::UnknownStream.into()))?;
+        let stream = streams
+            .into_iter()
+            .find(|stream| *stream.name == *name)
+            .ok_or_else(|| refused(ScriptError::UnknownStream.into()))?;
         let change = ScriptChange::RemoveStream(name.into());
         self.ask(room, call, Some(change)).await?;
         Ok(stream)
@@ -94,7 +96,7 @@ impl CallScripts {
         let participants = participants.map_err(room_unreachable)?;
         let callers = participants
             .iter()
-            .filter(|one| one.kind == ParticipantKind::Sip);
+            .filter(|participant| participant.kind == ParticipantKind::Sip);
         let ids = callers.filter_map(|caller| caller.attributes.get("sip.callID"));
         Ok(ids.map(ToString::to_string).collect())
     }

@@ -1,4 +1,4 @@
-//! The figures of all nodes.
+//! The statistics of all nodes.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -7,12 +7,12 @@ use std::sync::Arc;
 use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
 use tandem_api_base::{ApiError, Handles, Outcome};
-use tandem_call_store::{CallStore, ClusterFigures, Dimension, Figures, Period, RecordPeers};
+use tandem_call_store::{CallStore, ClusterStats, Dimension, Period, RecordPeers, Stats};
 use tandem_catalog::Catalog;
 use tandem_control_plane::ControlPlane;
 use tandem_model::{DispatchRuleId, TrunkId};
 use tandem_wire::admin as wire;
-use tandem_wire::internal::{FiguresRequest, FiguresRow};
+use tandem_wire::internal::{StatsRequest, StatsRow};
 use tandem_wire::well_known::Timestamp;
 
 const DEFAULT_PERIOD_SECONDS: u64 = 24 * 60 * 60;
@@ -48,11 +48,11 @@ impl StatsService {
         } else {
             Dimension::Trunk
         };
-        let gather = |dimension| self.gather(context, figures_request(&request, dimension, period));
+        let gather = |dimension| self.gather(context, stats_request(&request, dimension, period));
         let grouped = async {
             match by {
                 Some(by) => gather(by).await,
-                None => ClusterFigures::default(),
+                None => ClusterStats::default(),
             }
         };
         let (total, grouped) = tokio::join!(gather(whole), grouped);
@@ -81,18 +81,18 @@ impl StatsService {
     }
 
     /// The rows of all databases, in which each call counts once.
-    async fn gather(&self, context: &Context, request: FiguresRequest) -> ClusterFigures {
-        let figures = self.records.figures(&request).await;
+    async fn gather(&self, context: &Context, request: StatsRequest) -> ClusterStats {
+        let stats = self.records.stats(&request).await;
         context
             .missing_nodes
-            .add(figures.missing_nodes.iter().copied());
-        figures
+            .add(stats.missing_nodes.iter().copied());
+        stats
     }
 }
 
 /// The groups with the most attempts come first.
-fn groups(rows: &[FiguresRow], period: Period) -> Vec<wire::CallStatsGroup> {
-    let mut by_key = BTreeMap::<&str, Vec<&FiguresRow>>::new();
+fn groups(rows: &[StatsRow], period: Period) -> Vec<wire::CallStatsGroup> {
+    let mut by_key = BTreeMap::<&str, Vec<&StatsRow>>::new();
     for row in rows {
         by_key.entry(&row.key).or_default().push(row);
     }
@@ -103,53 +103,53 @@ fn groups(rows: &[FiguresRow], period: Period) -> Vec<wire::CallStatsGroup> {
     // A group is left with zeros when its only record was replaced by a better one.
     groups.retain(|group| {
         group
-            .figures
-            .is_some_and(|figures| figures.attempts > 0 || figures.peak_calls > 0)
+            .stats
+            .is_some_and(|stats| stats.attempts > 0 || stats.peak_calls > 0)
     });
-    groups.sort_by_key(|group| Reverse(group.figures.map(|figures| figures.attempts)));
+    groups.sort_by_key(|group| Reverse(group.stats.map(|stats| stats.attempts)));
     groups
 }
 
-fn group(key: &str, rows: &[&FiguresRow], period: Period) -> wire::CallStatsGroup {
-    let mut whole = Figures::default();
-    let mut steps = BTreeMap::<u64, Figures>::new();
+fn group(key: &str, rows: &[&StatsRow], period: Period) -> wire::CallStatsGroup {
+    let mut whole = Stats::default();
+    let mut steps = BTreeMap::<u64, Stats>::new();
     for row in rows {
         whole.add(row);
         if period.step > 0 {
             steps.entry(row.start_unix_seconds).or_default().add(row);
         }
     }
-    let steps = steps.iter().map(|(start, figures)| wire::CallStatsStep {
+    let steps = steps.iter().map(|(start, stats)| wire::CallStatsStep {
         start_time: Some(timestamp(*start)),
-        figures: Some(figures_to_wire(figures)),
+        stats: Some(stats_to_wire(stats)),
     });
     wire::CallStatsGroup {
         key: key.to_owned(),
         name: String::new(),
-        figures: Some(figures_to_wire(&whole)),
+        stats: Some(stats_to_wire(&whole)),
         steps: steps.collect(),
     }
 }
 
 /// A group's peak adds those of its trunks, which need not have come at once. It cannot exceed the peak of all calls.
 fn limit_peaks(group: &mut wire::CallStatsGroup, whole: &wire::CallStatsGroup) {
-    let limit = |part: &mut Option<wire::CallFigures>, whole: Option<wire::CallFigures>| {
+    let limit = |part: &mut Option<wire::CallStats>, whole: Option<wire::CallStats>| {
         if let (Some(part), Some(whole)) = (part, whole) {
             part.peak_calls = part.peak_calls.min(whole.peak_calls);
         }
     };
-    limit(&mut group.figures, whole.figures);
+    limit(&mut group.stats, whole.stats);
     // Both have their steps in the order of time, and every step of a group is one of the whole.
     let mut whole_steps = whole.steps.iter();
     for step in &mut group.steps {
         let same = whole_steps.find(|other| other.start_time == step.start_time);
-        limit(&mut step.figures, same.and_then(|same| same.figures));
+        limit(&mut step.stats, same.and_then(|same| same.stats));
     }
 }
 
-fn figures_to_wire(figures: &Figures) -> wire::CallFigures {
-    let sums = figures.sums();
-    wire::CallFigures {
+fn stats_to_wire(stats: &Stats) -> wire::CallStats {
+    let sums = stats.sums();
+    wire::CallStats {
         attempts: sums.attempts(),
         answered: sums.answered(),
         asr: sums.asr(),
@@ -157,7 +157,7 @@ fn figures_to_wire(figures: &Figures) -> wire::CallFigures {
         acd_seconds: sums.acd_seconds(),
         pdd_seconds: sums.pdd_seconds(),
         minutes: sums.duration().as_secs_f64() / 60.0,
-        peak_calls: figures.peak(),
+        peak_calls: stats.peak(),
         mos: sums.mos(),
         packet_loss: sums.packet_loss(),
         first_word_seconds: sums.first_word_seconds(),
@@ -220,12 +220,12 @@ fn limit(request: &wire::GetCallStatsRequest) -> usize {
     }
 }
 
-fn figures_request(
+fn stats_request(
     request: &wire::GetCallStatsRequest,
     dimension: Dimension,
     period: Period,
-) -> FiguresRequest {
-    FiguresRequest {
+) -> StatsRequest {
+    StatsRequest {
         dimension: dimension.name().to_owned(),
         since_unix_seconds: period.since,
         until_unix_seconds: period.until,
@@ -249,7 +249,7 @@ mod tests {
     #[test]
     fn peak_of_a_group_is_at_most_that_of_all_calls() {
         let period = Period::new(0..7_200, 3_600, 7_200).unwrap();
-        let row = |start, peak| FiguresRow {
+        let row = |start, peak| StatsRow {
             start_unix_seconds: start,
             peaks: [(start, peak)].into(),
             ..Default::default()
@@ -257,7 +257,7 @@ mod tests {
         let whole = group("", &[&row(0, 5), &row(3_600, 3)], period);
         let mut region = group("eu", &[&row(3_600, 3), &row(3_600, 3)], period);
         limit_peaks(&mut region, &whole);
-        assert_eq!(region.figures.unwrap().peak_calls, 5);
-        assert_eq!(region.steps[0].figures.unwrap().peak_calls, 3);
+        assert_eq!(region.stats.unwrap().peak_calls, 5);
+        assert_eq!(region.steps[0].stats.unwrap().peak_calls, 3);
     }
 }

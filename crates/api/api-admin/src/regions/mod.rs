@@ -159,17 +159,17 @@ impl RegionService {
         if step.gateways.is_empty() {
             return vec![line(None, "no gateway is known".to_owned())];
         }
-        let gateways = step.gateways.iter();
-        gateways
+        step.gateways
+            .iter()
             .map(|(node, outcome)| line(Some(*node), outcome.to_string()))
             .collect()
     }
 
     /// The last reported load of a node.
     pub(crate) fn load_of(&self, node: u64) -> Option<wire::NodeLoad> {
-        let (pulse, since) = self.nodes.pulse_of(node)?;
-        let state = match pulse.state(since) {
-            GatewayState::Ready(load) if pulse.facts.is_gateway && load.is_full() => "full",
+        let (heartbeat, since) = self.nodes.heartbeat_of(node)?;
+        let state = match heartbeat.state(since) {
+            GatewayState::Ready(load) if heartbeat.facts.is_gateway && load.is_full() => "full",
             GatewayState::Ready(_) => "ready",
             GatewayState::Away => "away",
             GatewayState::Starting => "starting",
@@ -178,24 +178,24 @@ impl RegionService {
         let millis = |span: Duration| u64::try_from(span.as_millis()).unwrap_or(u64::MAX);
         Some(wire::NodeLoad {
             state: state.to_owned(),
-            calls: pulse.load.calls,
-            most_calls: pulse.load.most_calls,
-            cpu_permille: pulse.load.cpu_permille,
+            calls: heartbeat.load.calls,
+            most_calls: heartbeat.load.most_calls,
+            cpu_permille: heartbeat.load.cpu_permille,
             heard_ms: millis(since),
-            revision: pulse.revision.0,
-            staleness_ms: pulse.staleness.map(millis),
-            version: pulse.version,
-            uptime_s: Some(pulse.uptime.as_secs()),
-            disk_free_bytes: pulse.disk.map(|disk| disk.free_bytes),
-            disk_total_bytes: pulse.disk.map(|disk| disk.total_bytes),
-            schema_level: Some(pulse.schema_level.number()),
+            revision: heartbeat.revision.0,
+            staleness_ms: heartbeat.staleness.map(millis),
+            version: heartbeat.version,
+            uptime_s: Some(heartbeat.uptime.as_secs()),
+            disk_free_bytes: heartbeat.disk.map(|disk| disk.free_bytes),
+            disk_total_bytes: heartbeat.disk.map(|disk| disk.total_bytes),
+            schema_level: Some(heartbeat.schema_level.number()),
         })
     }
 
     /// The countries that a node serves, as it last reported.
     pub(crate) fn countries_of(&self, node: u64) -> Vec<String> {
-        let heard = self.nodes.pulse_of(node);
-        let countries = heard.map(|(pulse, _)| pulse.facts.countries);
+        let heard = self.nodes.heartbeat_of(node);
+        let countries = heard.map(|(heartbeat, _)| heartbeat.facts.countries);
         let countries = countries.unwrap_or_default().into_iter();
         countries.map(|country| country.to_string()).collect()
     }
@@ -235,8 +235,7 @@ pub(crate) fn destination(text: &str) -> Result<Destination, ApiError> {
 }
 
 pub(crate) fn regions(texts: &[String]) -> Result<Vec<Region>, ApiError> {
-    let regions = texts.iter().map(|text| Region::try_new(text));
-    let regions: Result<_, _> = regions.collect();
+    let regions: Result<_, _> = texts.iter().map(|text| Region::try_new(text)).collect();
     regions.map_err(|error| ApiError::invalid(format!("regions: {error}")).with("field", "regions"))
 }
 

@@ -44,7 +44,7 @@ impl Surveyor {
                 .unwrap_or_default(),
             // A node without a gateway copies no calls itself, and so cannot know that the gateways do not.
             has_failover: self.replication.copies().is_enabled()
-                || !self.nodes.pulse().facts.is_gateway,
+                || !self.nodes.heartbeat().facts.is_gateway,
         }
     }
 
@@ -60,9 +60,9 @@ impl Surveyor {
             .iter()
             .filter(|(_, status)| status.member.roles.rooms);
         with_rooms
-            .filter_map(|(node, _)| nodes.pulse_of(*node))
-            .filter(|(pulse, since)| matches!(pulse.state(*since), GatewayState::Ready(_)))
-            .filter_map(|(pulse, _)| pulse.facts.region)
+            .filter_map(|(node, _)| nodes.heartbeat_of(*node))
+            .filter(|(heartbeat, since)| matches!(heartbeat.state(*since), GatewayState::Ready(_)))
+            .filter_map(|(heartbeat, _)| heartbeat.facts.region)
             .collect()
     }
 }

@@ -35,7 +35,7 @@ pub use service::AuditMethods;
 
 /// How long a request waits until its entry is in the history. It allows for two round trips between continents.
 const HISTORY_TIMEOUT: Duration = Duration::from_secs(2);
-/// The most entries of recordings in the queue. Each is a file of about 200 octets.
+/// The most entries of recordings in the queue. Each is a file of about 200 bytes.
 const MAX_WAITING: usize = 10_000;
 /// Further entries for backups and erasures, so that downloads of recordings cannot block those.
 const OPERATOR_RESERVE: usize = 10_000;

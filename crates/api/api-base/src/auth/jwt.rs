@@ -8,7 +8,7 @@ use serde_json::{Map, Value};
 
 use super::caller::LEEWAY_S;
 
-/// The longest token, in octets.
+/// The longest token, in bytes.
 const MAX_TOKEN_LEN: usize = 16 << 10;
 
 /// The token of a request; empty without one.

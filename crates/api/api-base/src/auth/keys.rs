@@ -13,11 +13,11 @@ use tandem_tasks::lock;
 
 use super::caller::{Caller, LEEWAY_S, TokenClaims};
 use super::jwt::{is_signed_by, token, unverified, verified};
-use crate::keys::{KeyFault, KeyRing};
+use crate::keys::{KeyRing, KeyUseError};
 
 /// The most cached tokens: enough for some hundred clients that each reuse one token. A full cache is cleared.
 const MAX_CACHED_TOKENS: usize = 1_024;
-/// The longest cached token, in octets. Usual tokens have some hundred.
+/// The longest cached token, in bytes. Usual tokens have some hundred.
 const MAX_CACHED_TOKEN_LEN: usize = 2 << 10;
 
 /// API keys and their secrets.
@@ -81,13 +81,13 @@ impl Keys {
     /// Authenticates by the secret of a key itself. The caller may place calls.
     ///
     /// # Errors
-    /// [`KeyFault::Unknown`] also for a wrong secret.
-    pub fn caller_by_secret(&self, key: &str, secret: &str) -> Result<Caller, KeyFault> {
+    /// [`KeyUseError::Unknown`] also for a wrong secret.
+    pub fn caller_by_secret(&self, key: &str, secret: &str) -> Result<Caller, KeyUseError> {
         // Hashes are compared, so that the time of the comparison reveals nothing about the secret.
         let given = digest(&SHA256, secret.as_bytes());
         let wanted = digest(&SHA256, self.ring.open(key)?.secret().as_bytes());
         if given.as_ref() != wanted.as_ref() {
-            return Err(KeyFault::Unknown);
+            return Err(KeyUseError::Unknown);
         }
         Ok(Caller::of_secret(key.to_owned(), self.ring.role(key)?))
     }

@@ -147,8 +147,10 @@ impl Commands {
     /// `unauthenticated` without the grant that all writes need, so that such requests do not reach the leader. Otherwise
     /// an undecided error, with which the caller forwards the request.
     async fn check_can_decide(&self, context: &Context) -> Result<(), ApiError> {
-        let event_id = context.event_id.as_ref();
-        let is_repeat = event_id.is_some_and(|id| self.plane.has_recorded(id));
+        let is_repeat = context
+            .event_id
+            .as_ref()
+            .is_some_and(|id| self.plane.has_recorded(id));
         // A repeat of an applied write is answered without a leader, and a trial is meant to run on a follower.
         if is_repeat || context.is_trial || !matches!(self.plane.leader(), Leader::At { .. }) {
             return Ok(());

@@ -24,8 +24,10 @@ pub(crate) fn check(
             .try_for_each(|one| check(one, catalog, refused));
     }
     if let Command::Apply(draft) = command {
-        let mut objects = draft.put.iter();
-        return objects.try_for_each(|one| check_object(one, catalog, refused));
+        return draft
+            .put
+            .iter()
+            .try_for_each(|one| check_object(one, catalog, refused));
     }
     if let Command::CreateOutboundTrunk(spec) | Command::ReplaceOutboundTrunk(_, spec) = command {
         return check_address(&spec.address, spec.transport, refused);

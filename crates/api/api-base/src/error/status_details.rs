@@ -37,7 +37,7 @@ impl From<ApiError> for tonic::Status {
     }
 }
 
-/// The octets of `grpc-status-details-bin`; the reason is `meta.reason`, or else the code's name in Twirp.
+/// The bytes of `grpc-status-details-bin`; the reason is `meta.reason`, or else the code's name in Twirp.
 fn encode(code: tonic::Code, error: &ApiError) -> Bytes {
     let reason = error.meta.get("reason").map(String::as_str);
     let info = ErrorInfo {

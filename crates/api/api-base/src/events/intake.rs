@@ -10,9 +10,9 @@ use tokio::sync::oneshot;
 use super::event::Event;
 use super::queue::{Input, Queued};
 
-/// The most octets of inputs that wait for their conversion: enough for 30,000 calls that end at once.
+/// The most bytes of inputs that wait for their conversion: enough for 30,000 calls that end at once.
 const MAX_OCTETS: usize = 256 << 20;
-/// The octets of an input, apart from the texts that clients choose.
+/// The bytes of an input, apart from the texts that clients choose.
 const FIXED_OCTETS: usize = 1 << 10;
 
 /// The inputs that the notifier has received and not converted yet. Rooms take turns. When it is full, the room with

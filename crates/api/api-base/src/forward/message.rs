@@ -57,8 +57,8 @@ fn headers(context: &Context) -> BTreeMap<String, String> {
         (COMMENT, comment.map(str::to_owned)),
         (TRACEPARENT, spans::traceparent()),
     ];
-    let headers = headers.into_iter();
     headers
+        .into_iter()
         .filter_map(|(name, value)| Some((name.to_owned(), value?)))
         .collect()
 }
@@ -158,8 +158,10 @@ fn error_to_wire(error: ApiError) -> wire::Error {
 fn error_from_wire(error: wire::Error) -> ApiError {
     // A later release may send a code that this one does not know.
     let code = Code::of_name(&error.code).unwrap_or(Code::Internal);
-    let meta = error.meta.into_iter();
-    meta.fold(ApiError::new(code, error.message), |error, (key, value)| {
-        error.with(key, value)
-    })
+    error
+        .meta
+        .into_iter()
+        .fold(ApiError::new(code, error.message), |error, (key, value)| {
+            error.with(key, value)
+        })
 }

@@ -54,8 +54,10 @@ impl Forwarder {
     /// The ids of the other members, each with whether it may be running.
     pub fn other_members(&self) -> BTreeMap<u64, bool> {
         let others = self.other_nodes(&Context::default());
-        let alive = others.alive.into_iter().map(|node| (node, true));
-        alive
+        others
+            .alive
+            .into_iter()
+            .map(|node| (node, true))
             .chain(others.down.into_iter().map(|node| (node, false)))
             .collect()
     }

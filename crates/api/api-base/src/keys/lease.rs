@@ -9,7 +9,7 @@ use tandem_control_plane::StoredKeys;
 use tandem_model::{Role, Timestamp};
 use tokio::time::sleep;
 
-use super::ring::KeyFault;
+use super::ring::KeyUseError;
 use super::uses::{KeyUses, OpenUse};
 
 /// The longest wait for an expiry before the wall clock is read again. It may have been set in the meantime.
@@ -52,7 +52,7 @@ impl KeyLeases {
 
 impl KeyLease {
     /// Waits until the key is revoked, has expired, or has lost the role. If that is so, the first poll completes.
-    pub async fn ended(&self) -> KeyFault {
+    pub async fn ended(&self) -> KeyUseError {
         let mut stored = self.stored.clone();
         loop {
             match self.check() {
@@ -92,11 +92,11 @@ impl KeyLease {
     }
 
     /// The expiry of the key, if it has one.
-    fn check(&self) -> Result<Option<Timestamp>, KeyFault> {
+    fn check(&self) -> Result<Option<Timestamp>, KeyUseError> {
         match self.stored.get(self.used.key()) {
-            Some(key) => KeyFault::check(&key, self.least_role).map(|()| key.spec.expires_at),
+            Some(key) => KeyUseError::check(&key, self.least_role).map(|()| key.spec.expires_at),
             // The log forgets only revoked keys, and a snapshot can skip the revision that had this one.
-            None if self.was_stored => Err(KeyFault::Revoked),
+            None if self.was_stored => Err(KeyUseError::Revoked),
             None => Ok(None),
         }
     }

@@ -10,5 +10,5 @@ mod uses;
 
 pub use lease::{KeyLease, KeyLeases};
 pub use limits::LimitsByKey;
-pub use ring::{KeyFault, KeyRing};
+pub use ring::{KeyRing, KeyUseError};
 pub use uses::KeyUses;

@@ -11,7 +11,7 @@ use crate::{ApiError, Code};
 
 /// Why an API key cannot be used.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
-pub enum KeyFault {
+pub enum KeyUseError {
     /// LiveKit's text, which programs compare.
     #[error("invalid API key")]
     Unknown,
@@ -24,7 +24,7 @@ pub enum KeyFault {
     Demoted,
 }
 
-impl KeyFault {
+impl KeyUseError {
     /// Checks that a key of the log is active, and has at least this role.
     pub(super) fn check(key: &ApiKey, least: Role) -> Result<(), Self> {
         match key.state(tandem_telemetry::now()) {
@@ -36,14 +36,14 @@ impl KeyFault {
     }
 }
 
-impl From<KeyFault> for String {
-    fn from(fault: KeyFault) -> Self {
+impl From<KeyUseError> for String {
+    fn from(fault: KeyUseError) -> Self {
         fault.to_string()
     }
 }
 
-impl From<KeyFault> for ApiError {
-    fn from(fault: KeyFault) -> Self {
+impl From<KeyUseError> for ApiError {
+    fn from(fault: KeyUseError) -> Self {
         Self::new(Code::Unauthenticated, fault.to_string())
     }
 }
@@ -96,11 +96,11 @@ impl KeyRing {
     ///
     /// # Errors
     /// The key is unknown, expired or revoked.
-    pub fn role(&self, name: &str) -> Result<Role, KeyFault> {
+    pub fn role(&self, name: &str) -> Result<Role, KeyUseError> {
         match self.stored_key(name) {
-            Some(key) => KeyFault::check(&key, Role::Viewer).map(|()| key.spec.role),
+            Some(key) => KeyUseError::check(&key, Role::Viewer).map(|()| key.spec.role),
             None if self.is_configured(name) => Ok(Role::Admin),
-            None => Err(KeyFault::Unknown),
+            None => Err(KeyUseError::Unknown),
         }
     }
 
@@ -108,19 +108,19 @@ impl KeyRing {
     ///
     /// # Errors
     /// The key is expired, revoked or demoted. An unknown key passes: it may be in that node's configuration.
-    pub fn check_accepted(&self, name: &str, role: Role) -> Result<(), KeyFault> {
+    pub fn check_accepted(&self, name: &str, role: Role) -> Result<(), KeyUseError> {
         let key = self.stored_key(name);
-        key.map_or(Ok(()), |key| KeyFault::check(&key, role))
+        key.map_or(Ok(()), |key| KeyUseError::check(&key, role))
     }
 
     /// The secret of a key, to verify its tokens. Ask [`Self::role`] whether the key has expired.
     ///
     /// # Errors
     /// The key is unknown or revoked.
-    pub fn decoding_key(&self, name: &str) -> Result<DecodingKey, KeyFault> {
+    pub fn decoding_key(&self, name: &str) -> Result<DecodingKey, KeyUseError> {
         let key = self.open(name)?;
         // This fails only for an empty secret, which no key has.
-        DecodingKey::from_secret(key.secret().as_bytes()).map_err(|_| KeyFault::Unknown)
+        DecodingKey::from_secret(key.secret().as_bytes()).map_err(|_| KeyUseError::Unknown)
     }
 
     /// Whether a token that names this key is no guess at its secret. A revoked key has no secret left to guess, and its
@@ -132,17 +132,17 @@ impl KeyRing {
     ) -> bool {
         match self.decoding_key(name) {
             Ok(key) => is_signed_by(&key),
-            Err(fault) => fault == KeyFault::Revoked,
+            Err(fault) => fault == KeyUseError::Revoked,
         }
     }
 
-    pub(crate) fn open(&self, name: &str) -> Result<SigningKey, KeyFault> {
+    pub(crate) fn open(&self, name: &str) -> Result<SigningKey, KeyUseError> {
         let opened = match self.stored_key(name) {
-            Some(key) if key.is_revoked() => return Err(KeyFault::Revoked),
+            Some(key) if key.is_revoked() => return Err(KeyUseError::Revoked),
             Some(key) => self.stored.as_ref().and_then(|stored| stored.open(&key)),
             None => self.configured.get(name).cloned(),
         };
-        opened.ok_or(KeyFault::Unknown)
+        opened.ok_or(KeyUseError::Unknown)
     }
 
     fn stored_key(&self, name: &str) -> Option<Arc<ApiKey>> {

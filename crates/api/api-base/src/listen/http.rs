@@ -17,7 +17,7 @@ use tower_http::add_extension::AddExtension;
 
 use super::tls::Stream;
 
-/// The longest header of a request, in octets. The default would let each stranger hold 400 KiB.
+/// The longest header of a request, in bytes. The default would let each stranger hold 400 KiB.
 const MAX_HEADER_LEN: usize = 128 << 10;
 /// The time limit for a request's header and for idle connections. The SDKs close idle connections earlier.
 const HEADER_TIMEOUT: Duration = Duration::from_secs(60);

@@ -7,11 +7,11 @@ use tandem_rooms::ParticipantKind;
 
 use crate::ApiError;
 
-/// The longest name of a participant or track, in octets.
+/// The longest name of a participant or track, in bytes.
 pub const MAX_NAME_LEN: usize = 256;
-/// The longest metadata, in octets.
+/// The longest metadata, in bytes.
 const MAX_METADATA_LEN: usize = 512 << 10;
-/// The most octets of all attributes of a participant.
+/// The most bytes of all attributes of a participant.
 const MAX_ATTRIBUTES_LEN: usize = 64 << 10;
 /// Applications believe these attributes, because only the gateway sets them.
 const PHONE_PREFIXES: [&str; 2] = ["sip.", "lk.sip."];
@@ -72,8 +72,8 @@ pub fn check_participant(
     check_metadata(metadata)?;
     let kept = current
         .iter()
-        .filter(|(name, _)| !changes.contains_key(&***name));
-    let kept = kept.map(|(name, value)| name.len() + value.len());
+        .filter(|(name, _)| !changes.contains_key(&***name))
+        .map(|(name, value)| name.len() + value.len());
     let new = changes.iter().map(|(name, value)| name.len() + value.len());
     check("attributes", kept.chain(new).sum(), MAX_ATTRIBUTES_LEN)
 }

@@ -61,15 +61,19 @@ pub(crate) fn own_addresses(
         field: "sip_to_header",
         error: "invalid To header",
     };
-    let to = request.sip_to_header.as_ref();
-    let to = to.map(|dest| name_addr(uri_field, dest, trunk, to_user));
-    let to = to.transpose()?;
+    let to = request
+        .sip_to_header
+        .as_ref()
+        .map(|dest| name_addr(uri_field, dest, trunk, to_user))
+        .transpose()?;
     let uri_field = UriField {
         field: "sip_from_header",
         error: "invalid From header",
     };
-    let from = request.sip_from_header.as_ref();
-    let from = from.map(|dest| name_addr(uri_field, dest, trunk, None));
+    let from = request
+        .sip_from_header
+        .as_ref()
+        .map(|dest| name_addr(uri_field, dest, trunk, None));
     Ok(OwnAddresses {
         request_uri: request_uri.map(Into::into),
         // If the request has its own To, the user is already part of that.

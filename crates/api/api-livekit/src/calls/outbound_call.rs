@@ -421,8 +421,10 @@ fn check_dtmf(keys: &str) -> Result<(), ApiError> {
 
 /// A repeat with the same idempotency key gets the same call ID.
 fn call_id(context: &Context) -> CallId {
-    let name = context.event_id.as_ref();
-    let name = name.and_then(|id| id.as_str().strip_prefix("EV_"));
+    let name = context
+        .event_id
+        .as_ref()
+        .and_then(|id| id.as_str().strip_prefix("EV_"));
     let id = name.and_then(|name| CallId::try_new(format!("SCL_{name}")).ok());
     id.unwrap_or_else(|| CallId::from_random(rand::random()))
 }

@@ -107,7 +107,11 @@ impl Automatic {
         egress: &wire::RoomEgress,
         subject: &Subject,
     ) -> Option<Plan> {
-        let find = |sid| room.participants.iter().find(|one| &one.sid == sid);
+        let find = |sid| {
+            room.participants
+                .iter()
+                .find(|participant| &participant.sid == sid)
+        };
         let has_speakers = self.config.layout == CallLayout::Speakers;
         Some(match subject {
             Subject::Room => Plan::of_room(&room.info, egress.room.as_ref()?),

@@ -1,6 +1,6 @@
 //! LiveKit's templates for file names.
 
-/// The longest value of a placeholder, in octets. File systems allow 255 for a whole name.
+/// The longest value of a placeholder, in bytes. File systems allow 255 for a whole name.
 const MAX_VALUE_LEN: usize = 80;
 
 /// Replaces placeholders such as `{room_name}`, and returns a path that stays below its directory. Callers choose parts

@@ -312,7 +312,7 @@ impl EgressService {
         for reply in replies {
             items.extend(reply.read::<wire::ListEgressResponse>()?.items);
         }
-        items.extend(orphans.iter().map(|one| self.shown(context, one)));
+        items.extend(orphans.iter().map(|orphan| self.shown(context, orphan)));
         Ok(page(items).into())
     }
 

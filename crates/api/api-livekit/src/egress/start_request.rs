@@ -132,8 +132,11 @@ fn routes(room: &RoomSnapshot, audio: &wire::AudioConfig) -> Result<Vec<Route>, 
         );
         return Err(refused("media.audio.routes", &text));
     }
-    let routes = audio.routes.iter().map(|one| route(room, one));
-    let mut routes = routes.collect::<Result<Vec<_>, _>>()?;
+    let mut routes = audio
+        .routes
+        .iter()
+        .map(|other| route(room, other))
+        .collect::<Result<Vec<_>, _>>()?;
     // Exclusions override all other routes. The sort is stable, so the others keep their order.
     routes.sort_by_key(|route| route.channels != Channels::Neither);
     if audio.capture_all {

@@ -16,7 +16,7 @@ pub(super) fn find_participant<'a>(
 ) -> Result<&'a ParticipantInfo, ApiError> {
     room.participants
         .iter()
-        .find(|one| *one.identity == *identity)
+        .find(|participant| *participant.identity == *identity)
         .ok_or_else(|| ApiError::new(Code::NotFound, UnknownParticipant.to_string()))
 }
 
@@ -24,10 +24,12 @@ pub(super) fn find_audio_track<'a>(
     room: &'a RoomSnapshot,
     id: &str,
 ) -> Result<AudioTrack<'a>, ApiError> {
-    let mut tracks = room
-        .participants
-        .iter()
-        .flat_map(|one| one.tracks.iter().map(move |track| (one, track)));
+    let mut tracks = room.participants.iter().flat_map(|participant| {
+        participant
+            .tracks
+            .iter()
+            .map(move |track| (participant, track))
+    });
     let found = tracks.find(|(_, track)| track.id.as_str() == id);
     let (publisher, track) =
         found.ok_or_else(|| ApiError::new(Code::NotFound, UnknownTrack.to_string()))?;

@@ -82,8 +82,9 @@ impl RoomService {
         }
         let rooms = self.rooms.here();
         rooms.set_description(&handle, &request.name, &request.metadata);
-        let attributes = request.attributes.iter();
-        let attributes: Vec<_> = attributes
+        let attributes: Vec<_> = request
+            .attributes
+            .iter()
             .map(|(name, value)| (&**name, &**value))
             .collect();
         if !attributes.is_empty() {
@@ -115,7 +116,7 @@ impl RoomService {
         let others = request
             .participant_tracks
             .iter()
-            .flat_map(|one| &one.track_sids);
+            .flat_map(|track| &track.track_sids);
         for track_sid in request.track_sids.iter().chain(others) {
             let track = TrackId::try_new(track_sid)
                 .map_err(|error| ApiError::invalid(format!("track_sids: {error}")))?;

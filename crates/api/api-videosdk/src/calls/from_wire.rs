@@ -267,11 +267,18 @@ fn trunk_of<'a>(
             format!("{spelled} is not a number of the routing rule"),
         ));
     }
-    let trunks = rule.spec.scope.trunk_ids.iter();
-    let mut trunks = trunks.filter_map(|id| catalog.outbound_trunk(id));
+    let mut trunks = rule
+        .spec
+        .scope
+        .trunk_ids
+        .iter()
+        .filter_map(|id| catalog.outbound_trunk(id));
     let found = trunks.find(|trunk| {
-        let mut numbers = trunk.spec.numbers.iter();
-        numbers.any(|number| number.normalized() == spelled)
+        trunk
+            .spec
+            .numbers
+            .iter()
+            .any(|number| number.normalized() == spelled)
     });
     Ok(found.map(AsRef::as_ref))
 }

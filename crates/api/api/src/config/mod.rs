@@ -48,7 +48,7 @@ pub struct ApiConfig {
     pub oidc: Option<OidcConfig>,
     /// Limits of clients and keys.
     pub access: AccessConfig,
-    /// The longest request body, in octets; usually 10 MiB.
+    /// The longest request body, in bytes; usually 10 MiB.
     pub max_body: usize,
     /// The default timeout of a request; usually 30 s.
     pub timeout: Duration,

@@ -36,7 +36,7 @@ const WATCH_CALLS: &str = "tandem.admin.v1.Admin/WatchCalls";
 /// The most bytes of the items in a page. Clients accept messages of 4 MiB by default.
 const MAX_PAGE_LEN: usize = 3 << 20;
 
-/// The shortest response that is compressed, in octets. Some libraries always accept gzip, and a shorter response fits
+/// The shortest response that is compressed, in bytes. Some libraries always accept gzip, and a shorter response fits
 /// into one packet in any case.
 const MIN_COMPRESSED_LEN: usize = 1 << 10;
 
@@ -49,7 +49,7 @@ pub(crate) struct Grpc {
     pub(crate) callers: Callers,
     /// The default timeout of a request.
     pub(crate) timeout: Duration,
-    /// The longest request, in octets.
+    /// The longest request, in bytes.
     pub(crate) max_message: usize,
 }
 

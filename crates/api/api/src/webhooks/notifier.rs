@@ -24,9 +24,9 @@ use crate::backends::Backends;
 use crate::config::ApiConfig;
 use crate::error::ServeError;
 
-/// The most octets of inputs that may wait for the disk in the outbox. Further ones stay in the intake.
+/// The most bytes of inputs that may wait for the disk in the outbox. Further ones stay in the intake.
 const MAX_UNFLUSHED: usize = 8 << 20;
-/// The most octets of inputs that are converted before other tasks, such as the writer, get this thread.
+/// The most bytes of inputs that are converted before other tasks, such as the writer, get this thread.
 const BATCH_OCTETS: usize = 128 << 10;
 /// How long the final events of a killed process wait for the catalog, which has VideoSDK's webhooks.
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(5);
@@ -132,7 +132,7 @@ impl Notifier {
         self.send_final_events();
     }
 
-    /// Returns the octets of the converted inputs; 0 if none were waiting.
+    /// Returns the bytes of the converted inputs; 0 if none were waiting.
     fn convert_batch(&self, inputs: &mut mpsc::Receiver<Queued>, intake: &mut Intake) -> usize {
         // The queue is emptied first: only the intake gives each room a fair share, and a full queue drops the events
         // of all.

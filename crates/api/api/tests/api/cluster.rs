@@ -170,8 +170,9 @@ impl Nodes {
     }
 
     pub(crate) fn leader(&self) -> Option<u64> {
-        let mut nodes = self.0.iter();
-        nodes.find_map(|(id, node)| (node.servers.plane.leader() == Leader::Here).then_some(*id))
+        self.0
+            .iter()
+            .find_map(|(id, node)| (node.servers.plane.leader() == Leader::Here).then_some(*id))
     }
 
     /// A node that does not lead.

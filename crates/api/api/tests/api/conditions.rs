@@ -51,10 +51,11 @@ async fn one_conditional_write_wins() {
             async move { create(servers, round * WRITERS + writer, (header, &seen)).await }
         });
         let replies = all(writers).await;
-        let won = replies
+        let won: Vec<_> = replies
             .iter()
-            .filter(|reply| reply.status == StatusCode::OK);
-        let won: Vec<_> = won.map(|reply| reply.header("tandem-revision")).collect();
+            .filter(|reply| reply.status == StatusCode::OK)
+            .map(|reply| reply.header("tandem-revision"))
+            .collect();
         assert_eq!(won, [(round + 1).to_string()]);
         for lost in replies
             .iter()

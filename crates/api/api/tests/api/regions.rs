@@ -1,7 +1,7 @@
 //! Country routes, over both protocols.
 
 use serde_json::{Value, json};
-use tandem_membership::nodes::NodeFacts;
+use tandem_membership::nodes::NodeInfo;
 use tandem_model::Region;
 use tandem_wire::admin as wire;
 use tandem_wire::admin::admin_client::AdminClient;
@@ -144,7 +144,7 @@ async fn country_routes_over_grpc_and_watch() {
 async fn explain_placement() {
     let servers = Servers::start().await;
     let region = |text| Region::try_new(text).expect("a region");
-    let facts = |most_calls| NodeFacts {
+    let facts = |most_calls| NodeInfo {
         region: Some(region("eu")),
         countries: Vec::new(),
         is_gateway: true,
@@ -255,7 +255,7 @@ async fn regions_outlast_a_replace_without_them() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn explanation_of_inbound_regions() {
     let servers = Servers::start().await;
-    servers.nodes.introduce(NodeFacts {
+    servers.nodes.introduce(NodeInfo {
         region: Region::try_new("eu").ok(),
         countries: Vec::new(),
         is_gateway: true,

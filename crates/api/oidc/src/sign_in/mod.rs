@@ -113,8 +113,9 @@ impl SignIn {
     pub async fn begin_on_device(&self) -> Result<DeviceAuthorization, SignInError> {
         let metadata = self.0.metadata().await?;
         let url = &metadata.additional_metadata().device_authorization_endpoint;
-        let url = url.as_deref();
-        let url = url.ok_or_else(|| lacks("device_authorization_endpoint"))?;
+        let url = url
+            .as_deref()
+            .ok_or_else(|| lacks("device_authorization_endpoint"))?;
         let mut scopes = self.scopes(&metadata);
         scopes.insert(0, "openid".to_owned());
         let body = form::post(&self.0, url, &[("scope", &scopes.join(" "))]).await?;

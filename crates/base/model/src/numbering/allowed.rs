@@ -96,7 +96,10 @@ impl AllowedDestinations {
         } else {
             dialled.numbers.iter().all(|number| {
                 self.0.iter().any(|entry| entry.allows(number))
-                    || dialled.surcharges.iter().any(|one| one.1 == number.digits)
+                    || dialled
+                        .surcharges
+                        .iter()
+                        .any(|surcharge| surcharge.1 == number.digits)
             })
         };
         is_allowed

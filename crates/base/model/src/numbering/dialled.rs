@@ -65,8 +65,10 @@ impl DialledNumber {
         let is_number = |part: &&str| part.len() > EXTENSION_DIGITS || part.starts_with('+');
         // Each `+` begins a number of its own, also in the middle of the text.
         let spaced = text.replace('+', " +");
-        let parts = spaced.split(|letter| !is_dialled(letter));
-        let mut parts: Vec<&str> = parts.filter(is_number).collect();
+        let mut parts: Vec<&str> = spaced
+            .split(|letter| !is_dialled(letter))
+            .filter(is_number)
+            .collect();
         if parts.len() > 1 && is_technical_prefix(parts[0], plan) {
             parts.remove(0);
         }

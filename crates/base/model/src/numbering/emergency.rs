@@ -112,8 +112,9 @@ impl EmergencyNumbers {
 
 /// Removes what phones add to every number: a code for the caller's number in front, and the `#` that ends the dialling.
 fn without_service_codes(dialled: &str) -> &str {
-    let mut codes = PRESENTATION_CODES.iter();
-    let behind_code = codes.find_map(|code| dialled.strip_prefix(code));
+    let behind_code = PRESENTATION_CODES
+        .iter()
+        .find_map(|code| dialled.strip_prefix(code));
     behind_code.unwrap_or(dialled).trim_end_matches('#')
 }
 

@@ -78,7 +78,11 @@ impl Plan {
     pub(super) fn of_country(country: CountryCode) -> Option<&'static Self> {
         let wanted = country.as_str();
         PLANS.iter().find(|plan| {
-            plan.country == wanted || plan.other_countries.iter().any(|one| one.0 == wanted)
+            plan.country == wanted
+                || plan
+                    .other_countries
+                    .iter()
+                    .any(|country| country.0 == wanted)
         })
     }
 }
@@ -117,8 +121,11 @@ impl<'a> Reading<'a> {
 
     /// The ISO 3166-1 code; empty for a global service.
     pub(super) fn country(self) -> &'static str {
-        let mut others = self.plan.other_countries.iter();
-        let other = others.find(|one| one.1.iter().any(|area| self.national.starts_with(area)));
+        let other = self
+            .plan
+            .other_countries
+            .iter()
+            .find(|country| country.1.iter().any(|area| self.national.starts_with(area)));
         other.map_or(self.plan.country, |one| one.0)
     }
 

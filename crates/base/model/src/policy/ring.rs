@@ -77,11 +77,12 @@ impl RingPolicy {
 }
 
 fn accounts(text: &str) -> Result<Vec<Box<str>>, String> {
-    let names = text
+    let names: Vec<_> = text
         .split(',')
         .map(str::trim)
-        .filter(|name| !name.is_empty());
-    let names: Vec<_> = names.map(Box::from).collect();
+        .filter(|name| !name.is_empty())
+        .map(Box::from)
+        .collect();
     let most = RingPolicy::MAX_ACCOUNTS;
     if (1..=most).contains(&names.len()) {
         Ok(names)

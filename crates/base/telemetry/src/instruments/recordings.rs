@@ -3,7 +3,7 @@ use metrics::{Unit, counter, describe_counter, describe_gauge, gauge};
 use super::as_f64;
 
 const ACTIVE: &str = "tandem_recordings_active";
-const FAULTS: &str = "tandem_recording_faults_total";
+const FAULTS: &str = "tandem_recording_errors_total";
 
 pub(super) fn describe() {
     describe_gauge!(ACTIVE, Unit::Count, "Recordings in progress on this node");

@@ -1,4 +1,4 @@
-//! The figures of route sets. The failures of each trunk are among those of `trunks.rs`.
+//! The statistics of route sets. The failures of each trunk are among those of `trunks.rs`.
 
 use metrics::{Unit, counter, describe_counter, describe_gauge, gauge};
 

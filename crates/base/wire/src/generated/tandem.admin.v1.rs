@@ -1643,7 +1643,7 @@ pub struct CallStatsGroup {
     pub name: ::prost::alloc::string::String,
     /// The whole period.
     #[prost(message, optional, tag = "3")]
-    pub figures: ::core::option::Option<CallFigures>,
+    pub stats: ::core::option::Option<CallStats>,
     /// The steps that have calls, oldest first. Empty without `step_seconds`.
     #[prost(message, repeated, tag = "4")]
     pub steps: ::prost::alloc::vec::Vec<CallStatsStep>,
@@ -1653,11 +1653,11 @@ pub struct CallStatsStep {
     #[prost(message, optional, tag = "1")]
     pub start_time: ::core::option::Option<crate::well_known::Timestamp>,
     #[prost(message, optional, tag = "2")]
-    pub figures: ::core::option::Option<CallFigures>,
+    pub stats: ::core::option::Option<CallStats>,
 }
-/// The figures of ended calls. A call counts at the time of its start. A mean is absent if no call has a value for it.
+/// The statistics of ended calls. A call counts at the time of its start. A mean is absent if no call has a value for it.
 #[derive(Clone, Copy, PartialEq, ::prost::Message)]
-pub struct CallFigures {
+pub struct CallStats {
     /// Calls of a trunk or an account. Refused calls of strangers do not count.
     #[prost(uint64, tag = "1")]
     pub attempts: u64,
@@ -3372,7 +3372,7 @@ pub mod admin_client {
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "GetCall"));
             self.inner.unary(req, path, codec).await
         }
-        /// Returns the figures of ended calls: attempts, ASR, NER, ACD, PDD, minutes, peak and quality, in groups and steps of time.
+        /// Returns the statistics of ended calls: attempts, ASR, NER, ACD, PDD, minutes, peak and quality, in groups and steps of time.
         pub async fn get_call_stats(
             &mut self,
             request: impl tonic::IntoRequest<super::GetCallStatsRequest>,

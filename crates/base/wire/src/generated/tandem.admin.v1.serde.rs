@@ -2112,302 +2112,6 @@ impl<'de> serde::Deserialize<'de> for CallEventPosition {
         deserializer.deserialize_struct("tandem.admin.v1.CallEventPosition", FIELDS, GeneratedVisitor)
     }
 }
-impl serde::Serialize for CallFigures {
-    #[allow(deprecated)]
-    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
-    where
-        S: serde::Serializer,
-    {
-        use serde::ser::SerializeStruct;
-        let mut len = 0;
-        if true {
-            len += 1;
-        }
-        if true {
-            len += 1;
-        }
-        if true {
-            len += 1;
-        }
-        if true {
-            len += 1;
-        }
-        if true {
-            len += 1;
-        }
-        if true {
-            len += 1;
-        }
-        if true {
-            len += 1;
-        }
-        if true {
-            len += 1;
-        }
-        if true {
-            len += 1;
-        }
-        if true {
-            len += 1;
-        }
-        if true {
-            len += 1;
-        }
-        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.CallFigures", len)?;
-        if true {
-            #[allow(clippy::needless_borrow)]
-            #[allow(clippy::needless_borrows_for_generic_args)]
-            struct_ser.serialize_field("attempts", ToString::to_string(&self.attempts).as_str())?;
-        }
-        if true {
-            #[allow(clippy::needless_borrow)]
-            #[allow(clippy::needless_borrows_for_generic_args)]
-            struct_ser.serialize_field("answered", ToString::to_string(&self.answered).as_str())?;
-        }
-        if let Some(v) = self.asr.as_ref() {
-            struct_ser.serialize_field("asr", v)?;
-        }
-        if let Some(v) = self.ner.as_ref() {
-            struct_ser.serialize_field("ner", v)?;
-        }
-        if let Some(v) = self.acd_seconds.as_ref() {
-            struct_ser.serialize_field("acd_seconds", v)?;
-        }
-        if let Some(v) = self.pdd_seconds.as_ref() {
-            struct_ser.serialize_field("pdd_seconds", v)?;
-        }
-        if true {
-            struct_ser.serialize_field("minutes", &self.minutes)?;
-        }
-        if true {
-            struct_ser.serialize_field("peak_calls", &self.peak_calls)?;
-        }
-        if let Some(v) = self.mos.as_ref() {
-            struct_ser.serialize_field("mos", v)?;
-        }
-        if let Some(v) = self.packet_loss.as_ref() {
-            struct_ser.serialize_field("packet_loss", v)?;
-        }
-        if let Some(v) = self.first_word_seconds.as_ref() {
-            struct_ser.serialize_field("first_word_seconds", v)?;
-        }
-        struct_ser.end()
-    }
-}
-impl<'de> serde::Deserialize<'de> for CallFigures {
-    #[allow(deprecated)]
-    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
-    where
-        D: serde::Deserializer<'de>,
-    {
-        const FIELDS: &[&str] = &[
-            "attempts",
-            "answered",
-            "asr",
-            "ner",
-            "acd_seconds",
-            "acdSeconds",
-            "pdd_seconds",
-            "pddSeconds",
-            "minutes",
-            "peak_calls",
-            "peakCalls",
-            "mos",
-            "packet_loss",
-            "packetLoss",
-            "first_word_seconds",
-            "firstWordSeconds",
-        ];
-
-        #[allow(clippy::enum_variant_names)]
-        enum GeneratedField {
-            Attempts,
-            Answered,
-            Asr,
-            Ner,
-            AcdSeconds,
-            PddSeconds,
-            Minutes,
-            PeakCalls,
-            Mos,
-            PacketLoss,
-            FirstWordSeconds,
-            __SkipField__,
-        }
-        impl<'de> serde::Deserialize<'de> for GeneratedField {
-            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
-            where
-                D: serde::Deserializer<'de>,
-            {
-                struct GeneratedVisitor;
-
-                impl serde::de::Visitor<'_> for GeneratedVisitor {
-                    type Value = GeneratedField;
-
-                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-                        write!(formatter, "expected one of: {:?}", &FIELDS)
-                    }
-
-                    #[allow(unused_variables)]
-                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
-                    where
-                        E: serde::de::Error,
-                    {
-                        match value {
-                            "attempts" => Ok(GeneratedField::Attempts),
-                            "answered" => Ok(GeneratedField::Answered),
-                            "asr" => Ok(GeneratedField::Asr),
-                            "ner" => Ok(GeneratedField::Ner),
-                            "acdSeconds" | "acd_seconds" => Ok(GeneratedField::AcdSeconds),
-                            "pddSeconds" | "pdd_seconds" => Ok(GeneratedField::PddSeconds),
-                            "minutes" => Ok(GeneratedField::Minutes),
-                            "peakCalls" | "peak_calls" => Ok(GeneratedField::PeakCalls),
-                            "mos" => Ok(GeneratedField::Mos),
-                            "packetLoss" | "packet_loss" => Ok(GeneratedField::PacketLoss),
-                            "firstWordSeconds" | "first_word_seconds" => Ok(GeneratedField::FirstWordSeconds),
-                            _ => Ok(GeneratedField::__SkipField__),
-                        }
-                    }
-                }
-                deserializer.deserialize_identifier(GeneratedVisitor)
-            }
-        }
-        struct GeneratedVisitor;
-        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
-            type Value = CallFigures;
-
-            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-                formatter.write_str("struct tandem.admin.v1.CallFigures")
-            }
-
-            fn visit_map<V>(self, mut map_: V) -> std::result::Result<CallFigures, V::Error>
-                where
-                    V: serde::de::MapAccess<'de>,
-            {
-                let mut attempts__ = None;
-                let mut answered__ = None;
-                let mut asr__ = None;
-                let mut ner__ = None;
-                let mut acd_seconds__ = None;
-                let mut pdd_seconds__ = None;
-                let mut minutes__ = None;
-                let mut peak_calls__ = None;
-                let mut mos__ = None;
-                let mut packet_loss__ = None;
-                let mut first_word_seconds__ = None;
-                while let Some(k) = map_.next_key()? {
-                    match k {
-                        GeneratedField::Attempts => {
-                            if attempts__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("attempts"));
-                            }
-                            attempts__ = 
-                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
-                            ;
-                        }
-                        GeneratedField::Answered => {
-                            if answered__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("answered"));
-                            }
-                            answered__ = 
-                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
-                            ;
-                        }
-                        GeneratedField::Asr => {
-                            if asr__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("asr"));
-                            }
-                            asr__ = 
-                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
-                            ;
-                        }
-                        GeneratedField::Ner => {
-                            if ner__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("ner"));
-                            }
-                            ner__ = 
-                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
-                            ;
-                        }
-                        GeneratedField::AcdSeconds => {
-                            if acd_seconds__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("acdSeconds"));
-                            }
-                            acd_seconds__ = 
-                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
-                            ;
-                        }
-                        GeneratedField::PddSeconds => {
-                            if pdd_seconds__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("pddSeconds"));
-                            }
-                            pdd_seconds__ = 
-                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
-                            ;
-                        }
-                        GeneratedField::Minutes => {
-                            if minutes__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("minutes"));
-                            }
-                            minutes__ = 
-                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
-                            ;
-                        }
-                        GeneratedField::PeakCalls => {
-                            if peak_calls__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("peakCalls"));
-                            }
-                            peak_calls__ = 
-                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
-                            ;
-                        }
-                        GeneratedField::Mos => {
-                            if mos__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("mos"));
-                            }
-                            mos__ = 
-                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
-                            ;
-                        }
-                        GeneratedField::PacketLoss => {
-                            if packet_loss__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("packetLoss"));
-                            }
-                            packet_loss__ = 
-                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
-                            ;
-                        }
-                        GeneratedField::FirstWordSeconds => {
-                            if first_word_seconds__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("firstWordSeconds"));
-                            }
-                            first_word_seconds__ = 
-                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
-                            ;
-                        }
-                        GeneratedField::__SkipField__ => {
-                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
-                        }
-                    }
-                }
-                Ok(CallFigures {
-                    attempts: attempts__.unwrap_or_default(),
-                    answered: answered__.unwrap_or_default(),
-                    asr: asr__,
-                    ner: ner__,
-                    acd_seconds: acd_seconds__,
-                    pdd_seconds: pdd_seconds__,
-                    minutes: minutes__.unwrap_or_default(),
-                    peak_calls: peak_calls__.unwrap_or_default(),
-                    mos: mos__,
-                    packet_loss: packet_loss__,
-                    first_word_seconds: first_word_seconds__,
-                })
-            }
-        }
-        deserializer.deserialize_struct("tandem.admin.v1.CallFigures", FIELDS, GeneratedVisitor)
-    }
-}
 impl serde::Serialize for CallGap {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -2861,6 +2565,302 @@ impl<'de> serde::Deserialize<'de> for CallRouting {
         deserializer.deserialize_struct("tandem.admin.v1.CallRouting", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for CallStats {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.CallStats", len)?;
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("attempts", ToString::to_string(&self.attempts).as_str())?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("answered", ToString::to_string(&self.answered).as_str())?;
+        }
+        if let Some(v) = self.asr.as_ref() {
+            struct_ser.serialize_field("asr", v)?;
+        }
+        if let Some(v) = self.ner.as_ref() {
+            struct_ser.serialize_field("ner", v)?;
+        }
+        if let Some(v) = self.acd_seconds.as_ref() {
+            struct_ser.serialize_field("acd_seconds", v)?;
+        }
+        if let Some(v) = self.pdd_seconds.as_ref() {
+            struct_ser.serialize_field("pdd_seconds", v)?;
+        }
+        if true {
+            struct_ser.serialize_field("minutes", &self.minutes)?;
+        }
+        if true {
+            struct_ser.serialize_field("peak_calls", &self.peak_calls)?;
+        }
+        if let Some(v) = self.mos.as_ref() {
+            struct_ser.serialize_field("mos", v)?;
+        }
+        if let Some(v) = self.packet_loss.as_ref() {
+            struct_ser.serialize_field("packet_loss", v)?;
+        }
+        if let Some(v) = self.first_word_seconds.as_ref() {
+            struct_ser.serialize_field("first_word_seconds", v)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for CallStats {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "attempts",
+            "answered",
+            "asr",
+            "ner",
+            "acd_seconds",
+            "acdSeconds",
+            "pdd_seconds",
+            "pddSeconds",
+            "minutes",
+            "peak_calls",
+            "peakCalls",
+            "mos",
+            "packet_loss",
+            "packetLoss",
+            "first_word_seconds",
+            "firstWordSeconds",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Attempts,
+            Answered,
+            Asr,
+            Ner,
+            AcdSeconds,
+            PddSeconds,
+            Minutes,
+            PeakCalls,
+            Mos,
+            PacketLoss,
+            FirstWordSeconds,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "attempts" => Ok(GeneratedField::Attempts),
+                            "answered" => Ok(GeneratedField::Answered),
+                            "asr" => Ok(GeneratedField::Asr),
+                            "ner" => Ok(GeneratedField::Ner),
+                            "acdSeconds" | "acd_seconds" => Ok(GeneratedField::AcdSeconds),
+                            "pddSeconds" | "pdd_seconds" => Ok(GeneratedField::PddSeconds),
+                            "minutes" => Ok(GeneratedField::Minutes),
+                            "peakCalls" | "peak_calls" => Ok(GeneratedField::PeakCalls),
+                            "mos" => Ok(GeneratedField::Mos),
+                            "packetLoss" | "packet_loss" => Ok(GeneratedField::PacketLoss),
+                            "firstWordSeconds" | "first_word_seconds" => Ok(GeneratedField::FirstWordSeconds),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = CallStats;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.CallStats")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<CallStats, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut attempts__ = None;
+                let mut answered__ = None;
+                let mut asr__ = None;
+                let mut ner__ = None;
+                let mut acd_seconds__ = None;
+                let mut pdd_seconds__ = None;
+                let mut minutes__ = None;
+                let mut peak_calls__ = None;
+                let mut mos__ = None;
+                let mut packet_loss__ = None;
+                let mut first_word_seconds__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Attempts => {
+                            if attempts__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("attempts"));
+                            }
+                            attempts__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Answered => {
+                            if answered__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("answered"));
+                            }
+                            answered__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Asr => {
+                            if asr__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("asr"));
+                            }
+                            asr__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::Ner => {
+                            if ner__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("ner"));
+                            }
+                            ner__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::AcdSeconds => {
+                            if acd_seconds__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("acdSeconds"));
+                            }
+                            acd_seconds__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::PddSeconds => {
+                            if pdd_seconds__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("pddSeconds"));
+                            }
+                            pdd_seconds__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::Minutes => {
+                            if minutes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("minutes"));
+                            }
+                            minutes__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::PeakCalls => {
+                            if peak_calls__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("peakCalls"));
+                            }
+                            peak_calls__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Mos => {
+                            if mos__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("mos"));
+                            }
+                            mos__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::PacketLoss => {
+                            if packet_loss__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("packetLoss"));
+                            }
+                            packet_loss__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::FirstWordSeconds => {
+                            if first_word_seconds__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("firstWordSeconds"));
+                            }
+                            first_word_seconds__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(CallStats {
+                    attempts: attempts__.unwrap_or_default(),
+                    answered: answered__.unwrap_or_default(),
+                    asr: asr__,
+                    ner: ner__,
+                    acd_seconds: acd_seconds__,
+                    pdd_seconds: pdd_seconds__,
+                    minutes: minutes__.unwrap_or_default(),
+                    peak_calls: peak_calls__.unwrap_or_default(),
+                    mos: mos__,
+                    packet_loss: packet_loss__,
+                    first_word_seconds: first_word_seconds__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.CallStats", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for CallStatsGroup {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -2888,7 +2888,7 @@ impl serde::Serialize for CallStatsGroup {
         if true {
             struct_ser.serialize_field("name", &self.name)?;
         }
-        struct_ser.serialize_field("figures", &self.figures)?;
+        struct_ser.serialize_field("stats", &self.stats)?;
         if true {
             struct_ser.serialize_field("steps", &self.steps)?;
         }
@@ -2904,7 +2904,7 @@ impl<'de> serde::Deserialize<'de> for CallStatsGroup {
         const FIELDS: &[&str] = &[
             "key",
             "name",
-            "figures",
+            "stats",
             "steps",
         ];
 
@@ -2912,7 +2912,7 @@ impl<'de> serde::Deserialize<'de> for CallStatsGroup {
         enum GeneratedField {
             Key,
             Name,
-            Figures,
+            Stats,
             Steps,
             __SkipField__,
         }
@@ -2938,7 +2938,7 @@ impl<'de> serde::Deserialize<'de> for CallStatsGroup {
                         match value {
                             "key" => Ok(GeneratedField::Key),
                             "name" => Ok(GeneratedField::Name),
-                            "figures" => Ok(GeneratedField::Figures),
+                            "stats" => Ok(GeneratedField::Stats),
                             "steps" => Ok(GeneratedField::Steps),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
@@ -2961,7 +2961,7 @@ impl<'de> serde::Deserialize<'de> for CallStatsGroup {
             {
                 let mut key__ = None;
                 let mut name__ = None;
-                let mut figures__ = None;
+                let mut stats__ = None;
                 let mut steps__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
@@ -2977,11 +2977,11 @@ impl<'de> serde::Deserialize<'de> for CallStatsGroup {
                             }
                             name__ = Some(map_.next_value()?);
                         }
-                        GeneratedField::Figures => {
-                            if figures__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("figures"));
+                        GeneratedField::Stats => {
+                            if stats__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("stats"));
                             }
-                            figures__ = map_.next_value()?;
+                            stats__ = map_.next_value()?;
                         }
                         GeneratedField::Steps => {
                             if steps__.is_some() {
@@ -2997,7 +2997,7 @@ impl<'de> serde::Deserialize<'de> for CallStatsGroup {
                 Ok(CallStatsGroup {
                     key: key__.unwrap_or_default(),
                     name: name__.unwrap_or_default(),
-                    figures: figures__,
+                    stats: stats__,
                     steps: steps__.unwrap_or_default(),
                 })
             }
@@ -3021,7 +3021,7 @@ impl serde::Serialize for CallStatsStep {
         }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.CallStatsStep", len)?;
         struct_ser.serialize_field("start_time", &self.start_time)?;
-        struct_ser.serialize_field("figures", &self.figures)?;
+        struct_ser.serialize_field("stats", &self.stats)?;
         struct_ser.end()
     }
 }
@@ -3034,13 +3034,13 @@ impl<'de> serde::Deserialize<'de> for CallStatsStep {
         const FIELDS: &[&str] = &[
             "start_time",
             "startTime",
-            "figures",
+            "stats",
         ];
 
         #[allow(clippy::enum_variant_names)]
         enum GeneratedField {
             StartTime,
-            Figures,
+            Stats,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -3064,7 +3064,7 @@ impl<'de> serde::Deserialize<'de> for CallStatsStep {
                     {
                         match value {
                             "startTime" | "start_time" => Ok(GeneratedField::StartTime),
-                            "figures" => Ok(GeneratedField::Figures),
+                            "stats" => Ok(GeneratedField::Stats),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -3085,7 +3085,7 @@ impl<'de> serde::Deserialize<'de> for CallStatsStep {
                     V: serde::de::MapAccess<'de>,
             {
                 let mut start_time__ = None;
-                let mut figures__ = None;
+                let mut stats__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::StartTime => {
@@ -3094,11 +3094,11 @@ impl<'de> serde::Deserialize<'de> for CallStatsStep {
                             }
                             start_time__ = map_.next_value()?;
                         }
-                        GeneratedField::Figures => {
-                            if figures__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("figures"));
+                        GeneratedField::Stats => {
+                            if stats__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("stats"));
                             }
-                            figures__ = map_.next_value()?;
+                            stats__ = map_.next_value()?;
                         }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
@@ -3107,7 +3107,7 @@ impl<'de> serde::Deserialize<'de> for CallStatsStep {
                 }
                 Ok(CallStatsStep {
                     start_time: start_time__,
-                    figures: figures__,
+                    stats: stats__,
                 })
             }
         }

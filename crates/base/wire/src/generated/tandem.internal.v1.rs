@@ -115,7 +115,7 @@ pub struct PlaceRequest {
     #[prost(enumeration = "BranchRole", tag = "42")]
     pub role: i32,
     #[prost(message, optional, tag = "32")]
-    pub sponsor: ::core::option::Option<Sponsor>,
+    pub owner: ::core::option::Option<CallOwner>,
     /// Max-Forwards of the INVITE, if the call continues another one.
     #[prost(uint32, optional, tag = "33")]
     pub max_forwards: ::core::option::Option<u32>,
@@ -189,7 +189,7 @@ pub struct EvidenceField {
 }
 /// The API key that a call counts for, with its limits.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct Sponsor {
+pub struct CallOwner {
     #[prost(string, repeated, tag = "1")]
     pub allowed_destinations: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(uint32, tag = "2")]
@@ -1812,7 +1812,7 @@ pub struct RecordEntry {
     /// Whether the entry belongs in PostgreSQL. Otherwise it belongs in the databases of its writer and of a second node.
     #[prost(bool, tag = "13")]
     pub is_for_postgres: bool,
-    /// Whether the entry replaces a lost copy. Its record is not counted, because `figures` of its origin follow.
+    /// Whether the entry replaces a lost copy. Its record is not counted, because `stats` of its origin follow.
     #[prost(bool, tag = "15")]
     pub is_repair: bool,
     /// An entry without a change is only a sign of life.
@@ -1855,7 +1855,7 @@ pub mod record_entry {
         DeletedOrphan(::prost::alloc::string::String),
         /// Rows of the writer's origin. Each replaces a row that has no more attempts.
         #[prost(message, tag = "16")]
-        Figures(super::StoredFigures),
+        Stats(super::StoredStats),
         /// The tombstone of an erased call.
         #[prost(message, tag = "17")]
         ErasedCall(super::RecordKey),
@@ -2147,13 +2147,13 @@ pub struct StoredRecording {
     pub party: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
-pub struct StoredFigures {
+pub struct StoredStats {
     #[prost(message, repeated, tag = "1")]
-    pub rows: ::prost::alloc::vec::Vec<StoredFiguresRow>,
+    pub rows: ::prost::alloc::vec::Vec<StoredStatsRow>,
 }
-/// A row of the table `figures`.
+/// A row of the table `stats`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct StoredFiguresRow {
+pub struct StoredStatsRow {
     #[prost(uint64, tag = "1")]
     pub step_seconds: u64,
     #[prost(string, tag = "2")]
@@ -2175,14 +2175,14 @@ pub struct StoredFiguresRow {
     pub sums: ::prost::alloc::vec::Vec<i64>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct CopiedFiguresRequest {
+pub struct CopiedStatsRequest {
     #[prost(message, optional, tag = "1")]
-    pub selection: ::core::option::Option<FiguresRequest>,
+    pub selection: ::core::option::Option<StatsRequest>,
     #[prost(uint64, repeated, tag = "2")]
     pub origins: ::prost::alloc::vec::Vec<u64>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct FiguresRequest {
+pub struct StatsRequest {
     /// As `by` of GetCallStats, or "all".
     #[prost(string, tag = "1")]
     pub dimension: ::prost::alloc::string::String,
@@ -2198,29 +2198,29 @@ pub struct FiguresRequest {
     pub direction: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
-pub struct FiguresReply {
+pub struct StatsReply {
     /// The origin of the node's own records.
     #[prost(uint64, tag = "1")]
     pub origin: u64,
     #[prost(message, repeated, tag = "2")]
-    pub rows: ::prost::alloc::vec::Vec<FiguresRow>,
+    pub rows: ::prost::alloc::vec::Vec<StatsRow>,
     /// Why rows may be missing.
     #[prost(string, repeated, tag = "3")]
     pub problems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// The other origins of which the node has figures in this period.
+    /// The other origins of which the node has statistics in this period.
     #[prost(uint64, repeated, tag = "4")]
     pub copied_origins: ::prost::alloc::vec::Vec<u64>,
 }
 /// The sums of one group in one step, for the records of one origin.
 #[derive(Clone, PartialEq, ::prost::Message)]
-pub struct FiguresRow {
+pub struct StatsRow {
     #[prost(uint64, tag = "1")]
     pub origin: u64,
     #[prost(string, tag = "2")]
     pub key: ::prost::alloc::string::String,
     #[prost(uint64, tag = "3")]
     pub start_unix_seconds: u64,
-    /// In the order of the columns of the table `figures`.
+    /// In the order of the columns of the table `stats`.
     #[prost(sint64, repeated, tag = "4")]
     pub sums: ::prost::alloc::vec::Vec<i64>,
     /// The peak in each minute or hour, by its beginning in Unix seconds.
@@ -2449,11 +2449,11 @@ pub mod records_client {
                 .insert(GrpcMethod::new("tandem.internal.v1.Records", "Known"));
             self.inner.unary(req, path, codec).await
         }
-        /// Returns the figures of this node's own records.
-        pub async fn figures(
+        /// Returns the statistics of this node's own records.
+        pub async fn stats(
             &mut self,
-            request: impl tonic::IntoRequest<super::FiguresRequest>,
-        ) -> std::result::Result<tonic::Response<super::FiguresReply>, tonic::Status> {
+            request: impl tonic::IntoRequest<super::StatsRequest>,
+        ) -> std::result::Result<tonic::Response<super::StatsReply>, tonic::Status> {
             self.inner
                 .ready()
                 .await
@@ -2464,18 +2464,18 @@ pub mod records_client {
                 })?;
             let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
-                "/tandem.internal.v1.Records/Figures",
+                "/tandem.internal.v1.Records/Stats",
             );
             let mut req = request.into_request();
             req.extensions_mut()
-                .insert(GrpcMethod::new("tandem.internal.v1.Records", "Figures"));
+                .insert(GrpcMethod::new("tandem.internal.v1.Records", "Stats"));
             self.inner.unary(req, path, codec).await
         }
-        /// Returns this node's copies of the figures of other databases.
-        pub async fn copied_figures(
+        /// Returns this node's copies of the statistics of other databases.
+        pub async fn copied_stats(
             &mut self,
-            request: impl tonic::IntoRequest<super::CopiedFiguresRequest>,
-        ) -> std::result::Result<tonic::Response<super::StoredFigures>, tonic::Status> {
+            request: impl tonic::IntoRequest<super::CopiedStatsRequest>,
+        ) -> std::result::Result<tonic::Response<super::StoredStats>, tonic::Status> {
             self.inner
                 .ready()
                 .await
@@ -2486,11 +2486,11 @@ pub mod records_client {
                 })?;
             let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
-                "/tandem.internal.v1.Records/CopiedFigures",
+                "/tandem.internal.v1.Records/CopiedStats",
             );
             let mut req = request.into_request();
             req.extensions_mut()
-                .insert(GrpcMethod::new("tandem.internal.v1.Records", "CopiedFigures"));
+                .insert(GrpcMethod::new("tandem.internal.v1.Records", "CopiedStats"));
             self.inner.unary(req, path, codec).await
         }
     }
@@ -2520,16 +2520,16 @@ pub mod records_server {
             &self,
             request: tonic::Request<super::KnownCalls>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<super::KnownCalls>, tonic::Status>> + Send;
-        /// Returns the figures of this node's own records.
-        fn figures(
+        /// Returns the statistics of this node's own records.
+        fn stats(
             &self,
-            request: tonic::Request<super::FiguresRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<super::FiguresReply>, tonic::Status>> + Send;
-        /// Returns this node's copies of the figures of other databases.
-        fn copied_figures(
+            request: tonic::Request<super::StatsRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::StatsReply>, tonic::Status>> + Send;
+        /// Returns this node's copies of the statistics of other databases.
+        fn copied_stats(
             &self,
-            request: tonic::Request<super::CopiedFiguresRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<super::StoredFigures>, tonic::Status>> + Send;
+            request: tonic::Request<super::CopiedStatsRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::StoredStats>, tonic::Status>> + Send;
     }
     #[derive(Debug)]
     pub struct RecordsServer<T> {
@@ -2695,23 +2695,23 @@ pub mod records_server {
                     };
                     Box::pin(fut)
                 }
-                "/tandem.internal.v1.Records/Figures" => {
+                "/tandem.internal.v1.Records/Stats" => {
                     #[allow(non_camel_case_types)]
-                    struct FiguresSvc<T: Records>(pub Arc<T>);
-                    impl<T: Records> tonic::server::UnaryService<super::FiguresRequest>
-                    for FiguresSvc<T> {
-                        type Response = super::FiguresReply;
+                    struct StatsSvc<T: Records>(pub Arc<T>);
+                    impl<T: Records> tonic::server::UnaryService<super::StatsRequest>
+                    for StatsSvc<T> {
+                        type Response = super::StatsReply;
                         type Future = BoxFuture<
                             tonic::Response<Self::Response>,
                             tonic::Status,
                         >;
                         fn call(
                             &mut self,
-                            request: tonic::Request<super::FiguresRequest>,
+                            request: tonic::Request<super::StatsRequest>,
                         ) -> Self::Future {
                             let inner = Arc::clone(&self.0);
                             let fut = async move {
-                                <T as Records>::figures(&inner, request).await
+                                <T as Records>::stats(&inner, request).await
                             };
                             Box::pin(fut)
                         }
@@ -2722,7 +2722,7 @@ pub mod records_server {
                     let max_encoding_message_size = self.max_encoding_message_size;
                     let inner = self.inner.clone();
                     let fut = async move {
-                        let method = FiguresSvc(inner);
+                        let method = StatsSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -2738,25 +2738,25 @@ pub mod records_server {
                     };
                     Box::pin(fut)
                 }
-                "/tandem.internal.v1.Records/CopiedFigures" => {
+                "/tandem.internal.v1.Records/CopiedStats" => {
                     #[allow(non_camel_case_types)]
-                    struct CopiedFiguresSvc<T: Records>(pub Arc<T>);
+                    struct CopiedStatsSvc<T: Records>(pub Arc<T>);
                     impl<
                         T: Records,
-                    > tonic::server::UnaryService<super::CopiedFiguresRequest>
-                    for CopiedFiguresSvc<T> {
-                        type Response = super::StoredFigures;
+                    > tonic::server::UnaryService<super::CopiedStatsRequest>
+                    for CopiedStatsSvc<T> {
+                        type Response = super::StoredStats;
                         type Future = BoxFuture<
                             tonic::Response<Self::Response>,
                             tonic::Status,
                         >;
                         fn call(
                             &mut self,
-                            request: tonic::Request<super::CopiedFiguresRequest>,
+                            request: tonic::Request<super::CopiedStatsRequest>,
                         ) -> Self::Future {
                             let inner = Arc::clone(&self.0);
                             let fut = async move {
-                                <T as Records>::copied_figures(&inner, request).await
+                                <T as Records>::copied_stats(&inner, request).await
                             };
                             Box::pin(fut)
                         }
@@ -2767,7 +2767,7 @@ pub mod records_server {
                     let max_encoding_message_size = self.max_encoding_message_size;
                     let inner = self.inner.clone();
                     let fut = async move {
-                        let method = CopiedFiguresSvc(inner);
+                        let method = CopiedStatsSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -3080,7 +3080,7 @@ pub struct SavedScript {
     /// TwiML with the running streams, the current verb and the remaining ones.
     #[prost(string, tag = "1")]
     pub twiml: ::prost::alloc::string::String,
-    /// A Sponsor: the API client that has last replaced the verbs.
+    /// A CallOwner: the API client that has last replaced the verbs.
     #[prost(bytes = "bytes", optional, tag = "2")]
     pub owner: ::core::option::Option<::prost::bytes::Bytes>,
 }
@@ -5345,7 +5345,7 @@ pub struct EnterRequest {
     pub sends_leave: bool,
     /// The participant that the caller was before it lost its room.
     #[prost(message, optional, tag = "14")]
-    pub former: ::core::option::Option<ParticipantFacts>,
+    pub former: ::core::option::Option<ParticipantInfo>,
     /// Whether to answer `identity_taken` if another participant has the identity.
     #[prost(bool, tag = "15")]
     pub replaces_nobody: bool,
@@ -5370,7 +5370,7 @@ pub struct Restrictions {
     #[prost(bool, tag = "1")]
     pub is_muted: bool,
     #[prost(message, optional, tag = "2")]
-    pub permissions: ::core::option::Option<PermissionFacts>,
+    pub permissions: ::core::option::Option<PermissionInfo>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RemovedCalls {
@@ -5402,7 +5402,7 @@ pub struct LeaveRequest {
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Checkpoint {
     #[prost(message, optional, tag = "1")]
-    pub participant: ::core::option::Option<ParticipantFacts>,
+    pub participant: ::core::option::Option<ParticipantInfo>,
     #[prost(message, optional, tag = "45")]
     pub room: ::core::option::Option<RoomState>,
     #[prost(message, optional, tag = "46")]
@@ -5542,7 +5542,7 @@ pub struct AdoptRequest {
     pub state: ::core::option::Option<RoomState>,
     /// The participants that are about to follow.
     #[prost(message, repeated, tag = "4")]
-    pub participants: ::prost::alloc::vec::Vec<ParticipantFacts>,
+    pub participants: ::prost::alloc::vec::Vec<ParticipantInfo>,
     #[prost(bool, tag = "5")]
     pub has_been_entered: bool,
     /// The requests of API clients for the recordings that were running.
@@ -5843,10 +5843,10 @@ pub struct ListRoomsRequest {
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RoomList {
     #[prost(message, repeated, tag = "1")]
-    pub rooms: ::prost::alloc::vec::Vec<RoomFacts>,
+    pub rooms: ::prost::alloc::vec::Vec<RoomInfo>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RoomFacts {
+pub struct RoomInfo {
     #[prost(string, tag = "1")]
     pub sid: ::prost::alloc::string::String,
     #[prost(string, tag = "2")]
@@ -5879,10 +5879,10 @@ pub struct ParticipantQuery {
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ParticipantList {
     #[prost(message, repeated, tag = "1")]
-    pub participants: ::prost::alloc::vec::Vec<ParticipantFacts>,
+    pub participants: ::prost::alloc::vec::Vec<ParticipantInfo>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
-pub struct ParticipantFacts {
+pub struct ParticipantInfo {
     #[prost(string, tag = "1")]
     pub sid: ::prost::alloc::string::String,
     #[prost(string, tag = "2")]
@@ -5907,13 +5907,13 @@ pub struct ParticipantFacts {
     pub publishes_audio: bool,
     /// A node of an earlier version leaves them out.
     #[prost(message, repeated, tag = "10")]
-    pub tracks: ::prost::alloc::vec::Vec<TrackFacts>,
+    pub tracks: ::prost::alloc::vec::Vec<TrackInfo>,
     /// A node of an earlier version leaves them out. Its participants have no restrictions.
     #[prost(message, optional, tag = "11")]
-    pub permissions: ::core::option::Option<PermissionFacts>,
+    pub permissions: ::core::option::Option<PermissionInfo>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct PermissionFacts {
+pub struct PermissionInfo {
     #[prost(bool, tag = "1")]
     pub can_subscribe: bool,
     #[prost(bool, tag = "2")]
@@ -5929,7 +5929,7 @@ pub struct PermissionFacts {
     pub hidden: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct TrackFacts {
+pub struct TrackInfo {
     #[prost(string, tag = "1")]
     pub sid: ::prost::alloc::string::String,
     #[prost(string, tag = "2")]
@@ -6277,7 +6277,7 @@ pub mod rooms_client {
         pub async fn create_room(
             &mut self,
             request: impl tonic::IntoRequest<super::CreateRoomRequest>,
-        ) -> std::result::Result<tonic::Response<super::RoomFacts>, tonic::Status> {
+        ) -> std::result::Result<tonic::Response<super::RoomInfo>, tonic::Status> {
             self.inner
                 .ready()
                 .await
@@ -6520,7 +6520,7 @@ pub mod rooms_server {
         fn create_room(
             &self,
             request: tonic::Request<super::CreateRoomRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<super::RoomFacts>, tonic::Status>> + Send;
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::RoomInfo>, tonic::Status>> + Send;
         fn list_rooms(
             &self,
             request: tonic::Request<super::ListRoomsRequest>,
@@ -7028,7 +7028,7 @@ pub mod rooms_server {
                     struct CreateRoomSvc<T: Rooms>(pub Arc<T>);
                     impl<T: Rooms> tonic::server::UnaryService<super::CreateRoomRequest>
                     for CreateRoomSvc<T> {
-                        type Response = super::RoomFacts;
+                        type Response = super::RoomInfo;
                         type Future = BoxFuture<
                             tonic::Response<Self::Response>,
                             tonic::Status,
@@ -8228,13 +8228,13 @@ pub struct UsageCount {
     /// The calls that began in each tenth of the last second, latest first.
     #[prost(uint32, repeated, tag = "9")]
     pub recent: ::prost::alloc::vec::Vec<u32>,
-    #[prost(oneof = "usage_count::Payer", tags = "1, 2, 10")]
-    pub payer: ::core::option::Option<usage_count::Payer>,
+    #[prost(oneof = "usage_count::Owner", tags = "1, 2, 10")]
+    pub owner: ::core::option::Option<usage_count::Owner>,
 }
 /// Nested message and enum types in `UsageCount`.
 pub mod usage_count {
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
-    pub enum Payer {
+    pub enum Owner {
         #[prost(string, tag = "1")]
         TrunkId(::prost::alloc::string::String),
         #[prost(string, tag = "2")]
@@ -9923,7 +9923,7 @@ pub mod sip_relay_server {
     }
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct PulseRequest {
+pub struct HeartbeatRequest {
     /// Milliseconds to wait before the answer. The requester notices the end of this process by the broken request.
     #[prost(uint32, tag = "2")]
     pub hold_ms: u32,
@@ -9932,11 +9932,11 @@ pub struct PulseRequest {
     pub incarnation: u64,
     /// Asks for the reports of other members that the node has learnt after this point. An urgent one ends the wait.
     #[prost(message, optional, tag = "4")]
-    pub news_after: ::core::option::Option<NewsCursor>,
+    pub gossip_after: ::core::option::Option<GossipCursor>,
 }
 /// A point in the sequence of reports that one process has learnt. The cursor of another process stands for the beginning.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct NewsCursor {
+pub struct GossipCursor {
     #[prost(fixed64, tag = "1")]
     pub incarnation: u64,
     #[prost(uint64, tag = "2")]
@@ -9947,12 +9947,12 @@ pub struct NewsCursor {
 pub struct MemberReport {
     #[prost(uint64, tag = "1")]
     pub node: u64,
-    /// Without the time and without news.
+    /// Without the time and without gossip.
     #[prost(message, optional, tag = "2")]
-    pub report: ::core::option::Option<PulseReply>,
+    pub report: ::core::option::Option<HeartbeatReply>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
-pub struct PulseReply {
+pub struct HeartbeatReply {
     #[prost(string, tag = "1")]
     pub region: ::prost::alloc::string::String,
     /// ISO 3166-1 alpha-2. Empty for all countries whose routes contain the region.
@@ -10007,10 +10007,10 @@ pub struct PulseReply {
     pub missed: ::prost::alloc::vec::Vec<u64>,
     /// Only if the request has asked for them.
     #[prost(message, repeated, tag = "21")]
-    pub news: ::prost::alloc::vec::Vec<MemberReport>,
+    pub gossip: ::prost::alloc::vec::Vec<MemberReport>,
     /// The cursor for the next request.
     #[prost(message, optional, tag = "22")]
-    pub news_until: ::core::option::Option<NewsCursor>,
+    pub gossip_until: ::core::option::Option<GossipCursor>,
     /// Whether the node refuses new calls because of the load of its media threads.
     #[prost(bool, tag = "23")]
     pub is_overloaded: bool,
@@ -10110,10 +10110,10 @@ pub mod nodes_client {
             self
         }
         /// Returns the node's state. The node's neighbours always have one such request open.
-        pub async fn pulse(
+        pub async fn heartbeat(
             &mut self,
-            request: impl tonic::IntoRequest<super::PulseRequest>,
-        ) -> std::result::Result<tonic::Response<super::PulseReply>, tonic::Status> {
+            request: impl tonic::IntoRequest<super::HeartbeatRequest>,
+        ) -> std::result::Result<tonic::Response<super::HeartbeatReply>, tonic::Status> {
             self.inner
                 .ready()
                 .await
@@ -10124,11 +10124,11 @@ pub mod nodes_client {
                 })?;
             let codec = tonic_prost::ProstCodec::default();
             let path = http::uri::PathAndQuery::from_static(
-                "/tandem.internal.v1.Nodes/Pulse",
+                "/tandem.internal.v1.Nodes/Heartbeat",
             );
             let mut req = request.into_request();
             req.extensions_mut()
-                .insert(GrpcMethod::new("tandem.internal.v1.Nodes", "Pulse"));
+                .insert(GrpcMethod::new("tandem.internal.v1.Nodes", "Heartbeat"));
             self.inner.unary(req, path, codec).await
         }
     }
@@ -10146,10 +10146,10 @@ pub mod nodes_server {
     /// Generated trait containing gRPC methods that should be implemented for use with NodesServer.
     pub trait Nodes: std::marker::Send + std::marker::Sync + 'static {
         /// Returns the node's state. The node's neighbours always have one such request open.
-        fn pulse(
+        fn heartbeat(
             &self,
-            request: tonic::Request<super::PulseRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<super::PulseReply>, tonic::Status>> + Send;
+            request: tonic::Request<super::HeartbeatRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::HeartbeatReply>, tonic::Status>> + Send;
     }
     #[derive(Debug)]
     pub struct NodesServer<T> {
@@ -10227,23 +10227,23 @@ pub mod nodes_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/tandem.internal.v1.Nodes/Pulse" => {
+                "/tandem.internal.v1.Nodes/Heartbeat" => {
                     #[allow(non_camel_case_types)]
-                    struct PulseSvc<T: Nodes>(pub Arc<T>);
-                    impl<T: Nodes> tonic::server::UnaryService<super::PulseRequest>
-                    for PulseSvc<T> {
-                        type Response = super::PulseReply;
+                    struct HeartbeatSvc<T: Nodes>(pub Arc<T>);
+                    impl<T: Nodes> tonic::server::UnaryService<super::HeartbeatRequest>
+                    for HeartbeatSvc<T> {
+                        type Response = super::HeartbeatReply;
                         type Future = BoxFuture<
                             tonic::Response<Self::Response>,
                             tonic::Status,
                         >;
                         fn call(
                             &mut self,
-                            request: tonic::Request<super::PulseRequest>,
+                            request: tonic::Request<super::HeartbeatRequest>,
                         ) -> Self::Future {
                             let inner = Arc::clone(&self.0);
                             let fut = async move {
-                                <T as Nodes>::pulse(&inner, request).await
+                                <T as Nodes>::heartbeat(&inner, request).await
                             };
                             Box::pin(fut)
                         }
@@ -10254,7 +10254,7 @@ pub mod nodes_server {
                     let max_encoding_message_size = self.max_encoding_message_size;
                     let inner = self.inner.clone();
                     let fut = async move {
-                        let method = PulseSvc(inner);
+                        let method = HeartbeatSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

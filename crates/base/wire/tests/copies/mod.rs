@@ -97,10 +97,16 @@ fn full_name(kind: &Kind) -> Option<String> {
 
 /// The name of each message and enum, and the path of its location.
 fn top_level_types(file: &FileDescriptorProto) -> Vec<(&str, [i32; 2])> {
-    let messages = file.message_type.iter().zip(0..);
-    let messages = messages.map(|(message, index)| (message.name(), [MESSAGE_TYPE, index]));
-    let enums = file.enum_type.iter().zip(0..);
-    let enums = enums.map(|(values, index)| (values.name(), [ENUM_TYPE, index]));
+    let messages = file
+        .message_type
+        .iter()
+        .zip(0..)
+        .map(|(message, index)| (message.name(), [MESSAGE_TYPE, index]));
+    let enums = file
+        .enum_type
+        .iter()
+        .zip(0..)
+        .map(|(values, index)| (values.name(), [ENUM_TYPE, index]));
     messages.chain(enums).collect()
 }
 

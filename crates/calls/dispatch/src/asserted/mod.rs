@@ -94,9 +94,11 @@ impl<'a> Statements<'a> {
         };
         let identities = self.identities();
         // Of a `sip` and a `tel` URI (RFC 3325 §9.1), only the latter is certain to be a number.
-        let tel = identities.iter().find(|one| one.uri().is_tel());
+        let tel = identities.iter().find(|identity| identity.uri().is_tel());
         let caller = tel.or(identities.first());
-        let named = identities.iter().find(|one| !one.display_text().is_empty());
+        let named = identities
+            .iter()
+            .find(|identity| !identity.display_text().is_empty());
         let forwarding = Forwarding::of_diversions(&self.diversions)
             .or_else(|| Forwarding::of_history(&self.history))
             .unwrap_or_default();

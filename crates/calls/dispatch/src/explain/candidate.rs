@@ -59,7 +59,7 @@ fn advantage(chosen: Subject<'_>, other: Subject<'_>) -> &'static str {
     } else if other
         .numbers()
         .iter()
-        .any(|one| NumberBlock::of(one).is_some())
+        .any(|number| NumberBlock::of(number).is_some())
     {
         "names the called number more exactly, or the caller"
     } else {

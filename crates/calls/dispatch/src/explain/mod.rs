@@ -44,7 +44,7 @@ impl Routing {
             account::refusal(&search).unwrap_or_else(|| (cause(&search), remedy::remedy(&search)));
         let stored = candidates
             .iter()
-            .filter(|one| BuiltInRule::of(&one.id).is_none());
+            .filter(|candidate| BuiltInRule::of(&candidate.id).is_none());
         Explanation {
             cause,
             remedy,

@@ -142,7 +142,7 @@ fn try_nearest(
 ) -> Option<Trial> {
     let near = candidates
         .iter()
-        .filter(|one| one.distance() <= Comparison::OTHER_NUMBER);
+        .filter(|candidate| candidate.distance() <= Comparison::OTHER_NUMBER);
     let mut trials = near
         .take(MAX_TRIED)
         .filter_map(|one| try_object(search, amended(one)?, steps(one)));

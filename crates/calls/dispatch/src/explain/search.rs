@@ -77,8 +77,13 @@ impl<'a> Search<'a> {
         let indexed = ids
             .take(MAX_CONSIDERED)
             .filter_map(|id| catalog.inbound_trunk(id));
-        let indexed = self.routed.decision.trunk.iter().chain(indexed);
-        let indexed = indexed.map(|trunk| self.compare(Subject::Trunk(trunk)));
+        let indexed = self
+            .routed
+            .decision
+            .trunk
+            .iter()
+            .chain(indexed)
+            .map(|trunk| self.compare(Subject::Trunk(trunk)));
         let others = catalog
             .inbound_trunks()
             .take(scan_limit(self.needs_trunk()));

@@ -28,8 +28,11 @@ pub(super) fn shortened(text: &str) -> String {
 /// The first values in quotes, and the number of the others.
 #[must_use]
 pub fn list(values: &[impl AsRef<str>]) -> String {
-    let shown = values.iter().take(MAX_VALUES);
-    let shown: Vec<_> = shown.map(|value| quoted(value.as_ref())).collect();
+    let shown: Vec<_> = values
+        .iter()
+        .take(MAX_VALUES)
+        .map(|value| quoted(value.as_ref()))
+        .collect();
     match values.len() - shown.len() {
         0 if shown.is_empty() => "none".to_owned(),
         0 => shown.join(", "),

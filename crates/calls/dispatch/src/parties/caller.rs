@@ -50,8 +50,11 @@ impl<'a> Caller<'a> {
         let is_public = |number: &PhoneNumber| {
             is_dialled(number.as_str()) && PUBLIC_LENGTHS.contains(&number.as_str().len())
         };
-        let forwarded = self.call.origin.forwarded.as_ref();
-        forwarded.filter(|call| call.caller.as_ref().is_none_or(is_public))
+        self.call
+            .origin
+            .forwarded
+            .as_ref()
+            .filter(|call| call.caller.as_ref().is_none_or(is_public))
     }
 
     /// The forwarded call whose caller takes the place of the trunk's number.

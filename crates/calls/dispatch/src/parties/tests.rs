@@ -79,8 +79,10 @@ fn parties(
 /// From, and then the other fields.
 fn caller(trunk: &OutboundTrunkSpec, origin: &CallOrigin) -> Vec<String> {
     let parties = parties(trunk, origin, "+14155550123", |_| {});
-    let fields = parties.fields.iter();
-    let fields = fields.map(|(name, value)| format!("{name}: {value}"));
+    let fields = parties
+        .fields
+        .iter()
+        .map(|(name, value)| format!("{name}: {value}"));
     std::iter::once(parties.from.clone())
         .chain(fields)
         .collect()

@@ -25,9 +25,12 @@ impl HandOver {
     /// How many more calls this gateway takes; `None` while it takes none at all.
     fn vacancy(&self) -> Option<u32> {
         self.calls.get()?;
-        let pulse = self.replication.nodes().pulse();
-        let free = pulse.load.most_calls.saturating_sub(pulse.load.calls);
-        (pulse.is_ready && !pulse.is_draining).then_some(free)
+        let heartbeat = self.replication.nodes().heartbeat();
+        let free = heartbeat
+            .load
+            .most_calls
+            .saturating_sub(heartbeat.load.calls);
+        (heartbeat.is_ready && !heartbeat.is_draining).then_some(free)
     }
 }
 

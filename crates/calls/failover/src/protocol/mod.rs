@@ -7,21 +7,21 @@ use std::time::{Duration, Instant};
 
 use tandem_model::CallId;
 
-use crate::fates::Fates;
 use crate::fence::Fence;
 use crate::held::HeldCopies;
-use crate::inquiry::witnesses;
 use crate::leftovers::Leftovers;
 use crate::members::{MAX_PROBE_TIMEOUT, MIN_PROBE_TIMEOUT};
 use crate::notices::Notices;
 use crate::output::Outputs;
-use crate::own::{OwnCall, OwnCalls, Place};
+use crate::own::{CopyTarget, OwnCall, OwnCalls};
+use crate::probe_round::witnesses;
 use crate::report::Knowledge;
 use crate::standbys::Standbys;
+use crate::tombstones::Tombstones;
 use crate::watchdog::Watchdog;
 use crate::{
-    Batch, CallCopy, Config, Member, Members, NodeId, Output, Process, Protection, Recovered,
-    Report, Request, Saved, StaleTerm, Standing, Survey, Topic,
+    Batch, CallCopy, Config, Member, Members, NodeId, Output, Ownership, Process, Protection,
+    Recovered, Report, Request, Saved, StaleTerm, Survey, Topic,
 };
 
 pub use take_over::End;
@@ -52,7 +52,7 @@ pub struct Protocol {
     held: HeldCopies,
     leftovers: Leftovers,
     watchdog: Watchdog,
-    fates: Fates,
+    tombstones: Tombstones,
     /// The calls that this node's last process has removed from its disk shortly before its end.
     ended_before: BTreeSet<CallId>,
     notices: Notices,
@@ -76,7 +76,7 @@ impl Protocol {
             held: HeldCopies::default(),
             leftovers: Leftovers::default(),
             watchdog: Watchdog::default(),
-            fates: Fates::default(),
+            tombstones: Tombstones::default(),
             ended_before: BTreeSet::new(),
             notices: Notices::default(),
             takes_over: true,
@@ -93,7 +93,7 @@ impl Protocol {
     /// Adds the calls of this node's last process, after [`Self::set_members`]. This process stands by for them, behind
     /// their other standbys: it continues or ends those that no other node does.
     pub fn recover(&mut self, mut recovered: Recovered, now: Instant) {
-        self.fates = std::mem::take(&mut recovered.fates);
+        self.tombstones = std::mem::take(&mut recovered.tombstones);
         self.ended_before = recovered.last_ends.drain(..).collect();
         let region = self.members.region.as_ref();
         let byes = self.held.recover(self.process.node, region, recovered, now);
@@ -107,8 +107,9 @@ impl Protocol {
     #[must_use]
     pub fn continued_elsewhere(&self, report: Report) -> Vec<CallId> {
         let has_moved: BTreeSet<CallId> = report.superseded.into_iter().collect();
-        let claimed = report.claimed.into_iter();
-        claimed
+        report
+            .claimed
+            .into_iter()
             .filter(|id| has_moved.contains(id) || !self.ended_before.contains(id))
             .collect()
     }
@@ -225,9 +226,9 @@ impl Protocol {
                 let epochs = self.fence.handle_reply(node, is_answered, now);
                 self.apply_report(&epochs, reply.unwrap_or_default());
             }
-            Topic::Inquiry { number } => self.handle_testimony(number, node, reply, now),
+            Topic::ProbeRound { number } => self.handle_testimony(number, node, reply, now),
         }
-        // At once, because a call may ask for its standing before the next `advance`.
+        // At once, because a call may ask for its ownership before the next `advance`.
         self.doubt_missed_standbys(now);
     }
 
@@ -300,7 +301,7 @@ impl Protocol {
         let saved = batch.saved.into_iter();
         batch.saved = saved
             // An owner that has just woken up still sends calls that have moved.
-            .filter(|(id, copy)| self.fates.after(id, copy.epoch).is_none())
+            .filter(|(id, copy)| self.tombstones.after(id, copy.epoch).is_none())
             // The owner may not know yet that this node has restarted in another region.
             .map(|(id, copy)| (id, copy.for_region(region)))
             .collect();
@@ -330,7 +331,7 @@ impl Protocol {
             own: &self.own,
             standbys: &self.standbys,
             held: &self.held,
-            fates: &self.fates,
+            tombstones: &self.tombstones,
             watchdog: &self.watchdog,
         };
         knowledge.report(survey)
@@ -395,7 +396,7 @@ impl Protocol {
         self.own.remove(bye);
     }
 
-    /// Asks the nodes that may have taken a call over. Until they have answered, it is [`Standing::Asking`].
+    /// Asks the nodes that may have taken a call over. Until they have answered, it is [`Ownership::Asking`].
     /// [`Output::Fence`] follows in any case.
     pub fn question(&mut self, id: &CallId, now: Instant) {
         // A standby that has heard this process lately cannot have acted, so usually nobody is asked.
@@ -407,17 +408,17 @@ impl Protocol {
 
     /// Whether a call still belongs to this process.
     #[must_use]
-    pub fn standing(&self, id: &CallId, now: Instant) -> Standing {
+    pub fn ownership(&self, id: &CallId, now: Instant) -> Ownership {
         let Some(call) = self.own.get(id) else {
-            return Standing::Certain;
+            return Ownership::Certain;
         };
-        let standing = self.fence.standing(call);
+        let ownership = self.fence.ownership(call);
         // A standby may act before the batch that it has missed times out here.
         let overdue = self.standbys.overdue(self.config.silence_timeout, now);
-        if standing == Standing::Certain && !overdue.is_empty() {
-            return Standing::InDoubt;
+        if ownership == Ownership::Certain && !overdue.is_empty() {
+            return Ownership::InDoubt;
         }
-        standing
+        ownership
     }
 
     /// Marks the present state of all calls, just after a request has changed or ended this one.
@@ -425,11 +426,14 @@ impl Protocol {
     pub fn barrier(&self, id: &CallId, now: Instant) -> Barrier {
         // A call that has begun since the last standby went out of reach has no copy that could be outdated.
         let has_no_copy = self.own.get(id).is_some()
-            && self.standing(id, now) == Standing::Certain
+            && self.ownership(id, now) == Ownership::Certain
             && !self.standbys.has_reachable(&self.members);
         Barrier {
             version: self.own.version(),
-            epoch: self.fates.after(id, 0).map_or(0, |fate| fate.epoch),
+            epoch: self
+                .tombstones
+                .after(id, 0)
+                .map_or(0, |tombstone| tombstone.epoch),
             has_no_copy,
         }
     }
@@ -443,8 +447,8 @@ impl Protocol {
             return true;
         }
         // A standby that has missed this process stores its batches, too, although it may have taken the call over.
-        let may_have_moved = self.standing(id, now) == Standing::Moved
-            || self.fates.after(id, barrier.epoch).is_some()
+        let may_have_moved = self.ownership(id, now) == Ownership::Moved
+            || self.tombstones.after(id, barrier.epoch).is_some()
             || self.standbys.fed().any(|node| self.fence.doubts(node));
         !may_have_moved
             && self.standbys.stored_version() >= barrier.version
@@ -474,9 +478,9 @@ impl Protocol {
         let mut batch = Batch {
             owner: self.process,
             line: self.standbys.line(),
-            ..self.own.next_batch(Place::Disk)
+            ..self.own.next_batch(CopyTarget::Disk)
         };
-        batch.outcomes = self.fates.take_unwritten(batch.is_first);
+        batch.outcomes = self.tombstones.take_unwritten(batch.is_first);
         let recovered = self.held.recovered(self.process.node);
         self.leftovers.add_to(&mut batch, recovered, &self.own);
         batch
@@ -484,16 +488,16 @@ impl Protocol {
 
     /// Makes the next batches for the disk contain all calls.
     pub fn restart_disk(&mut self) {
-        self.own.restart(Place::Disk);
+        self.own.restart(CopyTarget::Disk);
     }
 
     /// Whether the disk has been given all changes.
     #[must_use]
     pub fn is_disk_up_to_date(&self) -> bool {
         let recovered = self.held.recovered(self.process.node);
-        self.own.is_up_to_date(Place::Disk)
+        self.own.is_up_to_date(CopyTarget::Disk)
             && self.leftovers.is_up_to_date(recovered)
-            && self.fates.is_written()
+            && self.tombstones.is_written()
     }
 }
 

@@ -7,10 +7,10 @@ use std::time::{Duration, Instant};
 use tandem_model::CallId;
 
 use super::Protocol;
-use crate::fates::Fate;
 use crate::held::Setback;
-use crate::inquiry::{Failure, Finding};
 use crate::own::{Attempt, OwnCall, State};
+use crate::probe_round::{Failure, Finding};
+use crate::tombstones::Tombstone;
 use crate::verdict::{Case, Verdict};
 use crate::{
     Advice, CallCopy, Decision, LostCall, NodeId, Notice, NoticeKind, Orphan, Output, Process,
@@ -130,11 +130,11 @@ impl Protocol {
         if let Some(attempt) = call.attempt() {
             self.announce(id, &call.copy, NoticeKind::Lost, attempt.former.node);
         } else if call.state == State::Carried && call.copy.epoch > 1 {
-            let fate = Fate {
+            let tombstone = Tombstone {
                 epoch: call.copy.epoch,
                 kind: NoticeKind::Moved,
             };
-            self.record_own(id, fate);
+            self.record_own(id, tombstone);
         }
         if call.state == State::Reported {
             End::KeepQuiet
@@ -168,7 +168,8 @@ impl Protocol {
     ///
     /// `None` if this process has the call already, knows of a later epoch, or is outside the call's residency.
     pub fn adopt(&mut self, id: &CallId, copy: CallCopy, owner: Process) -> Option<Orphan> {
-        let is_known = self.own.get(id).is_some() || self.fates.after(id, copy.epoch).is_some();
+        let is_known =
+            self.own.get(id).is_some() || self.tombstones.after(id, copy.epoch).is_some();
         if is_known || !copy.saved.residency.allows(self.members.region.as_ref()) {
             return None;
         }
@@ -205,13 +206,13 @@ impl Protocol {
         report: Option<Report>,
         now: Instant,
     ) {
-        let Some((owner, inquiry)) = self.watchdog.inquiry(number) else {
+        let Some((owner, probe_round)) = self.watchdog.probe_round(number) else {
             return;
         };
         let Report {
             superseded, lost, ..
         } = report.clone().unwrap_or_default();
-        inquiry.handle_reply(node, report, now);
+        probe_round.handle_reply(node, report, now);
         if owner.node == self.process.node {
             for id in &lost {
                 self.repeat_bye(id);
@@ -247,8 +248,10 @@ impl Protocol {
     /// Stops the re-INVITEs for the calls of an owner that has been heard again.
     pub(super) fn withdraw_from(&mut self, owner: Process) {
         let is_meant = |attempt: Attempt| attempt.former == owner && !attempt.is_planned;
-        let calls = self.own.iter();
-        let trying = calls.filter(|(_, call)| call.attempt().is_some_and(is_meant));
+        let trying = self
+            .own
+            .iter()
+            .filter(|(_, call)| call.attempt().is_some_and(is_meant));
         for id in trying.map(|(id, _)| id.clone()).collect::<Vec<_>>() {
             self.withdraw(&id);
         }
@@ -444,7 +447,7 @@ impl Protocol {
     /// Records the outcome of this process's take-over, and tells the call's parties.
     fn announce(&mut self, id: &CallId, copy: &CallCopy, kind: NoticeKind, former: NodeId) {
         let epoch = copy.epoch;
-        self.record_own(id, Fate { epoch, kind });
+        self.record_own(id, Tombstone { epoch, kind });
         for &node in &copy.parties {
             // The other standbys keep their copies until this process's standbys have the call.
             let is_urgent = node == former || kind == NoticeKind::Lost;
@@ -455,14 +458,14 @@ impl Protocol {
         }
     }
 
-    fn record_own(&mut self, id: &CallId, fate: Fate) {
-        self.record(id, fate);
-        self.fates.persist(id, fate);
+    fn record_own(&mut self, id: &CallId, tombstone: Tombstone) {
+        self.record(id, tombstone);
+        self.tombstones.persist(id, tombstone);
     }
 
-    fn record(&mut self, id: &CallId, fate: Fate) {
-        self.fates.record(id, fate);
-        self.held.drop_before(id, fate.epoch);
+    fn record(&mut self, id: &CallId, tombstone: Tombstone) {
+        self.tombstones.record(id, tombstone);
+        self.held.drop_before(id, tombstone.epoch);
     }
 }
 
@@ -470,7 +473,7 @@ impl Protocol {
 impl Protocol {
     pub(super) fn handle_notice(&mut self, from: NodeId, notice: &Notice) {
         let Notice { id, epoch, kind } = notice;
-        let fate = Fate {
+        let tombstone = Tombstone {
             epoch: *epoch,
             kind: *kind,
         };
@@ -480,7 +483,7 @@ impl Protocol {
             }
             if *kind != NoticeKind::Tried {
                 self.correct(from, id, *epoch);
-                self.record(id, fate);
+                self.record(id, tombstone);
             }
             return;
         };
@@ -502,7 +505,7 @@ impl Protocol {
             }
             Ordering::Equal => {}
         }
-        self.record(id, fate);
+        self.record(id, tombstone);
     }
 
     /// Applies the answer to a question about the calls in `epochs`.
@@ -565,7 +568,7 @@ impl Protocol {
 
     /// Tells a node of a later take-over than the one that it has announced.
     fn correct(&mut self, node: NodeId, id: &CallId, epoch: u32) {
-        if let Some(Fate { epoch, kind }) = self.fates.after(id, epoch) {
+        if let Some(Tombstone { epoch, kind }) = self.tombstones.after(id, epoch) {
             let id = id.clone();
             self.notices.add(node, Notice { id, epoch, kind }, 0);
         }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use tandem_failover::{
-    Advice, End, EndGuard, LostCall, Orphan, Process, Protocol, Saved, Standing,
+    Advice, End, EndGuard, LostCall, Orphan, Ownership, Process, Protocol, Saved,
 };
 use tandem_model::{CallId, ReasonCode};
 
@@ -289,9 +289,9 @@ impl Gateway {
         if is_flowing || !is_reached {
             return false;
         }
-        let standing = cx.protocol.standing(id, cx.now);
+        let ownership = cx.protocol.ownership(id, cx.now);
         let status = peer.request(self.process, call.facts.sequence);
-        status.is_some_and(|status| call.guard.handle_probe(status, standing))
+        status.is_some_and(|status| call.guard.handle_probe(status, ownership))
     }
 
     fn end_if_allowed(&mut self, id: &CallId, cx: &mut Context<'_>) {
@@ -302,16 +302,16 @@ impl Gateway {
         let Some(reason) = call.ending.filter(|_| call.frozen_until.is_none()) else {
             return;
         };
-        let standing = cx.protocol.standing(id, cx.now);
+        let ownership = cx.protocol.ownership(id, cx.now);
         let may_end = match call.guard.held_for(cx.now) {
-            None => !call.guard.hold(reason, standing, cx.now),
-            Some(_) => call.guard.may_end(standing, cx.now),
+            None => !call.guard.hold(reason, ownership, cx.now),
+            Some(_) => call.guard.may_end(ownership, cx.now),
         };
         if !may_end {
             return;
         }
         let mut facts = call.facts;
-        if call.guard.take().is_some() && standing == Standing::InDoubt {
+        if call.guard.take().is_some() && ownership == Ownership::InDoubt {
             facts = facts.skip(MAX_TRIED_EPOCHS);
         }
         self.send_bye(id, facts, cx);

@@ -44,8 +44,12 @@ impl Authenticator {
         }
         let unix_s = tandem_telemetry::now().unix_nanos / 1_000_000_000;
         let nonce = self.shared.nonces(Principal::Account).issue(source, unix_s);
-        let digests = self.config.registrar.digests.iter();
-        let all = digests.map(|digest| challenge(REALM, &nonce, *digest, is_stale));
+        let all = self
+            .config
+            .registrar
+            .digests
+            .iter()
+            .map(|digest| challenge(REALM, &nonce, *digest, is_stale));
         let challenges: Vec<_> =
             limit_challenges(all.collect(), request.message, request.flow, edge)
                 .into_iter()

@@ -21,10 +21,10 @@ use super::session_timer::SessionStep;
 use super::wait::fallback_call;
 use super::{CallContext, LiveCall, Side, failover, recording, ringing, script, wait};
 use crate::command::ReferOutcome;
-use crate::figures::count_attempt;
 use crate::forwarders::media_cookie;
 use crate::record;
 use crate::services::Services;
+use crate::stats::count_attempt;
 
 impl LiveCall {
     /// Passes an input to the state machine, and carries out the outputs.

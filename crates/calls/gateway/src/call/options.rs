@@ -12,7 +12,7 @@ use tracing::Span;
 
 use super::{Inbound, Side};
 use crate::facts::Facts;
-use crate::login::Origin;
+use crate::login::CallSource;
 use crate::services::Services;
 use crate::sip::header_filter::HeaderFilter;
 use crate::sip::headers;
@@ -186,9 +186,11 @@ impl<'a> CallProfile<'a> {
 
     /// The trunk and address that select the credentials for challenges to our requests. `None` for an outbound call:
     /// it has the credentials of its trunk from the start, or must not use any.
-    pub(super) fn origin(&self) -> Option<Origin> {
+    pub(super) fn origin(&self) -> Option<CallSource> {
         match self.side {
-            Side::Inbound(inbound) => Some(Origin::new(inbound.trunk.clone(), self.flow.peer.ip())),
+            Side::Inbound(inbound) => {
+                Some(CallSource::new(inbound.trunk.clone(), self.flow.peer.ip()))
+            }
             Side::Outbound(_) => None,
         }
     }

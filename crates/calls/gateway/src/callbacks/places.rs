@@ -28,14 +28,14 @@ struct Counts {
 }
 
 /// Counts as one request until it is dropped.
-pub(super) struct Place {
+pub(super) struct RequestPermit {
     places: Places,
     server: Server,
 }
 
 impl Places {
     /// `None` if the node or the URL's server has reached its limit.
-    pub(super) fn take(&self, url: &Uri) -> Option<Place> {
+    pub(super) fn take(&self, url: &Uri) -> Option<RequestPermit> {
         let server = url.authority().cloned();
         let mut counts = self.counts();
         if counts.total == MAX_REQUESTS {
@@ -47,7 +47,7 @@ impl Places {
         }
         *of_server += 1;
         counts.total += 1;
-        Some(Place {
+        Some(RequestPermit {
             places: self.clone(),
             server,
         })
@@ -58,7 +58,7 @@ impl Places {
     }
 }
 
-impl Drop for Place {
+impl Drop for RequestPermit {
     fn drop(&mut self) {
         let mut counts = self.places.counts();
         counts.total -= 1;
@@ -75,7 +75,7 @@ impl Drop for Place {
 mod tests {
     use super::*;
 
-    fn fill(places: &Places, server: usize) -> Vec<Place> {
+    fn fill(places: &Places, server: usize) -> Vec<RequestPermit> {
         let url = format!("http://server-{server}/").parse().expect("a URL");
         std::iter::from_fn(|| places.take(&url)).collect()
     }

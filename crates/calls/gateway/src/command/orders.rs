@@ -157,7 +157,7 @@ impl ReferTarget {
         let added: Vec<_> = to
             .headers
             .iter()
-            .filter(|(name, _)| !headers.iter().any(|one| is_named(name, one)))
+            .filter(|(name, _)| !headers.iter().any(|header| is_named(name, header)))
             .cloned()
             .collect();
         headers.extend(added);
@@ -165,7 +165,7 @@ impl ReferTarget {
         let by = self.refer_request.referred_by.clone();
         for (name, value) in [("Replaces", replaces), ("Referred-By", by)] {
             if let Some(value) = value {
-                headers.retain(|one| !is_named(name, one));
+                headers.retain(|header| !is_named(name, header));
                 headers.push((name.to_owned(), value));
             }
         }

@@ -32,7 +32,7 @@ const MAX_SOURCES: usize = 4096;
 
 /// How far a caller is trusted.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Standing {
+pub(crate) enum TrustLevel {
     Stranger,
     Verified,
     /// With a password or a listed address.
@@ -43,7 +43,7 @@ pub(crate) enum Standing {
 #[derive(Clone, Copy)]
 pub(crate) struct ShareRequest<'a> {
     pub(crate) source: Source,
-    pub(crate) standing: Standing,
+    pub(crate) trust_level: TrustLevel,
     pub(crate) sip_call_id: &'a [u8],
     pub(crate) has_connection: bool,
 }
@@ -140,10 +140,10 @@ impl CallShares {
         let max_calls = self
             .max_calls
             .unwrap_or((load.capacity * 9 / 10).max(2 * MIN_SHARE));
-        if call.standing != Standing::Admitted && load.scale(counts.calls) >= max_calls {
+        if call.trust_level != TrustLevel::Admitted && load.scale(counts.calls) >= max_calls {
             return Admission::Refuse;
         }
-        if call.standing == Standing::Stranger {
+        if call.trust_level == TrustLevel::Stranger {
             let is_overdue = |(since, slot): &(Instant, Slot)| {
                 now - *since
                     >= if is_answered(*slot) {
@@ -222,7 +222,7 @@ impl CallShares {
         &mut self,
         slot: Slot,
         source: Source,
-        standing: Standing,
+        trust_level: TrustLevel,
         is_flood: bool,
         now: Instant,
     ) {
@@ -237,7 +237,7 @@ impl CallShares {
         let counts = self.counts.entry(source).or_default();
         counts.calls += 1;
         counts.unconfirmed += 1;
-        if standing == Standing::Stranger {
+        if trust_level == TrustLevel::Stranger {
             self.strangers.insert(source, (now, slot));
             self.strangers_by_age.insert((now, slot));
         }
@@ -301,7 +301,7 @@ mod tests {
 
     use slotmap::SlotMap;
 
-    use super::Standing::{Admitted, Stranger, Verified};
+    use super::TrustLevel::{Admitted, Stranger, Verified};
     use super::*;
 
     /// A node for 300 calls, which it answers at once.
@@ -320,11 +320,11 @@ mod tests {
             }
         }
 
-        fn call(&mut self, host: u32, standing: Standing) -> Option<Slot> {
+        fn call(&mut self, host: u32, trust_level: TrustLevel) -> Option<Slot> {
             let source = IpAddr::from(Ipv4Addr::from_bits(host)).into();
             let call = ShareRequest {
                 source,
-                standing,
+                trust_level,
                 sip_call_id: b"1",
                 has_connection: false,
             };
@@ -339,7 +339,8 @@ mod tests {
                 Admission::Refuse | Admission::Ignore => return None,
             }
             let slot = self.calls.insert(());
-            self.shares.insert(slot, source, standing, false, self.now);
+            self.shares
+                .insert(slot, source, trust_level, false, self.now);
             Some(slot)
         }
 
@@ -351,10 +352,10 @@ mod tests {
 
     #[test]
     fn unconfirmed_calls_of_one_source_leave_room() {
-        for (standing, share) in [(Stranger, 150), (Verified, 200), (Admitted, 200)] {
+        for (trust_level, share) in [(Stranger, 150), (Verified, 200), (Admitted, 200)] {
             let mut node = Node::new();
             assert_eq!(
-                (0..300).filter_map(|_| node.call(1, standing)).count(),
+                (0..300).filter_map(|_| node.call(1, trust_level)).count(),
                 share
             );
             assert!(node.call(2, Stranger).is_some());
@@ -363,9 +364,12 @@ mod tests {
 
     #[test]
     fn only_an_admitted_source_may_fill_the_node() {
-        for (standing, share) in [(Verified, 270), (Admitted, 300)] {
+        for (trust_level, share) in [(Verified, 270), (Admitted, 300)] {
             let mut node = Node::new();
-            let confirmed = |_| node.call(1, standing).map(|slot| node.shares.confirm(slot));
+            let confirmed = |_| {
+                node.call(1, trust_level)
+                    .map(|slot| node.shares.confirm(slot))
+            };
             assert_eq!((0..300).filter_map(confirmed).count(), share);
         }
     }

@@ -15,7 +15,7 @@ use tandem_model::{AllowedAddress, InboundTrunk, ReasonCode};
 use tandem_sip_io::CommandSender;
 use tandem_sip_proto::Flow;
 
-use self::call_shares::{CallShares, Standing};
+use self::call_shares::{CallShares, TrustLevel};
 use crate::command::GatewayCommand;
 use crate::config::EdgeConfig;
 
@@ -39,7 +39,7 @@ const REVEALING: [ReasonCode; 6] = [
     ReasonCode::AuthFailed,
 ];
 
-/// The standing of one thread's peers, and their shares of calls and refusals.
+/// The trust level of one thread's peers, and their shares of calls and refusals.
 pub(crate) struct Edge {
     config: EdgeConfig,
     plane: ControlPlane,
@@ -141,13 +141,13 @@ impl Edge {
     }
 
     /// How far a caller over this trunk is trusted.
-    pub(crate) fn standing(&self, peer: IpAddr, trunk: Option<&InboundTrunk>) -> Standing {
+    pub(crate) fn trust_level(&self, peer: IpAddr, trunk: Option<&InboundTrunk>) -> TrustLevel {
         if trunk.is_some_and(|trunk| trunk.identifies(peer)) || self.is_listed(peer) {
-            Standing::Admitted
+            TrustLevel::Admitted
         } else if self.verified.get(&peer.into()).is_some() {
-            Standing::Verified
+            TrustLevel::Verified
         } else {
-            Standing::Stranger
+            TrustLevel::Stranger
         }
     }
 
@@ -159,6 +159,7 @@ impl Edge {
 
 /// Whether an address is listed. A list that admits every address identifies nobody.
 pub(crate) fn lists(addresses: &[AllowedAddress], source: IpAddr) -> bool {
-    let mut addresses = addresses.iter();
-    addresses.any(|address| address.network().prefix_len() > 0 && address.contains(source))
+    addresses
+        .iter()
+        .any(|address| address.network().prefix_len() > 0 && address.contains(source))
 }

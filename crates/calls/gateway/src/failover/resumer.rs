@@ -11,11 +11,11 @@ use tandem_sip_io::{CommandSender, Locals};
 use tandem_telemetry::instruments;
 
 use crate::command::{FailoverOrder, GatewayCommand, Order, Restoration};
-use crate::figures::count_attempt;
 use crate::saved_call::{
     RingingCall, SKIPPED_REQUESTS, SavedCall, from_wire, last_carried, outline,
 };
 use crate::services::Services;
+use crate::stats::count_attempt;
 use crate::status_callbacks::report_loss;
 
 /// Passes the calls of failed processes to this node's gateway.

@@ -218,8 +218,10 @@ impl Originator {
     async fn first_call_in(&self, room: &RoomName) -> Option<Box<str>> {
         let participants = timeout(CORRELATION_TIMEOUT, self.rooms.list_participants(room));
         let mut participants = participants.await.ok()?.ok()?;
-        participants.sort_by_key(|one| one.joined_at);
-        let mut attributes = participants.into_iter().map(|one| one.attributes);
+        participants.sort_by_key(|participant| participant.joined_at);
+        let mut attributes = participants
+            .into_iter()
+            .map(|participant| participant.attributes);
         attributes.find_map(|mut one| one.remove("sip.callIDFull"))
     }
 

@@ -7,7 +7,7 @@ use tandem_call_log::DialAttempt;
 use tandem_control_plane::ControlPlane;
 use tandem_dispatch::AttemptOutcome;
 use tandem_model::{OutboundTrunk, ReasonCode};
-use tandem_outbound::pacing::Turn;
+use tandem_outbound::pacing::Permit;
 use tandem_outbound::{ChoiceStage, NotTaken, OutboundRequest, TrunkChooser, TrunkFailure};
 use tandem_sip_io::{LookupError, Resolver};
 use tandem_sip_proto::Flow;
@@ -38,7 +38,7 @@ pub struct FoundTrunk {
     pub(crate) request: OutboundRequest,
     pub(crate) targets: Vec<Flow>,
     /// Held until the INVITE has left.
-    pub(crate) turn: Option<Turn>,
+    pub(crate) turn: Option<Permit>,
 }
 
 impl std::fmt::Debug for FoundTrunk {

@@ -90,7 +90,12 @@ pub(crate) fn with_chosen_agent(rule: Arc<DispatchRule>, call: &CallId) -> Arc<D
         agent_name: name.into(),
         ..AgentDispatch::default()
     });
-    agents.retain(|agent| policy.agents.iter().all(|one| one.name != agent.agent_name));
+    agents.retain(|agent| {
+        policy
+            .agents
+            .iter()
+            .all(|other| other.name != agent.agent_name)
+    });
     agents.insert(0, chosen);
     Arc::new(changed)
 }

@@ -20,7 +20,7 @@ const WEBHOOK_JSON: &str = "application/webhook+json";
 
 /// The facts of a call, with the names of its record. Those that would show a hidden number are empty.
 #[derive(Serialize)]
-pub(crate) struct CallFacts<'a> {
+pub(crate) struct CallInfo<'a> {
     pub(crate) call_id: &'a str,
     pub(crate) from: &'a str,
     pub(crate) to: &'a str,
@@ -41,7 +41,7 @@ struct Body<'a> {
     id: &'a str,
     /// A string, as JSON has the 64-bit numbers of protobuf.
     created_at: String,
-    call: &'a CallFacts<'a>,
+    call: &'a CallInfo<'a>,
 }
 
 /// The hash binds the token to the body.
@@ -57,7 +57,7 @@ struct Claims<'a> {
 /// Fails for a URL that HTTP cannot carry.
 pub(crate) fn signed(
     url: &WebhookUrl,
-    call: &CallFacts<'_>,
+    call: &CallInfo<'_>,
     key: &SigningKey,
     now: Timestamp,
 ) -> http::Result<Request<Bytes>> {

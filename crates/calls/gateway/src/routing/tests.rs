@@ -34,7 +34,11 @@ fn derived(rule: &Arc<DispatchRule>, answer: &Value) -> Result<Arc<DispatchRule>
 
 fn agents(rule: &DispatchRule) -> Vec<&str> {
     let config = rule.spec.room.config.as_ref().expect("a room");
-    config.agents.iter().map(|one| &*one.agent_name).collect()
+    config
+        .agents
+        .iter()
+        .map(|agent| &*agent.agent_name)
+        .collect()
 }
 
 #[test]

@@ -64,8 +64,10 @@ pub(crate) fn service_urn(invite: &Message) -> Option<&[u8]> {
 /// The content for the INVITE of an emergency call; `None` if the phone has sent none. The Request-URI keeps the number,
 /// because few carriers route by a URN.
 pub(crate) fn emergency_content(evidence: &Evidence) -> Option<OptionalContent> {
-    let fields = evidence.fields.iter();
-    let fields = fields.map(|(name, value)| (name.to_string(), value.as_bytes().to_vec()));
+    let fields = evidence
+        .fields
+        .iter()
+        .map(|(name, value)| (name.to_string(), value.as_bytes().to_vec()));
     let content = OptionalContent {
         to: evidence
             .service

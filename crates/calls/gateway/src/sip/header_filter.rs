@@ -60,8 +60,9 @@ impl<'a> HeaderFilter<'a> {
     }
 
     fn hides(&self, name: &[u8], value: &[u8]) -> bool {
-        let hidden = self.hidden.as_ref();
-        hidden.is_some_and(|party| party.is_shown_by(name, value))
+        self.hidden
+            .as_ref()
+            .is_some_and(|party| party.is_shown_by(name, value))
     }
 
     fn without_secrets(&self, value: &str) -> String {

@@ -32,9 +32,12 @@ pub(crate) fn invitation(
         (None, Some(to)) if own.to_user.is_none() => to,
         (None, _) => parties.to.into_bytes(),
     };
-    let fields = parties.fields.into_iter();
-    let fields = fields.map(|(name, value)| (name.to_owned(), value.into_bytes()));
-    let mut headers: Headers = fields.chain(custom).collect();
+    let mut headers: Headers = parties
+        .fields
+        .into_iter()
+        .map(|(name, value)| (name.to_owned(), value.into_bytes()))
+        .chain(custom)
+        .collect();
     let has_own = headers
         .iter()
         .any(|(name, _)| name.eq_ignore_ascii_case("Supported"));
@@ -82,8 +85,13 @@ type Headers = Vec<(String, Vec<u8>)>;
 
 /// The value of a custom `To`, which replaces the usual one, and the other custom headers of request and trunk.
 fn custom_headers(request: &OutboundRequest) -> (Option<Vec<u8>>, Headers) {
-    let headers = request.dial.trunk.headers.literal.iter();
-    let headers = headers.map(|(name, value)| (name.to_string(), value.as_bytes().to_vec()));
+    let headers = request
+        .dial
+        .trunk
+        .headers
+        .literal
+        .iter()
+        .map(|(name, value)| (name.to_string(), value.as_bytes().to_vec()));
     let (to, others): (Headers, Headers) =
         headers.partition(|(name, _)| name.eq_ignore_ascii_case("To"));
     (to.into_iter().next().map(|(_, value)| value), others)

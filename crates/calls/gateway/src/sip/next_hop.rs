@@ -40,8 +40,11 @@ fn is_at(hop: &Destination, trunk: &OutboundTrunkSpec) -> bool {
 }
 
 fn hop(trunk: &OutboundTrunkSpec, own: Option<&str>) -> Result<Destination, String> {
-    let mut literal = trunk.headers.literal.iter();
-    let route = literal.find(|(name, _)| name.eq_ignore_ascii_case("Route"));
+    let route = trunk
+        .headers
+        .literal
+        .iter()
+        .find(|(name, _)| name.eq_ignore_ascii_case("Route"));
     if let Some((_, value)) = route {
         let first = NameAddr::list(value.as_bytes()).next();
         let uri = first.and_then(Result::ok).map(|first| first.uri().raw());
@@ -98,8 +101,7 @@ mod tests {
     use super::*;
 
     fn headers(of: &[(&str, &str)]) -> Headers {
-        let fields = of.iter();
-        fields
+        of.iter()
             .map(|(name, value)| ((*name).into(), (*value).into()))
             .collect()
     }

@@ -15,11 +15,11 @@ use tandem_telemetry::instruments;
 use tandem_usage::{Budget, CallOwner, Denied, NewDestination, QuotaOwner, Usage};
 
 use self::policy::{TollPolicy, check_trunk};
-use crate::figures::count_attempt;
 use crate::record;
 use crate::services::Services;
 use crate::sip::next_hop::destination;
 use crate::sip::request::Refused;
+use crate::stats::count_attempt;
 
 /// Checks a call of the API, and counts it at all nodes. A refusal is recorded.
 pub(crate) async fn reserve(
@@ -214,8 +214,11 @@ fn check_request(
     let numbers = [Some(dial.number.as_str()), own.to_user.as_deref()]
         .into_iter()
         .flatten();
-    let headers = dial.trunk.headers.literal.iter();
-    let custom_to = headers
+    let custom_to = dial
+        .trunk
+        .headers
+        .literal
+        .iter()
         .filter(|(name, _)| name.eq_ignore_ascii_case("To"))
         .map(|(_, value)| value);
     let addresses = own.request_uri.iter().chain(&own.to).chain(custom_to);

@@ -41,11 +41,15 @@ pub(crate) fn binding(spec: &OutboundTrunkSpec, vault: &Vault, host: HostName) -
         user => user,
     };
     let domain = spec.from_domain()?;
-    let password = spec.auth.password.as_ref();
-    let password = password.map(|sealed| vault.open(sealed)).transpose();
-    let password = password.inspect_err(|_| {
-        tracing::error!("the password of a trunk that registers cannot be decrypted");
-    });
+    let password = spec
+        .auth
+        .password
+        .as_ref()
+        .map(|sealed| vault.open(sealed))
+        .transpose()
+        .inspect_err(|_| {
+            tracing::error!("the password of a trunk that registers cannot be decrypted");
+        });
     let expires = registration.expires.unwrap_or(Registration::USUAL_EXPIRES);
     Some(Binding {
         registrar: format!("sip:{registrar}"),

@@ -112,8 +112,12 @@ impl TrunkMonitor {
             return;
         }
         let planned: BTreeSet<&TrunkId> = plans.iter().map(|plan| &plan.trunk.id).collect();
-        let gone = self.trunks.keys().filter(|id| !planned.contains(id));
-        let gone: Vec<TrunkId> = gone.cloned().collect();
+        let gone: Vec<TrunkId> = self
+            .trunks
+            .keys()
+            .filter(|id| !planned.contains(id))
+            .cloned()
+            .collect();
         for id in gone {
             self.stop_monitoring(&id, endpoint, now);
         }
@@ -170,8 +174,7 @@ impl TrunkMonitor {
     /// The monitored trunk whose provider or registrar has this address.
     pub(crate) fn trunk_at(&self, ip: IpAddr) -> Option<&TrunkId> {
         let is_there = |flow: &Flow| flow.peer.ip() == ip;
-        let mut tasks = self.tasks.values();
-        let found = tasks.find(|task| match &task.work {
+        let found = self.tasks.values().find(|task| match &task.work {
             Work::Probe(probe) => is_there(probe.target()),
             Work::Register(registrant) => registrant.targets().iter().any(is_there),
         });
@@ -263,10 +266,17 @@ impl TrunkMonitor {
             .options
             .as_ref()
             .and_then(|options| options.health_interval);
-        let targets = plan.targets.iter().flatten().flatten();
-        let targets = targets.take(MAX_TARGETS).zip(interval.into_iter().cycle());
-        let old = self.trunks.get_mut(&plan.trunk.id);
-        let mut old = old.map_or_else(Vec::new, |monitored| std::mem::take(&mut monitored.probes));
+        let targets = plan
+            .targets
+            .iter()
+            .flatten()
+            .flatten()
+            .take(MAX_TARGETS)
+            .zip(interval.into_iter().cycle());
+        let mut old = self
+            .trunks
+            .get_mut(&plan.trunk.id)
+            .map_or_else(Vec::new, |monitored| std::mem::take(&mut monitored.probes));
         let mut probes = Vec::new();
         for (target, interval) in targets {
             let is_its = |owner: &u64| {
@@ -322,8 +332,10 @@ impl TrunkMonitor {
         // Without a DNS response the registration stays as it is.
         let before = || Some(self.registrant(current?)?.binding().host.clone());
         let host = host.or_else(before).unwrap_or_default();
-        let registrars = plan.registrars.as_ref();
-        let wanted = registrars.and_then(|_| binding(spec, vault, host));
+        let wanted = plan
+            .registrars
+            .as_ref()
+            .and_then(|_| binding(spec, vault, host));
         let is_wanted = match current.and_then(|owner| self.registrant(owner)) {
             // A removal cannot be taken back.
             Some(registrant) if registrant.state(now) == RegistrationState::Removing => false,
@@ -352,8 +364,14 @@ impl TrunkMonitor {
                 owner
             }
         };
-        let targets = plan.registrars.iter().flatten().flatten();
-        let targets: Vec<Flow> = targets.take(MAX_TARGETS).copied().collect();
+        let targets: Vec<Flow> = plan
+            .registrars
+            .iter()
+            .flatten()
+            .flatten()
+            .take(MAX_TARGETS)
+            .copied()
+            .collect();
         if !targets.is_empty() {
             self.update_task(owner, now, |work| {
                 if let Work::Register(registrant) = work {

@@ -280,7 +280,7 @@ fn with_probes(trunk: &Arc<OutboundTrunk>, silent: &[TrunkId]) -> Arc<OutboundTr
 }
 
 fn are_same(one: Option<&LookupResult>, other: Option<&LookupResult>) -> bool {
-    let has = |flows: &[Flow], flow: &Flow| flows.iter().any(|one| is_same(one, flow));
+    let has = |flows: &[Flow], flow: &Flow| flows.iter().any(|other| is_same(other, flow));
     match (one, other) {
         (Some(Ok(one)), Some(Ok(other))) => {
             one.len() == other.len() && one.iter().all(|flow| has(other, flow))

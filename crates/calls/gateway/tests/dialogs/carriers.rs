@@ -19,7 +19,10 @@ const ASSERTIONS: &str = "P-Asserted-Identity: \"Ann\" <tel:01711234567;verstat=
 /// A bench with a German trunk for a block of numbers and the user `room`, and a rule for `numbers`.
 fn bench(network: &str, numbers: &[&str]) -> Bench {
     let scope = RuleScope {
-        numbers: numbers.iter().map(|one| PhoneNumber::new(one)).collect(),
+        numbers: numbers
+            .iter()
+            .map(|number| PhoneNumber::new(number))
+            .collect(),
         ..RuleScope::default()
     };
     let bench = Bench::with_rule(DispatchRuleSpec { scope, ..rule() });

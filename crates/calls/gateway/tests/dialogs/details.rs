@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use tandem_audio::Signal;
 use tandem_call_log::{CallDetails, CallFilter, CallRecord, CallState};
 use tandem_catalog::Command;
-use tandem_membership::nodes::NodeFacts;
+use tandem_membership::nodes::NodeInfo;
 use tandem_model::{
     AgentDispatch, Attributes, CallId, CallOrigin, CountryCode, DispatchRuleSpec,
     OutboundTrunkSpec, PhoneNumber, Pin, ReasonCode, Region, Residency, Revision, RoomConfig,
@@ -47,10 +47,10 @@ fn meeting() -> RoomName {
 
 /// Puts the gateway into the region `eu`.
 fn in_eu(bench: Bench) -> Bench {
-    bench.nodes.introduce(NodeFacts {
+    bench.nodes.introduce(NodeInfo {
         region: Region::try_new("eu").ok(),
         is_gateway: true,
-        ..NodeFacts::default()
+        ..NodeInfo::default()
     });
     bench
 }
@@ -391,9 +391,11 @@ fn place(bench: &Bench, callee: &ScriptedDialog, number: &str) -> CallId {
 }
 
 fn attempts(record: &CallRecord) -> Vec<(String, Option<u16>)> {
-    let attempts = record.details.attempts.iter();
-    attempts
-        .map(|one| (one.target.to_string(), one.status))
+    record
+        .details
+        .attempts
+        .iter()
+        .map(|attempt| (attempt.target.to_string(), attempt.status))
         .collect()
 }
 
@@ -492,7 +494,7 @@ fn requested_transfers_have_target_and_status() {
     let transfers = bench.ended().details.transfers;
     let transfers: Vec<_> = transfers
         .iter()
-        .map(|one| (&*one.target, one.status))
+        .map(|transfer| (&*transfer.target, transfer.status))
         .collect();
     let target = "sip:+4930333444@h.test";
     assert_eq!(transfers, [(target, Some(603)), (target, Some(200))]);

@@ -60,8 +60,9 @@ impl Claims {
     }
 
     pub(super) fn is_released(&self) -> bool {
-        let mut claims = self.0.values();
-        claims.all(|claim| claim.stage == ClaimStage::Released)
+        self.0
+            .values()
+            .all(|claim| claim.stage == ClaimStage::Released)
     }
 
     /// The node that has registered last.

@@ -7,7 +7,7 @@ use std::time::Duration;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use tandem_consensus::NodeId;
-use tandem_membership::nodes::{HEARTBEAT_EXPIRY, Incarnation, PULSE_INTERVAL};
+use tandem_membership::nodes::{HEARTBEAT_EXPIRY, HEARTBEAT_INTERVAL, Incarnation};
 use tandem_peers::{Sender, upgrade};
 use tandem_wire::internal::LineReport;
 use tandem_wire::internal::lines_client::LinesClient;
@@ -26,7 +26,7 @@ type Delivery = (Incarnation, u64);
 /// Runs until it is aborted. Sends nothing while no line exists, or all members have the last report.
 pub(super) async fn inform_members(lines: Arc<Lines>) {
     let mut changes = lines.table.subscribe();
-    let mut ticks = interval(PULSE_INTERVAL);
+    let mut ticks = interval(HEARTBEAT_INTERVAL);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let mut delivered: BTreeMap<NodeId, Delivery> = BTreeMap::new();
     // One request at a time for each member, so that a silent one delays no other.
@@ -54,7 +54,7 @@ pub(super) async fn inform_members(lines: Arc<Lines>) {
 async fn deliver(lines: &Lines, node: NodeId, delivery: Delivery) -> (NodeId, Option<Delivery>) {
     if lines.exchange_with(node).await.is_none() {
         // The pause before the next try.
-        sleep(PULSE_INTERVAL).await;
+        sleep(HEARTBEAT_INTERVAL).await;
         return (node, None);
     }
     (node, Some(delivery))
@@ -76,9 +76,9 @@ impl Lines {
         let members = plane.status().members.into_keys();
         let others = members.filter(|node| *node != plane.node_id());
         let reachable = others.filter_map(|node| {
-            let (pulse, age) = self.nodes.pulse_of(node)?;
+            let (heartbeat, age) = self.nodes.heartbeat_of(node)?;
             let is_reachable = age < HEARTBEAT_EXPIRY;
-            is_reachable.then_some((node, (pulse.incarnation, version)))
+            is_reachable.then_some((node, (heartbeat.incarnation, version)))
         });
         reachable.collect()
     }

@@ -20,7 +20,7 @@ use tandem_catalog::Catalog;
 use tandem_consensus::NodeId;
 use tandem_dispatch::LineGroups;
 use tandem_dispatch::placement::{GatewayState, GatewayView, registrar_of};
-use tandem_membership::nodes::{NodeState, Nodes, PULSE_INTERVAL};
+use tandem_membership::nodes::{HEARTBEAT_INTERVAL, NodeState, Nodes};
 use tandem_model::{OutboundTrunk, TrunkId};
 use tandem_tasks::Spawner;
 use tandem_tasks::lock;
@@ -152,8 +152,9 @@ impl Lines {
         let claims = self.table.borrow().lines().get(trunk).cloned();
         let claims = claims.unwrap_or_default();
         let runs = |node: &NodeId| {
-            let mut running = gateways.iter();
-            running.any(|one| one.node == *node && one.state != GatewayState::Away)
+            gateways
+                .iter()
+                .any(|gateway| gateway.node == *node && gateway.state != GatewayState::Away)
         };
         let holder = claims.holder().filter(runs);
         let has_failed = claims
@@ -212,7 +213,7 @@ impl Lines {
 
     /// Resolves when a claim has changed, or a heartbeat may have.
     pub(crate) async fn changed(&self) {
-        let _ = timeout(PULSE_INTERVAL, self.table.subscribe().changed()).await;
+        let _ = timeout(HEARTBEAT_INTERVAL, self.table.subscribe().changed()).await;
     }
 
     fn has_moving_line(&self) -> bool {

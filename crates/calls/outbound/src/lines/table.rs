@@ -118,8 +118,10 @@ impl Table {
 
     /// The lines whose last registration is this node's.
     pub(super) fn held(&self) -> impl Iterator<Item = &TrunkId> {
-        let lines = self.lines.iter();
-        let held = lines.filter(|(_, claims)| claims.holder() == Some(self.node));
+        let held = self
+            .lines
+            .iter()
+            .filter(|(_, claims)| claims.holder() == Some(self.node));
         held.map(|(line, _)| line)
     }
 

@@ -24,7 +24,7 @@ impl Coordinators {
     /// The gateways that are ready, without their load, which must not count as a change.
     pub(super) fn candidates(nodes: &Nodes) -> Vec<GatewayView> {
         let mut gateways = nodes.running_gateways();
-        gateways.retain(|one| matches!(one.state, GatewayState::Ready(_)));
+        gateways.retain(|gateway| matches!(gateway.state, GatewayState::Ready(_)));
         for gateway in &mut gateways {
             gateway.state = GatewayState::Ready(Load::default());
         }

@@ -50,20 +50,20 @@ pub struct Pacer {
 
 /// The right to send one INVITE now. Drop it when the INVITE has left.
 #[must_use]
-pub struct Turn {
+pub struct Permit {
     coordinator: NodeId,
     end: EndTurnRequest,
     ends: mpsc::Sender<(NodeId, EndTurnRequest)>,
 }
 
-impl Turn {
+impl Permit {
     /// Passes the turn to the next call, because no INVITE was sent.
     pub fn give_back(mut self) {
         self.end.is_used = false;
     }
 }
 
-impl Drop for Turn {
+impl Drop for Permit {
     fn drop(&mut self) {
         let end = std::mem::take(&mut self.end);
         let _ = self.ends.try_send((self.coordinator, end));
@@ -124,7 +124,12 @@ impl Pacer {
     ///
     /// # Errors
     /// [`Denied`]: `calls-per-second` if the queue is full, and `gateways-draining` if this node shuts down.
-    pub async fn turn(&self, rate: &Rate, call: &CallId, is_urgent: bool) -> Result<Turn, Denied> {
+    pub async fn turn(
+        &self,
+        rate: &Rate,
+        call: &CallId,
+        is_urgent: bool,
+    ) -> Result<Permit, Denied> {
         let _waiting = Waiting::begin();
         let mut admission = self.nodes.watch_admission();
         let stopping = async {
@@ -147,7 +152,7 @@ impl Pacer {
     }
 
     /// Asks one coordinator after the other. `None` if the queue is full.
-    async fn ask(&self, rate: &Rate, call: &CallId, is_urgent: bool) -> Option<Turn> {
+    async fn ask(&self, rate: &Rate, call: &CallId, is_urgent: bool) -> Option<Permit> {
         let began = Instant::now();
         let mut request = TakeTurnRequest {
             trunk_id: rate.trunk.to_string(),
@@ -195,8 +200,8 @@ impl Pacer {
         }
     }
 
-    fn granted(&self, coordinator: NodeId, request: TakeTurnRequest) -> Turn {
-        Turn {
+    fn granted(&self, coordinator: NodeId, request: TakeTurnRequest) -> Permit {
+        Permit {
             coordinator,
             end: EndTurnRequest {
                 trunk_id: request.trunk_id,

@@ -29,7 +29,7 @@ pub(super) struct Waiter<T> {
 }
 
 /// A turn that has been granted, and has not ended.
-struct OpenTurn {
+struct OpenPermit {
     call: CallId,
     node: NodeId,
     one_way: Duration,
@@ -47,7 +47,7 @@ struct Delay {
 pub(super) struct Queue<T> {
     rate: u32,
     waiting: VecDeque<Waiter<T>>,
-    open: Vec<OpenTurn>,
+    open: Vec<OpenPermit>,
     /// When the places of ended turns are free again, earliest first.
     used: VecDeque<Instant>,
     next_turn: Instant,
@@ -105,7 +105,7 @@ impl<T> Queue<T> {
         let waiter = self.waiting.pop_front()?;
         let earliest = now.checked_sub(CATCH_UP).unwrap_or(now);
         self.next_turn = self.next_turn.max(earliest) + self.interval();
-        self.open.push(OpenTurn {
+        self.open.push(OpenPermit {
             call: waiter.call.clone(),
             node: waiter.node,
             one_way: waiter.one_way,
@@ -165,7 +165,7 @@ impl<T> Queue<T> {
     }
 
     fn expire(&mut self, now: Instant) {
-        let is_overdue = |turn: &OpenTurn| turn.granted_at + TURN_TIMEOUT <= now;
+        let is_overdue = |turn: &OpenPermit| turn.granted_at + TURN_TIMEOUT <= now;
         while self.open.first().is_some_and(is_overdue) {
             self.open.remove(0);
             self.note_invite(now);

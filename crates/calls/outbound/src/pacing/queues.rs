@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, Weak};
 use std::time::{Duration, Instant};
 
 use tandem_catalog::Catalog;
-use tandem_membership::nodes::{Nodes, PULSE_INTERVAL};
+use tandem_membership::nodes::{HEARTBEAT_INTERVAL, Nodes};
 use tandem_model::{CallId, Revision, TrunkId};
 use tandem_peers::{Sender, upgrade};
 use tandem_tasks::lock;
@@ -101,7 +101,7 @@ impl Queues {
             if self.coordinators.send_if_modified(update) {
                 self.changed.notify_one();
             }
-            sleep(PULSE_INTERVAL).await;
+            sleep(HEARTBEAT_INTERVAL).await;
         }
     }
 
@@ -153,8 +153,10 @@ impl Queues {
             }
             trunk.queue.poll_timeout().is_some()
         });
-        let queues = trunks.values();
-        queues.filter_map(|trunk| trunk.queue.poll_timeout()).min()
+        trunks
+            .values()
+            .filter_map(|trunk| trunk.queue.poll_timeout())
+            .min()
     }
 
     /// Follows changes of the rate and of the coordinator, and drops the calls whose requesters have gone.

@@ -259,9 +259,9 @@ async fn request_without_go_places_no_call() {
 async fn full_gateway_refuses_calls() {
     let nodes = cluster(&["eu", "us"]).await;
     route(&nodes, "US", &["us"], RoutePolicy::NeverLeave).await;
-    let facts = tandem_membership::nodes::NodeFacts {
+    let facts = tandem_membership::nodes::NodeInfo {
         most_calls: 0,
-        ..nodes[1].nodes.pulse().facts
+        ..nodes[1].nodes.heartbeat().facts
     };
     // Node 1 has no heartbeat with the new limit, so the gateway itself refuses.
     nodes[1].nodes.introduce(facts);

@@ -11,7 +11,7 @@ use tandem_control_plane::{
     ClusterConfig, Config, ControlPlane, ControlPlaneOwner, Leader, Member, MembershipError, Roles,
     Timing, Vault,
 };
-use tandem_membership::nodes::{NodeFacts, Nodes};
+use tandem_membership::nodes::{NodeInfo, Nodes};
 use tandem_model::{
     Auth, CallId, CallOrigin, CountryCode, CountryRouteSpec, Destination, DispatchRuleId,
     MediaConfig, OutboundTrunkSpec, ParticipantSid, PhoneNumber, Region, Revision, RoomName,
@@ -193,7 +193,7 @@ impl Node {
         )
         .await;
 
-        nodes.introduce(NodeFacts {
+        nodes.introduce(NodeInfo {
             region: Region::try_new(region).ok(),
             countries: Vec::new(),
             is_gateway: true,
@@ -285,7 +285,7 @@ pub(crate) async fn hear(nodes: &[Node]) {
     let hear = async {
         for node in &all {
             let has_heard = |of: &&Node| {
-                let heard = node.nodes.pulse_of(of.id);
+                let heard = node.nodes.heartbeat_of(of.id);
                 heard.is_some_and(|(_, since)| since < JUST_NOW)
             };
             loop {

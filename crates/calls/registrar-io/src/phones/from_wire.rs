@@ -29,7 +29,10 @@ pub(super) fn reply(reply: &wire::PhoneBatchReply, now: Timestamp) -> BatchReply
 
 /// The expiries of the records count from `now`.
 pub(super) fn records(records: &[wire::PhoneRecord], now: Timestamp) -> Vec<(AccountId, Record)> {
-    records.iter().filter_map(|one| record(one, now)).collect()
+    records
+        .iter()
+        .filter_map(|message| record(message, now))
+        .collect()
 }
 
 fn record(record: &wire::PhoneRecord, now: Timestamp) -> Option<(AccountId, Record)> {
@@ -38,7 +41,7 @@ fn record(record: &wire::PhoneRecord, now: Timestamp) -> Option<(AccountId, Reco
         dialogs: record
             .dialogs
             .iter()
-            .filter_map(|one| dialog(one, now))
+            .filter_map(|message| dialog(message, now))
             .collect(),
         messages: MessageSummary {
             new: messages.new,
@@ -54,7 +57,7 @@ fn record(record: &wire::PhoneRecord, now: Timestamp) -> Option<(AccountId, Reco
         bindings: record
             .bindings
             .iter()
-            .filter_map(|one| binding(one, now))
+            .filter_map(|message| binding(message, now))
             .collect(),
         activity: (activity != Activity::default()).then(|| Box::new(activity)),
         revision: Revision(record.revision),

@@ -36,7 +36,7 @@ fn record(id: &AccountId, record: &Record, now: Timestamp) -> wire::PhoneRecord 
         bindings: record
             .bindings
             .iter()
-            .filter_map(|one| binding(one, now))
+            .filter_map(|other| binding(other, now))
             .collect(),
         dialogs: dialogs.filter_map(|one| dialog(one, now)).collect(),
         messages: record

@@ -32,7 +32,10 @@ pub(super) struct Homes(Vec<Vec<u64>>);
 impl Homes {
     pub(super) fn among(members: &[Member]) -> Self {
         let mut regions: BTreeMap<&str, Vec<u64>> = BTreeMap::new();
-        for member in members.iter().filter(|one| one.state == MemberState::Up) {
+        for member in members
+            .iter()
+            .filter(|member| member.state == MemberState::Up)
+        {
             regions.entry(&member.region).or_default().push(member.node);
         }
         let of_shard = |shard| {

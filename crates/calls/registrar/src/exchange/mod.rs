@@ -27,7 +27,7 @@ use crate::time::after;
 use crate::{Directory, LocationService, Record, SHARDS};
 use homes::Homes;
 use link::Link;
-use want::Want;
+use want::Subscription;
 
 /// The most records of a batch: some 60 kB.
 const BATCH_RECORDS: usize = 256;
@@ -80,7 +80,7 @@ pub struct Exchange {
 
 #[derive(Default)]
 struct Shard {
-    wants: BTreeMap<AccountId, Want>,
+    wants: BTreeMap<AccountId, Subscription>,
     /// The time of each record's last change, while that is recent.
     changed_at: BTreeMap<AccountId, Timestamp>,
 }
@@ -153,7 +153,9 @@ impl Exchange {
             .filter(|(node, link)| link.is_regional() && self.homes.includes(shard, **node));
         let wants = &mut self.shards[shard].wants;
         let is_new = !wants.contains_key(id);
-        let want = wants.entry(id.clone()).or_insert_with(|| Want::new(now));
+        let want = wants
+            .entry(id.clone())
+            .or_insert_with(|| Subscription::new(now));
         want.extend(duration, now);
         let mut expects_more = false;
         for (node, link) in homes {

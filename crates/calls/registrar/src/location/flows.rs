@@ -31,7 +31,11 @@ impl FlowIndex {
 
     /// Indexes the UDP flows that a record has at unreachable gateways.
     pub(super) fn watch_lost_flows(&mut self, account: &AccountId, record: &Record) {
-        for binding in record.bindings.iter().filter(|one| one.is_direct_udp()) {
+        for binding in record
+            .bindings
+            .iter()
+            .filter(|binding| binding.is_direct_udp())
+        {
             if let Some(phones) = self.by_lost_node.get_mut(&binding.node) {
                 phones
                     .entry(binding.flow.peer)
@@ -55,7 +59,7 @@ impl LocationService {
                 for binding in record
                     .bindings
                     .iter_mut()
-                    .filter(|one| one.flow.connection == connection)
+                    .filter(|binding| binding.flow.connection == connection)
                 {
                     binding.flow.connection = 0;
                     binding.is_removed |= binding.needs_connection();

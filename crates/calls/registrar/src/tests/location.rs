@@ -94,7 +94,7 @@ fn only_outbound_bindings_end_with_their_connection() {
         .presence()
         .bindings
         .iter()
-        .map(|one| (one.reg_id, one.flow.connection))
+        .map(|binding| (binding.reg_id, binding.flow.connection))
         .collect();
     assert_eq!(left, [(0, 0)]);
 }

@@ -15,7 +15,7 @@ use tandem_wire::admin::{
 use tandem_wire::livekit::Pagination;
 
 use self::options::{AccountOptions, generate_password};
-use crate::Fault;
+use crate::CliError;
 use crate::args::{Common, WriteArgs};
 use crate::client::{Client, Method, Received, field, methods, set_field};
 use crate::input::{Fields, to_list_update};
@@ -191,7 +191,7 @@ pub struct MessageArgs {
     old_urgent: Option<u32>,
 }
 
-pub(crate) fn run(command: &AccountCommand, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(command: &AccountCommand, out: &mut dyn Write) -> Result<(), CliError> {
     match command {
         AccountCommand::Create {
             user,
@@ -239,7 +239,7 @@ pub(crate) fn run(command: &AccountCommand, out: &mut dyn Write) -> Result<(), F
     }
 }
 
-fn create(mut fields: Fields, write: &WriteArgs, out: &mut dyn Write) -> Result<(), Fault> {
+fn create(mut fields: Fields, write: &WriteArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let generated = (!fields.contains_key("password")).then(|| generate_password(&mut fields));
     let request = json!({ "account": fields });
     save(
@@ -251,13 +251,13 @@ fn create(mut fields: Fields, write: &WriteArgs, out: &mut dyn Write) -> Result<
     )
 }
 
-fn update(args: &UpdateArgs, out: &mut dyn Write) -> Result<(), Fault> {
+fn update(args: &UpdateArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let mut fields = args
         .options
         .fields(args.user.as_deref(), &args.write.common.connection)?;
     let generated = args.new_password.then(|| generate_password(&mut fields));
     if fields.is_empty() {
-        return Err(Fault::Input("nothing to change: use options".to_owned()));
+        return Err(CliError::Input("nothing to change: use options".to_owned()));
     }
     fields.values_mut().for_each(to_list_update);
     let request = json!({ "sip_account_id": args.account, "update": fields });
@@ -277,7 +277,7 @@ fn save<Req>(
     generated: Option<String>,
     write: &WriteArgs,
     out: &mut dyn Write,
-) -> Result<(), Fault> {
+) -> Result<(), CliError> {
     let client = write.client()?;
     let mut account = client.call_with_json(method, request)?;
     // Responses hide the password, so the generated one is filled in here.
@@ -289,7 +289,7 @@ fn save<Req>(
     })
 }
 
-fn get(name: &str, view: &View, out: &mut dyn Write) -> Result<(), Fault> {
+fn get(name: &str, view: &View, out: &mut dyn Write) -> Result<(), CliError> {
     let client = view.client()?;
     let request = GetSipAccountRequest {
         sip_account_id: name.to_owned(),
@@ -301,7 +301,7 @@ fn get(name: &str, view: &View, out: &mut dyn Write) -> Result<(), Fault> {
     view.show_with(fetch, out, |_, account| describe(&client, account))
 }
 
-fn delete(names: &[String], write: &WriteArgs, out: &mut dyn Write) -> Result<(), Fault> {
+fn delete(names: &[String], write: &WriteArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let client = write.client()?;
     names.iter().try_for_each(|name| {
         let request = DeleteSipAccountRequest {
@@ -319,7 +319,7 @@ fn set_messages(
     counts: &MessageArgs,
     common: &Common,
     out: &mut dyn Write,
-) -> Result<(), Fault> {
+) -> Result<(), CliError> {
     let request = SetMessageWaitingRequest {
         sip_account_id: name.to_owned(),
         messages: Some(MessageCounts {
@@ -350,7 +350,7 @@ fn describe(client: &Client, account: &Received<SipAccountInfo>) -> String {
 fn accounts(
     view: &View,
     filter: &AccountFilter,
-) -> Result<Received<Vec<Received<SipAccountInfo>>>, Fault> {
+) -> Result<Received<Vec<Received<SipAccountInfo>>>, CliError> {
     let client = view.client()?;
     let mut request = ListSipAccountRequest {
         account_ids: filter.account_ids.clone(),
@@ -371,7 +371,7 @@ fn presence(
     view: &View,
     filter: &AccountFilter,
     state: &str,
-) -> Result<Received<Vec<Received<SipPresence>>>, Fault> {
+) -> Result<Received<Vec<Received<SipPresence>>>, CliError> {
     let client = view.client()?;
     let mut request = ListSipPresenceRequest {
         account_ids: filter.account_ids.clone(),

@@ -6,7 +6,7 @@ use clap::Args;
 use serde::Serialize;
 use tandem_model::IdSuffix;
 
-use crate::Fault;
+use crate::CliError;
 use crate::client::Connection;
 use crate::input::{Fields, from_options, list, map, pair};
 use crate::names::replace_outbound_target;
@@ -88,7 +88,7 @@ impl AccountOptions {
         &self,
         user: Option<&str>,
         connection: &Connection,
-    ) -> Result<Fields, Fault> {
+    ) -> Result<Fields, CliError> {
         let mut fields = from_options(self, "tandem.admin.v1.SIPAccountInfo")?;
         if let Some(field) = fields.get_mut("outbound_trunk_id") {
             replace_outbound_target(connection, field)?;

@@ -5,7 +5,7 @@ use std::io::Write;
 use clap::Args;
 use serde::Serialize;
 
-use crate::Fault;
+use crate::CliError;
 use crate::args::Common;
 use crate::client::{Client, methods};
 use crate::input::{Fields, from_file, from_options, json_object, map, pair, read, switch};
@@ -79,7 +79,7 @@ struct CallOptions {
     wait_until_answered: bool,
 }
 
-pub(super) fn run(args: &CreateArgs, out: &mut dyn Write) -> Result<(), Fault> {
+pub(super) fn run(args: &CreateArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let file = args
         .file
         .as_ref()

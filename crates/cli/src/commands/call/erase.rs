@@ -6,7 +6,7 @@ use clap::Args;
 use clap::builder::NonEmptyStringValueParser;
 use tandem_wire::admin::{EraseCallsRequest, EraseCallsResponse};
 
-use crate::Fault;
+use crate::CliError;
 use crate::args::Common;
 use crate::client::{Client, methods};
 use crate::gaps::Gaps;
@@ -27,7 +27,7 @@ pub struct EraseArgs {
     common: Common,
 }
 
-pub(super) fn run(args: &EraseArgs, out: &mut dyn Write) -> Result<(), Fault> {
+pub(super) fn run(args: &EraseArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let client = Client::new(&args.common.connection)?;
     let request = EraseCallsRequest {
         number: args.number.clone(),
@@ -39,7 +39,7 @@ pub(super) fn run(args: &EraseArgs, out: &mut dyn Write) -> Result<(), Fault> {
     let Some(causes) = gaps.causes() else {
         return shown;
     };
-    Err(Fault::new(
+    Err(CliError::new(
         format!("the erasure is incomplete: {causes}"),
         format!(
             "{}, then repeat `tandem call erase --number {}`",

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use tandem_wire::admin::{ListCallsRequest, ListCallsResponse};
 
 use super::csv_columns::COLUMNS;
-use crate::Fault;
+use crate::CliError;
 use crate::client::{Client, Connection, Received, field, methods};
 use crate::gaps::Gaps;
 use crate::output::rows::{RowFormat, RowWriter};
@@ -31,7 +31,7 @@ impl<'a> Pages<'a> {
         connection: &'a Connection,
         request: ListCallsRequest,
         limit: Option<NonZeroU32>,
-    ) -> Result<Self, Fault> {
+    ) -> Result<Self, CliError> {
         Ok(Self {
             connection,
             client: Client::new(connection)?,
@@ -42,7 +42,7 @@ impl<'a> Pages<'a> {
     }
 
     /// `None` after the last page.
-    fn read(&mut self) -> Result<Option<Received<ListCallsResponse>>, Fault> {
+    fn read(&mut self) -> Result<Option<Received<ListCallsResponse>>, CliError> {
         match self.remaining {
             Some(0) => return Ok(None),
             Some(remaining) => self.request.limit = self.request.limit.min(remaining),
@@ -72,7 +72,7 @@ pub(super) fn write(
     mut pages: Pages<'_>,
     format: RowFormat,
     out: &mut dyn Write,
-) -> Result<(), Fault> {
+) -> Result<(), CliError> {
     // Read before the titles are written, so that a refused search prints nothing.
     let mut next = pages.read()?;
     let mut writer = RowWriter::begin(format, COLUMNS, out)?;
@@ -85,13 +85,13 @@ pub(super) fn write(
         writer.flush()?;
         written += page.calls.len();
         gaps.add(Gaps::new(page.unreachable_nodes, &page.problems));
-        next = pages.read().map_err(|fault| broken_off(written, &fault))?;
+        next = pages.read().map_err(|error| broken_off(written, &error))?;
     }
     gaps.finish_export()
 }
 
-fn broken_off(written: usize, cause: &Fault) -> Fault {
-    Fault::new(
+fn broken_off(written: usize, cause: &CliError) -> CliError {
+    CliError::new(
         format!("the export is incomplete: it broke off after {written} calls: {cause}"),
         "remove the cause, then run the command again",
     )

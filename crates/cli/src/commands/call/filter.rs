@@ -4,7 +4,7 @@ use chrono::{DateTime, Utc};
 use clap::Args;
 use tandem_wire::admin::ListCallsRequest;
 
-use crate::Fault;
+use crate::CliError;
 use crate::age::{parse_time, to_timestamp};
 use crate::client::Connection;
 use crate::names::Named;
@@ -65,7 +65,7 @@ pub(super) struct Filter {
 
 impl Filter {
     /// Asks the node for the ids of the trunk and the rule, if they are given by name.
-    pub(super) fn to_wire(&self, connection: &Connection) -> Result<ListCallsRequest, Fault> {
+    pub(super) fn to_wire(&self, connection: &Connection) -> Result<ListCallsRequest, CliError> {
         let text = |option: &Option<String>| option.clone().unwrap_or_default();
         Ok(ListCallsRequest {
             since: self.since.map(to_timestamp),

@@ -12,7 +12,7 @@ use tandem_wire::admin::{Call, ListCallsRequest, ListCallsResponse};
 
 use super::export::{self, Pages};
 use super::filter::Filter;
-use crate::Fault;
+use crate::CliError;
 use crate::age::{from_timestamp, now, span, to_timestamp};
 use crate::client::{Received, field, methods, set_field};
 use crate::gaps::warn_of_problems;
@@ -79,11 +79,11 @@ pub struct ListArgs {
     view: View,
 }
 
-pub(super) fn run(args: &ListArgs, out: &mut dyn Write) -> Result<(), Fault> {
+pub(super) fn run(args: &ListArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let view = &args.view;
     let row_format = view.row_format()?;
     if args.follow && row_format == Some(RowFormat::Csv) {
-        return Err(Fault::new(
+        return Err(CliError::new(
             "--follow has no --output csv, because it prints a call several times",
             "leave out --follow, or write -o jsonl",
         ));
@@ -126,7 +126,7 @@ pub(super) fn run(args: &ListArgs, out: &mut dyn Write) -> Result<(), Fault> {
 fn all_pages(
     view: &View,
     request: &ListCallsRequest,
-) -> Result<Received<ListCallsResponse>, Fault> {
+) -> Result<Received<ListCallsResponse>, CliError> {
     let client = view.client()?;
     let mut request = request.clone();
     // The result keeps the time of the first page, so that `follow` misses no call that changes between two pages.
@@ -157,7 +157,7 @@ fn follow(
     mut page: Received<ListCallsResponse>,
     mut request: ListCallsRequest,
     out: &mut dyn Write,
-) -> Result<(), Fault> {
+) -> Result<(), CliError> {
     let output = &view.common.output;
     let mut table = Table::new(output.format(), COLUMNS, WIDE).with_widths(USUAL_WIDTHS);
     let key = |call: &Call| (call.call_id.clone(), call.state.clone());

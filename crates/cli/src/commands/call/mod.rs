@@ -20,7 +20,7 @@ use tandem_model::{Hold, WaitPolicy};
 use tandem_wire::admin::{GetCallRequest, HangUpCallRequest};
 use tandem_wire::livekit::UpdateParticipantRequest;
 
-use crate::Fault;
+use crate::CliError;
 use crate::args::Common;
 use crate::client::{Client, methods};
 use crate::input::from_options;
@@ -104,7 +104,7 @@ pub struct TransferArgs {
     common: Common,
 }
 
-pub(crate) fn run(command: &CallCommand, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(command: &CallCommand, out: &mut dyn Write) -> Result<(), CliError> {
     match command {
         CallCommand::List(args) => list::run(args, out),
         CallCommand::Show { id, view } => {
@@ -126,7 +126,7 @@ pub(crate) fn run(command: &CallCommand, out: &mut dyn Write) -> Result<(), Faul
     }
 }
 
-fn transfer(args: &TransferArgs, out: &mut dyn Write) -> Result<(), Fault> {
+fn transfer(args: &TransferArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let client = Client::for_room(&args.common.connection, &args.room)?;
     // Checked against the schema, which converts a timeout such as 1m, and names the field of a wrong one.
     let options = json!({
@@ -146,14 +146,14 @@ fn set_hold(
     music: Option<&str>,
     common: &Common,
     out: &mut dyn Write,
-) -> Result<(), Fault> {
+) -> Result<(), CliError> {
     let request = GetCallRequest {
         call_id: id.to_owned(),
     };
     let call = Client::new(&common.connection)?.call(&methods::GET_CALL, &request)?;
     // The room may have another call with the same identity by now.
     if call.state == "ended" || call.room_name.is_empty() {
-        return Err(Fault::Input(format!(
+        return Err(CliError::Input(format!(
             "the call {id} is in no room: see tandem call list --state live"
         )));
     }
@@ -180,7 +180,7 @@ fn set_hold(
     })
 }
 
-fn hang_up(ids: &[String], common: &Common, out: &mut dyn Write) -> Result<(), Fault> {
+fn hang_up(ids: &[String], common: &Common, out: &mut dyn Write) -> Result<(), CliError> {
     let client = Client::new(&common.connection)?;
     ids.iter().try_for_each(|id| {
         let request = HangUpCallRequest {

@@ -9,7 +9,7 @@ use clap::Args;
 use serde_json::Value;
 use tandem_wire::admin::{Call, CallEvent, CallGap, WatchCallsResponse};
 
-use crate::Fault;
+use crate::CliError;
 use crate::args::Common;
 use crate::client::{Client, ClientError, Received};
 use crate::output::table::{Cell, Column, Table};
@@ -67,10 +67,10 @@ struct Printer<'a> {
     /// The beginning of an event whose end has not arrived.
     partial: Vec<u8>,
     /// The cause of a failed write, which `io::Error` cannot carry.
-    fault: Option<Fault>,
+    error: Option<CliError>,
 }
 
-pub(super) fn run(args: &WatchArgs, out: &mut dyn Write) -> Result<(), Fault> {
+pub(super) fn run(args: &WatchArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let Common { connection, output } = &args.common;
     let mut printer = Printer::new(output, out, args.resume.clone().unwrap_or_default());
     let mut has_warned = false;
@@ -86,7 +86,7 @@ pub(super) fn run(args: &WatchArgs, out: &mut dyn Write) -> Result<(), Fault> {
                     Style::Warn.report("warning", format!("{error}; trying again"));
                 }
             }
-            Err(error) => return Err(printer.fault.unwrap_or_else(|| error.into())),
+            Err(error) => return Err(printer.error.unwrap_or_else(|| error.into())),
         }
         sleep(RETRY_PAUSE);
     }
@@ -101,11 +101,11 @@ impl<'a> Printer<'a> {
             resume_token,
             has_printed: false,
             partial: Vec::new(),
-            fault: None,
+            error: None,
         }
     }
 
-    fn print_event(&mut self, event: &[u8]) -> Result<(), Fault> {
+    fn print_event(&mut self, event: &[u8]) -> Result<(), CliError> {
         let event = String::from_utf8_lossy(event);
         let field = |name: &str| event.lines().find_map(|line| line.strip_prefix(name));
         // The only named event announces the end of the stream, after which the command resumes anyway.
@@ -116,7 +116,7 @@ impl<'a> Printer<'a> {
         self.print(&Received::decode(json)?)
     }
 
-    fn print(&mut self, response: &Received<WatchCallsResponse>) -> Result<(), Fault> {
+    fn print(&mut self, response: &Received<WatchCallsResponse>) -> Result<(), CliError> {
         self.resume_token.clone_from(&response.resume_token);
         let is_heartbeat = response.events.is_empty() && response.gaps.is_empty();
         // The first response is printed in any case: it shows that the stream has begun.
@@ -138,8 +138,8 @@ impl Write for Printer<'_> {
         self.partial.extend_from_slice(chunk);
         while let Some(end) = self.partial.windows(2).position(|pair| pair == b"\n\n") {
             let event: Vec<_> = self.partial.drain(..end + 2).collect();
-            if let Err(fault) = self.print_event(&event) {
-                self.fault = Some(fault);
+            if let Err(error) = self.print_event(&event) {
+                self.error = Some(error);
                 return Err(io::ErrorKind::Other.into());
             }
         }

@@ -7,7 +7,7 @@ use clap::Subcommand;
 use serde_json::json;
 use tandem_wire::admin::{ClusterStatusRequest, ClusterStatusResponse, RotateAuthorityRequest};
 
-use crate::Fault;
+use crate::CliError;
 use crate::args::Common;
 use crate::client::{Client, Connection, Received, methods};
 use crate::output::show;
@@ -26,7 +26,7 @@ pub enum AuthorityCommand {
     Rotate(Common),
 }
 
-pub(super) fn run(command: &AuthorityCommand, out: &mut dyn Write) -> Result<(), Fault> {
+pub(super) fn run(command: &AuthorityCommand, out: &mut dyn Write) -> Result<(), CliError> {
     let AuthorityCommand::Rotate(common) = command;
     let status = Progress::during("replacing the authority", || rotate(&common.connection))?;
     let behind = status.members.iter().filter(|member| {
@@ -50,7 +50,7 @@ pub(super) fn run(command: &AuthorityCommand, out: &mut dyn Write) -> Result<(),
 }
 
 /// Begins a rotation or joins the one that is under way, and returns the status at its end.
-fn rotate(cluster: &Connection) -> Result<Received<ClusterStatusResponse>, Fault> {
+fn rotate(cluster: &Connection) -> Result<Received<ClusterStatusResponse>, CliError> {
     let before = status_of(cluster)?;
     Client::new(cluster)?.call(&methods::ROTATE_AUTHORITY, &RotateAuthorityRequest {})?;
     let deadline = Instant::now() + ROTATION_TIMEOUT;
@@ -72,12 +72,12 @@ fn rotate(cluster: &Connection) -> Result<Received<ClusterStatusResponse>, Fault
 }
 
 /// Each request has a new client, because a token may expire meanwhile.
-fn status_of(node: &Connection) -> Result<Received<ClusterStatusResponse>, Fault> {
+fn status_of(node: &Connection) -> Result<Received<ClusterStatusResponse>, CliError> {
     Ok(Client::new(node)?.call(&methods::CLUSTER_STATUS, &ClusterStatusRequest {})?)
 }
 
-fn unfinished(status: &ClusterStatusResponse) -> Fault {
-    Fault::Input(format!(
+fn unfinished(status: &ClusterStatusResponse) -> CliError {
+    CliError::Input(format!(
         "the rotation is still {} after {} s, and goes on by itself: it needs a majority of the voters, and every \
          member that answers; see `tandem cluster status`",
         status.authority_rotation,

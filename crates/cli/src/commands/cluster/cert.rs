@@ -12,7 +12,7 @@ use rcgen::{
 };
 use serde_json::json;
 
-use crate::Fault;
+use crate::CliError;
 use crate::output::table::record;
 use crate::output::{Output, show};
 
@@ -52,7 +52,7 @@ pub enum CertCommand {
     },
 }
 
-pub(super) fn run(command: &CertCommand, out: &mut dyn Write) -> Result<(), Fault> {
+pub(super) fn run(command: &CertCommand, out: &mut dyn Write) -> Result<(), CliError> {
     let (CertCommand::Ca { dir, output } | CertCommand::Node { dir, output, .. }) = command;
     let (name, cert, key) = match command {
         CertCommand::Ca { .. } => {
@@ -83,17 +83,17 @@ fn authority() -> CertificateParams {
 }
 
 /// Creates a node's certificate and key, signed by the authority in `dir`.
-fn node(dir: &Path, name: &str, hosts: &[String]) -> Result<(String, String), Fault> {
+fn node(dir: &Path, name: &str, hosts: &[String]) -> Result<(String, String), CliError> {
     if name == CA {
         let text =
             format!("{name:?} is reserved for the authority: choose another name for the node");
-        return Err(Fault::Input(text));
+        return Err(CliError::Input(text));
     }
     let file = dir.join(format!("{CA}.key"));
     let pem = std::fs::read_to_string(&file).map_err(|error| {
         let file = file.display();
         let dir = dir.display();
-        Fault::Input(format!(
+        CliError::Input(format!(
             "{file}: {error}: create the authority first, with `tandem cluster cert ca --dir {dir}`"
         ))
     })?;
@@ -102,11 +102,11 @@ fn node(dir: &Path, name: &str, hosts: &[String]) -> Result<(String, String), Fa
             "{}: {error}: the file must contain a private key in PEM",
             file.display()
         );
-        Fault::Input(text)
+        CliError::Input(text)
     })?;
     let names = std::iter::once(NODE_NAME.to_owned()).chain(hosts.iter().cloned());
     let mut params = CertificateParams::new(names.collect::<Vec<_>>()).map_err(|error| {
-        Fault::Input(format!(
+        CliError::Input(format!(
             "--host: {error}: write host names and IP addresses"
         ))
     })?;
@@ -127,14 +127,14 @@ fn node(dir: &Path, name: &str, hosts: &[String]) -> Result<(String, String), Fa
 }
 
 /// Writes a new file; an existing one is an error.
-fn write_new(path: &Path, text: &str, mode: u32) -> Result<PathBuf, Fault> {
+fn write_new(path: &Path, text: &str, mode: u32) -> Result<PathBuf, CliError> {
     let write_fault = |error: io::Error| {
         let remedy = if error.kind() == io::ErrorKind::AlreadyExists {
             "move the file away first; nodes may still use it"
         } else {
             "set --dir to an existing directory in which you may create files"
         };
-        Fault::Input(format!("{}: {error}: {remedy}", path.display()))
+        CliError::Input(format!("{}: {error}: {remedy}", path.display()))
     };
     let mut options = OpenOptions::new();
     options.write(true).create_new(true).mode(mode);
@@ -147,6 +147,6 @@ fn write_new(path: &Path, text: &str, mode: u32) -> Result<PathBuf, Fault> {
     clippy::needless_pass_by_value,
     reason = "`map_err` passes the error by value"
 )]
-fn creation_fault(error: rcgen::Error) -> Fault {
-    Fault::Input(format!("the certificate could not be created: {error}"))
+fn creation_fault(error: rcgen::Error) -> CliError {
+    CliError::Input(format!("the certificate could not be created: {error}"))
 }

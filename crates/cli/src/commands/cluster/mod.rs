@@ -19,7 +19,7 @@ use tandem_wire::admin::{
 use self::authority::AuthorityCommand;
 use self::cert::CertCommand;
 use self::token::JoinTokenCommand;
-use crate::Fault;
+use crate::CliError;
 use crate::age::span;
 use crate::args::Common;
 use crate::client::{Client, ClientError, Connection, Method, Received, field, methods};
@@ -198,7 +198,7 @@ struct Force {
     force: bool,
 }
 
-pub(crate) fn run(command: ClusterCommand, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(command: ClusterCommand, out: &mut dyn Write) -> Result<(), CliError> {
     match command {
         ClusterCommand::Cert(command) => cert::run(&command, out),
         ClusterCommand::Authority(command) => authority::run(&command, out),
@@ -278,7 +278,7 @@ fn change_member<Req: Serialize>(
     request: &Req,
     done: &str,
     out: &mut dyn Write,
-) -> Result<(), Fault> {
+) -> Result<(), CliError> {
     let status = Progress::during("changing the cluster", || {
         Client::new(&args.common.connection)?.call(method, request)
     })?;
@@ -287,7 +287,7 @@ fn change_member<Req: Serialize>(
     })
 }
 
-fn drain(args: &DrainArgs, out: &mut dyn Write) -> Result<(), Fault> {
+fn drain(args: &DrainArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let node = &args.node;
     let request = DrainRequest {
         hand_over: args.hand_over,
@@ -305,7 +305,7 @@ fn drain(args: &DrainArgs, out: &mut dyn Write) -> Result<(), Fault> {
     })
 }
 
-fn undrain(node: &NodeArgs, out: &mut dyn Write) -> Result<(), Fault> {
+fn undrain(node: &NodeArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let request = drain_request(node);
     let status = Client::new(&node.common.connection)?.call(&methods::UNDRAIN, &request)?;
     let id = node.id.unwrap_or(status.node_id);
@@ -323,7 +323,7 @@ fn drain_request(node: &NodeArgs) -> DrainRequest {
 }
 
 /// Adds a running node that belongs to no cluster yet. With the voter role, it becomes a voter once it has the log.
-fn join(args: &JoinArgs, out: &mut dyn Write) -> Result<(), Fault> {
+fn join(args: &JoinArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let cluster = &args.common.connection;
     let status = status_of(&cluster.at(&args.node))?;
     let newcomer = field!(status.own).or_default();
@@ -345,14 +345,14 @@ fn join(args: &JoinArgs, out: &mut dyn Write) -> Result<(), Fault> {
 }
 
 /// Waits until a member lags at most [`CAUGHT_UP`] entries behind the leader, and has reported its release.
-fn wait_until_caught_up(cluster: &Connection, id: u64) -> Result<(), Fault> {
+fn wait_until_caught_up(cluster: &Connection, id: u64) -> Result<(), CliError> {
     let deadline = Instant::now() + CATCH_UP;
     loop {
         let status = status_of(cluster)?;
         let member = status.members.iter().find(|member| member.node_id == id);
         // Such a member needs the operator, so waiting longer would not help.
         if let Some(finding) = member.and_then(finding) {
-            return Err(Fault::Input(finding.trim_end().to_owned()));
+            return Err(CliError::Input(finding.trim_end().to_owned()));
         }
         // Until its first heartbeat a member counts as an old release, and the leader refuses changes with newer fields.
         let has_reported = member.is_some_and(|member| member.load.is_some());
@@ -366,13 +366,13 @@ fn wait_until_caught_up(cluster: &Connection, id: u64) -> Result<(), Fault> {
                  `tandem cluster promote {id}`",
                 CATCH_UP.as_secs()
             );
-            return Err(Fault::Input(text));
+            return Err(CliError::Input(text));
         }
         std::thread::sleep(CATCH_UP_POLL);
     }
 }
 
-fn repair(args: &RepairArgs, out: &mut dyn Write) -> Result<(), Fault> {
+fn repair(args: &RepairArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let request = ClusterRepairRequest { keep: args.keep };
     let ordered = Client::new(&args.common.connection)?.call(&methods::CLUSTER_REPAIR, &request)?;
     let mut text = format!("the journal of node {} is kept\n", args.keep);
@@ -393,7 +393,7 @@ fn repair(args: &RepairArgs, out: &mut dyn Write) -> Result<(), Fault> {
 }
 
 /// Removes the connected node from its cluster.
-fn leave(args: &LeaveArgs, out: &mut dyn Write) -> Result<(), Fault> {
+fn leave(args: &LeaveArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let common = &args.common;
     let id = status_of(&common.connection)?.node_id;
     let status = Client::new(&common.connection)?.call(

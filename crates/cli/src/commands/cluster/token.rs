@@ -9,7 +9,7 @@ use tandem_wire::admin::{
 };
 use tandem_wire::well_known;
 
-use crate::Fault;
+use crate::CliError;
 use crate::age::parse_duration;
 use crate::args::WriteArgs;
 use crate::client::methods;
@@ -66,7 +66,7 @@ pub struct CreateArgs {
     write: WriteArgs,
 }
 
-pub(super) fn run(command: &JoinTokenCommand, out: &mut dyn Write) -> Result<(), Fault> {
+pub(super) fn run(command: &JoinTokenCommand, out: &mut dyn Write) -> Result<(), CliError> {
     match command {
         JoinTokenCommand::Create(args) => create(args, out),
         JoinTokenCommand::List(view) => view.show(
@@ -80,7 +80,7 @@ pub(super) fn run(command: &JoinTokenCommand, out: &mut dyn Write) -> Result<(),
 }
 
 /// Prints only the token, so that a shell can put it into a variable or a file.
-fn create(args: &CreateArgs, out: &mut dyn Write) -> Result<(), Fault> {
+fn create(args: &CreateArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let request = CreateJoinTokenRequest {
         role: args.role.clone(),
         ttl: Some(well_known::Duration {
@@ -99,7 +99,7 @@ fn create(args: &CreateArgs, out: &mut dyn Write) -> Result<(), Fault> {
     })
 }
 
-fn revoke(id: &str, write: &WriteArgs, out: &mut dyn Write) -> Result<(), Fault> {
+fn revoke(id: &str, write: &WriteArgs, out: &mut dyn Write) -> Result<(), CliError> {
     // A whole token has its id between two dots, and its secret is not sent.
     let id = id.split('.').nth(1).unwrap_or(id).to_owned();
     let request = RevokeJoinTokenRequest { id };

@@ -8,7 +8,7 @@ use tandem_wire::admin::DiffRequest;
 
 use super::selector::{Selection, Selector};
 use super::{pages, parse_point};
-use crate::Fault;
+use crate::CliError;
 use crate::args::Common;
 use crate::output::{plan, show};
 
@@ -27,7 +27,7 @@ pub struct DiffArgs {
     common: Common,
 }
 
-pub(crate) fn run(args: &DiffArgs, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(args: &DiffArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let Common { connection, output } = &args.common;
     let Selection { kind, id } = args.selector.resolve(connection)?;
     let request = DiffRequest {
@@ -56,6 +56,6 @@ pub(crate) fn run(args: &DiffArgs, out: &mut dyn Write) -> Result<(), Fault> {
     }
     match count {
         0 => Ok(()),
-        _ => Err(Fault::Difference),
+        _ => Err(CliError::Difference),
     }
 }

@@ -10,7 +10,7 @@ use tandem_wire::admin::{HistoryEntry, ListHistoryRequest, ObjectChange};
 
 use super::selector::{Selection, Selector};
 use super::{pages, parse_point};
-use crate::Fault;
+use crate::CliError;
 use crate::args::Common;
 use crate::client::{Client, ClientError, methods};
 use crate::output::show_item;
@@ -75,7 +75,7 @@ struct Feed<'a> {
     out: &'a mut dyn Write,
 }
 
-pub(crate) fn watch(args: EventsArgs, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn watch(args: EventsArgs, out: &mut dyn Write) -> Result<(), CliError> {
     run(
         &EventsArgs {
             follow: true,
@@ -85,7 +85,7 @@ pub(crate) fn watch(args: EventsArgs, out: &mut dyn Write) -> Result<(), Fault> 
     )
 }
 
-pub(crate) fn run(args: &EventsArgs, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(args: &EventsArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let Selection { kind, id } = args.selector.resolve(&args.common.connection)?;
     let mut feed = Feed {
         common: &args.common,
@@ -109,13 +109,13 @@ pub(crate) fn run(args: &EventsArgs, out: &mut dyn Write) -> Result<(), Fault> {
 }
 
 impl Feed<'_> {
-    fn before_recent(&self) -> Result<u64, Fault> {
+    fn before_recent(&self) -> Result<u64, CliError> {
         let recent = pages::all(&self.common.connection, self.selection.clone(), RECENT)?;
         let oldest = recent.entries.last().map_or(0, |entry| entry.revision);
         Ok(oldest.saturating_sub(1))
     }
 
-    fn print_after(&mut self, point: &str) -> Result<(), Fault> {
+    fn print_after(&mut self, point: &str) -> Result<(), CliError> {
         let Common { connection, output } = self.common;
         let request = ListHistoryRequest {
             after: point.to_owned(),
@@ -146,23 +146,23 @@ impl Feed<'_> {
         Ok(())
     }
 
-    fn follow(&mut self) -> Result<(), Fault> {
+    fn follow(&mut self) -> Result<(), CliError> {
         let mut failures = 0;
         loop {
             let seen = self.seen.to_string();
             match self.wait().and_then(|()| self.print_after(&seen)) {
                 Ok(()) => failures = 0,
                 // The wait has expired without a new revision, which is not a failure.
-                Err(Fault::Client(ClientError::Refused { meta, .. }))
+                Err(CliError::Client(ClientError::Refused { meta, .. }))
                     if meta.contains_key("wait_revision") =>
                 {
                     failures = 0
                 }
-                Err(Fault::Client(error)) if is_temporary(&error) => {
+                Err(CliError::Client(error)) if is_temporary(&error) => {
                     failures += 1;
                     if failures > MAX_RETRIES {
                         let remedy = format!("continue with --from {} at any node", self.seen + 1);
-                        return Err(Fault::new(error.to_string(), remedy));
+                        return Err(CliError::new(error.to_string(), remedy));
                     }
                     if failures == 1 {
                         Style::Warn.report("reconnecting", error.to_string());
@@ -175,7 +175,7 @@ impl Feed<'_> {
     }
 
     /// Waits for the next revision. After some seconds without one, the node refuses with `wait_revision`.
-    fn wait(&self) -> Result<(), Fault> {
+    fn wait(&self) -> Result<(), CliError> {
         // Only the wait matters, so the request asks for no revisions.
         let request = ListHistoryRequest {
             until: "0".to_owned(),

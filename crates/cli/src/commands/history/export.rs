@@ -9,7 +9,7 @@ use tandem_wire::admin::ListHistoryRequest;
 
 use super::chain::{Chain, ChainError};
 use super::pages;
-use crate::Fault;
+use crate::CliError;
 use crate::args::Common;
 use crate::client::Connection;
 use crate::output::{Output, show};
@@ -39,7 +39,7 @@ pub(super) enum ExportCommand {
     },
 }
 
-pub(super) fn run(command: &ExportCommand, out: &mut dyn Write) -> Result<(), Fault> {
+pub(super) fn run(command: &ExportCommand, out: &mut dyn Write) -> Result<(), CliError> {
     match command {
         ExportCommand::Export { file, common } if file.as_os_str() == "-" => {
             // Standard output carries the chain itself, so its head goes to standard error.
@@ -59,7 +59,7 @@ pub(super) fn run(command: &ExportCommand, out: &mut dyn Write) -> Result<(), Fa
     }
 }
 
-fn export(connection: &Connection, out: &mut dyn Write) -> Result<Chain, Fault> {
+fn export(connection: &Connection, out: &mut dyn Write) -> Result<Chain, CliError> {
     let mut out = BufWriter::new(out);
     let mut chain = Chain::begin(&mut out)?;
     let request = ListHistoryRequest {
@@ -78,10 +78,10 @@ fn export(connection: &Connection, out: &mut dyn Write) -> Result<Chain, Fault> 
 }
 
 /// Replaces the file only with a complete export. Only its owner may read it, because it has phone numbers.
-fn export_to(connection: &Connection, path: &Path) -> Result<Chain, Fault> {
+fn export_to(connection: &Connection, path: &Path) -> Result<Chain, CliError> {
     let partial = path.with_added_extension("partial");
     let unwritable = |error: io::Error| {
-        Fault::new(
+        CliError::new(
             format!("cannot write {}: {error}", path.display()),
             "choose a file in a folder that you may write to",
         )
@@ -104,7 +104,7 @@ fn verify(
     known: Option<&str>,
     output: &Output,
     out: &mut dyn Write,
-) -> Result<(), Fault> {
+) -> Result<(), CliError> {
     // A known head may be that of an earlier export, so it is compared with the hash of every revision.
     let mut confirmed = None;
     let visit = |chain: &Chain| {
@@ -128,10 +128,10 @@ fn verify(
         } else {
             distrust
         };
-        Fault::new(format!("{name}: {error}"), remedy)
+        CliError::new(format!("{name}: {error}"), remedy)
     })?;
     if let (Some(known), None) = (known, confirmed) {
-        return Err(Fault::new(
+        return Err(CliError::new(
             format!("{name}: no revision has the hash {known}"),
             distrust,
         ));

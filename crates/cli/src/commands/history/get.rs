@@ -14,7 +14,7 @@ use crate::client::{Connection, Received, field};
 use crate::output::show;
 use crate::output::table::{Cell, Column, Table, record};
 use crate::progress::Progress;
-use crate::{Fault, files};
+use crate::{CliError, files};
 
 /// The rows are objects in the form of the files, where all kinds have the same names for their common fields.
 const COLUMNS: &[Column<Value>] = &[
@@ -47,7 +47,7 @@ pub struct GetArgs {
     common: Common,
 }
 
-pub(crate) fn run(args: &GetArgs, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(args: &GetArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let Common { connection, output } = &args.common;
     let Selection { kind, id } = args.selector.resolve(connection)?;
     let request = GetObjectsRequest {
@@ -87,8 +87,8 @@ pub(crate) fn object_at(
     kind: &str,
     id: &str,
     at: &str,
-) -> Result<Value, Fault> {
-    let at = parse_point(at).map_err(|remedy| Fault::new(format!("--at is {at:?}"), remedy))?;
+) -> Result<Value, CliError> {
+    let at = parse_point(at).map_err(|remedy| CliError::new(format!("--at is {at:?}"), remedy))?;
     let request = GetObjectsRequest {
         kind: kind.to_owned(),
         id: id.to_owned(),
@@ -103,11 +103,11 @@ pub(crate) fn object_at(
 fn existing(
     connection: &Connection,
     request: GetObjectsRequest,
-) -> Result<Received<GetObjectsResponse>, Fault> {
+) -> Result<Received<GetObjectsResponse>, CliError> {
     let id = request.id.clone();
     let response = pages::all(connection, request, 0)?;
     if response.objects.is_empty() {
-        return Err(Fault::new(
+        return Err(CliError::new(
             format!("{id} does not exist at revision {}", response.revision),
             format!("see `tandem history {id}` for its revisions, and choose one with --at"),
         ));

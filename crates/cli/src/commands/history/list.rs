@@ -9,7 +9,7 @@ use tandem_wire::admin::{HistoryEntry, ListHistoryRequest};
 use super::export::{self, ExportCommand};
 use super::selector::{Selection, Selector};
 use super::{pages, parse_point};
-use crate::Fault;
+use crate::CliError;
 use crate::age::age;
 use crate::args::Common;
 use crate::output::table::plain;
@@ -40,7 +40,7 @@ pub struct HistoryArgs {
     common: Common,
 }
 
-pub(crate) fn run(args: &HistoryArgs, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(args: &HistoryArgs, out: &mut dyn Write) -> Result<(), CliError> {
     if let Some(command) = &args.command {
         return export::run(command, out);
     }
@@ -69,7 +69,7 @@ pub(crate) fn run(args: &HistoryArgs, out: &mut dyn Write) -> Result<(), Fault> 
     Ok(())
 }
 
-fn write_entry(entry: &HistoryEntry, out: &mut dyn Write) -> Result<(), Fault> {
+fn write_entry(entry: &HistoryEntry, out: &mut dyn Write) -> Result<(), CliError> {
     let revision = entry.revision;
     let time = plain(&entry.recorded_at);
     let title = Style::Bold.paint(format!("Revision {revision}"));

@@ -7,7 +7,7 @@ use tandem_wire::admin::{
     ListHistoryRequest, ListHistoryResponse, Object, ObjectChange,
 };
 
-use crate::Fault;
+use crate::CliError;
 use crate::client::{Client, Connection, Method, Received, field, methods, set_field};
 
 /// The first page is small, so that its rows appear at once.
@@ -37,8 +37,8 @@ pub(super) fn each<R: Paged>(
     connection: &Connection,
     mut request: R,
     limit: usize,
-    mut visit: impl FnMut(Received<Vec<R::Item>>) -> Result<(), Fault>,
-) -> Result<Received<R::Page>, Fault> {
+    mut visit: impl FnMut(Received<Vec<R::Item>>) -> Result<(), CliError>,
+) -> Result<Received<R::Page>, CliError> {
     let mut left = if limit == 0 { usize::MAX } else { limit };
     let mut page_size = FIRST_PAGE;
     loop {
@@ -60,7 +60,7 @@ pub(super) fn all<R: Paged>(
     connection: &Connection,
     request: R,
     limit: usize,
-) -> Result<Received<R::Page>, Fault> {
+) -> Result<Received<R::Page>, CliError> {
     let mut all = Vec::new();
     let mut last = each(connection, request, limit, |items| {
         all.extend(items.into_items());

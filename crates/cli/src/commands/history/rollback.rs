@@ -7,7 +7,7 @@ use tandem_wire::admin::RollbackRequest;
 
 use super::parse_point;
 use super::selector::{Selection, Selector};
-use crate::Fault;
+use crate::CliError;
 use crate::args::Common;
 use crate::client::{Client, methods};
 use crate::output::{plan, show};
@@ -40,7 +40,7 @@ pub struct RollbackArgs {
     common: Common,
 }
 
-pub(crate) fn run(args: &RollbackArgs, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(args: &RollbackArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let Selection { kind, id } = args.selector.resolve(&args.common.connection)?;
     let request = RollbackRequest {
         kind,
@@ -53,7 +53,7 @@ pub(crate) fn run(args: &RollbackArgs, out: &mut dyn Write) -> Result<(), Fault>
     };
     if args.to.is_none() && args.undo.is_none() && request.id.is_empty() {
         let remedy = "add --to REVISION, --undo REVISION or the id of an object; `tandem history` lists them";
-        return Err(Fault::new("the rollback has no target", remedy));
+        return Err(CliError::new("the rollback has no target", remedy));
     }
     let mut client = Client::new(&args.common.connection)?;
     if let Some(expected) = args.expect {
@@ -82,7 +82,7 @@ pub(crate) fn run(args: &RollbackArgs, out: &mut dyn Write) -> Result<(), Fault>
         format!("{changes}{outcome}\n")
     })?;
     if is_pending {
-        Err(Fault::Difference)
+        Err(CliError::Difference)
     } else {
         Ok(())
     }

@@ -3,7 +3,7 @@
 use clap::Args;
 use tandem_wire::admin::ListHistoryRequest;
 
-use crate::Fault;
+use crate::CliError;
 use crate::client::{Client, ClientError, Connection, methods};
 use crate::names::Named;
 
@@ -37,10 +37,10 @@ pub(super) struct Selection {
 
 impl Selector {
     /// Tells a kind from an id, as the first argument may be either.
-    pub(super) fn resolve(&self, connection: &Connection) -> Result<Selection, Fault> {
+    pub(super) fn resolve(&self, connection: &Connection) -> Result<Selection, CliError> {
         // An unset variable in a script must not turn the rollback of one object into that of all.
         if self.kind.iter().chain(&self.id).any(String::is_empty) {
-            return Err(Fault::new(
+            return Err(CliError::new(
                 "the id is empty",
                 "name an object, or omit the argument",
             ));
@@ -55,7 +55,7 @@ impl Selector {
             (None, None) => ("", word),
             (None, Some(_)) => {
                 let remedy = format!("write one of {}", KINDS.map(|(word, _)| word).join(", "));
-                return Err(Fault::new(
+                return Err(CliError::new(
                     format!("{word:?} is not a kind of object"),
                     remedy,
                 ));
@@ -69,7 +69,7 @@ impl Selector {
 }
 
 /// Returns `text` if an object of this kind has ever had it as its id, and otherwise the id of the one with that name.
-fn identify(connection: &Connection, kind: &str, text: &str) -> Result<String, Fault> {
+fn identify(connection: &Connection, kind: &str, text: &str) -> Result<String, CliError> {
     let named = match kind {
         "trunk" => Named::TRUNK,
         "inbound_trunk" => Named::INBOUND_TRUNK,
@@ -87,7 +87,7 @@ fn identify(connection: &Connection, kind: &str, text: &str) -> Result<String, F
 }
 
 /// Like [`identify`], among trunks, route sets, rules and accounts.
-fn identify_any(connection: &Connection, text: &str) -> Result<String, Fault> {
+fn identify_any(connection: &Connection, text: &str) -> Result<String, CliError> {
     let kinds = [Named::TRUNK, Named::RULE, Named::ACCOUNT];
     if text.is_empty()
         || kinds.iter().any(|named| named.is_id(text))
@@ -103,7 +103,7 @@ fn identify_any(connection: &Connection, text: &str) -> Result<String, Fault> {
     ids.retain(|id| id != text);
     if ids.len() > 1 {
         let cause = format!("objects of several kinds have the name {text:?}");
-        return Err(Fault::new(
+        return Err(CliError::new(
             cause,
             "write trunk, route-set, rule or account before the name",
         ));
@@ -111,7 +111,7 @@ fn identify_any(connection: &Connection, text: &str) -> Result<String, Fault> {
     Ok(ids.pop().unwrap_or_else(|| text.to_owned()))
 }
 
-fn has_been_id(connection: &Connection, kind: &str, text: &str) -> Result<bool, Fault> {
+fn has_been_id(connection: &Connection, kind: &str, text: &str) -> Result<bool, CliError> {
     // The id of a deleted object comes first, or its rollback would change a live object with that name.
     let request = ListHistoryRequest {
         kind: kind.to_owned(),

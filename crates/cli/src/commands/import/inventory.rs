@@ -108,7 +108,10 @@ impl Inventory {
             if problems.is_empty() {
                 return;
             }
-            let problems: HashMap<_, _> = problems.iter().map(|one| (one.index, one)).collect();
+            let problems: HashMap<_, _> = problems
+                .iter()
+                .map(|problem| (problem.index, problem))
+                .collect();
             for (index, object) in (0..).zip(mem::take(&mut self.objects)) {
                 let Some(problem) = problems.get(&index) else {
                     self.objects.push(object);

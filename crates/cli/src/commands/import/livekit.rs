@@ -11,9 +11,9 @@ use super::inventory::{Inventory, is_set};
 use super::{MAX_PAGES, request_failed, unreadable};
 use crate::client::Client;
 use crate::input::pointer::snake;
-use crate::{Fault, files};
+use crate::{CliError, files};
 
-pub(super) fn read(client: &Client) -> Result<Inventory, Fault> {
+pub(super) fn read(client: &Client) -> Result<Inventory, CliError> {
     let mut inventory = Inventory::default();
     let inbound = list(client, "ListSIPInboundTrunk", "sip_trunk_id")?;
     for trunk in inbound.values() {
@@ -45,7 +45,11 @@ pub(super) fn read(client: &Client) -> Result<Inventory, Fault> {
 }
 
 /// All items by id. Servers differ in the size of their pages, so only a page without new items ends the list.
-fn list(client: &Client, method: &str, id_field: &str) -> Result<BTreeMap<String, Value>, Fault> {
+fn list(
+    client: &Client,
+    method: &str,
+    id_field: &str,
+) -> Result<BTreeMap<String, Value>, CliError> {
     let mut items = BTreeMap::new();
     let mut request = json!({});
     for _ in 0..MAX_PAGES {

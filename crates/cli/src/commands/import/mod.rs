@@ -15,7 +15,7 @@ use tandem_wire::admin::{Object, Problem};
 
 use self::inventory::{Inventory, is_withheld};
 use super::export::{ExportTarget, unwritable};
-use crate::Fault;
+use crate::CliError;
 use crate::client::contexts::variable;
 use crate::client::{Client, ClientError, Connection};
 use crate::files::{self, references};
@@ -71,7 +71,7 @@ pub(crate) fn run(
     args: &ImportArgs,
     check_objects: CheckObjects,
     out: &mut dyn Write,
-) -> Result<(), Fault> {
+) -> Result<(), CliError> {
     let mut inventory = Progress::during(format!("reading {}", args.from), || args.read())?;
     inventory.leave_out_refused(check_objects);
     let Inventory {
@@ -121,7 +121,7 @@ pub(crate) fn run(
 }
 
 impl ImportArgs {
-    fn read(&self) -> Result<Inventory, Fault> {
+    fn read(&self) -> Result<Inventory, CliError> {
         let guessed = if self.token.is_some() || self.from.contains("videosdk") {
             SourceApi::Videosdk
         } else {
@@ -149,26 +149,26 @@ impl ImportArgs {
     }
 
     /// Contexts are not used: a token for one's own cluster must not go to another system.
-    fn credentials(&self, key: &str, secret: &str) -> Result<(String, String), Fault> {
+    fn credentials(&self, key: &str, secret: &str) -> Result<(String, String), CliError> {
         let api_key = self.api_key.clone().or_else(|| variable(key));
         let api_secret = self.api_secret.clone().or_else(|| variable(secret));
         api_key.zip(api_secret).ok_or_else(|| {
             let remedy = format!("add --api-key and --api-secret, or set {key} and {secret}");
-            Fault::new(format!("there is no API key for {}", self.from), remedy)
+            CliError::new(format!("there is no API key for {}", self.from), remedy)
         })
     }
 }
 
 /// A list that is only partly read fails the import, as `apply --prune` would take the files for complete.
-fn unreadable(list: &str, cause: impl std::fmt::Display) -> Fault {
-    Fault::new(
+fn unreadable(list: &str, cause: impl std::fmt::Display) -> CliError {
+    CliError::new(
         format!("{list} cannot be read: {cause}"),
         "check --from, --api, and that --api-key and --api-secret are those of that system",
     )
 }
 
 /// Avoids the texts of [`ClientError`] that speak of nodes.
-fn request_failed(list: &str, error: &ClientError) -> Fault {
+fn request_failed(list: &str, error: &ClientError) -> CliError {
     // LiveKit's answer repeats the token.
     if matches!(error, ClientError::Refused { code, .. } if code == "unauthenticated") {
         return unreadable(list, "the server does not accept the credentials");

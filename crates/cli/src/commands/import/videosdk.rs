@@ -13,7 +13,7 @@ use tandem_wire::document::Section;
 use super::inventory::{Inventory, is_set};
 use super::{MAX_PAGES, request_failed, unreadable};
 use crate::client::{Client, ClientError};
-use crate::{Fault, files};
+use crate::{CliError, files};
 
 const PER_PAGE: usize = 100;
 const TOKEN_LIFETIME_S: u64 = 3_600;
@@ -72,7 +72,7 @@ const ENCRYPTIONS: [(&str, &str); 4] = [
 type Trunks = HashMap<(bool, String), Vec<String>>;
 
 /// Signs a token for management.
-pub(super) fn token(key: &str, secret: &str) -> Result<String, Fault> {
+pub(super) fn token(key: &str, secret: &str) -> Result<String, CliError> {
     let now = get_current_timestamp();
     let claims = json!({
         "apikey": key, "permissions": ["allow_join", "allow_mod"], "version": 2, "roles": ["crawler"],
@@ -80,10 +80,10 @@ pub(super) fn token(key: &str, secret: &str) -> Result<String, Fault> {
     });
     EncodingKey::from_secret(secret.as_bytes())
         .and_then(|secret| encode(&Header::default(), &claims, &secret))
-        .map_err(|error| Fault::new(format!("no token can be signed: {error}"), "use --token"))
+        .map_err(|error| CliError::new(format!("no token can be signed: {error}"), "use --token"))
 }
 
-pub(super) fn read(client: &Client) -> Result<Inventory, Fault> {
+pub(super) fn read(client: &Client) -> Result<Inventory, CliError> {
     let mut inventory = Inventory::default();
     let mut trunks = Trunks::new();
     // Gateways come first, because the rules find their trunks by number.
@@ -104,7 +104,7 @@ pub(super) fn read(client: &Client) -> Result<Inventory, Fault> {
     }
     // Calls do not depend on webhooks, so the import goes on without them.
     let webhooks =
-        list(client, "webhooks").map_err(|fault| inventory.findings.push(fault.to_string()));
+        list(client, "webhooks").map_err(|error| inventory.findings.push(error.to_string()));
     for mut item in webhooks.unwrap_or_default() {
         item.rename(&[("url", "url"), ("events", "events")]);
         item.finish(Section::WEBHOOKS, &mut inventory);
@@ -112,7 +112,7 @@ pub(super) fn read(client: &Client) -> Result<Inventory, Fault> {
     Ok(inventory)
 }
 
-fn list(client: &Client, name: &str) -> Result<Vec<Conversion>, Fault> {
+fn list(client: &Client, name: &str) -> Result<Vec<Conversion>, CliError> {
     let mut items = Vec::new();
     for number in 1..=MAX_PAGES {
         let page = get(

@@ -8,7 +8,7 @@ use std::io::Write;
 use clap::{Args, Subcommand};
 use tandem_wire::admin::{ListKeysRequest, RevokeKeyRequest};
 
-use crate::Fault;
+use crate::CliError;
 use crate::args::WriteArgs;
 use crate::client::methods;
 use crate::output::show;
@@ -78,7 +78,7 @@ pub struct RevokeArgs {
     write: WriteArgs,
 }
 
-pub(crate) fn run(command: KeyCommand, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(command: KeyCommand, out: &mut dyn Write) -> Result<(), CliError> {
     match command {
         KeyCommand::Create(args) => create(*args, out),
         KeyCommand::List(args) => list(&args, out),
@@ -87,7 +87,7 @@ pub(crate) fn run(command: KeyCommand, out: &mut dyn Write) -> Result<(), Fault>
     }
 }
 
-fn create(args: CreateArgs, out: &mut dyn Write) -> Result<(), Fault> {
+fn create(args: CreateArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let request = args.settings.into_creation(args.role);
     let created = args.write.client()?.call(&methods::CREATE_KEY, &request)?;
     let output = &args.write.common.output;
@@ -105,7 +105,7 @@ fn create(args: CreateArgs, out: &mut dyn Write) -> Result<(), Fault> {
     Ok(())
 }
 
-fn list(args: &ListArgs, out: &mut dyn Write) -> Result<(), Fault> {
+fn list(args: &ListArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let request = ListKeysRequest {
         include_revoked: args.all,
         ..ListKeysRequest::default()
@@ -116,7 +116,7 @@ fn list(args: &ListArgs, out: &mut dyn Write) -> Result<(), Fault> {
         })
 }
 
-fn update(args: UpdateArgs, out: &mut dyn Write) -> Result<(), Fault> {
+fn update(args: UpdateArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let request = args.settings.into_update(args.id, args.role);
     let key = args.write.client()?.call(&methods::UPDATE_KEY, &request)?;
     show(&args.write.common.output, key.json(), out, |_| {
@@ -124,7 +124,7 @@ fn update(args: UpdateArgs, out: &mut dyn Write) -> Result<(), Fault> {
     })
 }
 
-fn revoke(args: RevokeArgs, out: &mut dyn Write) -> Result<(), Fault> {
+fn revoke(args: RevokeArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let request = RevokeKeyRequest { id: args.id };
     let key = args.write.client()?.call(&methods::REVOKE_KEY, &request)?;
     show(&args.write.common.output, key.json(), out, |_| {

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use self::request::GROUPS;
 use super::history::get::object_at;
-use crate::Fault;
+use crate::CliError;
 use crate::args::WriteArgs;
 use crate::client::{Client, Connection};
 use crate::names::Named;
@@ -126,9 +126,9 @@ impl Resource {
     pub(crate) fn run<Filter: Args>(
         &self,
         command: ResourceCommand<impl Args + Serialize, Filter>,
-        list: impl FnOnce(Vec<String>, Filter, &View, &mut dyn Write) -> Result<(), Fault>,
+        list: impl FnOnce(Vec<String>, Filter, &View, &mut dyn Write) -> Result<(), CliError>,
         out: &mut dyn Write,
-    ) -> Result<(), Fault> {
+    ) -> Result<(), CliError> {
         let (verb, mut request, write) = match command {
             ResourceCommand::Create {
                 file,
@@ -170,7 +170,7 @@ impl Resource {
     }
 
     /// The API replaces each of the [`GROUPS`] as a whole, but an option for one limit must not lift the others.
-    fn with_stored_groups(&self, mut request: Value, write: &WriteArgs) -> Result<Value, Fault> {
+    fn with_stored_groups(&self, mut request: Value, write: &WriteArgs) -> Result<Value, CliError> {
         let id = request[self.id_key].as_str().unwrap_or_default().to_owned();
         for group in GROUPS {
             if let Some(Value::Object(fields)) = request.pointer_mut(&format!("/update/{group}")) {
@@ -188,7 +188,7 @@ impl Resource {
     }
 
     /// The API has no method for a single rule, so this lists by id.
-    fn get(&self, client: &Client, id: &str) -> Result<Value, Fault> {
+    fn get(&self, client: &Client, id: &str) -> Result<Value, CliError> {
         let list = client.call_untyped(&self.method("List"), &json!({ self.ids_key: [id] }))?;
         let found = list["items"]
             .as_array()
@@ -196,14 +196,19 @@ impl Resource {
             .flatten()
             .find(|object| object[self.id_key] == id);
         found.cloned().ok_or_else(|| {
-            Fault::not_found(
+            CliError::not_found(
                 format!("no {} has the id or name {id}", self.noun),
                 &format!("{} list", self.command),
             )
         })
     }
 
-    fn delete(&self, ids: &[String], write: &WriteArgs, out: &mut dyn Write) -> Result<(), Fault> {
+    fn delete(
+        &self,
+        ids: &[String],
+        write: &WriteArgs,
+        out: &mut dyn Write,
+    ) -> Result<(), CliError> {
         let client = write.client()?;
         // All names are looked up first, so that an ambiguous one deletes nothing.
         let ids = self.named.ids(&write.common.connection, ids)?;
@@ -217,7 +222,7 @@ impl Resource {
 }
 
 /// Replaces the names of a rule's trunks by their ids.
-fn identify_trunks(connection: &Connection, request: &mut Value) -> Result<(), Fault> {
+fn identify_trunks(connection: &Connection, request: &mut Value) -> Result<(), CliError> {
     for pointer in TRUNK_LISTS {
         let trunks = request.pointer_mut(pointer).and_then(Value::as_array_mut);
         for trunk in trunks.into_iter().flatten() {

@@ -4,7 +4,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::{Resource, UpdateTarget};
-use crate::Fault;
+use crate::CliError;
 use crate::input::document::Document;
 use crate::input::pointer::snake;
 use crate::input::{Fields, from_file, from_options, into_fields, read, schema, to_list_update};
@@ -14,14 +14,14 @@ impl Resource {
         &self,
         file: Option<&str>,
         options: &impl Serialize,
-    ) -> Result<Value, Fault> {
+    ) -> Result<Value, CliError> {
         let mut object = file
             .map(|file| self.object(read(file)?))
             .transpose()?
             .unwrap_or_default();
         overlay(&mut object, from_options(options, &self.info_message())?);
         if object.is_empty() {
-            return Err(Fault::Input(format!(
+            return Err(CliError::Input(format!(
                 "the {} has no fields: name a file, or use options",
                 self.noun
             )));
@@ -33,12 +33,12 @@ impl Resource {
         &self,
         target: &UpdateTarget,
         options: &impl Serialize,
-    ) -> Result<Value, Fault> {
+    ) -> Result<Value, CliError> {
         let (id, file) = self.id_and_file(target)?;
         let mut request = match file {
             Some(file) => self.update_from_file(read(file)?, target.patch)?,
             None if target.replace => {
-                return Err(Fault::Input("--replace needs a file".to_owned()));
+                return Err(CliError::Input("--replace needs a file".to_owned()));
             }
             None => json!({}),
         };
@@ -46,7 +46,7 @@ impl Resource {
             request[self.id_key] = id.as_str().into();
         }
         if request[self.id_key].as_str().is_none_or(str::is_empty) {
-            return Err(Fault::Input(format!(
+            return Err(CliError::Input(format!(
                 "the id of the {} is missing: use --id",
                 self.noun
             )));
@@ -59,7 +59,7 @@ impl Resource {
         let mut fields = into_fields(request[action].take());
         overlay(&mut fields, options);
         if fields.is_empty() {
-            return Err(Fault::Input(
+            return Err(CliError::Input(
                 "nothing to change: name a file, or use options".to_owned(),
             ));
         }
@@ -70,9 +70,9 @@ impl Resource {
     fn id_and_file<'a>(
         &self,
         target: &'a UpdateTarget,
-    ) -> Result<(Option<&'a String>, Option<&'a String>), Fault> {
+    ) -> Result<(Option<&'a String>, Option<&'a String>), CliError> {
         match (&target.id, target.arguments.as_slice()) {
-            (Some(one), [other, _]) => Err(Fault::Input(format!(
+            (Some(one), [other, _]) => Err(CliError::Input(format!(
                 "there are two ids, {one} and {other}: remove one"
             ))),
             (None, [id, file]) => Ok((Some(id), Some(file))),
@@ -89,7 +89,7 @@ impl Resource {
             && (argument.starts_with(self.id_prefix) || !std::path::Path::new(argument).exists())
     }
 
-    fn update_from_file(&self, mut file: Document, is_patch: bool) -> Result<Value, Fault> {
+    fn update_from_file(&self, mut file: Document, is_patch: bool) -> Result<Value, CliError> {
         // Such a file is a whole update request, and not an object.
         if has_key(&file, "replace") || has_key(&file, "update") {
             return Ok(from_file(file, &format!("livekit.Update{}Request", self.stem))?.into());
@@ -107,7 +107,7 @@ impl Resource {
     }
 
     /// Reads the object alone, or under its key as in `{"trunk": {...}}`.
-    fn object(&self, file: Document) -> Result<Fields, Fault> {
+    fn object(&self, file: Document) -> Result<Fields, CliError> {
         let info = schema::descriptor(&self.info_message());
         let is_field = |key: &String| info.get_field_by_name(&snake(key)).is_some();
         // A mistyped wrapper counts as one too, so that the error suggests the right key of the request.
@@ -126,13 +126,13 @@ impl Resource {
     }
 
     /// Converts the fields of an object to those of an update. A plain list replaces the stored one.
-    fn changes(&self, mut fields: Fields) -> Result<Fields, Fault> {
+    fn changes(&self, mut fields: Fields) -> Result<Fields, CliError> {
         let [info, update] =
             [self.info_message(), self.update_message()].map(|name| schema::descriptor(&name));
         for (key, value) in &mut fields {
             if info.get_field_by_name(key).is_some() && update.get_field_by_name(key).is_none() {
                 let command = self.command;
-                return Err(Fault::new(
+                return Err(CliError::new(
                     format!("{key} cannot be changed separately"),
                     format!(
                         "edit the output of `tandem {command} get ID -o yaml`, then run `tandem {command} update FILE`"

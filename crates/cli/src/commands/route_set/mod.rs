@@ -13,7 +13,7 @@ use tandem_wire::admin::{
 
 use self::options::{RouteSetOptions, TargetOption};
 use self::tables::{SETS, SETS_WIDE, describe, describe_choices};
-use crate::Fault;
+use crate::CliError;
 use crate::args::WriteArgs;
 use crate::client::methods;
 use crate::names::Named;
@@ -82,7 +82,7 @@ pub struct UpdateArgs {
     write: WriteArgs,
 }
 
-pub(crate) fn run(command: &RouteSetCommand, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(command: &RouteSetCommand, out: &mut dyn Write) -> Result<(), CliError> {
     match command {
         RouteSetCommand::Create {
             name,
@@ -107,7 +107,7 @@ fn create(
     options: &RouteSetOptions,
     write: &WriteArgs,
     out: &mut dyn Write,
-) -> Result<(), Fault> {
+) -> Result<(), CliError> {
     let mut set = RouteSet {
         name: name.to_owned(),
         ..RouteSet::default()
@@ -120,7 +120,7 @@ fn create(
     show(&write.common.output, set.json(), out, |_| describe(&set))
 }
 
-fn get(name: &str, view: &View, out: &mut dyn Write) -> Result<(), Fault> {
+fn get(name: &str, view: &View, out: &mut dyn Write) -> Result<(), CliError> {
     let route_set_id = Named::ROUTE_SET.id(&view.common.connection, name)?;
     let request = GetRouteSetRequest { route_set_id };
     view.show(&methods::GET_ROUTE_SET, &request, out, |_, set| {
@@ -128,7 +128,7 @@ fn get(name: &str, view: &View, out: &mut dyn Write) -> Result<(), Fault> {
     })
 }
 
-fn update(args: &UpdateArgs, out: &mut dyn Write) -> Result<(), Fault> {
+fn update(args: &UpdateArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let connection = &args.write.common.connection;
     let client = args.write.client()?;
     let route_set_id = Named::ROUTE_SET.id(connection, &args.set)?;
@@ -153,7 +153,7 @@ fn update(args: &UpdateArgs, out: &mut dyn Write) -> Result<(), Fault> {
     })
 }
 
-fn delete(names: &[String], write: &WriteArgs, out: &mut dyn Write) -> Result<(), Fault> {
+fn delete(names: &[String], write: &WriteArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let client = write.client()?;
     names.iter().try_for_each(|name| {
         let route_set_id = Named::ROUTE_SET.id(&write.common.connection, name)?;
@@ -165,7 +165,7 @@ fn delete(names: &[String], write: &WriteArgs, out: &mut dyn Write) -> Result<()
     })
 }
 
-fn explain(name: &str, to: &str, view: &View, out: &mut dyn Write) -> Result<(), Fault> {
+fn explain(name: &str, to: &str, view: &View, out: &mut dyn Write) -> Result<(), CliError> {
     let request = ExplainRouteSetRequest {
         route_set_id: Named::ROUTE_SET.id(&view.common.connection, name)?,
         to: to.to_owned(),

@@ -6,7 +6,7 @@ use clap::Args;
 use tandem_wire::admin::{PrefixRoute, RouteSet, RouteTarget};
 use tandem_wire::well_known;
 
-use crate::Fault;
+use crate::CliError;
 use crate::age::parse_duration;
 use crate::client::Connection;
 use crate::names::outbound_target;
@@ -46,7 +46,7 @@ impl RouteSetOptions {
         &self,
         set: &mut RouteSet,
         connection: &Connection,
-    ) -> Result<(), Fault> {
+    ) -> Result<(), CliError> {
         for target in &self.targets {
             target.resolved(connection)?.put_into(set);
         }
@@ -99,7 +99,7 @@ impl TargetOption {
     }
 
     /// A copy with the trunk's id in place of its name.
-    pub(super) fn resolved(&self, connection: &Connection) -> Result<Self, Fault> {
+    pub(super) fn resolved(&self, connection: &Connection) -> Result<Self, CliError> {
         Ok(Self {
             trunk: outbound_target(connection, &self.trunk)?,
             ..self.clone()
@@ -119,7 +119,7 @@ impl TargetOption {
     }
 
     /// Removes the target, and the routes that have no other.
-    pub(super) fn remove_from(&self, set: &mut RouteSet) -> Result<(), Fault> {
+    pub(super) fn remove_from(&self, set: &mut RouteSet) -> Result<(), CliError> {
         let before = set.routes.clone();
         let is_meant =
             |route: &&mut PrefixRoute| self.prefix.as_ref().is_none_or(|own| *own == route.prefix);
@@ -128,7 +128,7 @@ impl TargetOption {
         }
         if set.routes == before {
             let cause = format!("the set has no such target: {}", self.trunk);
-            return Err(Fault::new(
+            return Err(CliError::new(
                 cause,
                 "see its targets with `tandem route-set get`",
             ));

@@ -13,7 +13,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::runtime::Builder;
 use tokio::time::timeout;
 
-use crate::Fault;
+use crate::CliError;
 use crate::client::Client;
 use crate::client::contexts::variable;
 use crate::client::session::Issued;
@@ -41,9 +41,9 @@ struct Authorization {
     attempt: Value,
 }
 
-pub(super) fn sign_in(node: &Client, port: u16, opens_browser: bool) -> Result<Issued, Fault> {
+pub(super) fn sign_in(node: &Client, port: u16, opens_browser: bool) -> Result<Issued, CliError> {
     let unusable = |error: io::Error| {
-        Fault::new(
+        CliError::new(
             format!("cannot wait for the browser at 127.0.0.1:{port}: {error}"),
             "end the other sign-in, choose another --port, or use --device",
         )
@@ -65,7 +65,7 @@ pub(super) fn sign_in(node: &Client, port: u16, opens_browser: bool) -> Result<I
     let waiting = async { timeout(SIGN_IN_TIMEOUT, redirection(&listener, &begun.state)).await };
     let query = runtime.block_on(waiting).map_err(|_| {
         let remedy = format!("check that the provider allows http://{address}/callback");
-        Fault::new("the browser has not returned in 10 minutes", remedy)
+        CliError::new("the browser has not returned in 10 minutes", remedy)
     })?;
     let query = query.map_err(unusable)?;
     let code = query.get("code").ok_or_else(|| refusal(&query))?;
@@ -125,10 +125,10 @@ fn query_of(request_line: &str, state: &str) -> Option<Query> {
 }
 
 /// The error of a redirection (RFC 6749 §4.1.2.1).
-fn refusal(query: &Query) -> Fault {
+fn refusal(query: &Query) -> CliError {
     let parts = ["error", "error_description"].map(|name| query.get(name).map(plain));
     let cause: Vec<_> = parts.into_iter().flatten().collect();
-    Fault::new(
+    CliError::new(
         format!("the identity provider refuses: {}", cause.join(": ")),
         "try again, or ask its admin for access to Tandem",
     )

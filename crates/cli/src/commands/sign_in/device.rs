@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use serde::Deserialize;
 use serde_json::json;
 
-use crate::Fault;
+use crate::CliError;
 use crate::client::Client;
 use crate::client::session::Issued;
 use crate::output::table::plain;
@@ -34,7 +34,7 @@ struct Poll {
     slow_down: bool,
 }
 
-pub(super) fn sign_in(node: &Client) -> Result<Issued, Fault> {
+pub(super) fn sign_in(node: &Client) -> Result<Issued, CliError> {
     let begun: Authorization = node.sign_in_step("begin-device", &json!({}))?;
     Style::Bold.report("sign in at", plain(&begun.url));
     Style::Bold.report("with the code", plain(&begun.user_code));
@@ -56,7 +56,7 @@ pub(super) fn sign_in(node: &Client) -> Result<Issued, Fault> {
             interval += SLOW_DOWN;
         }
     }
-    Err(Fault::new(
+    Err(CliError::new(
         "the code has expired",
         "run the command again, and confirm the new code",
     ))

@@ -7,7 +7,7 @@ use http::Uri;
 use serde_json::json;
 
 use super::{browser, device};
-use crate::Fault;
+use crate::CliError;
 use crate::client::connection::{DEFAULT_URL, overriding_variable};
 use crate::client::contexts::{Context, Contexts, variable};
 use crate::client::{Client, base_url};
@@ -43,7 +43,7 @@ struct Target {
     url: String,
 }
 
-pub(crate) fn run(args: &LoginArgs, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(args: &LoginArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let target = args.target(&Contexts::load()?)?;
     let node = Client::anonymous(&target.url)?;
     let issued = if args.device {
@@ -75,7 +75,7 @@ pub(crate) fn run(args: &LoginArgs, out: &mut dyn Write) -> Result<(), Fault> {
 }
 
 impl LoginArgs {
-    fn target(&self, contexts: &Contexts) -> Result<Target, Fault> {
+    fn target(&self, contexts: &Contexts) -> Result<Target, CliError> {
         let name = self.context.clone().or_else(|| variable("TANDEM_CONTEXT"));
         let url = self.url.clone().or_else(|| variable("LIVEKIT_URL"));
         let name = match (name, &url) {
@@ -94,7 +94,7 @@ impl LoginArgs {
         let is_moved = self.url.as_ref().is_some_and(|url| !context.is_at(url));
         if is_moved && !context.api_key.is_empty() {
             let text = format!("the context {name} has an API key for {}", context.url);
-            return Err(Fault::new(text, "choose another name with --context"));
+            return Err(CliError::new(text, "choose another name with --context"));
         }
         let url = self.url.clone().unwrap_or_else(|| context.url.clone());
         Ok(Target { name, url })
@@ -116,7 +116,7 @@ impl Target {
 }
 
 /// The name of a context with this URL, preferably the current one. Otherwise the URL's host and port.
-fn name_for(url: &str, contexts: &Contexts) -> Result<String, Fault> {
+fn name_for(url: &str, contexts: &Contexts) -> Result<String, CliError> {
     let mut names = contexts.current.iter().chain(contexts.by_name.keys());
     let is_at_url = |name: &&String| contexts.get(name).is_ok_and(|context| context.is_at(url));
     if let Some(name) = names.find(is_at_url) {

@@ -5,7 +5,7 @@ use std::io::Write;
 use clap::Args;
 use serde_json::{Value, json};
 
-use crate::Fault;
+use crate::CliError;
 use crate::client::contexts::{Context, Contexts, variable};
 use crate::client::{Client, ClientError};
 use crate::output::table::plain;
@@ -22,7 +22,7 @@ pub struct LogoutArgs {
     output: Output,
 }
 
-pub(crate) fn run(args: &LogoutArgs, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(args: &LogoutArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let name = args.context.clone().or_else(|| variable("TANDEM_CONTEXT"));
     // First, so that the tokens leave this machine even if the node is away.
     let context = forget_session(name)?;
@@ -46,7 +46,7 @@ pub(crate) fn run(args: &LogoutArgs, out: &mut dyn Write) -> Result<(), Fault> {
 }
 
 /// Returns the named or current context as it was; an empty one if there is neither.
-fn forget_session(name: Option<String>) -> Result<Context, Fault> {
+fn forget_session(name: Option<String>) -> Result<Context, CliError> {
     let _lock = Contexts::lock()?;
     let mut contexts = Contexts::load()?;
     let Some(name) = name.or_else(|| contexts.current.clone()) else {

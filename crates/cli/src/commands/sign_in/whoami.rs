@@ -4,13 +4,13 @@ use std::io::Write;
 
 use serde_json::Value;
 
-use crate::Fault;
+use crate::CliError;
 use crate::args::Common;
 use crate::client::{Client, ClientError};
 use crate::output::show;
 use crate::output::table::plain;
 
-pub(crate) fn run(common: &Common, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(common: &Common, out: &mut dyn Write) -> Result<(), CliError> {
     let client = Client::new(&common.connection)?;
     let mut body = Vec::new();
     client.download("/v1/whoami", &mut body)?;

@@ -1,4 +1,4 @@
-//! `tandem stats`: the figures of ended calls, in groups and steps of time.
+//! `tandem stats`: the statistics of ended calls, in groups and steps of time.
 
 mod row;
 mod table;
@@ -10,7 +10,7 @@ use clap::Args;
 use tandem_wire::admin::{GetCallStatsRequest, GetCallStatsResponse};
 
 use self::row::{CSV_COLUMNS, Row};
-use crate::Fault;
+use crate::CliError;
 use crate::age::{parse_duration, parse_time, to_timestamp};
 use crate::client::{methods, to_json};
 use crate::gaps::Gaps;
@@ -19,7 +19,7 @@ use crate::output::rows::{self, RowFormat, RowWriter};
 use crate::style::Style;
 use crate::view::View;
 
-/// The groups, periods and filters of the figures.
+/// The groups, periods and filters of the statistics.
 #[derive(Debug, Args)]
 #[command(mut_arg("output_format", rows::with_help))]
 pub struct StatsArgs {
@@ -49,7 +49,7 @@ pub struct StatsArgs {
     view: View,
 }
 
-pub(crate) fn run(args: &StatsArgs, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(args: &StatsArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let view = &args.view;
     let row_format = view.row_format()?;
     let request = request(args)?;
@@ -63,7 +63,7 @@ pub(crate) fn run(args: &StatsArgs, out: &mut dyn Write) -> Result<(), Fault> {
     export(&request, &stats, format, out)
 }
 
-fn request(args: &StatsArgs) -> Result<GetCallStatsRequest, Fault> {
+fn request(args: &StatsArgs) -> Result<GetCallStatsRequest, CliError> {
     let trunk = args.trunk.as_deref().unwrap_or_default();
     Ok(GetCallStatsRequest {
         by: args.by.clone().unwrap_or_default(),
@@ -82,7 +82,7 @@ fn export(
     stats: &GetCallStatsResponse,
     format: RowFormat,
     out: &mut dyn Write,
-) -> Result<(), Fault> {
+) -> Result<(), CliError> {
     let mut writer = RowWriter::begin(format, CSV_COLUMNS, out)?;
     for row in Row::all(request, stats) {
         writer.write(&row, &to_json(&row))?;

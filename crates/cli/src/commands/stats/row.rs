@@ -1,8 +1,8 @@
-//! The figures as flat rows, which the table, CSV and JSON Lines share.
+//! The statistics as flat rows, which the table, CSV and JSON Lines share.
 
 use serde::Serialize;
 use tandem_wire::admin::{
-    CallFigures, CallStatsGroup, CallStatsStep, GetCallStatsRequest, GetCallStatsResponse,
+    CallStats, CallStatsGroup, CallStatsStep, GetCallStatsRequest, GetCallStatsResponse,
 };
 use tandem_wire::well_known::Timestamp;
 
@@ -30,7 +30,7 @@ pub(super) const CSV_COLUMNS: &[CsvColumn<Row>] = &[
     }),
 ];
 
-/// The figures of one group in one period. The fields are those of [`CallStatsGroup`] and [`CallFigures`].
+/// The statistics of one group in one period. The fields are those of [`CallStatsGroup`] and [`CallStats`].
 ///
 /// Counts are JSON numbers here, whereas the API's JSON has strings for 64 bits.
 #[derive(Debug, Serialize)]
@@ -82,7 +82,7 @@ impl Row {
         Self {
             since: stats.since,
             until: stats.until,
-            ..Self::new(group, &group.figures.unwrap_or_default())
+            ..Self::new(group, &group.stats.unwrap_or_default())
         }
     }
 
@@ -94,27 +94,27 @@ impl Row {
         Self {
             since: step.start_time,
             until,
-            ..Self::new(group, &step.figures.unwrap_or_default())
+            ..Self::new(group, &step.stats.unwrap_or_default())
         }
     }
 
-    fn new(group: &CallStatsGroup, figures: &CallFigures) -> Self {
+    fn new(group: &CallStatsGroup, stats: &CallStats) -> Self {
         Self {
             key: group.key.clone(),
             name: group.name.clone(),
             since: None,
             until: None,
-            attempts: figures.attempts,
-            answered: figures.answered,
-            asr: figures.asr,
-            ner: figures.ner,
-            acd_seconds: figures.acd_seconds,
-            pdd_seconds: figures.pdd_seconds,
-            minutes: figures.minutes,
-            peak_calls: Some(figures.peak_calls),
-            mos: figures.mos,
-            packet_loss: figures.packet_loss,
-            first_word_seconds: figures.first_word_seconds,
+            attempts: stats.attempts,
+            answered: stats.answered,
+            asr: stats.asr,
+            ner: stats.ner,
+            acd_seconds: stats.acd_seconds,
+            pdd_seconds: stats.pdd_seconds,
+            minutes: stats.minutes,
+            peak_calls: Some(stats.peak_calls),
+            mos: stats.mos,
+            packet_loss: stats.packet_loss,
+            first_word_seconds: stats.first_word_seconds,
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The figures as a table for people.
+//! The statistics as a table for people.
 
 use tandem_wire::admin::{GetCallStatsRequest, GetCallStatsResponse};
 
@@ -8,7 +8,7 @@ use crate::output::table::{Cell, Column, plain};
 
 const STEP: Column<Row> = ("SINCE", |row| Cell::text(&row.since));
 
-const FIGURES: &[Column<Row>] = &[
+const STATS: &[Column<Row>] = &[
     ("ATTEMPTS", |row| Cell::text(&row.attempts)),
     ("ASR", |row| Cell::percent(row.asr)),
     ("NER", |row| Cell::percent(row.ner)),
@@ -59,7 +59,7 @@ fn columns(request: &GetCallStatsRequest) -> Vec<Column<Row>> {
     if request.step_seconds > 0 {
         columns.push(STEP);
     }
-    columns.extend(FIGURES);
+    columns.extend(STATS);
     columns
 }
 

@@ -4,7 +4,7 @@ use std::io::Write;
 
 use tandem_wire::admin::{ExplainInviteRequest, ExplainInviteResponse};
 
-use crate::Fault;
+use crate::CliError;
 use crate::args::Common;
 use crate::client::{Client, methods};
 use crate::names::outbound_target;
@@ -33,7 +33,7 @@ pub struct InviteArgs {
     common: Common,
 }
 
-pub(super) fn run(args: &InviteArgs, out: &mut dyn Write) -> Result<(), Fault> {
+pub(super) fn run(args: &InviteArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let connection = &args.common.connection;
     let request = ExplainInviteRequest {
         trunk_id: outbound_target(connection, &args.trunk)?,

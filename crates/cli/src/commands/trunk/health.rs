@@ -5,7 +5,7 @@ use std::io::Write;
 use tandem_wire::admin::{ListTrunkHealthRequest, TrunkHealth};
 use tandem_wire::well_known::Timestamp;
 
-use crate::Fault;
+use crate::CliError;
 use crate::client::methods;
 use crate::output::table::{Cell, Column};
 use crate::view::View;
@@ -36,7 +36,11 @@ struct Row {
     expires_at: Option<Timestamp>,
 }
 
-pub(super) fn run(trunk_ids: Vec<String>, view: &View, out: &mut dyn Write) -> Result<(), Fault> {
+pub(super) fn run(
+    trunk_ids: Vec<String>,
+    view: &View,
+    out: &mut dyn Write,
+) -> Result<(), CliError> {
     let request = ListTrunkHealthRequest {
         trunk_ids,
         ..ListTrunkHealthRequest::default()

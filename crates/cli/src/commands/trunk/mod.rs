@@ -15,7 +15,7 @@ use tandem_wire::livekit::{
 };
 
 use self::profile::ProfileOptions;
-use crate::Fault;
+use crate::CliError;
 use crate::client::{Received, field, methods};
 use crate::commands::resource::{Resource, ResourceCommand};
 use crate::input::{Fields, json_object, list};
@@ -228,7 +228,7 @@ pub struct OutboundOptions {
     profile: ProfileOptions,
 }
 
-pub(crate) fn run(command: TrunkCommand, out: &mut dyn Write) -> Result<(), Fault> {
+pub(crate) fn run(command: TrunkCommand, out: &mut dyn Write) -> Result<(), CliError> {
     match command {
         TrunkCommand::In(command) => INBOUND.run(command, list_inbound, out),
         TrunkCommand::Out(command) => OUTBOUND.run(command, list_outbound, out),
@@ -245,7 +245,7 @@ fn list_inbound(
     filter: TrunkFilter,
     view: &View,
     out: &mut dyn Write,
-) -> Result<(), Fault> {
+) -> Result<(), CliError> {
     let request = ListSipInboundTrunkRequest {
         trunk_ids,
         numbers: filter.numbers,
@@ -270,7 +270,7 @@ fn list_outbound(
     filter: TrunkFilter,
     view: &View,
     out: &mut dyn Write,
-) -> Result<(), Fault> {
+) -> Result<(), CliError> {
     let request = ListSipOutboundTrunkRequest {
         trunk_ids,
         numbers: filter.numbers,

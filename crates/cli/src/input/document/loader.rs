@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use saphyr_parser::{Event, Parser, ScalarStyle, StrInput};
 use serde_json::{Map, Number, Value};
 
-use super::{Document, Mistake};
+use super::{Document, FileError};
 use crate::input::pointer::{child, snake};
 
 /// Bounds the recursion; the deepest message of the API has fewer than ten levels.
@@ -25,7 +25,7 @@ struct Loader<'a> {
     has_syntax_error: bool,
 }
 
-pub(super) fn load(name: &str, text: &str) -> Result<Vec<Document>, Mistake> {
+pub(super) fn load(name: &str, text: &str) -> Result<Vec<Document>, FileError> {
     let mut loader = Loader {
         parser: Parser::new_from_str(text),
         line: 1,
@@ -49,7 +49,7 @@ pub(super) fn load(name: &str, text: &str) -> Result<Vec<Document>, Mistake> {
 }
 
 impl<'a> Loader<'a> {
-    fn documents(&mut self) -> Result<Vec<Document>, Mistake> {
+    fn documents(&mut self) -> Result<Vec<Document>, FileError> {
         let mut documents = Vec::new();
         while let Some(event) = self.next_before(&Event::StreamEnd)? {
             if matches!(event, Event::DocumentStart(_)) {
@@ -70,7 +70,7 @@ impl<'a> Loader<'a> {
         }
     }
 
-    fn next(&mut self) -> Result<Event<'a>, Mistake> {
+    fn next(&mut self) -> Result<Event<'a>, FileError> {
         match self.parser.next_event() {
             Some(Ok((event, span))) => {
                 self.line = span.start.line();
@@ -85,12 +85,12 @@ impl<'a> Loader<'a> {
         }
     }
 
-    fn next_before(&mut self, end: &Event<'a>) -> Result<Option<Event<'a>>, Mistake> {
+    fn next_before(&mut self, end: &Event<'a>) -> Result<Option<Event<'a>>, FileError> {
         Ok(Some(self.next()?).filter(|event| event != end))
     }
 
     /// Reads the value that begins with `event`.
-    fn value(&mut self, event: Event<'a>, pointer: &str) -> Result<Value, Mistake> {
+    fn value(&mut self, event: Event<'a>, pointer: &str) -> Result<Value, FileError> {
         if pointer.matches('/').count() > MAX_DEPTH {
             return Err(self.mistake("", "values are nested too deeply", SYNTAX_REMEDY));
         }
@@ -122,7 +122,7 @@ impl<'a> Loader<'a> {
         Ok(value)
     }
 
-    fn sequence(&mut self, pointer: &str) -> Result<Value, Mistake> {
+    fn sequence(&mut self, pointer: &str) -> Result<Value, FileError> {
         let mut items = Vec::new();
         while let Some(event) = self.next_before(&Event::SequenceEnd)? {
             items.push(self.value(event, &format!("{pointer}/{}", items.len()))?);
@@ -130,7 +130,7 @@ impl<'a> Loader<'a> {
         Ok(items.into())
     }
 
-    fn mapping(&mut self, pointer: &str) -> Result<Value, Mistake> {
+    fn mapping(&mut self, pointer: &str) -> Result<Value, FileError> {
         let mut fields = Map::new();
         while let Some(event) = self.next_before(&Event::MappingEnd)? {
             let Event::Scalar(key, ..) = event else {
@@ -162,7 +162,7 @@ impl<'a> Loader<'a> {
         Ok(fields.into())
     }
 
-    fn alias(&mut self, anchor: usize, pointer: &str) -> Result<Value, Mistake> {
+    fn alias(&mut self, anchor: usize, pointer: &str) -> Result<Value, FileError> {
         let remedy = "write the value in place of the alias";
         let Some(value) = self.anchors.get(&anchor) else {
             return Err(self.mistake(pointer, "an alias is inside its own anchor", remedy));
@@ -174,8 +174,8 @@ impl<'a> Loader<'a> {
         Ok(value.clone())
     }
 
-    fn mistake(&self, pointer: &str, problem: &str, remedy: &str) -> Mistake {
-        Mistake {
+    fn mistake(&self, pointer: &str, problem: &str, remedy: &str) -> FileError {
+        FileError {
             line: self.line,
             ..self.document.mistake(pointer, problem, remedy)
         }

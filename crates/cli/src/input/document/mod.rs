@@ -10,8 +10,8 @@ use serde_json::Value;
 
 use super::pointer::snake;
 use super::schema;
-use crate::Fault;
-use crate::fault::Mistake;
+use crate::CliError;
+use crate::error::FileError;
 
 /// One document of a file.
 #[derive(Clone, Debug)]
@@ -25,7 +25,7 @@ pub(crate) struct Document {
 
 impl Document {
     /// Reads the documents of a file, or of standard input for `-`.
-    pub(crate) fn read(file: &Path) -> Result<Vec<Self>, Fault> {
+    pub(crate) fn read(file: &Path) -> Result<Vec<Self>, CliError> {
         let (name, text) = if file == Path::new("-") {
             ("standard input".to_owned(), io::read_to_string(io::stdin()))
         } else {
@@ -33,7 +33,7 @@ impl Document {
         };
         let remedy = "name a YAML or JSON file, or - for standard input";
         let text =
-            text.map_err(|error| Fault::new(format!("{name} cannot be read: {error}"), remedy))?;
+            text.map_err(|error| CliError::new(format!("{name} cannot be read: {error}"), remedy))?;
         Self::parse(&name, &text)
     }
 
@@ -41,10 +41,10 @@ impl Document {
     ///
     /// An unquoted value is a number only if it reads the same when it is written again, so `+4930` and `0123` keep
     /// all their characters.
-    pub(crate) fn parse(name: &str, text: &str) -> Result<Vec<Self>, Fault> {
+    pub(crate) fn parse(name: &str, text: &str) -> Result<Vec<Self>, CliError> {
         // Some editors on Windows begin a file with a byte order mark.
         loader::load(name, text.trim_start_matches('\u{feff}'))
-            .map_err(|mistake| Fault::Mistakes(vec![mistake]))
+            .map_err(|mistake| CliError::Mistakes(vec![mistake]))
     }
 
     /// The line of the value at a JSON pointer, or else of its nearest parent.
@@ -64,9 +64,9 @@ impl Document {
         pointer: &str,
         problem: impl Into<String>,
         remedy: impl Into<String>,
-    ) -> Mistake {
+    ) -> FileError {
         let field = pointer.trim_start_matches('/').replace('/', ".");
-        Mistake {
+        FileError {
             file: self.name.clone(),
             line: self.line(pointer),
             // In this order, or `~01` would become `/` instead of `~1` (RFC 6901 §4).
@@ -77,7 +77,7 @@ impl Document {
     }
 
     /// Applies [`schema::conform`] to the value at a JSON pointer, and returns the mistakes in the order of the file.
-    pub(crate) fn conform(&mut self, pointer: &str, message: &str) -> Vec<Mistake> {
+    pub(crate) fn conform(&mut self, pointer: &str, message: &str) -> Vec<FileError> {
         let value = self.value.pointer_mut(pointer);
         let violations = value.map(|value| schema::conform(value, pointer, message));
         let mut mistakes: Vec<_> = violations
@@ -144,8 +144,8 @@ mod tests {
                 "aliases",
             ),
         ] {
-            let fault = Document::parse("f", &text).unwrap_err().to_string();
-            assert!(fault.contains(expected), "{fault}");
+            let error = Document::parse("f", &text).unwrap_err().to_string();
+            assert!(error.contains(expected), "{error}");
         }
     }
 

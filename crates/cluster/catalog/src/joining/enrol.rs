@@ -134,7 +134,7 @@ impl Joining {
     fn is_full(&self) -> bool {
         let present = self
             .enrolments()
-            .filter(|one| one.stage != JoinStage::Absent);
+            .filter(|enrolment| enrolment.stage != JoinStage::Absent);
         present.count() >= MAX_ENROLLED
     }
 

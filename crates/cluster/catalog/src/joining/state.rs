@@ -54,7 +54,8 @@ impl Joining {
     /// The enrolment of the node that has this secret.
     #[must_use]
     pub fn enrolment_with(&self, secret: SecretHash) -> Option<&Arc<Enrolment>> {
-        self.enrolments().find(|one| one.secret == secret)
+        self.enrolments()
+            .find(|enrolment| enrolment.secret == secret)
     }
 
     /// Enrolments by ascending node id.

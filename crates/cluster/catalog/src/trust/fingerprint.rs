@@ -25,8 +25,9 @@ impl Fingerprint {
 
 impl fmt::Display for Fingerprint {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut octets = self.0.iter();
-        octets.try_for_each(|octet| write!(formatter, "{octet:02x}"))
+        self.0
+            .iter()
+            .try_for_each(|octet| write!(formatter, "{octet:02x}"))
     }
 }
 

@@ -239,8 +239,10 @@ impl History {
     }
 
     fn segments_of(&self, first: u64, last: u64) -> impl DoubleEndedIterator<Item = &Segment> {
-        let segments = self.segments.iter().map(Arc::as_ref);
-        segments.filter(move |segment| segment.first <= last && segment.last() >= first)
+        self.segments
+            .iter()
+            .map(Arc::as_ref)
+            .filter(move |segment| segment.first <= last && segment.last() >= first)
     }
 
     fn segment_of(&self, revision: u64) -> io::Result<&Segment> {

@@ -131,7 +131,7 @@ fn every_revision_is_read_back() {
             entry
                 .changes
                 .iter()
-                .all(|one| one.before == catalog.object(&one.id))
+                .all(|change| change.before == catalog.object(&change.id))
         );
     }
 }

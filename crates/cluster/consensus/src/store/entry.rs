@@ -141,15 +141,15 @@ pub(crate) fn membership_to_wire(membership: &Membership) -> wire::Membership {
 }
 
 pub(crate) fn membership_from_wire(membership: wire::Membership) -> io::Result<Membership> {
-    let nodes = membership.nodes.into_iter();
-    let nodes: BTreeMap<_, _> = nodes.map(member_from_wire).collect();
+    let nodes: BTreeMap<_, _> = membership.nodes.into_iter().map(member_from_wire).collect();
     let server = |node: &u64| {
         let id = nodes.keys().find(|id| id.node == *node);
         id.copied().ok_or_else(|| corrupt("a voter is no member"))
     };
-    let configurations = membership.configurations.iter();
-    let configurations = configurations
-        .map(|one| one.voters.iter().map(server).collect())
+    let configurations = membership
+        .configurations
+        .iter()
+        .map(|configuration| configuration.voters.iter().map(server).collect())
         .collect::<io::Result<Vec<BTreeSet<_>>>>()?;
     // A node that belongs to no cluster yet has an empty membership.
     if configurations.is_empty() && nodes.is_empty() {

@@ -47,8 +47,10 @@ impl Gaps {
 
     /// The gap that contains a revision.
     pub(crate) fn at(&self, revision: u64) -> Option<Gap> {
-        let mut gaps = self.0.iter();
-        let found = gaps.find(|gap| (gap.first..=gap.last).contains(&revision));
+        let found = self
+            .0
+            .iter()
+            .find(|gap| (gap.first..=gap.last).contains(&revision));
         found.copied()
     }
 

@@ -103,8 +103,13 @@ impl Tail {
 
     /// The entries of `from..=to` that are in memory. Entries before the returned index must be read from disk.
     pub(super) fn range(&self, from: u64, to: u64) -> (u64, Vec<Entry>) {
-        let boundary = self.entries.keys().next().copied();
-        let boundary = boundary.unwrap_or(u64::MAX).min(to.saturating_add(1));
+        let boundary = self
+            .entries
+            .keys()
+            .next()
+            .copied()
+            .unwrap_or(u64::MAX)
+            .min(to.saturating_add(1));
         let start = from.max(boundary);
         if start > to {
             return (boundary, Vec::new());

@@ -312,10 +312,11 @@ fn separate(simulation: &Simulation, one: &[NodeId], other: &[NodeId]) {
 
 /// Drops the messages in one direction.
 fn cut(simulation: &Simulation, senders: &[NodeId], receivers: &[NodeId]) {
-    let links = senders
+    let links: BTreeSet<_> = senders
         .iter()
-        .flat_map(|from| receivers.iter().map(move |to| (*from, *to)));
-    let links: BTreeSet<_> = links.filter(|(from, to)| from != to).collect();
+        .flat_map(|from| receivers.iter().map(move |to| (*from, *to)))
+        .filter(|(from, to)| from != to)
+        .collect();
     simulation
         .net
         .change(|conditions| conditions.cut.extend(links));

@@ -174,7 +174,7 @@ fn statistics(layout: Layout, history: &History) -> Statistics {
         history
             .operations
             .iter()
-            .filter(|one| wanted(one.outcome))
+            .filter(|operation| wanted(operation.outcome))
             .count()
     };
     let terms: BTreeSet<u64> = history.leads.iter().map(|(term, _)| *term).collect();

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use tandem_consensus::{CONTACT_TIMEOUT, Leader, MembershipError, NodeId, Role};
-use tandem_trust::{Anchors, Roster, Trust};
+use tandem_trust::{Anchors, MemberList, Trust};
 use tokio::time::timeout;
 
 use super::ControlPlane;
@@ -72,9 +72,9 @@ impl ControlPlane {
         let Some(trust) = self.trust() else {
             return;
         };
-        trust.set_roster(|| {
+        trust.set_member_list(|| {
             let members = self.consensus().members();
-            Roster {
+            MemberList {
                 version: members.version(),
                 addresses: members.addresses(),
                 hears_leader: self.hears_leader(),

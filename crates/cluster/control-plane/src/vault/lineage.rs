@@ -54,14 +54,18 @@ impl Resealer for Lineage {
             return None;
         }
         let purpose = Purpose::from(kind);
-        let mut earlier = self.earlier.iter();
-        earlier.find_map(|former| self.newest.reseal(former, purpose, sealed))
+        self.earlier
+            .iter()
+            .find_map(|former| self.newest.reseal(former, purpose, sealed))
     }
 
     fn retag(&self, tag: PinTag) -> PinTag {
         // The first key does not mark its tags, so an unmarked tag passes through all others.
-        let later = self.keys().take(self.earlier.len());
-        let later: Vec<_> = later.take_while(|key| !key.has_made(tag)).collect();
+        let later: Vec<_> = self
+            .keys()
+            .take(self.earlier.len())
+            .take_while(|key| !key.has_made(tag))
+            .collect();
         later.iter().rev().fold(tag, |tag, key| key.next_tag(tag))
     }
 }

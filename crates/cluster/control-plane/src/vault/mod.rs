@@ -298,8 +298,8 @@ impl Vault {
 
     fn open_octets(&self, purpose: Purpose, sealed: &Sealed) -> Result<Vec<u8>, Unopened> {
         let ring = self.ring();
-        let mut keys = ring.keys();
-        keys.find_map(|key| key.open(purpose, sealed))
+        ring.keys()
+            .find_map(|key| key.open(purpose, sealed))
             .ok_or(Unopened)
     }
 }

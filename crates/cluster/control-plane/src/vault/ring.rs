@@ -77,8 +77,9 @@ impl KeyRing {
     }
 
     pub(super) fn predecessors(&self) -> impl Iterator<Item = (&VaultKey, &VaultKey)> {
-        let pairs = self.predecessors.iter();
-        pairs.filter_map(|(key, former)| self.get(*key).zip(self.get(*former)))
+        self.predecessors
+            .iter()
+            .filter_map(|(key, former)| self.get(*key).zip(self.get(*former)))
     }
 
     pub(super) fn set_configured(&mut self, key: VaultKey) {
@@ -146,8 +147,9 @@ impl KeyRing {
             return &self.configured;
         }
         let opener = catalog.secrets().find_map(|(kind, _, sealed)| {
-            let mut keys = self.keys.iter();
-            keys.find(|key| key.open(kind.into(), sealed).is_some())
+            self.keys
+                .iter()
+                .find(|key| key.open(kind.into(), sealed).is_some())
         });
         // Secrets of a former key may have remained after `secrets.accept_new_key`.
         let opener = opener.filter(|_| !opens_any(&self.configured, catalog));

@@ -68,8 +68,10 @@ impl KeyStore {
 
     pub(super) fn save(&self, ring: &KeyRing) -> io::Result<()> {
         let configured = ring.configured();
-        let others = ring.keys().filter(|key| key.id() != configured.id());
-        let others = others.map(|key| line(KEY, configured, key));
+        let others = ring
+            .keys()
+            .filter(|key| key.id() != configured.id())
+            .map(|key| line(KEY, configured, key));
         let formers = ring.predecessors();
         let formers = formers.map(|(key, former)| line(FORMER, key, former));
         let mut lines: Vec<_> = others.chain(formers).chain(self.unopened.clone()).collect();

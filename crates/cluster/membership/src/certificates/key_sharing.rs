@@ -30,9 +30,9 @@ pub(super) async fn run(nodes: Arc<Nodes>, trust: Trust) {
             continue;
         };
         let lacks_key = |node: &NodeId| {
-            let pulse = nodes.pulse_of(*node);
-            let fresh = pulse.filter(|(_, age)| *age < HEARTBEAT_EXPIRY);
-            let report = fresh.and_then(|(pulse, _)| pulse.certificate);
+            let heartbeat = nodes.heartbeat_of(*node);
+            let fresh = heartbeat.filter(|(_, age)| *age < HEARTBEAT_EXPIRY);
+            let report = fresh.and_then(|(heartbeat, _)| heartbeat.certificate);
             report.is_some_and(|report| report.epoch == authorities.epoch && !report.has_newest_key)
         };
         let voters = plane.voters().into_keys().filter(lacks_key);

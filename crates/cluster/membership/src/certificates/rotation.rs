@@ -161,13 +161,13 @@ impl Rotator {
     }
 
     fn answers(&self, node: NodeId) -> bool {
-        let pulse = self.nodes.pulse_of(node);
-        pulse.is_some_and(|(_, age)| age < HEARTBEAT_EXPIRY)
+        let heartbeat = self.nodes.heartbeat_of(node);
+        heartbeat.is_some_and(|(_, age)| age < HEARTBEAT_EXPIRY)
     }
 
     fn is_ready(&self, authorities: &Authorities, node: NodeId, is_voter: bool) -> bool {
-        let pulse = self.nodes.pulse_of(node);
-        let Some(report) = pulse.and_then(|(pulse, _)| pulse.certificate) else {
+        let heartbeat = self.nodes.heartbeat_of(node);
+        let Some(report) = heartbeat.and_then(|(heartbeat, _)| heartbeat.certificate) else {
             return false;
         };
         if authorities.rotation() == Some(Rotation::Reissuing) {

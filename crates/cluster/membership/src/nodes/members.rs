@@ -10,9 +10,9 @@ use tandem_peers::Links;
 use tandem_tasks::lock;
 use tokio::sync::watch;
 
-use super::detector::{Detector, Roster, Seat};
+use super::detector::{Detector, ListedMember, MemberList};
 use super::report::Cursor;
-use super::{Incarnation, Liveness, NodeState, Pulse};
+use super::{Heartbeat, Incarnation, Liveness, NodeState};
 
 /// The last heartbeat, the liveness and the link of each other member.
 pub(super) struct Members {
@@ -43,18 +43,18 @@ impl Members {
     }
 
     /// Watches the place of the newest report for which held requests are answered early.
-    pub(super) fn watch_urgent_news(&self) -> watch::Receiver<Cursor> {
+    pub(super) fn watch_urgent_gossip(&self) -> watch::Receiver<Cursor> {
         self.last_urgent.subscribe()
     }
 
     /// The last heartbeat of a member, and the time since the member was last known to run.
-    pub(super) fn last_heartbeat(&self, node: NodeId) -> Option<(Pulse, Duration)> {
+    pub(super) fn last_heartbeat(&self, node: NodeId) -> Option<(Heartbeat, Duration)> {
         let detector = self.detector();
-        let pulse = detector.pulse(node)?.clone();
-        Some((pulse, detector.unheard_for(node, Instant::now())))
+        let heartbeat = detector.heartbeat(node)?.clone();
+        Some((heartbeat, detector.unheard_for(node, Instant::now())))
     }
 
-    /// The detector, for steps that change no verdict, heartbeat or news. Others need [`Self::change`].
+    /// The detector, for steps that change no verdict, heartbeat or gossip. Others need [`Self::change`].
     pub(super) fn detector(&self) -> MutexGuard<'_, Detector> {
         lock(&self.detector)
     }
@@ -76,20 +76,20 @@ impl Members {
 
     /// Takes the members from the log.
     pub(super) fn follow(&self, status: &Status) {
-        let seats = status.members.iter().map(|(node, member)| {
-            let seat = Seat {
+        let members = status.members.iter().map(|(node, member)| {
+            let member = ListedMember {
                 address: member.member.address.clone(),
                 region: member.member.region.clone(),
                 is_voter: member.is_voter,
             };
-            (*node, seat)
+            (*node, member)
         });
-        let roster = Roster::new(status.node_id, seats.collect());
-        if *self.detector().roster() == roster {
+        let member_list = MemberList::new(status.node_id, members.collect());
+        if *self.detector().member_list() == member_list {
             return;
         }
-        self.links().set_members(roster.regions());
-        self.change(|detector| detector.set_roster(roster));
+        self.links().set_members(member_list.regions());
+        self.change(|detector| detector.set_member_list(member_list));
         self.plane
             .retain_schema_levels(|node| status.members.contains_key(&node));
     }
@@ -98,8 +98,8 @@ impl Members {
     fn publish(&self, node: NodeId) {
         self.liveness.send_if_modified(|members| {
             let detector = self.detector();
-            if let Some(pulse) = detector.pulse(node) {
-                self.plane.set_schema_level(node, pulse.schema_level);
+            if let Some(heartbeat) = detector.heartbeat(node) {
+                self.plane.set_schema_level(node, heartbeat.schema_level);
             }
             let Some(new) = detector.liveness(node) else {
                 return members.remove(&node).is_some();
@@ -108,11 +108,13 @@ impl Members {
             if old == Some(new) {
                 return false;
             }
-            let was_hearsay = old.is_some_and(|old| {
+            let was_indirect = old.is_some_and(|old| {
                 old.state == NodeState::Alive && old.incarnation == Incarnation::default()
             });
             match new.state {
-                NodeState::Alive if was_hearsay => tracing::debug!(node, "a member answers itself"),
+                NodeState::Alive if was_indirect => {
+                    tracing::debug!(node, "a member answers itself")
+                }
                 NodeState::Alive => tracing::info!(node, "a member answers"),
                 NodeState::Silent { .. } => tracing::warn!(node, "a member does not answer"),
                 NodeState::Dead => tracing::warn!(node, "a member is not running"),

@@ -6,10 +6,10 @@ mod close_watch;
 mod detector;
 mod far_voters;
 mod from_wire;
+mod heartbeat;
 mod liveness;
 mod members;
 mod prober;
-mod pulse;
 mod report;
 mod service;
 mod to_wire;
@@ -32,10 +32,10 @@ pub use capacity::Capacity;
 pub use certificate::CertificateReport;
 pub use close_watch::CloseWatch;
 use close_watch::CloseWatches;
+pub use heartbeat::{DiskUsage, HEARTBEAT_EXPIRY, HEARTBEAT_INTERVAL, Heartbeat, NodeInfo};
 pub use liveness::{Incarnation, Liveness, NodeState};
 use members::Members;
 use prober::Prober;
-pub use pulse::{DiskUsage, HEARTBEAT_EXPIRY, NodeFacts, PULSE_INTERVAL, Pulse};
 pub use service::NodesService;
 
 /// [`Nodes::refresh_heartbeats`] leaves younger heartbeats as they are.
@@ -59,7 +59,7 @@ pub enum Admission {
 pub struct Nodes {
     plane: ControlPlane,
     process: Process,
-    facts: Mutex<NodeFacts>,
+    facts: Mutex<NodeInfo>,
     cpu_permille: AtomicU32,
     capacity: Capacity,
     disk: Mutex<Option<DiskUsage>>,
@@ -126,7 +126,7 @@ impl Nodes {
     }
 
     /// Sets this node's configuration for heartbeats.
-    pub fn introduce(&self, own: NodeFacts) {
+    pub fn introduce(&self, own: NodeInfo) {
         *lock(&self.facts) = own;
     }
 
@@ -189,14 +189,14 @@ impl Nodes {
 
     /// Keeps the heartbeats and the liveness of the other members current. Runs until it is dropped.
     pub async fn detect_failures(&self) {
-        let own = || self.pulse();
+        let own = || self.heartbeat();
         self.prober().run(&self.close_watches, own).await;
     }
 
     /// Fetches the heartbeats of all other members now, for an answer that must show a recent change.
     pub async fn fetch_heartbeats(&self) {
         self.members.follow(&self.plane.status());
-        let others = self.members.detector().roster().others().collect();
+        let others = self.members.detector().member_list().others().collect();
         self.prober().fetch(others).await;
     }
 
@@ -233,7 +233,7 @@ impl Nodes {
     /// Whether the cluster is so small that all members probe each other, and keep their connections open.
     #[must_use]
     pub fn is_small_cluster(&self) -> bool {
-        self.members.detector().roster().is_small()
+        self.members.detector().member_list().is_small()
     }
 
     /// The round trips to the other members.
@@ -244,7 +244,7 @@ impl Nodes {
 
     /// The heartbeat of this node.
     #[must_use]
-    pub fn pulse(&self) -> Pulse {
+    pub fn heartbeat(&self) -> Heartbeat {
         let facts = lock(&self.facts).clone();
         let load = Load {
             calls: u32::try_from(self.plane.calls().live()).unwrap_or(u32::MAX),
@@ -252,7 +252,7 @@ impl Nodes {
             cpu_permille: self.cpu_permille.load(Ordering::Relaxed),
             is_overloaded: self.capacity.is_exhausted(),
         };
-        Pulse {
+        Heartbeat {
             version: env!("CARGO_PKG_VERSION").to_owned(),
             facts,
             load,
@@ -270,9 +270,9 @@ impl Nodes {
 
     /// The last heartbeat of a node, and the time since the node was last known to run; `None` if there was none.
     #[must_use]
-    pub fn pulse_of(&self, node: NodeId) -> Option<(Pulse, Duration)> {
+    pub fn heartbeat_of(&self, node: NodeId) -> Option<(Heartbeat, Duration)> {
         if node == self.plane.node_id() {
-            return Some((self.pulse(), Duration::ZERO));
+            return Some((self.heartbeat(), Duration::ZERO));
         }
         self.members.last_heartbeat(node)
     }
@@ -315,7 +315,7 @@ impl Nodes {
     }
 
     fn gateway(&self, node: NodeId, member: Option<&Member>) -> Option<GatewayView> {
-        let Some((pulse, since)) = self.pulse_of(node) else {
+        let Some((heartbeat, since)) = self.heartbeat_of(node) else {
             // Without a heartbeat, only the membership says that the node is a gateway.
             let member = member.filter(|member| member.roles.gateway)?;
             return Some(GatewayView {
@@ -325,11 +325,11 @@ impl Nodes {
                 state: GatewayState::Away,
             });
         };
-        pulse.facts.is_gateway.then(|| GatewayView {
+        heartbeat.facts.is_gateway.then(|| GatewayView {
             node,
-            state: pulse.state(since),
-            region: pulse.facts.region,
-            countries: pulse.facts.countries,
+            state: heartbeat.state(since),
+            region: heartbeat.facts.region,
+            countries: heartbeat.facts.countries,
         })
     }
 }

@@ -19,7 +19,7 @@ use super::detector::TICK;
 use super::far_voters::FarVoters;
 use super::members::Members;
 use super::report::{Answer, Outcome, Request};
-use super::{HEARTBEAT_EXPIRY, PULSE_INTERVAL, Pulse, from_wire, to_wire};
+use super::{HEARTBEAT_EXPIRY, HEARTBEAT_INTERVAL, Heartbeat, from_wire, to_wire};
 
 /// How long [`Prober::fetch`] waits for a member, beside the round trips.
 const FETCH_TIMEOUT: Duration = Duration::from_millis(700);
@@ -38,7 +38,7 @@ impl<'a> Prober<'a> {
     }
 
     /// Runs until it is dropped. `own` returns this node's heartbeat.
-    pub(super) async fn run(&self, close_watches: &CloseWatches, own: impl Fn() -> Pulse) {
+    pub(super) async fn run(&self, close_watches: &CloseWatches, own: impl Fn() -> Heartbeat) {
         tokio::join!(self.follow_members(), self.probe(close_watches, own));
     }
 
@@ -73,11 +73,11 @@ impl<'a> Prober<'a> {
             self.members.follow(&status);
             far_voters.check(&status, self.members.links());
             self.close_idle_connections(&status);
-            sleep(PULSE_INTERVAL).await;
+            sleep(HEARTBEAT_INTERVAL).await;
         }
     }
 
-    async fn probe(&self, close_watches: &CloseWatches, own: impl Fn() -> Pulse) {
+    async fn probe(&self, close_watches: &CloseWatches, own: impl Fn() -> Heartbeat) {
         let mut ticks = interval(TICK);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut closely = close_watches.subscribe();
@@ -95,9 +95,9 @@ impl<'a> Prober<'a> {
                     self.members.detector().watch_closely(nodes);
                 }
                 _ = ticks.tick() => {
-                    let pulse = own();
+                    let heartbeat = own();
                     let links = self.members.links();
-                    self.members.change(|detector| detector.tick(&pulse, links, Instant::now()));
+                    self.members.change(|detector| detector.tick(&heartbeat, links, Instant::now()));
                 }
             }
             let requests = self.members.detector().take_requests(Instant::now());
@@ -116,7 +116,7 @@ impl<'a> Prober<'a> {
         let Some(address) = self.plane.peers().address(node) else {
             return Outcome::Failed;
         };
-        let time_limit = PULSE_INTERVAL + self.members.links().round_trip(node);
+        let time_limit = HEARTBEAT_INTERVAL + self.members.links().round_trip(node);
         match timeout(time_limit, TcpStream::connect(address)).await {
             Ok(Err(error)) if error.kind() == ErrorKind::ConnectionRefused => Outcome::Refused,
             Ok(_) | Err(_) => Outcome::Failed,
@@ -130,13 +130,13 @@ impl<'a> Prober<'a> {
         time_limit: Duration,
     ) -> Result<Answer, tonic::Status> {
         let peers = self.plane.peers().for_purpose(Purpose::Heartbeat);
-        let pulse = |channel| async move {
+        let heartbeat = |channel| async move {
             NodesClient::new(channel)
-                .pulse(to_wire::request(request))
+                .heartbeat(to_wire::request(request))
                 .await
         };
         let sent_at = Instant::now();
-        let reply = peers.call_within(node, time_limit, pulse).await?;
+        let reply = peers.call_within(node, time_limit, heartbeat).await?;
         let held = Duration::from_micros(reply.held_us.into());
         let round_trip = sent_at.elapsed().saturating_sub(held);
         let link = Link::measured(round_trip, reply.time_us, now());

@@ -6,12 +6,12 @@ use std::time::Duration;
 
 use tandem_consensus::NodeId;
 
-use super::{Incarnation, Pulse};
+use super::{Heartbeat, Incarnation};
 
 /// A heartbeat in the form in which other members pass it on. Only its own node changes it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Report {
-    pub(super) pulse: Pulse,
+    pub(super) heartbeat: Heartbeat,
     /// Grows with each report that is worth passing on, also over restarts.
     pub(super) version: u64,
     /// The node's neighbours that do not answer it, or pass nothing on.
@@ -38,19 +38,19 @@ impl Cursor {
 pub(super) struct Request {
     pub(super) from: NodeId,
     pub(super) incarnation: Incarnation,
-    /// How long the member waits before it answers, unless it has urgent news.
+    /// How long the member waits before it answers, unless it has urgent gossip.
     pub(super) hold: Duration,
     /// Asks for the reports that the member has learnt after this point.
-    pub(super) news_after: Option<Cursor>,
+    pub(super) gossip_after: Option<Cursor>,
 }
 
 /// A member's answer to a [`Request`].
 #[derive(Clone, Debug)]
 pub(super) struct Answer {
     pub(super) own: Report,
-    pub(super) news: Vec<(NodeId, Arc<Report>)>,
-    /// Where the next request continues; `None` if no news were asked for.
-    pub(super) news_until: Option<Cursor>,
+    pub(super) gossip: Vec<(NodeId, Arc<Report>)>,
+    /// Where the next request continues; `None` if no gossip were asked for.
+    pub(super) gossip_until: Option<Cursor>,
 }
 
 /// The end of a [`Request`].

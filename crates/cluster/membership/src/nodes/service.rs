@@ -29,10 +29,10 @@ impl Nodes {
 }
 
 impl nodes_server::Nodes for NodesService {
-    async fn pulse(
+    async fn heartbeat(
         &self,
-        request: Request<wire::PulseRequest>,
-    ) -> Result<Response<wire::PulseReply>, Status> {
+        request: Request<wire::HeartbeatRequest>,
+    ) -> Result<Response<wire::HeartbeatReply>, Status> {
         let sender = Sender::of(&request)?;
         let arrived_at = Instant::now();
         let request = from_wire::request(sender.node, request.get_ref());
@@ -40,12 +40,12 @@ impl nodes_server::Nodes for NodesService {
         let urgent = {
             let nodes = upgrade(&self.nodes)?;
             nodes.members.detector().handle_request(&request);
-            nodes.members.watch_urgent_news()
+            nodes.members.watch_urgent_gossip()
         };
-        // Urgent news and the end of the hold both lead to the answer.
-        let _ = timeout(request.hold, urgent_news(urgent, request.news_after)).await;
+        // Urgent gossip and the end of the hold both lead to the answer.
+        let _ = timeout(request.hold, urgent_gossip(urgent, request.gossip_after)).await;
         let nodes = upgrade(&self.nodes)?;
-        let own = nodes.pulse();
+        let own = nodes.heartbeat();
         let answer = nodes
             .members
             .change(|detector| detector.answer(&request, own));
@@ -55,7 +55,7 @@ impl nodes_server::Nodes for NodesService {
 }
 
 /// Resolves when there is an urgent report after the cursor, or the node has shut down.
-async fn urgent_news(mut urgent: watch::Receiver<Cursor>, cursor: Option<Cursor>) {
+async fn urgent_gossip(mut urgent: watch::Receiver<Cursor>, cursor: Option<Cursor>) {
     let is_wanted = |place: &Cursor| cursor.is_some_and(|cursor| cursor.lacks(*place));
     // The caller notices the shutdown itself.
     let _ = urgent.wait_for(is_wanted).await;

@@ -57,8 +57,10 @@ impl NodeKeys {
     }
 
     fn from_wire(message: wire::DescribeVaultKeysResponse) -> Self {
-        let former = message.former_keys.into_iter();
-        let former = former.map(|key| (VaultKeyId(key.successor_id), Sealed::new(key.sealed)));
+        let former = message
+            .former_keys
+            .into_iter()
+            .map(|key| (VaultKeyId(key.successor_id), Sealed::new(key.sealed)));
         Self {
             used: VaultKeyId(message.used_key_id),
             configured: VaultKeyId(message.configured_key_id),

@@ -114,8 +114,7 @@ async fn stage(plane: &ControlPlane, key: &VaultKey) -> Result<Vec<String>, NotS
             "node {node} has not stored the key ({cause}): it fetches the key with the rotation"
         )
     });
-    let exposed = members.iter().filter(|node| client.is_exposed(**node));
-    let exposed = exposed.map(|node| {
+    let exposed = members.iter().filter(|node| client.is_exposed(**node)).map(|node| {
         format!("node {node} gets the key without TLS: if others can read that link, set up TLS and rotate again")
     });
     Ok(late.chain(exposed).collect())

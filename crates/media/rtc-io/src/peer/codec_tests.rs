@@ -88,8 +88,9 @@ fn frame(encoding: Encoding, sequence: u16) -> MediaPacket {
 fn formats(offer: Description) -> Vec<String> {
     let mut pair = Pair::new();
     let answer = pair.peer.answer(1, offer, pair.now).sdp;
-    let lines = answer.lines();
-    let formats = lines.filter_map(|line| line.strip_prefix("m=audio 9 UDP/TLS/RTP/SAVPF "));
+    let formats = answer
+        .lines()
+        .filter_map(|line| line.strip_prefix("m=audio 9 UDP/TLS/RTP/SAVPF "));
     formats.map(str::to_owned).collect()
 }
 

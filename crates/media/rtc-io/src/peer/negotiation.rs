@@ -110,7 +110,11 @@ impl Peer {
             self.codecs
                 .set_accepted(self.accepted_codecs(&answer.sections));
             self.transport.set_remote(answer.peer, now);
-            for sent in self.subscriptions.iter_mut().flat_map(|one| &mut one.sent) {
+            for sent in self
+                .subscriptions
+                .iter_mut()
+                .flat_map(|subscription| &mut subscription.sent)
+            {
                 sent.awaits_answer = false;
             }
         }
@@ -178,7 +182,10 @@ impl Peer {
             let indexes = (sections.len()..MAX_SECTIONS).take(missing);
             sections.extend(indexes.map(|index| Section::for_track(index, kind)));
         }
-        let frees_sections = self.subscriptions.iter().any(|one| one.is_ended);
+        let frees_sections = self
+            .subscriptions
+            .iter()
+            .any(|subscription| subscription.is_ended);
         self.place_tracks();
         // Otherwise the remaining tracks are beyond the most sections, and another offer would not help.
         self.negotiation.needs_offer &= frees_sections;
@@ -204,7 +211,7 @@ impl Peer {
             let is_offered = |sent: &SentTrack| {
                 let media = sections
                     .iter()
-                    .find(|one| one.mid == sent.mid)
+                    .find(|section| section.mid == sent.mid)
                     .and_then(Section::media);
                 media.is_some_and(|media| media.receives && media.kind == subscription.kind)
             };
@@ -220,7 +227,9 @@ impl Peer {
         let subscriptions = self.subscriptions.iter_mut();
         for waiting in subscriptions.filter(|one| one.sent.is_none() && !ended.contains(&one.track))
         {
-            let mut free = sections.iter().filter(|one| !used.contains(&one.mid));
+            let mut free = sections
+                .iter()
+                .filter(|section| !used.contains(&section.mid));
             if let Some((mid, media)) =
                 free.find_map(|one| Some((&one.mid, one.slot(waiting.kind)?)))
             {
@@ -239,33 +248,36 @@ impl Peer {
             self.negotiation
                 .sections
                 .iter()
-                .any(|one| one.refuses(kind))
+                .any(|section| section.refuses(kind))
         };
-        self.subscriptions
-            .iter()
-            .filter(move |one| one.sent.is_none() && !is_refused(one.kind))
+        self.subscriptions.iter().filter(move |subscription| {
+            subscription.sent.is_none() && !is_refused(subscription.kind)
+        })
     }
 
     /// How many more sections of a kind the tracks need.
     fn missing(&self, kind: MediaKind) -> u32 {
         let wanted = self.unplaced().filter(|one| one.kind == kind);
         let used: HashSet<&str> = self.used_mids().collect();
-        let sections = self.negotiation.sections.iter();
-        let free = sections.filter(|one| one.slot(kind).is_some() && !used.contains(&*one.mid));
+        let free = self
+            .negotiation
+            .sections
+            .iter()
+            .filter(|section| section.slot(kind).is_some() && !used.contains(&*section.mid));
         u32::try_from(wanted.count().saturating_sub(free.count())).unwrap_or(u32::MAX)
     }
 
     fn used_mids(&self) -> impl Iterator<Item = &str> {
         self.subscriptions
             .iter()
-            .filter_map(|one| Some(one.sent.as_ref()?.mid.as_str()))
+            .filter_map(|subscription| Some(subscription.sent.as_ref()?.mid.as_str()))
     }
 
     /// The sections in which the client receives tracks.
     fn track_by_mid(&self) -> BTreeMap<String, TrackId> {
-        let sent = self.subscriptions.iter().filter_map(|one| {
-            let mid = one.sent.as_ref()?.mid.clone();
-            Some((mid, one.track.clone()))
+        let sent = self.subscriptions.iter().filter_map(|subscription| {
+            let mid = subscription.sent.as_ref()?.mid.clone();
+            Some((mid, subscription.track.clone()))
         });
         sent.collect()
     }

@@ -49,8 +49,9 @@ impl Inbox {
 
 impl Batch {
     pub(super) fn iter(&self) -> impl Iterator<Item = (&[u8], Route)> {
-        let datagrams = self.datagrams.iter();
-        datagrams.map(|(part, route)| (&self.octets[part.clone()], *route))
+        self.datagrams
+            .iter()
+            .map(|(part, route)| (&self.octets[part.clone()], *route))
     }
 }
 

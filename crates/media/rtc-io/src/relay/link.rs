@@ -9,7 +9,7 @@ use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 
 use super::datagram::{Datagram, RelayedPacket};
 use super::repair::Repair;
-use super::{Outbox, RelayedEvent};
+use super::{RelayedEvent, Uplink};
 use crate::encoding::PhoneCodecs;
 use crate::{PeerCommand, PeerEvent, PeerEvents, PeerId};
 
@@ -34,10 +34,10 @@ pub(crate) struct Link {
 /// The part of a client that this node has.
 pub(crate) enum End {
     Room {
-        commands: Box<dyn Outbox<PeerCommand>>,
+        commands: Box<dyn Uplink<PeerCommand>>,
         events: Arc<dyn PeerEvents>,
     },
-    Connection(Arc<dyn Outbox<RelayedEvent>>),
+    Connection(Arc<dyn Uplink<RelayedEvent>>),
 }
 
 impl Link {
@@ -107,7 +107,7 @@ impl End {
     }
 }
 
-struct ToRoom(Arc<dyn Outbox<RelayedEvent>>);
+struct ToRoom(Arc<dyn Uplink<RelayedEvent>>);
 
 impl PeerEvents for ToRoom {
     fn peer_event(&self, event: PeerEvent) {

@@ -4,7 +4,7 @@ use std::time::Instant;
 use ahash::RandomState;
 use tandem_model::TrackId;
 
-use super::{End, Link, Outbox, RelayedEvent, RelayedPacket};
+use super::{End, Link, RelayedEvent, RelayedPacket, Uplink};
 use crate::track::{Forwarded, MediaPacket, Track};
 use crate::{PeerCommand, PeerId};
 
@@ -16,7 +16,7 @@ pub(crate) struct Links {
 
 impl Links {
     /// The way to a client's connection; `None` if that is on this node.
-    pub(crate) fn to_connection(&self, peer: PeerId) -> Option<&dyn Outbox<PeerCommand>> {
+    pub(crate) fn to_connection(&self, peer: PeerId) -> Option<&dyn Uplink<PeerCommand>> {
         match &self.by_peer.get(&peer)?.end {
             End::Room { commands, .. } => Some(&**commands),
             End::Connection(_) => None,
@@ -24,7 +24,7 @@ impl Links {
     }
 
     /// The way to a client's room; `None` if that is on this node.
-    pub(crate) fn to_room(&self, peer: PeerId) -> Option<&dyn Outbox<RelayedEvent>> {
+    pub(crate) fn to_room(&self, peer: PeerId) -> Option<&dyn Uplink<RelayedEvent>> {
         match &self.by_peer.get(&peer)?.end {
             End::Room { .. } => None,
             End::Connection(events) => Some(&**events),

@@ -1,7 +1,7 @@
 //! Clients whose connection is on another node than their room.
 //!
 //! The client's node has the connection. The room's node has a [`Link`] under a [`PeerId`] of its own, so that rooms
-//! treat all clients alike. Commands and events travel through an [`Outbox`], and media over the relay port.
+//! treat all clients alike. Commands and events travel through an [`Uplink`], and media over the relay port.
 
 mod datagram;
 mod link;
@@ -17,7 +17,7 @@ pub(crate) use links::Links;
 
 /// Carries messages to the other node, reliably and in order. Called on the thread of the port; it must not block.
 /// It is dropped when the connection closes.
-pub trait Outbox<T>: Send + Sync + 'static {
+pub trait Uplink<T>: Send + Sync + 'static {
     /// Queues a message.
     fn post(&self, message: T);
     /// Whether so many messages wait that the senders of data should slow down.

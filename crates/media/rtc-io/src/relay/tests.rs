@@ -30,7 +30,7 @@ fn queue<T>() -> (Queue<T>, Receiver<T>) {
     (Queue(sender), receiver)
 }
 
-impl Outbox<PeerCommand> for Queue<PeerCommand> {
+impl Uplink<PeerCommand> for Queue<PeerCommand> {
     fn post(&self, command: PeerCommand) {
         let _ = self.0.send(command);
     }

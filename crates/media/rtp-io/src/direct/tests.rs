@@ -13,7 +13,7 @@ use tandem_rtp_proto::{Codec, RtpHeader, RtpPacket, Signalling};
 use tandem_test_kit::media_ports;
 
 use crate::config::{LegConfig, MediaConfig};
-use crate::leg::{Leg, Place};
+use crate::leg::{Leg, Route};
 use crate::mixer::Mixer;
 use crate::player::Clip;
 use crate::ports::{PortRange, Ports};
@@ -73,7 +73,7 @@ impl Room {
         let port = ports.reserve(HOST, HOST).expect("a port");
         let mut phone = Leg::new(LegId(0), port, &config, &MediaConfig::default(), start);
         phone.start(start);
-        phone.replace_place(Place::Mix(MixId(1)));
+        phone.replace_place(Route::Mix(MixId(1)));
         Self {
             phone,
             tracks: [1, 2].map(|id| track(LegId(id), start)),
@@ -163,8 +163,9 @@ impl Room {
     }
 
     fn heard_between(&self, from_ms: u32, to_ms: u32) -> impl Iterator<Item = &Heard> + Clone {
-        let heard = self.heard.iter();
-        heard.filter(move |packet| (from_ms..to_ms).contains(&packet.at_ms))
+        self.heard
+            .iter()
+            .filter(move |packet| (from_ms..to_ms).contains(&packet.at_ms))
     }
 
     fn times_between(&self, from_ms: u32, to_ms: u32) -> Vec<u32> {
@@ -210,7 +211,7 @@ fn track(id: LegId, now: Instant) -> Leg {
         events: Arc::new(Ignored),
     };
     let mut leg = Leg::relayed(id, opened, now);
-    leg.replace_place(Place::Mix(MixId(1)));
+    leg.replace_place(Route::Mix(MixId(1)));
     leg
 }
 

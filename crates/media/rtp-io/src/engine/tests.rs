@@ -148,13 +148,13 @@ impl Shards {
 /// The expected state of a leg.
 #[derive(Clone, Copy, PartialEq, Debug)]
 struct Expected {
-    place: Place,
+    place: Route,
     is_started: bool,
     is_prompting: bool,
 }
 
 const NEW_LEG: Expected = Expected {
-    place: Place::Alone,
+    place: Route::Alone,
     is_started: false,
     is_prompting: false,
 };
@@ -163,11 +163,11 @@ const NEW_LEG: Expected = Expected {
 fn act(world: &Shards, leg: LegId, expected: &mut Expected, random: &mut StdRng) {
     match random.random_range(0..12) {
         0 => {
-            expected.place = Place::Alone;
+            expected.place = Route::Alone;
             world.router.send_to_leg(leg, Command::Leave(leg));
         }
         1 => {
-            expected.place = Place::Echo;
+            expected.place = Route::Echo;
             world.router.send_to_leg(leg, Command::Echo(leg));
         }
         2 => {
@@ -182,7 +182,7 @@ fn act(world: &Shards, leg: LegId, expected: &mut Expected, random: &mut StdRng)
         }
         _ => {
             let mix = MixId(random.random_range(0..6));
-            expected.place = Place::Mix(mix);
+            expected.place = Route::Mix(mix);
             world.router.join(leg, mix);
         }
     }
@@ -236,7 +236,7 @@ fn moving_legs_lose_no_command() {
                 is_prompting: leg.transcoder().is_prompting(),
             };
             assert_eq!(found, *expected, "seed {seed}, {id:?}");
-            if let Place::Mix(mix) = leg.place() {
+            if let Route::Mix(mix) = leg.place() {
                 assert_eq!(shard as u64, mix.0 % SHARDS as u64, "seed {seed}, {id:?}");
             }
         }
@@ -256,7 +256,7 @@ fn last_of_several_moves_wins() {
     while world.step(1) {}
     world.settle();
     let (shard, leg) = world.leg(leg).expect("the leg is open");
-    assert_eq!((shard, leg.place()), (1, Place::Mix(MixId(1))));
+    assert_eq!((shard, leg.place()), (1, Route::Mix(MixId(1))));
 }
 
 #[test]

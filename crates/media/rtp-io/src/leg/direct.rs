@@ -263,7 +263,7 @@ impl Leg {
 
     /// Notes that 20 ms have passed, which need a frame unless a prompt or a key has filled them.
     fn pass_frame(&mut self) {
-        let has_prompted = std::mem::take(&mut self.has_prompted);
+        let has_prompted = self.sending.take_prompted();
         if !has_prompted && !self.hears_own_audio() {
             self.lead.add(-1);
         }
@@ -275,6 +275,6 @@ impl Leg {
 
     /// Whether a prompt or a key replaces the room's audio.
     fn hears_own_audio(&self) -> bool {
-        self.transcoder.is_prompting() || self.is_sounding
+        self.transcoder.is_prompting() || self.is_key_sounding()
     }
 }

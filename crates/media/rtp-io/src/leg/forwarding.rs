@@ -44,7 +44,7 @@ impl Leg {
     pub(crate) fn forward_to(&mut self, to: &mut Self, now: Instant) {
         let may_wait = self
             .late_frames()
-            .is_some_and(|late| to.awaited_frames() == Some(late));
+            .is_some_and(|late| to.sending.awaited_frames() == Some(late));
         if !may_wait {
             let input = self.next_frame(now);
             let payload = self.transcoder.forward(&input);
@@ -57,7 +57,7 @@ impl Leg {
             to.transcoder.record_sent(payload.as_ref());
             to.forward_frame(&input, payload.as_ref());
         }
-        to.set_awaited(self.late_frames().unwrap_or(0));
+        to.sending.set_awaited(self.late_frames().unwrap_or(0));
     }
 
     /// Returns the peer's own payloads to it, in the same way.
@@ -65,7 +65,7 @@ impl Leg {
         let may_wait = !self.transcoder.is_altered()
             && self
                 .late_frames()
-                .is_some_and(|late| self.awaited_frames() == Some(late));
+                .is_some_and(|late| self.sending.awaited_frames() == Some(late));
         if !may_wait {
             let input = self.next_frame(now);
             let payload = self.transcoder.echo(&input);
@@ -76,7 +76,7 @@ impl Leg {
             let payload = self.transcoder.echo(&input);
             self.forward_frame(&input, payload.as_ref());
         }
-        self.set_awaited(self.late_frames().unwrap_or(0));
+        self.sending.set_awaited(self.late_frames().unwrap_or(0));
     }
 
     /// The peer's next 20 ms, for mixing.
@@ -114,11 +114,6 @@ impl Leg {
         (!reception.is_silent()).then(|| reception.jitter.expected_frames())
     }
 
-    /// The number of late frames that the peer is waiting for. `None` if a prompt or DTMF has used the current 20 ms.
-    fn awaited_frames(&self) -> Option<u8> {
-        (!self.has_prompted).then_some(self.awaited)
-    }
-
     /// Forwards 20 ms to the peer, which may have been waiting for them.
     fn forward_frame(&mut self, input: &InputFrame, payload: Option<&Payload>) {
         match input {
@@ -130,18 +125,6 @@ impl Leg {
             | InputFrame::Lost
             | InputFrame::LostBefore(_)
             | InputFrame::Noise(_) => self.send_next(payload.map(|payload| &**payload)),
-        }
-    }
-
-    /// Sets the number of late frames that the peer has to wait for.
-    fn set_awaited(&mut self, frames: u8) {
-        self.awaited = frames;
-    }
-
-    /// Stops waiting: skips the late frames, so that later audio keeps its place in the stream.
-    pub(super) fn skip_awaited(&mut self) {
-        for _ in 0..std::mem::take(&mut self.awaited) {
-            self.sender.skip();
         }
     }
 

@@ -6,7 +6,7 @@ use std::time::Instant;
 use tandem_audio::{PcmFrame, level_below};
 use tandem_rtp_proto::RtpPacket;
 
-use super::{Leg, Place};
+use super::{Leg, Route};
 use crate::input::{InputFrame, Voice};
 use crate::track::TrackOutput;
 use crate::{LegId, TrackSink};
@@ -58,7 +58,7 @@ impl Leg {
     /// Gives an audio packet of the peer to its track, unless the room hears the peer altered.
     pub(super) fn forward_to_track(&mut self, packet: &RtpPacket<'_>, now: Instant) {
         let Some(track) = &mut self.track else { return };
-        if matches!(self.place, Place::Mix(_)) && !self.transcoder.suppresses_noise() {
+        if matches!(self.place, Route::Mix(_)) && !self.transcoder.suppresses_noise() {
             track.forward(self.stream.codec, packet, now);
         } else {
             track.withhold();

@@ -1,3 +1,5 @@
+//! Checks the peer's packets, and passes their audio to the jitter buffer or to the room's node.
+
 use std::net::SocketAddr;
 use std::ops::ControlFlow;
 use std::time::Instant;
@@ -6,7 +8,7 @@ use tandem_rtp_proto::{
     AudioLevel, COMFORT_NOISE, Codec, Latched, RtpHeader, RtpPacket, audio_level,
 };
 
-use super::{Leg, NOT_AGREED, Place, Received};
+use super::{Leg, NOT_AGREED, Received, Route};
 use crate::dropped::DropReason;
 use crate::reception::Reception;
 use crate::relay;
@@ -20,6 +22,55 @@ enum Kind {
     Event,
     /// Comfort noise (RFC 3389).
     Noise,
+}
+
+/// Which of the peer's packets are played or reported.
+pub(super) struct Receiving {
+    /// Nobody hears the peer.
+    is_muted: bool,
+    /// The audio that arrives now has waited during a pause of this node, and is dropped.
+    has_backlog: bool,
+    /// See [`LegConfig::detects_dtmf`](crate::LegConfig::detects_dtmf).
+    detects_dtmf: Option<bool>,
+    /// The last payload type reported as not negotiated.
+    other_payload_type: Option<u8>,
+}
+
+impl Receiving {
+    pub(super) fn new(detects_dtmf: Option<bool>) -> Self {
+        Self {
+            is_muted: false,
+            has_backlog: false,
+            detects_dtmf,
+            other_payload_type: None,
+        }
+    }
+
+    pub(super) fn is_muted(&self) -> bool {
+        self.is_muted
+    }
+
+    pub(super) fn set_muted(&mut self, is_muted: bool) {
+        self.is_muted = is_muted;
+    }
+
+    pub(super) fn has_backlog(&self) -> bool {
+        self.has_backlog
+    }
+
+    pub(super) fn set_backlog(&mut self, has_backlog: bool) {
+        self.has_backlog = has_backlog;
+    }
+
+    /// Notes a payload type that was not negotiated, and returns whether it differs from the last such one.
+    fn note_payload_type(&mut self, number: u8) -> bool {
+        self.other_payload_type.replace(number) != Some(number)
+    }
+
+    /// A new session description may have the same fault again.
+    pub(super) fn forget_payload_type(&mut self) {
+        self.other_payload_type = None;
+    }
 }
 
 /// RTP from the peer.
@@ -71,7 +122,7 @@ impl Leg {
             self.stats.unplayable += 1;
             let number = header.payload_type;
             // Each number is reported once, and only for the peer, so that strangers cannot flood the call with events.
-            return if is_peer && self.other_payload_type.replace(number) != Some(number) {
+            return if is_peer && self.receiving.note_payload_type(number) {
                 Received::OtherPayloadType(number)
             } else {
                 Received::Dropped(DropReason::PayloadType)
@@ -92,7 +143,7 @@ impl Leg {
         let extension = self.stream.level_extension;
         let level = extension.and_then(|number| audio_level(&octets[..length], number));
         let received = self.take(&mut packet, kind, level, now, is_punctual);
-        if kind == Kind::Audio && received == Received::Audio && !self.has_backlog {
+        if kind == Kind::Audio && received == Received::Audio && !self.receiving.has_backlog {
             self.forward_to_track(&packet, now);
         } else {
             self.withhold_from_track();
@@ -166,20 +217,20 @@ impl Leg {
             reception.correct(packet, now);
             // Not before the first packet, so that a call without media needs no memory for it.
             let lacks_events = self.stream.receives.dtmf.is_none();
-            let detects_dtmf = self.detects_dtmf.unwrap_or(lacks_events);
+            let detects_dtmf = self.receiving.detects_dtmf.unwrap_or(lacks_events);
             self.detectors.set_dtmf(detects_dtmf, self.stream.codec);
             // Also while the peer is muted, because an application may wait for the beep before it listens.
             self.detectors.push(packet, now);
         }
         let header = packet.header;
-        if !self.is_open || self.is_muted || !self.stream.direction.receives() {
+        if !self.is_open || self.receiving.is_muted || !self.stream.direction.receives() {
             return Received::NotReceiving;
         }
         // After a pause of this node the packet has been counted, but playing it would only add delay.
-        if self.has_backlog {
+        if self.receiving.has_backlog {
             return Received::Audio;
         }
-        let relay = self.relay.as_mut().filter(|_| self.place == Place::Relayed);
+        let relay = self.relay.as_mut().filter(|_| self.place == Route::Relayed);
         if kind == Kind::Noise {
             match relay {
                 Some(relay) => relay.relay_packet(format, relay::Kind::Noise, packet, now),

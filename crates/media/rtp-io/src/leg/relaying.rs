@@ -3,7 +3,7 @@ use std::time::{Duration, Instant};
 
 use tandem_rtp_proto::sdp::{AudioStream, OpusPreferences};
 
-use super::{Leg, Place};
+use super::{Leg, Route};
 use crate::reception::Reception;
 use crate::relay::{Frame, MediaFormat, RelayEnd, RelayedFrame};
 use crate::relay_link::RelayLink;
@@ -19,7 +19,7 @@ impl Leg {
     pub(crate) fn attach(&mut self, end: RelayEnd, now: Instant) {
         let events = self.relay.take().and_then(|old| old.events);
         self.relay = Some(Box::new(RelayLink::new(Some(end), events, now)));
-        self.sender.forget_source();
+        self.sending.rtp.forget_source();
     }
 
     /// On the caller's gateway: ends the session with the room's node.
@@ -28,14 +28,14 @@ impl Leg {
         // The timestamps have stood still with the room's node. Without a gap, the peer would take all later packets
         // for late.
         if let Some(gap) = silence.filter(|silence| *silence > MAX_PACKET_INTERVAL) {
-            self.sender.skip_time(gap);
+            self.sending.rtp.skip_time(gap);
         }
     }
 
     /// Continues after a pause of this node, which does not count as silence of the other node.
     pub(crate) fn skip_pause(&mut self, pause: Duration, now: Instant) {
-        self.has_backlog = true;
-        self.sender.skip_time(pause);
+        self.receiving.set_backlog(true);
+        self.sending.rtp.skip_time(pause);
         if let Some(relay) = &mut self.relay {
             relay.mark_received(now);
         }
@@ -43,7 +43,7 @@ impl Leg {
 
     /// Plays received audio again, after [`Self::skip_pause`].
     pub(crate) fn end_backlog(&mut self) {
-        self.has_backlog = false;
+        self.receiving.set_backlog(false);
     }
 
     /// The receiver of this leg's events, if that is not the engine's.
@@ -83,7 +83,7 @@ impl Leg {
             opus,
             ..self.stream
         };
-        self.sender.change(&self.stream);
+        self.sending.rtp.change(&self.stream);
     }
 
     /// Handles a frame from the other node: the caller's audio on the room's node, the room's audio on the caller's
@@ -91,7 +91,7 @@ impl Leg {
     pub(crate) fn receive_relayed(&mut self, arrived: &RelayedFrame, now: Instant) {
         let Some(relay) = &mut self.relay else { return };
         relay.mark_received(now);
-        if self.has_backlog {
+        if self.receiving.has_backlog() {
             return;
         }
         let frame = &arrived.frame;
@@ -103,7 +103,7 @@ impl Leg {
             let is_playable =
                 frame.format.codec == self.stream.codec && self.stream.direction.sends();
             let is_audio = is_playable && frame.kind == relay::Kind::Audio;
-            if self.place == Place::Relayed && is_audio && self.is_open {
+            if self.place == Route::Relayed && is_audio && self.is_open {
                 self.forward_to_caller(frame);
             }
             return;
@@ -114,7 +114,7 @@ impl Leg {
         if frame.kind == relay::Kind::KeepAlive {
             return;
         }
-        if self.is_muted {
+        if self.receiving.is_muted() {
             return self.withhold_from_track();
         }
         let packet = frame.packet();
@@ -157,7 +157,7 @@ impl Leg {
 
     /// Forwards a frame of the room to the caller. Prompts and keys have priority.
     fn forward_to_caller(&mut self, frame: &Frame) {
-        if self.transcoder.is_prompting() || self.is_sounding {
+        if self.transcoder.is_prompting() || self.is_key_sounding() {
             return;
         }
         self.note_room_audio(&frame.payload);

@@ -29,10 +29,15 @@ impl Leg {
             length = opened;
         }
         self.clock.mark_received(now);
-        let (sender, about_us) = parse_reports(&octets[..length], self.sender.ssrc());
+        let (sender, about_us) = parse_reports(&octets[..length], self.sending.rtp.ssrc());
         if let Some(about_us) = about_us {
-            let sent_audio = self.sent_audio.get_or_insert_default();
-            sent_audio.take_report(about_us, self.stream.codec, self.sender.packets, ntp_now());
+            let sent_audio = self.sending.audio.get_or_insert_default();
+            sent_audio.take_report(
+                about_us,
+                self.stream.codec,
+                self.sending.rtp.packets,
+                ntp_now(),
+            );
         }
         if let (Some(sender), Some(reception)) = (sender, &mut self.reception) {
             // Reports echo the middle 32 bits of the NTP timestamp (LSR, RFC 3550 §6.4.1).
@@ -60,16 +65,16 @@ impl Leg {
         // The interval is random, so that the reports of many calls do not fall into step (RFC 3550 §6.2).
         self.clock.report_at = now + rtcp::interval(rand::random());
         // The counts of a sender report have 32 bits, and wrap around.
-        let sender = (self.sender.packets > 0).then(|| SenderReport {
+        let sender = (self.sending.rtp.packets > 0).then(|| SenderReport {
             ntp,
-            timestamp: self.sender.timestamp(),
-            packets: u32::try_from(self.sender.packets & 0xffff_ffff).unwrap_or(0),
-            octets: u32::try_from(self.sender.octets & 0xffff_ffff).unwrap_or(0),
+            timestamp: self.sending.rtp.timestamp(),
+            packets: u32::try_from(self.sending.rtp.packets & 0xffff_ffff).unwrap_or(0),
+            octets: u32::try_from(self.sending.rtp.octets & 0xffff_ffff).unwrap_or(0),
         });
         let reception = self.reception.as_mut();
         let reception = reception.map(|reception| reception.stats.report(now));
         self.send_rtcp(&report(
-            self.sender.ssrc(),
+            self.sending.rtp.ssrc(),
             sender,
             reception,
             &self.cname(),
@@ -81,10 +86,10 @@ impl Leg {
     pub(crate) fn send_bye(&mut self) {
         let has_port =
             self.webrtc().is_some() || self.sockets.as_ref().is_some_and(LegSockets::has_rtcp);
-        if self.sender.packets == 0 || !has_port {
+        if self.sending.rtp.packets == 0 || !has_port {
             return;
         }
-        self.send_rtcp(&bye(self.sender.ssrc(), &self.cname()));
+        self.send_rtcp(&bye(self.sending.rtp.ssrc(), &self.cname()));
     }
 
     fn send_rtcp(&mut self, octets: &[u8]) {

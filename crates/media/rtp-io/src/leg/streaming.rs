@@ -2,7 +2,7 @@
 
 use std::time::Instant;
 
-use super::{Leg, NOWHERE, Place};
+use super::{Leg, NOWHERE, Route};
 use crate::LegId;
 use crate::input::InputFrame;
 use crate::relay::{Frame, Kind};
@@ -25,7 +25,7 @@ impl Leg {
     pub(super) fn pull_frame(&mut self) -> Option<InputFrame> {
         // A muted stream is pulled too, so that its queue keeps its pace.
         let input = self.ends.as_mut()?.pull();
-        Some(if self.is_muted {
+        Some(if self.receiving.is_muted() {
             InputFrame::Nothing
         } else {
             input
@@ -52,7 +52,9 @@ impl Leg {
         // The jitter buffer of the room's node would conceal a pause, by repeating the last word.
         let payload = payload.as_deref().unwrap_or(silence(self.stream.codec, 20));
         if let Some(relay) = &mut self.relay {
-            self.sender.send(Destination::Node(relay), Some(payload));
+            self.sending
+                .rtp
+                .send(Destination::Node(relay), Some(payload));
         }
         if let Some(ends) = &mut self.ends {
             ends.tick_relayed(now);
@@ -61,7 +63,7 @@ impl Leg {
 
     /// Gives a frame of a room on another node to the stream.
     pub(super) fn forward_to_stream(&mut self, frame: &Frame, now: Instant) {
-        let is_audio = self.place == Place::Relayed && frame.kind == Kind::Audio;
+        let is_audio = self.place == Route::Relayed && frame.kind == Kind::Audio;
         let Some(ends) = self.ends.as_mut().filter(|_| is_audio) else {
             return;
         };

@@ -13,7 +13,7 @@ use tandem_test_kit::{RtpPeer, media_ports};
 
 use super::{FrameSink, FrameSource, StreamAudio, StreamEnds, Tap, TapSide};
 use crate::config::{LegConfig, MediaConfig};
-use crate::leg::{Leg, Place};
+use crate::leg::{Leg, Route};
 use crate::mixer::Mixer;
 use crate::ports::{PortRange, Ports};
 use crate::{LegId, MixId, TrackPacket, TrackSink, VoiceSink};
@@ -111,7 +111,7 @@ impl Call {
         let port = ports.reserve(HOST, HOST).unwrap();
         let mut phone = Leg::new(LegId(0), port, &config, &MediaConfig::default(), now);
         phone.start(now);
-        phone.replace_place(Place::Mix(MixId(1)));
+        phone.replace_place(Route::Mix(MixId(1)));
         let (stream, bot) = stream(LegId(1), audio, now);
         Self {
             peer,
@@ -176,7 +176,7 @@ fn stream(id: LegId, audio: StreamAudio, now: Instant) -> (Leg, Arc<Bot>) {
     let bot = Arc::new(Bot::default());
     let ends = StreamEnds::new(audio, bot.clone(), bot.clone());
     let mut leg = Leg::of_stream(id, Box::new(ends), now);
-    leg.replace_place(Place::Mix(MixId(1)));
+    leg.replace_place(Route::Mix(MixId(1)));
     (leg, bot)
 }
 
@@ -251,7 +251,7 @@ fn sinks_get_silence_without_packets_and_on_hold() {
 #[test]
 fn lone_stream_is_fed_and_pulled() {
     let mut call = Call::new(Codec::Pcmu, StreamAudio::Pcmu);
-    call.stream.replace_place(Place::Alone);
+    call.stream.replace_place(Route::Alone);
     call.bot.say(&all_octets(320));
     call.mixer.solo(&mut call.stream, call.now);
     assert_eq!(call.bot.take_heard(), SILENCE);
@@ -344,7 +344,7 @@ fn recorder_and_subscribers_get_the_stream() {
         assert_eq!(voices.iter().filter(|peak| **peak > 7_000).count(), 10);
         let codecs = observer.codecs.lock().unwrap();
         for codec in [audio.codec(), Codec::Opus] {
-            assert_eq!(codecs.iter().filter(|one| **one == codec).count(), 10);
+            assert_eq!(codecs.iter().filter(|other| **other == codec).count(), 10);
         }
     }
 }

@@ -187,8 +187,11 @@ fn stall_becomes_a_pause_and_is_shed_in_the_next_one() {
         packets.extend(sent);
     }
     let frame_of = |packet: &TrackPacket| packet.timestamp.wrapping_sub(packets[0].timestamp) / 160;
-    let words = packets.iter().filter(|packet| packet.payload == word);
-    let words: Vec<u32> = words.map(frame_of).collect();
+    let words: Vec<u32> = packets
+        .iter()
+        .filter(|packet| packet.payload == word)
+        .map(frame_of)
+        .collect();
     // One frame of delay stays, because the newest packet of a pause is never left out.
     let wanted = (0..10).chain(30..80).chain(111..150);
     assert_eq!(words, wanted.collect::<Vec<_>>());
@@ -216,8 +219,8 @@ fn opus_is_made_only_on_demand() {
         phone.send_all(&[(1, 1)]);
         phone.decoded(tone());
         let packets = phone.take_packets();
-        assert!(packets.iter().all(|one| one.original == Codec::Pcmu));
-        let has_opus = packets.iter().any(|one| one.codec == Codec::Opus);
+        assert!(packets.iter().all(|packet| packet.original == Codec::Pcmu));
+        let has_opus = packets.iter().any(|packet| packet.codec == Codec::Opus);
         assert_eq!(has_opus, needs_opus);
     }
 }

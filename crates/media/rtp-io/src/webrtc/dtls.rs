@@ -60,9 +60,11 @@ impl Dtls {
         let verdict = Arc::clone(&is_authentic);
         let fingerprints = parameters.fingerprints.clone();
         let verify: VerifyPeerCertificateFn = Arc::new(move |chain, _| {
-            let matches = chain
-                .first()
-                .is_some_and(|leaf| fingerprints.iter().any(|one| one.matches(leaf)));
+            let matches = chain.first().is_some_and(|leaf| {
+                fingerprints
+                    .iter()
+                    .any(|fingerprint| fingerprint.matches(leaf))
+            });
             verdict.get_or_init(|| matches);
             matches.then_some(()).ok_or(Error::ErrInvalidCertificate)
         });

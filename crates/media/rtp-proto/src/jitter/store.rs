@@ -115,8 +115,7 @@ impl Store {
         match self {
             Self::Octets(_) => super::Frame::Lost,
             Self::Packets(held) => {
-                let mut held = held.iter();
-                let follower = held.find(|one| one.at == next + FRAME);
+                let follower = held.iter().find(|one| one.at == next + FRAME);
                 follower.map_or(super::Frame::Lost, |one| {
                     super::Frame::LostBefore(Arc::clone(&one.octets))
                 })

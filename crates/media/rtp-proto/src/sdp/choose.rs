@@ -116,7 +116,10 @@ pub(super) fn read_answer(
         return Err(Rejected::Declined);
     }
     let is_secure = is_secure(media)?;
-    let has_lines = media.attributes.iter().any(|one| one.name == "crypto");
+    let has_lines = media
+        .attributes
+        .iter()
+        .any(|attribute| attribute.name == "crypto");
     // An answer repeats the tag and the suite of the line that it accepts (RFC 4568 §5.1.2).
     let is_ours = |line: &Crypto| {
         let mut ours = offered.iter();
@@ -289,10 +292,11 @@ fn is_secure(media: &Media<'_>) -> Result<bool, Rejected> {
 }
 
 pub(super) fn cryptos(media: &Media<'_>) -> impl Iterator<Item = Crypto> {
-    let lines = media.attributes.iter();
-    lines
-        .filter(|one| one.name == "crypto")
-        .filter_map(|one| Crypto::parse(one.value?))
+    media
+        .attributes
+        .iter()
+        .filter(|attribute| attribute.name == "crypto")
+        .filter_map(|other| Crypto::parse(other.value?))
 }
 
 /// Whether the address is a single host. The network would multiply media that is sent to a group.

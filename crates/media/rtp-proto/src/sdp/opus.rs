@@ -29,9 +29,8 @@ impl OpusPreferences {
     /// Reads the `fmtp` of a payload type. Unknown parameters are ignored, and rates are clamped to their range.
     /// `ptime_ms` is the packet time.
     pub(super) fn of(media: &Media<'_>, payload_type: u8, ptime_ms: u8) -> Self {
-        let mut formats = media.attributes.iter();
-        let parameters = formats.find_map(|one| {
-            let value = one.value.filter(|_| one.name == "fmtp")?;
+        let parameters = media.attributes.iter().find_map(|attribute| {
+            let value = attribute.value.filter(|_| attribute.name == "fmtp")?;
             let (number, parameters) = value.trim_start().split_once(' ')?;
             (number.parse() == Ok(payload_type)).then_some(parameters)
         });

@@ -207,8 +207,10 @@ impl Session {
         let text = text(octets)?;
         let answer = Description::parse(&text)?;
         // The answer may have more or fewer sections than our offer; ours keeps its index.
-        let media = answer.sections.get(self.audio_index);
-        let media = media.ok_or(Rejected::NoAudio)?;
+        let media = answer
+            .sections
+            .get(self.audio_index)
+            .ok_or(Rejected::NoAudio)?;
         let ours = Formats(offered.formats.clone());
         let stream = match &mut self.webrtc {
             Some(webrtc) => webrtc.take_answer(&answer, media, &ours)?,

@@ -53,8 +53,7 @@ impl Api {
 
     /// Returns the names in `key_limits` that belong to no API key.
     pub(crate) fn limits_without_key(&self) -> impl Iterator<Item = &String> {
-        let names = self.key_limits.keys();
-        names.filter(|name| {
+        self.key_limits.keys().filter(|name| {
             !self.keys.contains_key(*name) && !self.videosdk_keys.contains_key(*name)
         })
     }

@@ -73,7 +73,7 @@ impl FromStr for Country {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let code = CountryCode::try_new(text);
-        code.map(Self).map_err(|fault| fault.to_string())
+        code.map(Self).map_err(|error| error.to_string())
     }
 }
 

@@ -145,8 +145,9 @@ impl Oidc {
 
     /// Returns the names in `parameters` that a node sets itself.
     pub(crate) fn reserved_parameters(&self) -> impl Iterator<Item = &String> {
-        let names = self.parameters.keys();
-        names.filter(|name| OWN_PARAMETERS.contains(&name.as_str()))
+        self.parameters
+            .keys()
+            .filter(|name| OWN_PARAMETERS.contains(&name.as_str()))
     }
 }
 

@@ -15,7 +15,7 @@ use crate::config::duration::{Between, DAY};
 use crate::config::syntax::region_name;
 use crate::config::values::Secret;
 
-/// The database of call records, SIP traces and figures. `limits.call_retention` says how long records are kept.
+/// The database of call records, SIP traces and statistics. `limits.call_retention` says how long records are kept.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Records {

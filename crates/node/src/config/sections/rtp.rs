@@ -27,7 +27,7 @@ pub struct Rtp {
     pub advertised_ip: Option<IpAddr>,
     /// Number of media threads. By default one for each core that the process may use, and 16 at most.
     #[schemars(range(min = 1, max = 64))]
-    pub shards: Option<usize>,
+    pub threads: Option<usize>,
     /// How long a port stays unused after a call, so that late packets reach no other call.
     #[serde(with = "Between::<0, { 10 * MINUTE }>")]
     pub quarantine: Duration,
@@ -53,7 +53,7 @@ impl Default for Rtp {
             advertised_ip: None,
             shared_port: None,
             dscp: 46,
-            shards: None,
+            threads: None,
             quarantine: Duration::from_secs(2),
             initial_timeout: Duration::from_secs(30),
             media_timeout: Duration::from_secs(15),

@@ -89,8 +89,10 @@ impl Webhooks {
     /// Returns the keys that sign callbacks and the requests of media streams.
     #[must_use]
     pub fn signing_keys(&self, api: &Api) -> SigningKeys {
-        let keys = api.keys.iter();
-        let secrets = keys.map(|(name, secret)| (name.clone(), secret.reveal().to_owned()));
+        let secrets = api
+            .keys
+            .iter()
+            .map(|(name, secret)| (name.clone(), secret.reveal().to_owned()));
         SigningKeys::new(secrets, self.api_key.as_deref())
     }
 
@@ -201,7 +203,9 @@ mod tests {
         ] {
             let mistakes = parse(&[START, rest].concat()).expect_err("a mistake");
             assert!(
-                mistakes.iter().any(|one| one.text.contains(expected)),
+                mistakes
+                    .iter()
+                    .any(|mistake| mistake.text.contains(expected)),
                 "{mistakes:?}"
             );
         }

@@ -81,7 +81,7 @@ fn admission(cluster: &Cluster, node: usize, identity: &Identity, from: u64) -> 
         cluster,
         node,
         identity,
-        "/tandem.internal.v1.Nodes/Pulse",
+        "/tandem.internal.v1.Nodes/Heartbeat",
         ("test", from),
     );
     if status.message() == "Missing request message." {

@@ -55,8 +55,10 @@ fn answer(mut stream: &TcpStream, lists: &Value) {
     // Closing a socket with an unread body would reset the connection.
     let length = head
         .iter()
-        .find_map(|line| line.strip_prefix("content-length: "));
-    let length = length.expect("a body").parse().expect("a number");
+        .find_map(|line| line.strip_prefix("content-length: "))
+        .expect("a body")
+        .parse()
+        .expect("a number");
     reader.read_exact(&mut vec![0; length]).expect("the body");
     let path = head[0].split(' ').nth(1).expect("a path");
     let method = path.trim_start_matches("/twirp/livekit.SIP/");

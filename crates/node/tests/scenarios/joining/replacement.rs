@@ -31,7 +31,7 @@ fn expect_records(hosts: &Hosts, count: usize) {
         let stats = hosts.json("stats");
         export.status.success()
             && listed == count
-            && stats["total"]["figures"]["attempts"].as_str() == Some(&count.to_string())
+            && stats["total"]["stats"]["attempts"].as_str() == Some(&count.to_string())
     });
 }
 

@@ -1,4 +1,4 @@
-//! Search, export and figures.
+//! Search, export and statistics.
 
 use std::collections::BTreeMap;
 

@@ -16,7 +16,7 @@ const HIDDEN: &str = "+4915123456789";
 const SECRET_DIGITS: &str = "491512345";
 
 #[test]
-fn erasure_removes_records_and_traces_but_not_figures() {
+fn erasure_removes_records_and_traces_but_not_stats() {
     let user = operator();
     let stored = answered_call(user.node.sip, ANNA, "");
     let stored_id = ended(&user, &stored);

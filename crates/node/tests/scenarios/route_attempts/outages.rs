@@ -38,7 +38,12 @@ fn invites(carriers: &[Carrier]) -> Vec<usize> {
 fn assert_rung_once(carriers: &[Carrier], calls: usize) {
     let mut rung = HashSet::new();
     for carrier in carriers {
-        for invite in carrier.state().invites.iter().filter(|one| one.has_rung) {
+        for invite in carrier
+            .state()
+            .invites
+            .iter()
+            .filter(|invite| invite.has_rung)
+        {
             assert!(rung.insert(invite.number.clone()), "{}", invite.number);
         }
     }

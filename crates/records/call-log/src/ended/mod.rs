@@ -9,7 +9,7 @@ use self::compact::{CompactRecord, Ended};
 use self::texts::Texts;
 use crate::{CallPosition, CallQuery, CallRecord};
 
-/// Octets reserved for the texts of a record, on average. Texts that do not fit are allocated on their own.
+/// Bytes reserved for the texts of a record, on average. Texts that do not fit are allocated on their own.
 const TEXT_OCTETS_PER_CALL: usize = 256;
 
 /// A ring of the last ended calls.

@@ -5,7 +5,7 @@ pub(super) struct Texts {
     /// Grows up to `size`.
     octets: Vec<u8>,
     size: usize,
-    /// The start of the oldest text and the end of the latest, counted in octets since the first text ever.
+    /// The start of the oldest text and the end of the latest, counted in bytes since the first text ever.
     begin: usize,
     end: usize,
 }

@@ -54,7 +54,7 @@ impl Default for CallLog {
 
 impl CallLog {
     /// Makes a log that keeps up to `ended` ended calls and, apart from them, up to `refused` refused calls. The oldest
-    /// are dropped first. Each record takes about 600 octets.
+    /// are dropped first. Each record takes about 600 bytes.
     #[must_use]
     pub fn new(ended: usize, refused: usize) -> Self {
         Self {
@@ -266,20 +266,26 @@ impl CallLog {
         };
         let latest = |shard: &Mutex<HashMap<CallId, Box<CallRecord>>>| {
             let live = lock(shard);
-            let found = live.values().filter(|record| is_meant(record));
-            let found = found.max_by_key(|record| record.times.started);
+            let found = live
+                .values()
+                .filter(|record| is_meant(record))
+                .max_by_key(|record| record.times.started);
             found.map(|record| CallRecord::clone(record))
         };
         // The shards are keyed by the call's id, so any of them may have a match.
-        let live = self.inner.live.iter().filter_map(latest);
-        live.max_by_key(|record| record.times.started).or_else(|| {
-            let ended = self.stores().filter_map(|store| {
-                let ended = lock(store);
-                let found = ended.latest().find(|record| record.matches(key));
-                found.map(|record| record.to_record())
-            });
-            ended.max_by_key(|record| record.times.started)
-        })
+        self.inner
+            .live
+            .iter()
+            .filter_map(latest)
+            .max_by_key(|record| record.times.started)
+            .or_else(|| {
+                let ended = self.stores().filter_map(|store| {
+                    let ended = lock(store);
+                    let found = ended.latest().find(|record| record.matches(key));
+                    found.map(|record| record.to_record())
+                });
+                ended.max_by_key(|record| record.times.started)
+            })
     }
 
     /// Up to `limit` calls, latest start first. Refused calls take at most half of the list while there are others, so
@@ -332,8 +338,7 @@ impl CallLog {
     /// The number of live calls.
     #[must_use]
     pub fn live(&self) -> usize {
-        let shards = self.inner.live.iter();
-        shards.map(|shard| lock(shard).len()).sum()
+        self.inner.live.iter().map(|shard| lock(shard).len()).sum()
     }
 
     fn shard(&self, id: &CallId) -> MutexGuard<'_, HashMap<CallId, Box<CallRecord>>> {

@@ -133,7 +133,7 @@ CREATE TABLE traces (
 CREATE INDEX traces_age ON traces (has_failed, written_ns);
 
 -- Sums for each minute and each hour. Every call counts once in each dimension.
-CREATE TABLE figures (
+CREATE TABLE stats (
     step_seconds BIGINT NOT NULL,
     dimension TEXT NOT NULL,
     start_seconds BIGINT NOT NULL,

@@ -63,7 +63,7 @@ pub(crate) fn encode(record: &CallRecord) -> wire::StoredRecord {
     }
 }
 
-/// `None` if the octets are damaged.
+/// `None` if the bytes are damaged.
 pub(crate) fn parse(octets: Bytes) -> Option<CallRecord> {
     decode(&wire::StoredRecord::decode(octets).ok()?)
 }

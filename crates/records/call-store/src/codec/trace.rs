@@ -23,7 +23,7 @@ pub(crate) fn compress(trace: Captured) -> Bytes {
     lz4_flex::block::compress_prepend_size(&stored.encode_to_vec()).into()
 }
 
-/// `None` if the octets are damaged.
+/// `None` if the bytes are damaged.
 pub(crate) fn parse(compressed: &[u8]) -> Option<Captured> {
     if u32::from_le_bytes(*compressed.first_chunk()?) > MAX_TRACE_LEN {
         return None;

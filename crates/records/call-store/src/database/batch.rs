@@ -6,10 +6,10 @@ use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 
 use super::calls::NewCalls;
-use super::figures::FigureChanges;
 use super::open_calls::OpenCallChanges;
+use super::stats::StatsChanges;
 use super::traces::NewTraces;
-use super::{Table, erasure, figures, key_values};
+use super::{Table, erasure, key_values, stats};
 use crate::StoreError;
 use crate::sql::{Sql, Value};
 
@@ -26,11 +26,11 @@ pub(super) struct Batch<'a> {
     refused: NewCalls,
     open_calls: OpenCallChanges<'a>,
     traces: NewTraces,
-    figures: FigureChanges,
+    stats: StatsChanges,
     /// By id; `None` for a deleted one.
     recordings: BTreeMap<&'a str, Option<Vec<Value>>>,
     deleted_orphans: Vec<Vec<Value>>,
-    copied_figures: Vec<&'a wire::StoredFiguresRow>,
+    copied_stats: Vec<&'a wire::StoredStatsRow>,
     tombstones: Vec<Vec<Value>>,
 }
 
@@ -41,10 +41,10 @@ impl<'a> Batch<'a> {
             refused: NewCalls::new(Table::Refused),
             open_calls: OpenCallChanges::default(),
             traces: NewTraces::default(),
-            figures: FigureChanges::default(),
+            stats: StatsChanges::default(),
             recordings: BTreeMap::new(),
             deleted_orphans: Vec::new(),
-            copied_figures: Vec::new(),
+            copied_stats: Vec::new(),
             tombstones: Vec::new(),
         };
         for entry in entries {
@@ -69,7 +69,7 @@ impl<'a> Batch<'a> {
                 self.refused.add(writer, record, entry.is_repair);
             }
             Some(Change::Trace(trace)) => self.traces.add(trace, entry.unix_nanos),
-            Some(Change::Peak(peak)) => self.figures.add_peak(writer, peak, entry.unix_nanos),
+            Some(Change::Peak(peak)) => self.stats.add_peak(writer, peak, entry.unix_nanos),
             Some(Change::Recording(recording)) => {
                 self.recordings.insert(
                     &recording.id,
@@ -83,26 +83,27 @@ impl<'a> Batch<'a> {
                 let values = vec![id.as_str().into(), entry.unix_nanos.into()];
                 self.deleted_orphans.push(values);
             }
-            Some(Change::Figures(figures)) => self.copied_figures.extend(&figures.rows),
+            Some(Change::Stats(stats)) => self.copied_stats.extend(&stats.rows),
             Some(Change::ErasedCall(key)) => self.tombstones.push(key_values(key)),
             Some(Change::ErasedNumber(_)) | None => {}
         }
     }
 
     pub(super) fn write(mut self, sql: &mut dyn Sql) -> Result<(), StoreError> {
-        self.calls.write(sql, &mut self.figures)?;
-        self.refused.write(sql, &mut self.figures)?;
+        self.calls.write(sql, &mut self.stats)?;
+        self.refused.write(sql, &mut self.stats)?;
         self.open_calls.write(sql)?;
         self.traces.write(sql)?;
-        self.figures.write(sql)?;
+        self.stats.write(sql)?;
         // After the additions, because these rows may include the records of this batch.
-        figures::merge(sql, &self.copied_figures)?;
+        stats::merge(sql, &self.copied_stats)?;
         erasure::erase_calls(sql, &self.tombstones)?;
-        let deleted = self
+        let deleted: Vec<_> = self
             .recordings
             .iter()
-            .filter(|(_, values)| values.is_none());
-        let deleted: Vec<_> = deleted.map(|(id, _)| vec![Value::from(*id)]).collect();
+            .filter(|(_, values)| values.is_none())
+            .map(|(id, _)| vec![Value::from(*id)])
+            .collect();
         sql.execute_each("DELETE FROM recordings WHERE id = $1", &deleted)?;
         let kept: Vec<_> = self.recordings.into_values().flatten().collect();
         sql.execute_each(PUT_RECORDING, &kept)?;

@@ -1,4 +1,4 @@
-//! Inserts records, so that each call has one and counts once in the figures.
+//! Inserts records, so that each call has one and counts once in the statistics.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
@@ -7,8 +7,8 @@ use tandem_model::{CallId, Timestamp};
 use tandem_wire::internal as wire;
 
 use super::columns::COLUMNS;
-use super::figures::FigureChanges;
 use super::knowledge::Knowledge;
+use super::stats::StatsChanges;
 use super::{StoredCall, Table, blocks, erasure, key_values};
 use crate::sql::{Dialect, Sql, Value, placeholders};
 use crate::{StoreError, codec};
@@ -18,7 +18,7 @@ pub(super) struct NewCalls {
     table: Table,
     /// Sorted, so that two nodes which write the same calls lock them in the same order.
     calls: BTreeMap<(Timestamp, CallId), StoredCall>,
-    /// The calls that came by a repair. The figures of their origin follow them.
+    /// The calls that came by a repair. The statistics of their origin follow them.
     uncounted: BTreeSet<CallId>,
 }
 
@@ -66,7 +66,7 @@ impl NewCalls {
     pub(super) fn write(
         self,
         sql: &mut dyn Sql,
-        figures: &mut FigureChanges,
+        stats: &mut StatsChanges,
     ) -> Result<(), StoreError> {
         let key = |call: &StoredCall| codec::record::key(&call.record);
         let keys: Vec<_> = self
@@ -81,7 +81,7 @@ impl NewCalls {
             .filter(|call| erased.is_empty() || !erased.contains(&key(call)));
         let mut known = self.insert(sql, new.collect(), |call| {
             if !self.uncounted.contains(&call.record.id) {
-                figures.add_call(self.table, call);
+                stats.add_call(self.table, call);
             }
         })?;
         known.retain(|call| Knowledge::of(&call.record) > Knowledge::Outline);
@@ -92,15 +92,16 @@ impl NewCalls {
                 knowledge.replaced_rows(),
                 StoredCall::COLUMNS,
             );
-            let later = known.iter();
-            let later = later.filter(|call| Knowledge::of(&call.record) == knowledge);
+            let later = known
+                .iter()
+                .filter(|call| Knowledge::of(&call.record) == knowledge);
             let keys: Vec<_> = later.map(|call| key_values(&key(call))).collect();
             let replaced = sql.query_each(&delete, &keys)?;
             for earlier in replaced.iter().filter_map(StoredCall::read) {
-                figures.remove_call(self.table, &earlier);
+                stats.remove_call(self.table, &earlier);
             }
         }
-        self.insert(sql, known, |call| figures.add_call(self.table, call))?;
+        self.insert(sql, known, |call| stats.add_call(self.table, call))?;
         Ok(())
     }
 

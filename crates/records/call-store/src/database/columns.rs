@@ -62,8 +62,10 @@ fn duration_millis(record: &CallRecord) -> u64 {
 
 /// A JSON object; `None` if it would be empty.
 fn attributes(record: &CallRecord) -> Option<Value> {
-    let attributes = record.details.attributes.iter();
-    let object: serde_json::Map<_, _> = attributes
+    let object: serde_json::Map<_, _> = record
+        .details
+        .attributes
+        .iter()
         .map(|(name, value)| (name.to_string(), (**value).into()))
         .collect();
     (!object.is_empty()).then(|| Value::Text(serde_json::Value::Object(object).to_string()))

@@ -1,4 +1,4 @@
-//! Removes the calls of one person. The figures stay, because they have no numbers.
+//! Removes the calls of one person. The statistics stay, because they have no numbers.
 
 use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;

@@ -7,7 +7,6 @@ mod blocks;
 mod calls;
 mod columns;
 mod erasure;
-mod figures;
 mod knowledge;
 mod open_calls;
 mod retention;
@@ -15,6 +14,7 @@ mod salvage;
 mod scan;
 mod schema;
 mod search;
+mod stats;
 mod traces;
 
 use tandem_call_log::CallRecord;
@@ -22,9 +22,6 @@ use tandem_wire::internal as wire;
 
 use self::batch::Batch;
 pub(crate) use self::erasure::{calls_of_number, keys_of_number};
-pub(crate) use self::figures::{
-    figures_of_origin, origins, read_copied_figures, read_figures, sum_by_step,
-};
 pub use self::open_calls::AbandonedCall;
 pub(crate) use self::open_calls::{Silence, abandoned, stored_keys};
 pub(crate) use self::retention::Sweep;
@@ -32,6 +29,9 @@ pub(crate) use self::salvage::salvage;
 pub(crate) use self::scan::Scan;
 pub(crate) use self::schema::migrate;
 pub use self::search::{CallName, Search};
+pub(crate) use self::stats::{
+    origins, read_copied_stats, read_stats, stats_of_origin, sum_by_step,
+};
 pub(crate) use self::traces::read_trace;
 use crate::sql::{Dialect, Row, Sql, Value};
 use crate::{StoreError, codec};
@@ -69,7 +69,7 @@ pub struct StoredCall {
     pub node_id: u64,
     /// The region of the gateway.
     pub region: String,
-    /// The database of the gateway, for which the call counts in the figures.
+    /// The database of the gateway, for which the call counts in the statistics.
     pub origin: u64,
 }
 

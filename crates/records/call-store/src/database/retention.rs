@@ -20,11 +20,11 @@ const STEP_PAGES: u64 = 1_000;
 /// The most records of refused calls that belong to no trunk and no account.
 const MAX_STRANGERS: u64 = 20_000;
 const STRANGERS: &str = "trunk_id IS NULL AND account_id IS NULL";
-/// The least time for which the figures of hours are kept: a year and the month to compare with.
+/// The least time for which the statistics of hours are kept: a year and the month to compare with.
 pub(super) const HOURS_KEPT: Duration = DAY.saturating_mul(400);
 /// The longest absence of a node after which it still learns which of its recordings were deleted.
 const DELETED_ORPHANS_KEPT: Duration = DAY.saturating_mul(90);
-/// The percentage of `max_bytes` for each table, and an estimate of the octets of one row with its indexes.
+/// The percentage of `max_bytes` for each table, and an estimate of the bytes of one row with its indexes.
 const SHARES: [(&str, u64, &str); 3] = [
     ("calls", 70, "2 * length(record) + 400"),
     ("refused_calls", 5, "2 * length(record) + 400"),
@@ -38,7 +38,7 @@ pub(crate) struct Sweep {
 }
 
 impl Sweep {
-    /// Deletes old figures at once, and plans the rest.
+    /// Deletes old statistics at once, and plans the rest.
     pub(crate) fn begin(
         sql: &mut dyn Sql,
         retention: Retention,
@@ -79,8 +79,8 @@ impl Sweep {
         let forget = "DELETE FROM deleted_orphans WHERE deleted_ns < $1";
         sql.execute(forget, vec![before(DELETED_ORPHANS_KEPT).into()])?;
         let minutes_kept = Duration::from_secs(MINUTES_KEPT + HOUR);
-        delete_figures(sql, MINUTE, before(minutes_kept))?;
-        delete_figures(sql, HOUR, before(HOURS_KEPT.max(retention.calls)))?;
+        delete_stats(sql, MINUTE, before(minutes_kept))?;
+        delete_stats(sql, HOUR, before(HOURS_KEPT.max(retention.calls)))?;
         Ok(Self { deletions })
     }
 
@@ -121,7 +121,7 @@ fn shrink(sql: &mut dyn Sql) -> Result<bool, StoreError> {
     Ok(!has_shrunk)
 }
 
-/// The octets in use. PostgreSQL's figure includes the space of deleted rows, so it only says when to look closer.
+/// The bytes in use. PostgreSQL's figure includes the space of deleted rows, so it only says when to look closer.
 fn size(sql: &mut dyn Sql) -> Result<u64, StoreError> {
     let select = match sql.dialect() {
         Dialect::Sqlite => {
@@ -170,11 +170,11 @@ fn start_after(
     sql.number(&select, &[count.into()])
 }
 
-fn delete_figures(sql: &mut dyn Sql, step: u64, before_nanos: u64) -> Result<(), StoreError> {
+fn delete_stats(sql: &mut dyn Sql, step: u64, before_nanos: u64) -> Result<(), StoreError> {
     let before = before_nanos / 1_000_000_000;
     let lists =
         Dimension::ALL.map(|dimension| vec![step.into(), dimension.name().into(), before.into()]);
     let delete =
-        "DELETE FROM figures WHERE step_seconds = $1 AND dimension = $2 AND start_seconds < $3";
+        "DELETE FROM stats WHERE step_seconds = $1 AND dimension = $2 AND start_seconds < $3";
     sql.execute_each(delete, &lists).map(drop)
 }

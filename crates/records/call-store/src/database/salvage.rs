@@ -17,7 +17,7 @@ const DAY_SECONDS: u64 = 24 * HOUR;
 /// # Errors
 /// Only those of `new`.
 pub(crate) fn salvage(damaged: &mut dyn Sql, new: &mut dyn Sql) -> Result<(), StoreError> {
-    // Records are applied as entries, which gives them new blocks, and makes their figures again.
+    // Records are applied as entries, which gives them new blocks, and makes their statistics again.
     for table in Table::ALL {
         for rows in Rows::of(damaged, table.name(), StoredCall::COLUMNS) {
             let entries: Vec<_> = rows.iter().filter_map(|row| entry(table, row)).collect();
@@ -36,7 +36,7 @@ pub(crate) fn salvage(damaged: &mut dyn Sql, new: &mut dyn Sql) -> Result<(), St
     // The ids of these rows are random, so they cannot be read in steps. There is one for each start of a node.
     let writers = damaged.query("SELECT * FROM writers", &[]);
     replace_rows(new, "writers", writers.unwrap_or_default())?;
-    copy_figures(damaged, new)
+    copy_stats(damaged, new)
 }
 
 fn entry(table: Table, row: &Row) -> Option<wire::RecordEntry> {
@@ -56,10 +56,10 @@ fn entry(table: Table, row: &Row) -> Option<wire::RecordEntry> {
     })
 }
 
-/// The former figures also have the peaks, and the calls whose records are gone. A day that cannot be read keeps the
-/// figures that were made from the records.
-fn copy_figures(damaged: &mut dyn Sql, new: &mut dyn Sql) -> Result<(), StoreError> {
-    let select = "SELECT * FROM figures WHERE step_seconds = $1 AND dimension = $2 AND start_seconds >= $3 AND start_seconds < $4";
+/// The former statistics also have the peaks, and the calls whose records are gone. A day that cannot be read keeps the
+/// statistics that were made from the records.
+fn copy_stats(damaged: &mut dyn Sql, new: &mut dyn Sql) -> Result<(), StoreError> {
+    let select = "SELECT * FROM stats WHERE step_seconds = $1 AND dimension = $2 AND start_seconds >= $3 AND start_seconds < $4";
     let tomorrow = tandem_telemetry::now().unix_nanos / 1_000_000_000 + DAY_SECONDS;
     let first = tomorrow.saturating_sub(HOURS_KEPT.as_secs() + DAY_SECONDS);
     for day in (first..tomorrow).step_by(DAY_SECONDS as usize) {
@@ -75,7 +75,7 @@ fn copy_figures(damaged: &mut dyn Sql, new: &mut dyn Sql) -> Result<(), StoreErr
             ];
             replace_rows(
                 new,
-                "figures",
+                "stats",
                 damaged.query(select, &parameters).unwrap_or_default(),
             )?;
         }

@@ -4,14 +4,14 @@ use prost::Message as _;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 
-use super::{MAX_DELETED_ORPHANS, Table, figures, key_values, read_key};
+use super::{MAX_DELETED_ORPHANS, Table, key_values, read_key, stats};
 use crate::StoreError;
 use crate::period::{HOUR, MINUTE};
 use crate::sql::{Row, Sql};
 
 /// The rows that one page looks at. With their traces they make a request of about 2 MB.
 const PAGE_ROWS: usize = 500;
-/// The minutes or hours of figures in one page.
+/// The minutes or hours of statistics in one page.
 const PAGE_STEPS: u64 = 12;
 
 /// A position in the data of one origin. It is read in pages, so that no transaction is long.
@@ -23,7 +23,7 @@ pub(crate) struct Scan {
     stage: Stage,
 }
 
-/// The figures come after the records that they count. Tombstones come last, so that they follow a record which was erased
+/// The statistics come after the records that they count. Tombstones come last, so that they follow a record which was erased
 /// while its page was on its way.
 #[derive(Clone, Debug)]
 enum Stage {
@@ -34,7 +34,7 @@ enum Stage {
     Recordings {
         after: String,
     },
-    Figures {
+    Stats {
         step: u64,
         since: u64,
     },
@@ -69,7 +69,7 @@ impl Scan {
         match self.stage.clone() {
             Stage::Calls { table, after } => self.calls(sql, table, &after),
             Stage::Recordings { after } => self.recordings(sql, &after),
-            Stage::Figures { step, since } => self.figures(sql, step, since),
+            Stage::Stats { step, since } => self.stats(sql, step, since),
             Stage::Tombstones { after } => self.tombstones(sql, &after),
             Stage::Done => Ok(Vec::new()),
         }
@@ -156,7 +156,7 @@ impl Scan {
             Some(last) => Stage::Recordings {
                 after: last.text(0).to_owned(),
             },
-            None => self.first_figures(HOUR),
+            None => self.first_stats(HOUR),
         };
         let entry = |row: &Row| wire::RecordEntry {
             residency: row
@@ -177,22 +177,22 @@ impl Scan {
         Ok(rows.iter().map(entry).collect())
     }
 
-    fn first_figures(&self, step: u64) -> Stage {
-        Stage::Figures {
+    fn first_stats(&self, step: u64) -> Stage {
+        Stage::Stats {
             step,
             since: self.since / 1_000_000_000,
         }
     }
 
-    fn figures(
+    fn stats(
         &mut self,
         sql: &mut dyn Sql,
         step: u64,
         since: u64,
     ) -> Result<Vec<wire::RecordEntry>, StoreError> {
-        let Some(start) = figures::next_start(sql, self.origin, step, since)? else {
+        let Some(start) = stats::next_start(sql, self.origin, step, since)? else {
             self.stage = match step {
-                HOUR => self.first_figures(MINUTE),
+                HOUR => self.first_stats(MINUTE),
                 _ => Stage::Tombstones {
                     after: first_key(self.since),
                 },
@@ -200,12 +200,12 @@ impl Scan {
             return Ok(Vec::new());
         };
         let starts = start..start + PAGE_STEPS * step;
-        let rows = figures::figures_of_origin(sql, self.origin, step, &starts)?;
-        self.stage = Stage::Figures {
+        let rows = stats::stats_of_origin(sql, self.origin, step, &starts)?;
+        self.stage = Stage::Stats {
             step,
             since: starts.end,
         };
-        let change = Some(Change::Figures(wire::StoredFigures { rows }));
+        let change = Some(Change::Stats(wire::StoredStats { rows }));
         Ok(vec![wire::RecordEntry {
             change,
             ..self.entry(0, "")

@@ -48,7 +48,7 @@ impl RecordPeers {
     /// The origins of the nodes that answer. Only copies have the records of all other origins.
     pub async fn origins(&self) -> Vec<u64> {
         let answers = self
-            .own_figures_of_others(&wire::FiguresRequest::default())
+            .own_stats_of_others(&wire::StatsRequest::default())
             .await;
         answers
             .replies
@@ -82,24 +82,24 @@ impl RecordPeers {
             .collect()
     }
 
-    pub(super) async fn own_figures_of_others(
+    pub(super) async fn own_stats_of_others(
         &self,
-        request: &wire::FiguresRequest,
-    ) -> Answers<wire::FiguresReply> {
+        request: &wire::StatsRequest,
+    ) -> Answers<wire::StatsReply> {
         self.ask(
             |_| true,
-            |mut client| async move { client.figures(request.clone()).await },
+            |mut client| async move { client.stats(request.clone()).await },
         )
         .await
     }
 
-    pub(super) async fn copied_figures_of_others(
+    pub(super) async fn copied_stats_of_others(
         &self,
-        request: &wire::CopiedFiguresRequest,
-    ) -> Answers<wire::StoredFigures> {
+        request: &wire::CopiedStatsRequest,
+    ) -> Answers<wire::StoredStats> {
         self.ask(
             |_| true,
-            |mut client| async move { client.copied_figures(request.clone()).await },
+            |mut client| async move { client.copied_stats(request.clone()).await },
         )
         .await
     }

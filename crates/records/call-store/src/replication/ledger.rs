@@ -98,7 +98,7 @@ impl Ledger {
 
     pub(super) fn add(&mut self, mark: Mark, since: u64, now: Instant) {
         let former = self.marks.get(&mark).map(|extent| extent.since);
-        // Whole hours, so that few entries change the file, and a repair includes the figures of their hour.
+        // Whole hours, so that few entries change the file, and a repair includes the statistics of their hour.
         let since = round_down(since, HOUR * NANOS).min(former.unwrap_or(u64::MAX));
         if former != Some(since) {
             self.version += 1;
@@ -152,7 +152,7 @@ fn started_at(entry: &wire::RecordEntry) -> Option<u64> {
         Change::Ended(record) | Change::Refused(record) => Some(record.started_unix_nanos),
         Change::Trace(trace) => Some(trace.call.as_ref()?.started_unix_nanos),
         Change::Recording(recording) => Some(recording.started_unix_nanos),
-        Change::Figures(figures) => figures
+        Change::Stats(stats) => stats
             .rows
             .iter()
             .map(|row| row.start_unix_seconds.saturating_mul(NANOS))

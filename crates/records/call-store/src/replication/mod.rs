@@ -10,7 +10,6 @@
 
 mod abandoned;
 mod client;
-mod figures;
 mod hints;
 mod ledger;
 mod repair;
@@ -18,6 +17,7 @@ mod replicator;
 mod sender;
 mod service;
 mod split_hours;
+mod stats;
 
 use std::io;
 use std::sync::Arc;
@@ -31,11 +31,11 @@ use tandem_wire::internal::records_server::RecordsServer;
 
 use self::abandoned::{close_abandoned_calls, recall_latest_calls};
 pub use self::client::RecordPeers;
-pub use self::figures::ClusterFigures;
 use self::repair::Repair;
 use self::replicator::Replicator;
 use self::sender::Sender;
 pub use self::service::RecordsService;
+pub use self::stats::ClusterStats;
 use crate::{CallStore, StoreConfig, StoreNode, StoreOwner};
 
 /// The longest request or reply between nodes, in bytes.
@@ -85,8 +85,8 @@ impl Records {
                 Sender::new(Arc::clone(&replicator)).run(),
             );
             tasks.spawn(
-                "sender of figures",
-                figures::keep_copied(Arc::clone(&replicator)),
+                "sender of stats",
+                stats::keep_copied(Arc::clone(&replicator)),
             );
             tasks.spawn("repair of call records", Arc::clone(&repair).run());
         }

@@ -125,8 +125,8 @@ impl Repair {
             .replicator
             .peers
             .nodes()
-            .pulse_of(node)
-            .map(|(pulse, _)| pulse.incarnation);
+            .heartbeat_of(node)
+            .map(|(heartbeat, _)| heartbeat.incarnation);
         if lock(&self.databases)
             .get(&node)
             .is_some_and(|(asked, _)| *asked == incarnation)
@@ -292,12 +292,12 @@ impl<'a> Transfer<'a> {
             };
             let (page, rest) = store.read_local_now(read).await?;
             scan = rest;
-            // Figures must follow the new records that they count, or those would count twice.
+            // Statistics must follow the new records that they count, or those would count twice.
             self.replicator.copies.sent().await;
             self.send(page).await?;
         }
         if origin == store.origin() {
-            // The replica's figures lack the calls that have ended since they were read.
+            // The replica's statistics lack the calls that have ended since they were read.
             self.replicator.split_hours.send_present();
         }
         Ok(())

@@ -9,9 +9,9 @@ use tandem_wire::internal::records_server;
 use tonic::{Request, Response, Status};
 
 use super::RecordPeers;
-use super::figures::{copied_figures, own_figures};
 use super::ledger::Location;
 use super::replicator::Replicator;
+use super::stats::{copied_stats, own_stats};
 use crate::Scope;
 
 /// Serves `tandem.internal.v1.Records`.
@@ -52,20 +52,20 @@ impl records_server::Records for RecordsService {
         Ok(Response::new(wire::KnownCalls { calls }))
     }
 
-    async fn figures(
+    async fn stats(
         &self,
-        request: Request<wire::FiguresRequest>,
-    ) -> Result<Response<wire::FiguresReply>, Status> {
+        request: Request<wire::StatsRequest>,
+    ) -> Result<Response<wire::StatsReply>, Status> {
         Ok(Response::new(
-            own_figures(upgrade(&self.0)?.store(), request.into_inner()).await,
+            own_stats(upgrade(&self.0)?.store(), request.into_inner()).await,
         ))
     }
 
-    async fn copied_figures(
+    async fn copied_stats(
         &self,
-        request: Request<wire::CopiedFiguresRequest>,
-    ) -> Result<Response<wire::StoredFigures>, Status> {
-        copied_figures(upgrade(&self.0)?.store(), request.into_inner())
+        request: Request<wire::CopiedStatsRequest>,
+    ) -> Result<Response<wire::StoredStats>, Status> {
+        copied_stats(upgrade(&self.0)?.store(), request.into_inner())
             .await
             .map(Response::new)
             .map_err(|error| Status::unavailable(error.to_string()))

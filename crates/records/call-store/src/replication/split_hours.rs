@@ -1,7 +1,7 @@
 //! The hours whose records have gone to more than one replica.
 //!
 //! A replica counts the records that it gets, so each has only a part of such an hour. This node therefore sends it its own
-//! rows of figures too.
+//! rows of statistics too.
 
 use std::collections::BTreeSet;
 use std::sync::Mutex;
@@ -24,7 +24,7 @@ pub(super) struct SplitHours {
 struct State {
     /// The end of the last hour that was split. Long calls still change earlier ones.
     until: u64,
-    /// The minutes of those hours whose figures have changed.
+    /// The minutes of those hours whose statistics have changed.
     minutes: BTreeSet<u64>,
 }
 
@@ -34,7 +34,7 @@ impl SplitHours {
         lock(&self.state).until = round_down(now(), HOUR) + HOUR;
     }
 
-    /// Like [`Self::split`], and has the present figures sent.
+    /// Like [`Self::split`], and has the present statistics sent.
     pub(super) fn send_present(&self) {
         self.split();
         self.touch([now()]);

@@ -12,7 +12,7 @@ pub(crate) use self::postgres::{Postgres, Server};
 pub(crate) use self::sqlite::{Sqlite, check_space};
 use crate::StoreError;
 
-/// The most characters of a text that is indexed. PostgreSQL refuses keys of about 2,700 octets.
+/// The most characters of a text that is indexed. PostgreSQL refuses keys of about 2,700 bytes.
 const MAX_KEY_CHARS: usize = 256;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

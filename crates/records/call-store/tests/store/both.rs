@@ -42,7 +42,7 @@ with_both_databases!(
     record_and_trace_survive_a_restart,
     filters,
     pages_across_blocks,
-    figures_of_a_trunk,
+    stats_of_a_trunk,
     abandoned_call_gets_an_estimated_end,
     outline_gives_way_to_the_open_call,
     guess_never_replaces_a_true_end,
@@ -175,7 +175,7 @@ async fn record_and_trace_survive_a_restart(node: Node) {
     assert!(
         matches!(&events[..], [TraceEvent::Message(sent), TraceEvent::Media(MediaFact::Latched { .. })] if sent.octets == bye)
     );
-    assert_eq!(node.figures("all", "").await.sums().attempts(), 1);
+    assert_eq!(node.stats("all", "").await.sums().attempts(), 1);
 }
 
 async fn filters(node: Node) {
@@ -354,7 +354,7 @@ async fn pages_across_blocks(node: Node) {
     assert!(listed.iter().map(number_of).eq((0..9_500).rev()));
 }
 
-async fn figures_of_a_trunk(node: Node) {
+async fn stats_of_a_trunk(node: Node) {
     let answered = [full_record(), call(2)];
     for record in &answered {
         node.calls.resume(record.clone());
@@ -377,8 +377,8 @@ async fn figures_of_a_trunk(node: Node) {
         [5, 4]
     );
     for (dimension, key) in [("all", ""), ("trunk", trunk(1).as_str()), ("region", "eu")] {
-        let figures = node.figures(dimension, key).await;
-        let sums = figures.sums();
+        let stats = node.stats(dimension, key).await;
+        let sums = stats.sums();
         assert_eq!(
             (sums.attempts(), sums.asr(), sums.ner()),
             (4, Some(0.5), Some(0.75))
@@ -388,12 +388,12 @@ async fn figures_of_a_trunk(node: Node) {
             (Some(60.0), Some(0.5))
         );
         assert_eq!(
-            (sums.mos(), sums.first_word_seconds(), figures.peak()),
+            (sums.mos(), sums.first_word_seconds(), stats.peak()),
             (Some(3.5), Some(0.3), 2)
         );
     }
-    assert_eq!(node.figures("country", "DE").await.sums().attempts(), 1);
-    assert_eq!(node.figures("agent", "clerk").await.peak(), 1);
+    assert_eq!(node.stats("country", "DE").await.sums().attempts(), 1);
+    assert_eq!(node.stats("agent", "clerk").await.peak(), 1);
 }
 
 async fn abandoned_call_gets_an_estimated_end(node: Node) {
@@ -425,14 +425,14 @@ async fn abandoned_call_gets_an_estimated_end(node: Node) {
     assert!(estimated.is_end_estimated());
     assert!(later(estimated.times.ended.unwrap(), Duration::from_secs(30)) > stopped);
 
-    // The true end replaces the estimate, also in the figures. A later estimate changes nothing.
+    // The true end replaces the estimate, also in the statistics. A later estimate changes nothing.
     node.end(&call(1));
     node.reader().await;
     node.end(&estimated);
     assert_eq!(node.all().await, [1]);
-    let figures = node.figures("all", "").await;
+    let stats = node.stats("all", "").await;
     assert_eq!(
-        (figures.sums().attempts(), figures.sums().acd_seconds()),
+        (stats.sums().attempts(), stats.sums().acd_seconds()),
         (1, Some(60.0))
     );
 }
@@ -462,7 +462,7 @@ async fn outline_gives_way_to_the_open_call(node: Node) {
         ..CallQuery::default()
     };
     assert_eq!(node.list(Table::Calls, &with_parties).await, [1]);
-    assert_eq!(node.figures("all", "").await.sums().attempts(), 1);
+    assert_eq!(node.stats("all", "").await.sums().attempts(), 1);
 }
 
 async fn guess_never_replaces_a_true_end(node: Node) {
@@ -482,7 +482,7 @@ async fn guess_never_replaces_a_true_end(node: Node) {
     };
     let all = node.all().await;
     assert_eq!(node.list(Table::Calls, &true_ends).await, all);
-    let attempts = node.figures("all", "").await.sums().attempts();
+    let attempts = node.stats("all", "").await.sums().attempts();
     assert_eq!(usize::try_from(attempts), Ok(all.len()));
 }
 
@@ -509,11 +509,11 @@ async fn erasure(node: Node) {
 
     assert_eq!(node.all().await, [10]);
     assert!(node.reader().await.trace(&call(1)).await.is_none());
-    assert_eq!(node.figures("all", "").await.sums().attempts(), 3);
+    assert_eq!(node.stats("all", "").await.sums().attempts(), 3);
     // The entries of an erased call may come again, from the outbox or from a second node.
     node.end(&call(1));
     assert_eq!(node.all().await, [10]);
-    assert_eq!(node.figures("all", "").await.sums().attempts(), 3);
+    assert_eq!(node.stats("all", "").await.sums().attempts(), 3);
     node.store().erase("49300000001".to_owned()).await.unwrap();
     let is_in_a_file = || {
         let files = std::fs::read_dir(node.file("")).unwrap().flatten();
@@ -619,7 +619,7 @@ async fn retention_by_age_and_size(node: Node) {
         stored().await.is_empty().then_some(())
     })
     .await;
-    assert_eq!(node.figures("all", "").await.sums().attempts(), 3_001);
+    assert_eq!(node.stats("all", "").await.sums().attempts(), 3_001);
 }
 
 async fn hostile_texts_are_stored(node: Node) {

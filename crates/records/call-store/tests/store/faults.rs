@@ -95,7 +95,7 @@ async fn damaged_page_costs_only_its_own_records() {
     assert!((970..1_000).contains(&until_async("the file is repaired", salvaged).await));
     let node = node.restart().await;
     assert_eq!(node.store().origin(), origin);
-    assert_eq!(node.figures("all", "").await.sums().attempts(), 1_000);
+    assert_eq!(node.stats("all", "").await.sums().attempts(), 1_000);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -167,7 +167,7 @@ async fn files_of_garbage_are_set_aside() {
     node.end(&call(1));
     recovery(&node).await;
     assert_eq!(node.all().await, [1]);
-    // The copies of the lost records must count in the figures from now on.
+    // The copies of the lost records must count in the statistics from now on.
     assert_ne!(node.store().origin(), origin);
     let names = fs::read_dir(node.file(""))
         .unwrap()

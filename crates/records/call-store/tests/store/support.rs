@@ -4,13 +4,13 @@ use std::path::PathBuf;
 
 use tandem_call_log::{CallLog, CallQuery, CallRecord};
 use tandem_call_store::{
-    CallStore, Figures, PostgresConfig, Reader, Scope, Search, StoreConfig, StoreNode, StoreOwner,
+    CallStore, PostgresConfig, Reader, Scope, Search, Stats, StoreConfig, StoreNode, StoreOwner,
     Table,
 };
 use tandem_model::Region;
 use tandem_sip_trace::{Bounds, Capture};
 use tandem_test_kit::{PostgresServer, TIMEOUT};
-use tandem_wire::internal::FiguresRequest;
+use tandem_wire::internal::StatsRequest;
 use tempfile::TempDir;
 
 use crate::records::number_of;
@@ -116,26 +116,26 @@ impl Node {
         self.list(Table::Calls, &CallQuery::default()).await
     }
 
-    /// The figures of one group in the last and the next day.
-    pub(crate) async fn figures(&self, dimension: &str, key: &str) -> Figures {
+    /// The statistics of one group in the last and the next day.
+    pub(crate) async fn stats(&self, dimension: &str, key: &str) -> Stats {
         let minute = tandem_telemetry::now().unix_nanos / 60_000_000_000 * 60;
-        let request = FiguresRequest {
+        let request = StatsRequest {
             dimension: dimension.to_owned(),
             since_unix_seconds: minute - 86_400,
             until_unix_seconds: minute + 86_400,
-            ..FiguresRequest::default()
+            ..StatsRequest::default()
         };
         let mut reader = self.reader().await;
-        let mut figures = Figures::default();
+        let mut stats = Stats::default();
         for row in reader
-            .figures(request)
+            .stats(request)
             .await
             .iter()
             .filter(|row| row.key == key)
         {
-            figures.add(row);
+            stats.add(row);
         }
         assert_eq!(reader.problems(), [""; 0]);
-        figures
+        stats
     }
 }

@@ -19,12 +19,12 @@ pub enum Format {
     Ogg,
 }
 
-/// Converts audio to the octets of a file.
+/// Converts audio to the bytes of a file.
 pub(crate) trait FileEncoder: Send {
     /// Adds 20 ms of each channel.
     fn add(&mut self, frame: &Frame);
 
-    /// The octets to append to the file, which can then be played.
+    /// The bytes to append to the file, which can then be played.
     fn take(&mut self, is_last: bool) -> Vec<u8>;
 
     /// The beginning of a file with all audio so far. Its length never changes.

@@ -49,7 +49,7 @@ impl OggOpus {
     fn hold(&mut self, mut packets: Vec<Vec<u8>>) {
         self.write_held(PacketWriteEndInfo::NormalPacket);
         for packet in packets.iter_mut().rev().skip(1) {
-            // Lengths below 252 take one octet (RFC 6716 §3.2.1).
+            // Lengths below 252 take one byte (RFC 6716 §3.2.1).
             let length = u8::try_from(packet.len() - 1).expect("at most 160 octets");
             packet.insert(1, length);
         }

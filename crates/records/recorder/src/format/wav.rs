@@ -3,7 +3,7 @@ use crate::SampleRate;
 use crate::timeline::Frame;
 use crate::voices::Mixdown;
 
-/// The octets of the header that the size of the RIFF chunk includes.
+/// The bytes of the header that the size of the RIFF chunk includes.
 const HEADER_REST: u32 = 36;
 const FORMAT_OCTETS: u32 = 16;
 const FORMAT_PCM: u16 = 1;

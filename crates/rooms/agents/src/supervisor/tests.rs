@@ -52,7 +52,7 @@ impl Room {
     }
 
     /// Returns the reason of each replacement.
-    fn run(&mut self, seconds: u32) -> Vec<JobFault> {
+    fn run(&mut self, seconds: u32) -> Vec<JobError> {
         let mut faults = Vec::new();
         for _ in 0..seconds * 10 {
             self.now += Duration::from_millis(100);
@@ -89,14 +89,14 @@ impl Room {
 fn dispatch_is_repeated_until_an_agent_joins() {
     let mut room = Room::new("parrot");
     assert_eq!(room.run(5), []);
-    assert_eq!(room.run(57), vec![JobFault::NoWorker; 10]);
+    assert_eq!(room.run(57), vec![JobError::NoWorker; 10]);
     assert_eq!(room.join().run(60), []);
 }
 
 #[test]
 fn automatic_dispatch_is_repeated_only_for_a_lone_caller() {
     let mut room = Room::new("");
-    assert_eq!(room.run(6), [JobFault::NoWorker]);
+    assert_eq!(room.run(6), [JobError::NoWorker]);
     room.is_alone = false;
     assert_eq!(room.run(60), []);
 }
@@ -109,7 +109,7 @@ fn agent_without_audio_and_answers_is_replaced() {
     assert_eq!(room.run(60), []);
     room.agent_speaks = false;
     assert_eq!(room.run(1), []);
-    assert_eq!(room.run(1), [JobFault::WorkerLost]);
+    assert_eq!(room.run(1), [JobError::WorkerLost]);
 }
 
 #[test]
@@ -151,5 +151,5 @@ fn job_without_an_agent_restarts_four_times() {
     let mut room = Room::new("parrot");
     room.dispatch.identities.push(AGENT.into());
     assert_eq!(room.run(19), []);
-    assert_eq!(room.run(600), vec![JobFault::NotJoined; 4]);
+    assert_eq!(room.run(600), vec![JobError::NotJoined; 4]);
 }

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use tandem_agents::{Action, JobFault, ListedDispatch, Supervisor};
+use tandem_agents::{Action, JobError, ListedDispatch, Supervisor};
 use tandem_model::{AgentDispatch, DispatchId, RoomName};
 use tandem_rooms::{ParticipantSink, RoomEvent};
 use tandem_telemetry::instruments;
@@ -187,14 +187,14 @@ impl RoomApi {
         }
     }
 
-    async fn replace(&self, id: &DispatchId, fault: &JobFault) -> Result<(), ServerError> {
+    async fn replace(&self, id: &DispatchId, fault: &JobError) -> Result<(), ServerError> {
         // The deletion is the lock: every caller in the room supervises its agents, and only the one whose deletion
         // succeeds creates the new dispatch.
         let Some(agent) = self.delete(id).await? else {
             return Ok(());
         };
         // Most rooms that name no agent expect none.
-        if !agent.agent_name.is_empty() || *fault != JobFault::NoWorker {
+        if !agent.agent_name.is_empty() || *fault != JobError::NoWorker {
             tracing::warn!(call = &*self.call, agent = &*agent.agent_name, %fault, "an agent is dispatched again");
             instruments::agent_job_fault(fault.label());
             self.sink.room_event(RoomEvent::Fault(fault.reason()));

@@ -181,8 +181,11 @@ impl Caller {
     }
 
     fn claims(&self) -> Value {
-        let rule = self.join.attributes.get(RULE_ID);
-        let rule = rule.and_then(|id| (self.shared.config.rule_settings)(id));
+        let rule = self
+            .join
+            .attributes
+            .get(RULE_ID)
+            .and_then(|id| (self.shared.config.rule_settings)(id));
         to_wire::claims(
             &self.join,
             &self.link.attributes(),

@@ -24,7 +24,7 @@ use webrtc::rtp_transceiver::{RTCRtpTransceiverDirection as Direction, RTCRtpTra
 
 pub(crate) use self::events::Event;
 use self::events::{Events, Handler};
-use self::outbox::Outbox;
+use self::outbox::SendQueue;
 use crate::error::ServerError;
 
 /// Silence of the server after which the connection counts as lost. LiveKit's server itself waits for 15 s.
@@ -52,7 +52,7 @@ const LOCAL_ADDRESSES: [IpAddr; 4] = [
 pub(crate) struct Connection {
     peer: ClosedOnDrop,
     events: Events,
-    outbox: Outbox,
+    outbox: SendQueue,
     track: Arc<TrackLocalStaticRTP>,
     ssrc: u32,
     /// At most the voice and the silence of one turn of the session's loop.
@@ -97,7 +97,7 @@ impl Connection {
         let mut connection = Self {
             peer,
             events,
-            outbox: Outbox::new(reliable),
+            outbox: SendQueue::new(reliable),
             track,
             ssrc,
             unsent_audio: Vec::new(),

@@ -8,12 +8,12 @@ use webrtc::data_channel::{DataChannel, RTCDataChannelState};
 
 use super::log_failure;
 
-/// The most octets that wait for the channel to open, or for the next flush.
+/// The most bytes that wait for the channel to open, or for the next flush.
 const MAX_QUEUED: usize = 256 << 10;
-/// The most octets that the server has not acknowledged.
+/// The most bytes that the server has not acknowledged.
 const MAX_UNACKNOWLEDGED: usize = 8 << 20;
 
-pub(super) struct Outbox {
+pub(super) struct SendQueue {
     channel: Arc<dyn DataChannel>,
     queued: Vec<Bytes>,
     queued_octets: usize,
@@ -21,7 +21,7 @@ pub(super) struct Outbox {
     is_delivered: bool,
 }
 
-impl Outbox {
+impl SendQueue {
     pub(super) fn new(channel: Arc<dyn DataChannel>) -> Self {
         Self {
             channel,

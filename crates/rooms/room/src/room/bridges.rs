@@ -42,8 +42,9 @@ impl Room {
     /// Whether [`Self::handle_timeout`] must run about once a second, because a call waits for its other party.
     #[must_use]
     pub fn has_broken_bridge(&self) -> bool {
-        let mut participants = self.participants.iter();
-        participants.any(|one| self.misses_other_party(one))
+        self.participants
+            .iter()
+            .any(|participant| self.misses_other_party(participant))
     }
 
     /// Ends the bridges whose other party has ended, or has been missing for [`BRIDGE_TIMEOUT`].
@@ -117,11 +118,9 @@ impl Room {
             }
         }
         // Each removal changes the indexes, so the search starts again.
-        while let Some(index) = self
-            .participants
-            .iter()
-            .position(|one| one.bridge() == Some(bridge) && !one.outlasts_bridge())
-        {
+        while let Some(index) = self.participants.iter().position(|participant| {
+            participant.bridge() == Some(bridge) && !participant.outlasts_bridge()
+        }) {
             self.remove_at(index, RemovalReason::BridgeEnded);
         }
     }
@@ -179,7 +178,8 @@ impl Room {
     }
 
     fn members_of(&self, bridge: &str) -> impl Iterator<Item = &Participant> {
-        let participants = self.participants.iter();
-        participants.filter(move |one| one.bridge() == Some(bridge))
+        self.participants
+            .iter()
+            .filter(move |participant| participant.bridge() == Some(bridge))
     }
 }

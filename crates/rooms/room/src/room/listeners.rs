@@ -36,7 +36,7 @@ impl Room {
                     || !self
                         .participants
                         .iter()
-                        .any(|one| self.listens_to(one, track))
+                        .any(|participant| self.listens_to(participant, track))
                 {
                     continue;
                 }

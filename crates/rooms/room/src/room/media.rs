@@ -296,7 +296,7 @@ impl Room {
         let mut others = self
             .participants
             .iter()
-            .filter(|one| one.sid() != participant);
+            .filter(|other| other.sid() != participant);
         // Clients must forget a participant that becomes hidden, so it is shown as having left.
         if changed.profile().permissions.is_hidden
             && !old.is_hidden
@@ -388,7 +388,7 @@ impl Room {
         let listeners = self
             .participants
             .iter()
-            .filter(|one| one.hears_mix())
+            .filter(|participant| participant.hears_mix())
             .count();
         for index in 0..self.participants.len() {
             // A participant does not hear itself, so a track without other listeners need not be decoded.
@@ -419,7 +419,7 @@ impl Room {
         let mut listeners = self
             .participants
             .iter()
-            .filter(|one| one.hears_mix() && !one.is_recorder());
+            .filter(|participant| participant.hears_mix() && !participant.is_recorder());
         info.kind == TrackKind::Audio
             && info.features.encryption == 0
             && (*audience == Audience::All

@@ -395,7 +395,7 @@ impl Room {
         let recorders = self
             .participants
             .iter()
-            .filter(|one| one.is_recorder())
+            .filter(|participant| participant.is_recorder())
             .count();
         RoomInfo {
             sid: self.sid.clone(),
@@ -491,13 +491,15 @@ impl Room {
     }
 
     fn position(&self, sid: &ParticipantSid) -> Option<usize> {
-        let mut participants = self.participants.iter();
-        participants.position(|participant| participant.sid() == sid)
+        self.participants
+            .iter()
+            .position(|participant| participant.sid() == sid)
     }
 
     fn position_by_identity(&self, identity: &str) -> Option<usize> {
-        let mut participants = self.participants.iter();
-        participants.position(|participant| &*participant.profile().identity == identity)
+        self.participants
+            .iter()
+            .position(|participant| &*participant.profile().identity == identity)
     }
 
     /// Sends the state of a participant to all clients, or only to itself if it is hidden. Also notifies

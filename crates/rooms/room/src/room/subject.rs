@@ -75,8 +75,11 @@ impl Room {
             return;
         };
         if self.halted_recordings.len() >= HaltedRecordings::PRUNE_LEN {
-            let present = self.known_subjects.iter();
-            let present: BTreeSet<_> = present.filter_map(|one| self.lasting_name(one)).collect();
+            let present: BTreeSet<_> = self
+                .known_subjects
+                .iter()
+                .filter_map(|subject| self.lasting_name(subject))
+                .collect();
             self.halted_recordings.retain(|name| present.contains(name));
         }
         match halt {

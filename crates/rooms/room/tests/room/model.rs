@@ -96,11 +96,18 @@ impl Model {
     }
 
     fn drop_subscriptions(&mut self) {
-        let tracks = self.people.iter().flat_map(|person| &person.tracks);
-        let tracks: BTreeSet<_> = tracks.map(|track| track.id.clone()).collect();
-        let people = self.people.iter();
-        let receivers = people.filter(|person| person.profile.permissions.can_subscribe);
-        let receivers: BTreeSet<_> = receivers.map(|person| person.profile.sid.clone()).collect();
+        let tracks: BTreeSet<_> = self
+            .people
+            .iter()
+            .flat_map(|person| &person.tracks)
+            .map(|track| track.id.clone())
+            .collect();
+        let receivers: BTreeSet<_> = self
+            .people
+            .iter()
+            .filter(|person| person.profile.permissions.can_subscribe)
+            .map(|person| person.profile.sid.clone())
+            .collect();
         for pairs in [&mut self.subscriptions, &mut self.unheard] {
             pairs
                 .retain(|(track, receiver)| tracks.contains(track) && receivers.contains(receiver));
@@ -183,8 +190,10 @@ impl Model {
             let mut people = self.people.iter();
             let is_other = |one: &Person| one.profile.sid != person.profile.sid;
             let is_mixed = people.any(|one| is_other(one) && self.hears_mix(one));
-            let tracks = person.tracks.iter();
-            let audio = tracks.filter(|track| is_mixed && track.kind == TrackKind::Audio);
+            let audio = person
+                .tracks
+                .iter()
+                .filter(|track| is_mixed && track.kind == TrackKind::Audio);
             paths.extend(audio.map(|track| MediaPath::TrackToMix(track.id.clone())));
         }
         let direct = self.subscriptions.iter().cloned();
@@ -231,10 +240,11 @@ impl Model {
 
     /// A published track with its publisher's and its own position.
     fn track(&self, index: &Index) -> Option<(usize, usize, TrackId)> {
-        let people = self.people.iter().enumerate();
-        let tracks = people.flat_map(|(person, one)| {
-            let tracks = one.tracks.iter().enumerate();
-            tracks.map(move |(position, track)| (person, position, track.id.clone()))
+        let tracks = self.people.iter().enumerate().flat_map(|(person, one)| {
+            one.tracks
+                .iter()
+                .enumerate()
+                .map(move |(position, track)| (person, position, track.id.clone()))
         });
         let tracks: Vec<_> = tracks.collect();
         (!tracks.is_empty()).then(|| index.get(&tracks).clone())
@@ -261,8 +271,10 @@ fn run(room: &mut Observed, model: &mut Model, step: Step) {
                 permissions,
                 ..phone(identity)
             };
-            let tracks = tracks.into_iter();
-            let tracks: Vec<_> = tracks.map(|is_video| model.new_track(is_video)).collect();
+            let tracks: Vec<_> = tracks
+                .into_iter()
+                .map(|is_video| model.new_track(is_video))
+                .collect();
             let joined = room.join(profile.clone(), tracks.clone());
             assert_eq!(joined, model.join(profile, tracks));
         }

@@ -112,8 +112,10 @@ pub(super) fn report(from: u64, request: wire::HeldRequest) -> Result<Report, St
 }
 
 pub(super) fn receipt(reply: wire::HeldReply) -> Result<Receipt, Status> {
-    let rivals = reply.rivals.into_iter();
-    let rivals = rivals.map(|rival| Ok((name(&rival.room)?, rival.node)));
+    let rivals = reply
+        .rivals
+        .into_iter()
+        .map(|rival| Ok((name(&rival.room)?, rival.node)));
     Ok(Receipt {
         superseded: names(&reply.superseded)?,
         rivals: rivals.collect::<Result<_, Status>>()?,
@@ -332,10 +334,13 @@ fn assignment(assignment: wire::AssignmentState) -> Result<Assignment, Status> {
 
 pub(crate) fn moving_room(request: wire::AdoptRequest) -> Result<MovingRoom, Status> {
     let participants = request.participants.into_iter().map(participant);
-    let recordings = request.recordings.into_iter().map(|one| RecordingRequest {
-        method: one.method.into(),
-        message: one.request,
-    });
+    let recordings = request
+        .recordings
+        .into_iter()
+        .map(|recording| RecordingRequest {
+            method: recording.method.into(),
+            message: recording.request,
+        });
     Ok(MovingRoom {
         name: name(&request.room)?,
         saved: Arc::unwrap_or_clone(saved_room(request.state.unwrap_or_default())?),
@@ -367,34 +372,37 @@ pub(crate) fn departure(reason: u32) -> Departure {
     }
 }
 
-pub(crate) fn room(facts: wire::RoomFacts) -> Result<RoomInfo, Status> {
+pub(crate) fn room(info: wire::RoomInfo) -> Result<RoomInfo, Status> {
     Ok(RoomInfo {
-        sid: RoomSid::try_new(&facts.sid).map_err(|_| broken("the room's id"))?,
-        name: name(&facts.name)?,
-        empty_timeout_s: facts.empty_timeout_s,
-        departure_timeout_s: facts.departure_timeout_s,
-        max_participants: facts.max_participants,
+        sid: RoomSid::try_new(&info.sid).map_err(|_| broken("the room's id"))?,
+        name: name(&info.name)?,
+        empty_timeout_s: info.empty_timeout_s,
+        departure_timeout_s: info.departure_timeout_s,
+        max_participants: info.max_participants,
         created_at: Timestamp {
-            unix_nanos: facts.created_unix_nanos,
+            unix_nanos: info.created_unix_nanos,
         },
-        metadata: facts.metadata.into(),
-        participants: facts.participants,
-        publishers: facts.publishers,
-        is_recorded: facts.is_recorded,
+        metadata: info.metadata.into(),
+        participants: info.participants,
+        publishers: info.publishers,
+        is_recorded: info.is_recorded,
     })
 }
 
-pub(crate) fn participant(facts: wire::ParticipantFacts) -> Result<ParticipantInfo, Status> {
-    let sid = ParticipantSid::try_new(&facts.sid).map_err(|_| broken("the participant's id"))?;
-    let tracks = facts.tracks.into_iter().map(track);
-    let tracks = tracks.collect::<Result<Vec<_>, _>>()?;
+pub(crate) fn participant(info: wire::ParticipantInfo) -> Result<ParticipantInfo, Status> {
+    let sid = ParticipantSid::try_new(&info.sid).map_err(|_| broken("the participant's id"))?;
+    let tracks = info
+        .tracks
+        .into_iter()
+        .map(track)
+        .collect::<Result<Vec<_>, _>>()?;
     Ok(ParticipantInfo {
         sid,
-        identity: facts.identity.into(),
-        name: facts.name.into(),
-        metadata: facts.metadata.into(),
-        attributes: attributes(facts.attributes),
-        kind: match facts.kind {
+        identity: info.identity.into(),
+        name: info.name.into(),
+        metadata: info.metadata.into(),
+        attributes: attributes(info.attributes),
+        kind: match info.kind {
             3 => ParticipantKind::Sip,
             4 => ParticipantKind::Agent,
             2 => ParticipantKind::Egress,
@@ -402,27 +410,27 @@ pub(crate) fn participant(facts: wire::ParticipantFacts) -> Result<ParticipantIn
             _ => ParticipantKind::Standard,
         },
         joined_at: Timestamp {
-            unix_nanos: facts.joined_unix_nanos,
+            unix_nanos: info.joined_unix_nanos,
         },
-        version: facts.version,
-        permissions: facts.permissions.map(permissions).unwrap_or_default(),
+        version: info.version,
+        permissions: info.permissions.map(permissions).unwrap_or_default(),
         client: ClientFeatures::default(),
         tracks,
     })
 }
 
-fn track(facts: wire::TrackFacts) -> Result<TrackInfo, Status> {
+fn track(info: wire::TrackInfo) -> Result<TrackInfo, Status> {
     Ok(TrackInfo {
-        id: TrackId::try_new(&facts.sid).map_err(|_| broken("the track's id"))?,
-        name: facts.name.into(),
-        kind: match facts.kind {
+        id: TrackId::try_new(&info.sid).map_err(|_| broken("the track's id"))?,
+        name: info.name.into(),
+        kind: match info.kind {
             1 => TrackKind::Video,
             _ => TrackKind::Audio,
         },
-        source: source(facts.source),
-        is_muted: facts.muted,
-        width: facts.width,
-        height: facts.height,
+        source: source(info.source),
+        is_muted: info.muted,
+        width: info.width,
+        height: info.height,
         features: TrackFeatures::default(),
     })
 }
@@ -437,16 +445,16 @@ fn source(number: u32) -> TrackSource {
     }
 }
 
-fn permissions(facts: wire::PermissionFacts) -> Permissions {
+fn permissions(info: wire::PermissionInfo) -> Permissions {
     Permissions {
-        can_subscribe: facts.can_subscribe,
+        can_subscribe: info.can_subscribe,
         publishing: Publishing::new(
-            facts.can_publish,
-            facts.sources.into_iter().map(source).collect(),
+            info.can_publish,
+            info.sources.into_iter().map(source).collect(),
         ),
-        can_publish_data: facts.can_publish_data,
-        can_update_metadata: facts.can_update_metadata,
-        is_hidden: facts.hidden,
+        can_publish_data: info.can_publish_data,
+        can_update_metadata: info.can_update_metadata,
+        is_hidden: info.hidden,
     }
 }
 
@@ -456,13 +464,13 @@ mod tests {
 
     #[test]
     fn overlong_ids_are_rejected() {
-        let with_track = |sid: String| wire::ParticipantFacts {
+        let with_track = |sid: String| wire::ParticipantInfo {
             sid: "PA_1".to_owned(),
-            tracks: vec![wire::TrackFacts {
+            tracks: vec![wire::TrackInfo {
                 sid,
-                ..wire::TrackFacts::default()
+                ..wire::TrackInfo::default()
             }],
-            ..wire::ParticipantFacts::default()
+            ..wire::ParticipantInfo::default()
         };
         assert!(participant(with_track("TR_1".to_owned())).is_ok());
         assert!(participant(with_track(format!("TR_{}", "x".repeat(255)))).is_err());

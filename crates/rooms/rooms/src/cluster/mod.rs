@@ -155,8 +155,11 @@ impl Cluster {
     /// every few seconds.
     pub fn set_nodes(&self, nodes: Vec<RoomNode>) {
         let Some(local) = &self.local else { return };
-        let unreachable = nodes.iter().filter(|node| !node.is_reachable());
-        let unreachable: Vec<u64> = unreachable.map(|node| node.id).collect();
+        let unreachable: Vec<u64> = nodes
+            .iter()
+            .filter(|node| !node.is_reachable())
+            .map(|node| node.id)
+            .collect();
         if local.locator().set_nodes(nodes) {
             local.reports_due.notify_one();
         }

@@ -186,8 +186,11 @@ impl RelayedParticipant {
             local.media.suppress_noise(leg);
         }
         // A stream ends with its node, and must not take the place of its call in `resumable`.
-        let call = join.attributes.get(CALL_ID);
-        let call = call.filter(|_| join.kind == ParticipantKind::Sip).cloned();
+        let call = join
+            .attributes
+            .get(CALL_ID)
+            .filter(|_| join.kind == ParticipantKind::Sip)
+            .cloned();
         let (entries, resumes) = mpsc::channel(RESUME_BOUND);
         let target = ResumeTarget {
             room: join.room.clone(),

@@ -113,8 +113,9 @@ impl wire::rooms_server::Rooms for Service {
     ) -> Result<Response<wire::Done>, Status> {
         let request = request.into_inner();
         let handle = self.participant(request.session)?;
-        let pairs = request.attributes.iter();
-        let pairs: Vec<(&str, &str)> = pairs
+        let pairs: Vec<(&str, &str)> = request
+            .attributes
+            .iter()
             .map(|(name, value)| (name.as_str(), value.as_str()))
             .collect();
         self.rooms.set_attributes(&handle, &pairs);
@@ -229,7 +230,7 @@ impl wire::rooms_server::Rooms for Service {
     async fn create_room(
         &self,
         request: Request<wire::CreateRoomRequest>,
-    ) -> Result<Response<wire::RoomFacts>, Status> {
+    ) -> Result<Response<wire::RoomInfo>, Status> {
         let request = request.into_inner();
         self.may_have_rooms()?;
         let room = from_wire::name(&request.room)?;

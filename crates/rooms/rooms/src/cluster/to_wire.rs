@@ -103,8 +103,10 @@ fn restrictions(restrictions: &Restrictions) -> Option<wire::Restrictions> {
 
 /// `own` is the id of this node.
 pub(super) fn removed_calls(calls: &ChangedCalls, own: u64) -> wire::RemovedCalls {
-    let calls = calls.0.iter();
-    let gateways = calls.map(|call| (call.id.to_string(), call.gateway.unwrap_or(own)));
+    let gateways = calls
+        .0
+        .iter()
+        .map(|call| (call.id.to_string(), call.gateway.unwrap_or(own)));
     wire::RemovedCalls {
         gateways: gateways.collect(),
     }
@@ -238,11 +240,14 @@ fn job(job: &JobRecord) -> wire::JobState {
 }
 
 pub(crate) fn moving_room(room: &MovingRoom) -> wire::AdoptRequest {
-    let requests = room.recordings.requests.iter();
-    let recordings = requests.map(|request| wire::RecordingState {
-        method: request.method.to_string(),
-        request: request.message.clone(),
-    });
+    let recordings = room
+        .recordings
+        .requests
+        .iter()
+        .map(|request| wire::RecordingState {
+            method: request.method.to_string(),
+            request: request.message.clone(),
+        });
     wire::AdoptRequest {
         room: room.name.to_string(),
         state: Some(saved_room(&room.saved)),
@@ -287,8 +292,8 @@ pub(crate) fn departure(reason: Departure) -> u32 {
     }
 }
 
-pub(crate) fn room(info: &RoomInfo) -> wire::RoomFacts {
-    wire::RoomFacts {
+pub(crate) fn room(info: &RoomInfo) -> wire::RoomInfo {
+    wire::RoomInfo {
         sid: info.sid.as_str().to_owned(),
         name: info.name.as_str().to_owned(),
         empty_timeout_s: info.empty_timeout_s,
@@ -302,9 +307,9 @@ pub(crate) fn room(info: &RoomInfo) -> wire::RoomFacts {
     }
 }
 
-pub(crate) fn participant(info: &ParticipantInfo) -> wire::ParticipantFacts {
+pub(crate) fn participant(info: &ParticipantInfo) -> wire::ParticipantInfo {
     let mut tracks = info.tracks.iter();
-    wire::ParticipantFacts {
+    wire::ParticipantInfo {
         sid: info.sid.as_str().to_owned(),
         identity: info.identity.to_string(),
         name: info.name.to_string(),
@@ -325,8 +330,8 @@ pub(crate) fn participant(info: &ParticipantInfo) -> wire::ParticipantFacts {
     }
 }
 
-fn track(info: &TrackInfo) -> wire::TrackFacts {
-    wire::TrackFacts {
+fn track(info: &TrackInfo) -> wire::TrackInfo {
+    wire::TrackInfo {
         sid: info.id.as_str().to_owned(),
         name: info.name.to_string(),
         kind: match info.kind {
@@ -350,9 +355,9 @@ fn source(source: TrackSource) -> u32 {
     }
 }
 
-fn permissions(permissions: &Permissions) -> wire::PermissionFacts {
+fn permissions(permissions: &Permissions) -> wire::PermissionInfo {
     let sources = permissions.publishing.sources();
-    wire::PermissionFacts {
+    wire::PermissionInfo {
         can_subscribe: permissions.can_subscribe,
         can_publish: permissions.publishing != Publishing::Forbidden,
         sources: sources.iter().copied().map(source).collect(),

@@ -105,7 +105,9 @@ impl HostedRoom {
     /// Makes a new room, which has no observer yet, the continuation of `moving`.
     pub(crate) fn adopt(&mut self, moving: MovingRoom) {
         let participants = moving.participants;
-        let callers = participants.iter().filter(|one| one.kind.has_leg());
+        let callers = participants
+            .iter()
+            .filter(|participant| participant.kind.has_leg());
         self.gathering = Some(Gathering(watch::Sender::new(callers.count())));
         self.recordings = Recordings::adopt(moving.recordings, &participants);
         self.residency = moving.saved.residency.clone();

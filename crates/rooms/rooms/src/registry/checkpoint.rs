@@ -72,8 +72,9 @@ impl Rooms {
         };
         let mut inherited = room.state().jobs().to_vec();
         inherited.retain(|job| {
-            let assignment = job.assignment.as_ref();
-            assignment.is_some_and(|one| one.room != *room.state().sid())
+            job.assignment
+                .as_ref()
+                .is_some_and(|one| one.room != *room.state().sid())
         });
         let followers = room.take_followers(|participant| {
             let mut agents = inherited.iter().filter_map(|job| job.assignment.as_ref());

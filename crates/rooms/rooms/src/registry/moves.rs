@@ -181,8 +181,10 @@ impl Rooms {
     #[must_use]
     pub fn saved(&self, name: &RoomName) -> Option<Arc<SavedRoom>> {
         let shard = self.shard(name);
-        let room = shard.rooms_by_name.get(name);
-        let room = room.or_else(|| shard.leaving_by_name.get(name))?;
+        let room = shard
+            .rooms_by_name
+            .get(name)
+            .or_else(|| shard.leaving_by_name.get(name))?;
         Some(Arc::new(room.save()))
     }
 

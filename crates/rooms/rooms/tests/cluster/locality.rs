@@ -87,7 +87,9 @@ fn callers_learn_the_regions_of_their_room() {
     callers.extend(unbound());
     let expected = Residency::within([region(1)]);
     wait_until("earlier and later callers of both nodes are told", || {
-        callers.iter().all(|one| one.sink.residency() == expected)
+        callers
+            .iter()
+            .all(|caller| caller.sink.residency() == expected)
     });
 }
 

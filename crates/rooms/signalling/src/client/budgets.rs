@@ -22,9 +22,9 @@ const CROWDED_FACTOR: usize = 8;
 pub(super) enum Resource {
     /// Requests to join, resume or validate.
     Joins,
-    /// Octets of decoded requests, and of the copies that others get of its changes.
+    /// Bytes of decoded requests, and of the copies that others get of its changes.
     Signalling,
-    /// Octets of the copies of its data packets.
+    /// Bytes of the copies of its data packets.
     Data,
 }
 

@@ -19,9 +19,9 @@ use super::to_wire;
 
 /// How long a client may take to accept a message before its connection counts as interrupted.
 const SEND_TIMEOUT: Duration = Duration::from_secs(10);
-/// A shorter frame counts as this many octets.
+/// A shorter frame counts as this many bytes.
 const LEAST_COST: usize = 256;
-/// The octets of requests that may wait while a client at another node is beyond its budget.
+/// The bytes of requests that may wait while a client at another node is beyond its budget.
 const MAX_BACKLOG: usize = 4 << 20;
 
 /// Carries the signalling of a client.
@@ -117,7 +117,7 @@ fn filler(length: usize) -> Bytes {
     vec![0; length].into()
 }
 
-/// The octets that a request counts as.
+/// The bytes that a request counts as.
 fn cost(octets: &[u8]) -> usize {
     octets.len().max(LEAST_COST)
 }
@@ -178,7 +178,7 @@ impl Connection {
         self.transport = Some(transport);
     }
 
-    /// Counts work that the client has caused as octets. Beyond its budget, its next requests wait.
+    /// Counts work that the client has caused as bytes. Beyond its budget, its next requests wait.
     pub(super) fn charge(&mut self, octets: usize) {
         let now = Instant::now();
         self.allowance.spend(Resource::Signalling, octets, now);

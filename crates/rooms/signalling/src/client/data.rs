@@ -151,7 +151,7 @@ mod tests {
 
     #[test]
     fn opaque_contents_are_kept() {
-        // A field of a kind that is only forwarded: 13, with two octets.
+        // A field of a kind that is only forwarded: 13, with two bytes.
         let octets = [13 << 3 | 2, 2, 8, 1];
         let data = from_client(&octets, true, &anna(), false, &mut 0).expect("read");
         assert!(

@@ -19,9 +19,9 @@ use tandem_rooms::{ParticipantKind, Permissions, Publishing, TrackSource};
 use tandem_wire::livekit::RoomConfiguration;
 use tandem_wire::{Bounded as _, livekit_rtc as wire};
 
-/// The longest decoded request, in octets.
+/// The longest decoded request, in bytes.
 const MAX_REQUEST_LEN: u64 = 1 << 20;
-/// The longest identity, in octets.
+/// The longest identity, in bytes.
 const MAX_IDENTITY_LEN: usize = 256;
 
 /// Accepts padded and unpadded text: clients send both.
@@ -186,14 +186,16 @@ impl Joiner {
 impl JoinGrant {
     fn permissions(&self) -> Permissions {
         let can_publish = self.can_publish.unwrap_or(true);
-        let sources = self.can_publish_sources.iter();
-        let sources = sources.map(|source| match source.as_str() {
-            "camera" => TrackSource::Camera,
-            "microphone" => TrackSource::Microphone,
-            "screen_share" => TrackSource::ScreenShare,
-            "screen_share_audio" => TrackSource::ScreenShareAudio,
-            _ => TrackSource::Unknown,
-        });
+        let sources = self
+            .can_publish_sources
+            .iter()
+            .map(|source| match source.as_str() {
+                "camera" => TrackSource::Camera,
+                "microphone" => TrackSource::Microphone,
+                "screen_share" => TrackSource::ScreenShare,
+                "screen_share_audio" => TrackSource::ScreenShareAudio,
+                _ => TrackSource::Unknown,
+            });
         Permissions {
             can_subscribe: self.can_subscribe.unwrap_or(true),
             publishing: Publishing::new(can_publish, sources.collect()),
@@ -223,7 +225,7 @@ pub(crate) fn join_request(parameter: &str) -> Result<wire::JoinRequest, Refusal
     let mut request = wrapped.join_request;
     if wrapped.compression == i32::from(wire::wrapped_join_request::Compression::Gzip) {
         let mut inflated = Vec::new();
-        // The limit stops a compression bomb. One more octet is read, so that the check below sees the excess.
+        // The limit stops a compression bomb. One more byte is read, so that the check below sees the excess.
         let mut decoder = GzDecoder::new(&*request).take(MAX_REQUEST_LEN + 1);
         decoder
             .read_to_end(&mut inflated)

@@ -70,7 +70,7 @@ use watchdog::Watchdog;
 const SERVER_VERSION: &str = "1.13.11";
 /// The protocol of that server, without the data channels that later clients expect to be agreed beforehand.
 const PROTOCOL: i32 = 17;
-/// The longest message of a client, in octets.
+/// The longest message of a client, in bytes.
 const MAX_MESSAGE_LEN: usize = 2 << 20;
 
 /// The least role of a key whose tokens join rooms or register workers.
@@ -119,7 +119,7 @@ struct RunningSession {
 pub(crate) struct SignalOwner(mpsc::Receiver<BoxFuture<'static, ()>>);
 
 /// The sender of a request to join.
-enum Origin {
+enum Requester {
     Client,
     /// The client's node. Unless it carries the client's media, that comes here directly.
     Node(u64, Option<MediaNode>),
@@ -217,7 +217,7 @@ impl Signal {
         claims: Map<String, Value>,
         request: impl FnOnce() -> Result<ClientRequest, Refusal>,
         client: IpAddr,
-        origin: Origin,
+        origin: Requester,
     ) -> Result<Accepted, Refusal> {
         let admitted = self.admit(claims, request)?;
         let Admitted {
@@ -225,10 +225,10 @@ impl Signal {
         } = &admitted;
         let message = &request.message;
         let is_known = message.reconnect && self.sessions().contains_key(&*message.participant_sid);
-        let is_forwarded = matches!(origin, Origin::Node(..));
+        let is_forwarded = matches!(origin, Requester::Node(..));
         let (entry_node, media_node) = match origin {
-            Origin::Client => (None, None),
-            Origin::Node(node, media_node) => (self.rooms.entry_node(node), media_node),
+            Requester::Client => (None, None),
+            Requester::Node(node, media_node) => (self.rooms.entry_node(node), media_node),
         };
         // A session of this node resumes here, and a forwarded request is never forwarded again.
         if !is_known
@@ -463,8 +463,8 @@ fn join(
     let own = request
         .participant_attributes
         .iter()
-        .filter(|(_, value)| !value.is_empty());
-    let own = own.map(|(name, value)| (name.as_str().into(), value.as_str().into()));
+        .filter(|(_, value)| !value.is_empty())
+        .map(|(name, value)| (name.as_str().into(), value.as_str().into()));
     let mut attributes = joiner.attributes;
     attributes.extend(own);
     Join {

@@ -22,7 +22,7 @@ use super::join::{Joiner, Refusal, issuer};
 use super::remote_peer::MediaOffer;
 use super::request::ClientRequest;
 use super::session::FAREWELL_TIMEOUT;
-use super::{LEAST_ROLE, Origin, Signal};
+use super::{LEAST_ROLE, Requester, Signal};
 
 /// Messages that may wait for the other node.
 const MESSAGE_BOUND: usize = 64;
@@ -149,7 +149,7 @@ impl Signal {
         let media_node = join
             .media_node
             .and_then(|offer| self.accept_media(sender, offer));
-        let origin = Origin::Node(sender, media_node);
+        let origin = Requester::Node(sender, media_node);
         let accepted = self
             .accept(claims, || Ok(request), client, origin)
             .await

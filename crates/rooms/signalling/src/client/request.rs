@@ -65,8 +65,10 @@ impl Parameters {
             return self.request();
         }
         let is_set = |value: &str| matches!(value, "1" | "true");
-        let capabilities = self.capabilities.split(',');
-        let capabilities = capabilities.filter_map(Capability::from_str_name);
+        let capabilities = self
+            .capabilities
+            .split(',')
+            .filter_map(Capability::from_str_name);
         let sdk = Sdk::from_str_name(&self.sdk.to_ascii_uppercase());
         let message = wire::JoinRequest {
             client_info: Some(ClientInfo {

@@ -17,15 +17,15 @@ use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 use super::connection::Transport;
 use super::join::{Refusal, issuer};
 use super::request::{ClientRequest, Parameters};
-use super::{LEAST_ROLE, MAX_MESSAGE_LEN, Origin, Signal};
+use super::{LEAST_ROLE, MAX_MESSAGE_LEN, Requester, Signal};
 
 /// The path of clients with one connection.
 const PATH: &str = "/rtc/v1";
 /// The path of older clients.
 const OLDER_PATH: &str = "/rtc";
-/// Octets of a WebSocket's read buffer. The default of 128 KiB is cleared for every read.
+/// Bytes of a WebSocket's read buffer. The default of 128 KiB is cleared for every read.
 const READ_BUFFER: usize = 4 << 10;
-/// Octets of short messages that are collected for one write. The buffer never shrinks, so with the default of 128 KiB one
+/// Bytes of short messages that are collected for one write. The buffer never shrinks, so with the default of 128 KiB one
 /// burst of updates in a large room would cost that much for each client.
 const WRITE_BUFFER: usize = 4 << 10;
 
@@ -74,7 +74,7 @@ async fn connect(
         let claims = signal.claims(&headers, &parameters)?;
         let request = || request(&path, &parameters);
         signal
-            .accept(claims, request, client.0, Origin::Client)
+            .accept(claims, request, client.0, Requester::Client)
             .await
     };
     match accepted.await {
@@ -118,9 +118,10 @@ impl Signal {
         headers: &HeaderMap,
         parameters: &Parameters,
     ) -> Result<Map<String, Value>, Refusal> {
-        let authorization = headers.get(AUTHORIZATION);
-        let authorization = authorization.and_then(|value| value.to_str().ok());
-        let authorization = authorization.unwrap_or_default();
+        let authorization = headers
+            .get(AUTHORIZATION)
+            .and_then(|value| value.to_str().ok())
+            .unwrap_or_default();
         let claims = self
             .keys
             .claims(authorization, &parameters.access_token)

@@ -16,7 +16,7 @@ use super::{PROTOCOL, SERVER_VERSION};
 const PING_INTERVAL_S: i32 = 5;
 const PING_TIMEOUT_S: i32 = 15;
 
-/// The octets of a message.
+/// The bytes of a message.
 pub(super) fn encoded(message: Message) -> Vec<u8> {
     let response = wire::SignalResponse {
         message: Some(message),
@@ -86,8 +86,8 @@ pub(super) fn offer(offer: Offer) -> Message {
 }
 
 fn mid_to_track_id(track_by_mid: BTreeMap<String, TrackId>) -> BTreeMap<String, String> {
-    let tracks = track_by_mid.into_iter();
-    tracks
+    track_by_mid
+        .into_iter()
         .map(|(mid, track)| (mid, track.to_string()))
         .collect()
 }

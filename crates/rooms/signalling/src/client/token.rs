@@ -15,10 +15,10 @@ use crate::claims::{JOB, JobClaim, ROOM_SIDS, RoomGrants, SAVED_JOB, overwrite};
 /// How long a renewed token is valid at least, in seconds.
 const VALIDITY_S: u64 = 10 * 60;
 
-/// The most octets of metadata and attributes in a renewed token. Browsers send it in a URL, whose length is limited.
+/// The most bytes of metadata and attributes in a renewed token. Browsers send it in a URL, whose length is limited.
 const MAX_DESCRIPTION: usize = 4 << 10;
 
-/// The most octets of a job with its dispatch in a renewed token. Proxies limit the length of header fields.
+/// The most bytes of a job with its dispatch in a renewed token. Proxies limit the length of header fields.
 const MAX_SAVED_JOB_LEN: usize = 2 << 10;
 
 /// The claims that describe a participant and its room.

@@ -60,8 +60,11 @@ impl Tracks {
     /// The next track to publish. One with the id of a published track waits until that has ended.
     pub(super) fn poll_ready(&mut self) -> Option<(String, TrackInfo)> {
         let ready = self.pending.iter().position(|(id, track)| {
-            let offered = self.offered.iter().find(|one| one.client_id == *id);
-            offered.is_some_and(|one| has_kind(one, track)) && !self.published.contains_key(id)
+            self.offered
+                .iter()
+                .find(|one| one.client_id == *id)
+                .is_some_and(|one| has_kind(one, track))
+                && !self.published.contains_key(id)
         })?;
         let (id, track) = self.pending.remove(ready);
         self.published.insert(id.clone(), track.id.clone());

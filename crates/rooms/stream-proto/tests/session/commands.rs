@@ -1,7 +1,7 @@
 //! The messages of a bot.
 
 use tandem_model::StreamFormat;
-use tandem_stream_proto::{Command, Fault};
+use tandem_stream_proto::{Command, ProtocolError};
 
 #[test]
 fn twilios_form() {
@@ -30,14 +30,17 @@ fn twilios_form() {
         (r#"{"event":7}"#, Ok(Command::Unknown)),
         (
             r#"{"event":"media","media":{"payload":"!"}}"#,
-            Err(Fault::Base64),
+            Err(ProtocolError::Base64),
         ),
         (
             r#"{"event":"media","media":{}}"#,
-            Err(Fault::Field("media.payload")),
+            Err(ProtocolError::Field("media.payload")),
         ),
-        (r#"{"event":"mark"}"#, Err(Fault::Field("mark.name"))),
-        (r#"{"event":"clear""#, Err(Fault::Json)),
+        (
+            r#"{"event":"mark"}"#,
+            Err(ProtocolError::Field("mark.name")),
+        ),
+        (r#"{"event":"clear""#, Err(ProtocolError::Json)),
     ] {
         assert_eq!(
             Command::from_text(StreamFormat::Twilio, text),
@@ -47,7 +50,7 @@ fn twilios_form() {
     }
     assert_eq!(
         Command::from_binary(StreamFormat::Twilio, &[0]),
-        Err(Fault::Binary)
+        Err(ProtocolError::Binary)
     );
 }
 
@@ -69,8 +72,11 @@ fn jambonzs_form() {
             r#"{"type":"transcription","data":"a"}"#,
             Ok(Command::Unknown),
         ),
-        (r#"{"type":"playAudio","data":{}}"#, Err(Fault::PlayAudio)),
-        ("killAudio", Err(Fault::Json)),
+        (
+            r#"{"type":"playAudio","data":{}}"#,
+            Err(ProtocolError::PlayAudio),
+        ),
+        ("killAudio", Err(ProtocolError::Json)),
     ] {
         assert_eq!(
             Command::from_text(StreamFormat::Pcm(8_000), text),

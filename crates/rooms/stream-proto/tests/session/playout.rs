@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use tandem_model::{StreamFormat, StreamSides};
 use tandem_stream_proto::{
-    Command, Fault, MAX_MARK_LEN, MAX_MARKS, MAX_QUEUED_AUDIO, Session, StreamInfo,
+    Command, MAX_MARK_LEN, MAX_MARKS, MAX_QUEUED_AUDIO, ProtocolError, Session, StreamInfo,
 };
 
 use crate::{info, running, texts};
@@ -219,16 +219,16 @@ fn queue_is_bounded() {
     );
     assert_eq!(
         session.handle_command(Command::Audio(vec![0; 160])),
-        Err(Fault::TooMuchAudio)
+        Err(ProtocolError::TooMuchAudio)
     );
     let long = Command::Mark("a".repeat(MAX_MARK_LEN + 1).into());
-    assert_eq!(session.handle_command(long), Err(Fault::MarkName));
+    assert_eq!(session.handle_command(long), Err(ProtocolError::MarkName));
 
     // Marks that have returned count until the bot has read them.
     let mut session = twilio();
     (0..MAX_MARKS).for_each(|_| mark(&mut session, ""));
     assert_eq!(
         session.handle_command(Command::Mark("".into())),
-        Err(Fault::TooManyMarks)
+        Err(ProtocolError::TooManyMarks)
     );
 }

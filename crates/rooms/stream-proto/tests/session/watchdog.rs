@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use tandem_stream_proto::{Fault, Watchdog};
+use tandem_stream_proto::{ProtocolError, Watchdog};
 
 #[test]
 fn ping_without_pong_ends_the_stream() {
@@ -17,7 +17,7 @@ fn ping_without_pong_ends_the_stream() {
             Ok(true),
             Ok(false),
             Ok(false),
-            Err(Fault::Stalled)
+            Err(ProtocolError::Stalled)
         ]
     );
 }

@@ -39,7 +39,7 @@ impl ServerCertVerifier for DomainVerifier {
         let requested = name.to_str();
         if domains
             .iter()
-            .any(|one| one.eq_ignore_ascii_case(&requested))
+            .any(|domain| domain.eq_ignore_ascii_case(&requested))
         {
             Ok(ServerCertVerified::assertion())
         } else {

@@ -65,7 +65,7 @@ impl ReportingUac {
                 UacEvent::Redirected { .. } => panic!("the policy follows none"),
             }
         }
-        reports.into_iter().for_each(|one| self.report(one));
+        reports.into_iter().for_each(|report| self.report(report));
     }
 }
 

@@ -181,10 +181,9 @@ impl DigestClient {
         challenge: Challenge,
         cnonce: u64,
     ) -> Result<(), DigestRefusal> {
-        let known = self
-            .realms
-            .iter()
-            .position(|one| one.is_proxy == is_proxy && one.challenge.realm == challenge.realm);
+        let known = self.realms.iter().position(|realm| {
+            realm.is_proxy == is_proxy && realm.challenge.realm == challenge.realm
+        });
         let tries = match known.map(|index| self.realms.remove(index)) {
             // A count of 0 means that no credentials were sent yet, as another proxy's challenge came first.
             Some(old) if old.count > 0 && !challenge.is_stale => old.tries + 1,
@@ -329,7 +328,7 @@ mod tests {
         let name = if status == 407 { "Proxy" } else { "WWW" };
         let lines: String = challenges
             .iter()
-            .map(|one| format!("{name}-Authenticate: {one}\r\n"))
+            .map(|challenge| format!("{name}-Authenticate: {challenge}\r\n"))
             .collect();
         let text = format!(
             "SIP/2.0 {status} No\r\nVia: SIP/2.0/UDP a;branch=z9hG4bK1\r\nFrom: <sip:a@b>;tag=1\r\n\

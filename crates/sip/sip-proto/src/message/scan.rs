@@ -296,7 +296,7 @@ fn names_known_field(text: &[u8]) -> bool {
     is_known(&tokens) || words.find(|word| !word.is_empty()).is_some_and(is_known)
 }
 
-type StartFault = (MalformedKind, &'static str);
+type StartError = (MalformedKind, &'static str);
 
 /// The parsed start line.
 struct StartLine {
@@ -308,7 +308,7 @@ struct StartLine {
 
 impl StartLine {
     /// Parses the start line. Fails if the message is not SIP.
-    fn read(whole: &[u8], text: &[u8]) -> Result<Self, StartFault> {
+    fn read(whole: &[u8], text: &[u8]) -> Result<Self, StartError> {
         if text.len() >= 4 && text[..4].eq_ignore_ascii_case(b"SIP/") {
             return status_line(whole, text).map(|start| Self {
                 start,
@@ -359,7 +359,7 @@ fn target(written: &[u8]) -> &[u8] {
     inner.unwrap_or(uri)
 }
 
-fn status_line(whole: &[u8], text: &[u8]) -> Result<Start, StartFault> {
+fn status_line(whole: &[u8], text: &[u8]) -> Result<Start, StartError> {
     let broken = (MalformedKind::StartLine, "The status line is malformed");
     let rest = text
         .get(8..)

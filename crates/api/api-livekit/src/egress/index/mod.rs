@@ -112,8 +112,12 @@ impl ClusterIndex {
             self.index.deleted_orphans(),
             self.forwarder.ask_other_nodes(method, &call)
         );
-        let others = others.into_iter().flat_map(Reply::read::<RecordingIds>);
-        others.flat_map(|reply| reply.ids).chain(here).collect()
+        others
+            .into_iter()
+            .flat_map(Reply::read::<RecordingIds>)
+            .flat_map(|reply| reply.ids)
+            .chain(here)
+            .collect()
     }
 
     async fn page(&self, room: Option<String>, before: Option<RecordingId>) -> Found {
@@ -147,7 +151,10 @@ impl ClusterIndex {
         entries.retain(|entry| selects(request, &entry.recording));
         Found {
             entries,
-            problems: replies.into_iter().flat_map(|one| one.problems).collect(),
+            problems: replies
+                .into_iter()
+                .flat_map(|reply| reply.problems)
+                .collect(),
             missing_nodes: call.context.missing_nodes.count(),
         }
     }

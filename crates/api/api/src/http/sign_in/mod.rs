@@ -18,7 +18,7 @@ use tandem_oidc::{Provider, SignIn};
 use self::budget::Budget;
 use crate::access::callers::NO_PROVIDER;
 
-/// The longest request, in octets. Some providers have refresh tokens of several KiB.
+/// The longest request, in bytes. Some providers have refresh tokens of several KiB.
 const MAX_BODY_LEN: usize = 32 << 10;
 
 struct Service {
@@ -52,8 +52,10 @@ async fn serve(
         Ok(body) => body,
         Err(answer) => return answer,
     };
-    let sign_in = service.sign_in.as_ref();
-    let sign_in = sign_in.ok_or_else(|| ApiError::new(Code::FailedPrecondition, NO_PROVIDER))?;
+    let sign_in = service
+        .sign_in
+        .as_ref()
+        .ok_or_else(|| ApiError::new(Code::FailedPrecondition, NO_PROVIDER))?;
     let _permit = service.budget.take(client_address(&parts.extensions))?;
     let answer = steps::serve(sign_in, &step, &body).await?;
     // The answers have tokens (RFC 6749 §5.1).

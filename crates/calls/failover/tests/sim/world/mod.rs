@@ -333,16 +333,19 @@ impl World {
     }
 
     fn has_other_party(&self, id: &CallId, call: &Call) -> bool {
-        let mut others = self.calls.iter();
-        let other = others.find(|(other, one)| *other != id && one.bridge == call.bridge);
+        let other = self
+            .calls
+            .iter()
+            .find(|(other, one)| *other != id && one.bridge == call.bridge);
         call.bridge.is_none() || other.is_some_and(|(id, other)| self.carries(other.follows, id))
     }
 
     /// Whether the news of these reports of an end can have been lost: each reporter has failed, or was out of reach for a
     /// node that then tried the call.
     fn are_unheard(&self, call: &Call, reporters: &[Process]) -> bool {
-        let mut reporters = reporters.iter();
-        reporters.all(|process| !self.runs(*process) || call.unheard_reporters.contains(process))
+        reporters
+            .iter()
+            .all(|process| !self.runs(*process) || call.unheard_reporters.contains(process))
     }
 
     /// Notes the reporters of a call's end that a node cannot ask as it tries the call.

@@ -54,7 +54,7 @@ impl World {
         }
         let found = rooms
             .iter()
-            .position(|one| one.bridge == bridge && self.reaches(gateway, one.host));
+            .position(|room| room.bridge == bridge && self.reaches(gateway, room.host));
         let index = found.unwrap_or(rooms.len());
         if found.is_none() {
             rooms.push(self.open_room(bridge.clone(), gateway));

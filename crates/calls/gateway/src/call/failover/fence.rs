@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use tandem_call::Output;
-use tandem_failover_io::Standing;
+use tandem_failover_io::Ownership;
 use tandem_model::{CallId, ReasonCode};
 use tandem_rooms::Checkpoint;
 use tandem_rtp_proto::sdp::Direction;
@@ -29,10 +29,10 @@ pub(in crate::call) fn next_output(
     }
     let output = call.state_machine.poll_output()?;
     if let Output::Hangup(reason) = output
-        && let standing = standing(call, cx)
-        && call.failover.end_guard.hold(reason, standing, cx.now)
+        && let ownership = ownership(call, cx)
+        && call.failover.end_guard.hold(reason, ownership, cx.now)
     {
-        tracing::debug!(call = %call.id, %reason, ?standing, "the end of a call waits, because it may have moved");
+        tracing::debug!(call = %call.id, %reason, ?ownership, "the end of a call waits, because it may have moved");
         hold_end(call, cx);
         return None;
     }
@@ -77,7 +77,7 @@ pub(in crate::call) fn handle_media(
 ) {
     call.failover.end_guard.handle_media(is_flowing);
     let may_ask = call.is_answered() && !call.failover.is_frozen() && !call.failover.is_resuming();
-    if !is_flowing && may_ask && standing(call, cx) != Standing::Certain {
+    if !is_flowing && may_ask && ownership(call, cx) != Ownership::Certain {
         send_probe(call, cx);
     }
 }
@@ -90,8 +90,8 @@ fn send_probe(call: &mut LiveCall, cx: &mut CallContext<'_>) {
 
 /// Handles the final response to an OPTIONS. Returns whether it shows that the call has moved; the call is then gone.
 pub(super) fn handle_probe(call: &mut LiveCall, status: u16, cx: &mut CallContext<'_>) -> bool {
-    let standing = standing(call, cx);
-    let has_moved = call.failover.end_guard.handle_probe(status, standing);
+    let ownership = ownership(call, cx);
+    let has_moved = call.failover.end_guard.handle_probe(status, ownership);
     // On hold, a peer also stops its audio without having moved.
     let stream = call.media.stream();
     let is_two_way = stream.is_some_and(|stream| stream.direction == Direction::SendRecv);
@@ -103,11 +103,11 @@ pub(super) fn handle_probe(call: &mut LiveCall, status: u16, cx: &mut CallContex
     true
 }
 
-fn standing(call: &LiveCall, cx: &CallContext<'_>) -> Standing {
+fn ownership(call: &LiveCall, cx: &CallContext<'_>) -> Ownership {
     if call.failover.copy.exists() {
-        cx.services.replication.copies().standing(&call.id)
+        cx.services.replication.copies().ownership(&call.id)
     } else {
-        Standing::Certain
+        Ownership::Certain
     }
 }
 
@@ -136,7 +136,7 @@ pub(crate) fn room_moved(
 pub(super) fn fence(superseded: &[CallId], lease: Instant, cx: &mut CallContext<'_>) {
     for id in superseded {
         // The call may have come back while this list was on its way.
-        if cx.services.replication.copies().standing(id) != Standing::Moved {
+        if cx.services.replication.copies().ownership(id) != Ownership::Moved {
             continue;
         }
         cx.with_call_by_id(id, |call, cx| {
@@ -151,9 +151,9 @@ pub(super) fn fence(superseded: &[CallId], lease: Instant, cx: &mut CallContext<
     }
 }
 
-/// Lets a call that has waited for the lease go on, if its standing allows that.
+/// Lets a call that has waited for the lease go on, if its ownership allows that.
 fn continue_suspended(call: &mut LiveCall, cx: &mut CallContext<'_>) {
-    let standing = standing(call, cx);
+    let ownership = ownership(call, cx);
     let CallFailover {
         suspension,
         end_guard,
@@ -161,7 +161,7 @@ fn continue_suspended(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     } = &mut call.failover;
     let held_in_doubt = end_guard
         .held_for(cx.now)
-        .filter(|_| standing == Standing::InDoubt);
+        .filter(|_| ownership == Ownership::InDoubt);
     // The cluster continues the calls of a removed node or reports their ends, and never tells that node.
     if held_in_doubt > Some(REMOVED_NODE_TIMEOUT)
         && cx.services.replication.copies().is_node_removed()
@@ -170,7 +170,7 @@ fn continue_suspended(call: &mut LiveCall, cx: &mut CallContext<'_>) {
         return drop_fenced(call, cx);
     }
     if !suspension.try_end(
-        standing,
+        ownership,
         end_guard,
         call.slot,
         &mut cx.failover.lease,

@@ -9,7 +9,7 @@ use tandem_model::{CallId, ReasonCode};
 use tandem_rtp_proto::Trust;
 use tandem_telemetry::instruments;
 
-use super::custody::Custody;
+use super::dialog_owner::DialogOwner;
 use super::{fence, save};
 use crate::call::room::RoomParticipant;
 use crate::call::{CallContext, LiveCall};
@@ -32,7 +32,7 @@ pub(super) fn handle_order(order: HandOverOrder, cx: &mut CallContext<'_>) {
             let _ = requester.send(freeze(call, cx));
         }),
         HandOverOrder::Keep(id) => cx.with_call_by_id(&id, |call, cx| {
-            call.failover.custody.reclaim(call.side.dialog());
+            call.failover.dialog_owner.reclaim(call.side.dialog());
             call.drive(cx);
         }),
         HandOverOrder::LetGo(id, requester) => cx.with_call_by_id(&id, |call, cx| {
@@ -77,7 +77,7 @@ fn freeze(call: &mut LiveCall, cx: &CallContext<'_>) -> bool {
     if !save::save_now(call, cx) {
         return false;
     }
-    call.failover.custody = Custody::Offered;
+    call.failover.dialog_owner = DialogOwner::Offered;
     true
 }
 
@@ -99,7 +99,7 @@ fn let_go(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Option<ReasonCode> {
 pub(crate) fn hang_up_all(cx: &mut CallContext<'_>) {
     for slot in cx.calls.slots() {
         cx.with_call(slot, |call, cx| {
-            call.failover.custody.reclaim(call.side.dialog());
+            call.failover.dialog_owner.reclaim(call.side.dialog());
             end(call, cx);
         });
     }
@@ -144,7 +144,7 @@ fn leave(call: &mut LiveCall, cx: &CallContext<'_>) -> bool {
         return false;
     }
     tracing::debug!(call = %call.id, "a call is left to another process");
-    call.failover.custody = Custody::Left;
+    call.failover.dialog_owner = DialogOwner::Left;
     if let RoomParticipant::Remote(participant) = std::mem::take(&mut call.participant) {
         participant.abandon();
     }

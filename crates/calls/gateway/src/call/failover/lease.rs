@@ -2,7 +2,7 @@
 
 use std::time::Instant;
 
-use tandem_failover_io::{EndGuard, Standing};
+use tandem_failover_io::{EndGuard, Ownership};
 use tandem_rooms::Checkpoint;
 
 use crate::slot::Slot;
@@ -62,19 +62,19 @@ impl Suspension {
         self.room_move.take()
     }
 
-    /// Returns whether a call of this standing may go on. Otherwise it waits for a further lease.
+    /// Returns whether a call of this ownership may go on. Otherwise it waits for a further lease.
     pub(super) fn try_end(
         &mut self,
-        standing: Standing,
+        ownership: Ownership,
         end_guard: &mut EndGuard,
         slot: Slot,
         lease: &mut Lease,
         now: Instant,
     ) -> bool {
         let must_wait = if end_guard.held_for(now).is_some() {
-            !end_guard.may_end(standing, now)
+            !end_guard.may_end(ownership, now)
         } else {
-            matches!(standing, Standing::Asking | Standing::Moved)
+            matches!(ownership, Ownership::Asking | Ownership::Moved)
         };
         if must_wait {
             lease.waiting.push(slot);
@@ -102,15 +102,15 @@ mod tests {
         let mut guard = EndGuard::default();
         call.begin(slot, &mut lease);
         assert_eq!(lease.renew(now, now), [slot]);
-        assert!(call.try_end(Standing::InDoubt, &mut guard, slot, &mut lease, now));
+        assert!(call.try_end(Ownership::InDoubt, &mut guard, slot, &mut lease, now));
 
-        assert!(guard.hold(ReasonCode::MediaTimeout, Standing::InDoubt, now));
+        assert!(guard.hold(ReasonCode::MediaTimeout, Ownership::InDoubt, now));
         call.begin(slot, &mut lease);
         assert_eq!(lease.renew(now, now), [slot]);
-        assert!(!call.try_end(Standing::InDoubt, &mut guard, slot, &mut lease, now));
+        assert!(!call.try_end(Ownership::InDoubt, &mut guard, slot, &mut lease, now));
         assert!(lease.renew(now, now + Duration::from_secs(1)).is_empty());
         assert_eq!(lease.renew(now, now), [slot]);
-        assert!(call.try_end(Standing::Certain, &mut guard, slot, &mut lease, now));
+        assert!(call.try_end(Ownership::Certain, &mut guard, slot, &mut lease, now));
         assert_eq!(guard.take(), Some(ReasonCode::MediaTimeout));
     }
 }

@@ -7,12 +7,12 @@
 //! `in_place.rs` continues a call on its former RTP port, and `unanswered.rs` ends those that were still ringing. In a
 //! planned move, `hand_over.rs` gives a call away, and `arrival.rs` takes it.
 //!
-//! The state of each step is a type that does not see the call: [`CopyState`], [`Suspension`], [`Custody`],
+//! The state of each step is a type that does not see the call: [`CopyState`], [`Suspension`], [`DialogOwner`],
 //! [`TakeOver`], [`Arrival`] and [`InPlace`]. The functions that take a whole call enter its room, end it, or save it.
 
 mod arrival;
 mod copy;
-mod custody;
+mod dialog_owner;
 pub(crate) mod fence;
 pub(crate) mod hand_over;
 pub(super) mod in_place;
@@ -35,7 +35,7 @@ use tandem_sip_proto::{Dialog, DialogClient, Endpoint, Message};
 
 use self::arrival::Arrival;
 use self::copy::{CopyState, SaveQueue};
-use self::custody::Custody;
+use self::dialog_owner::DialogOwner;
 use self::in_place::{InPlace, Sequel};
 use self::lease::{Lease, Suspension};
 use self::resume::TakeOver;
@@ -84,7 +84,7 @@ impl Failover {
 #[derive(Default)]
 pub(super) struct CallFailover {
     copy: CopyState,
-    custody: Custody,
+    dialog_owner: DialogOwner,
     suspension: Suspension,
     end_guard: EndGuard,
     /// Whether the participant has left the room of its rule.
@@ -106,10 +106,10 @@ pub(super) struct CallFailover {
 impl CallFailover {
     /// Whether the outputs of the call must wait, because it is being handed to another process.
     pub(super) fn is_frozen(&self) -> bool {
-        self.custody != Custody::Own
+        self.dialog_owner != DialogOwner::Own
     }
 
-    /// See [`Custody::intercept`].
+    /// See [`DialogOwner::intercept`].
     pub(super) fn intercept(
         &self,
         call: &CallId,
@@ -117,7 +117,7 @@ impl CallFailover {
         endpoint: &mut Endpoint,
         now: Instant,
     ) -> bool {
-        self.custody.intercept(call, request, endpoint, now)
+        self.dialog_owner.intercept(call, request, endpoint, now)
     }
 
     pub(super) fn has_moved(&self) -> bool {

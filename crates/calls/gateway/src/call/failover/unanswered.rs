@@ -12,11 +12,11 @@ use tandem_model::ReasonCode;
 use tandem_sip_proto::{ClientTx, Endpoint, PendingInvite, Reply};
 use tandem_telemetry::instruments;
 
-use crate::figures::count_attempt;
 use crate::login::outbound_login;
 use crate::saved_call::RingingCall;
 use crate::services::Services;
 use crate::sip::headers;
+use crate::stats::count_attempt;
 use crate::status_callbacks::report_loss;
 
 /// How long the ringing calls of a silent node wait for its return. A paused node must lose no call, and a few more

@@ -28,9 +28,8 @@ use crate::call::session_timer::SessionRefresh;
 use crate::call::spans::{CallSpans, note_decision};
 use crate::call::{CallContext, Inbound, NewCall, Side};
 use crate::config::GatewayConfig;
-use crate::edge::call_shares::{Admission, Load, ShareRequest, Standing};
+use crate::edge::call_shares::{Admission, Load, ShareRequest, TrustLevel};
 use crate::facts::Facts;
-use crate::figures::count_attempt;
 use crate::services::Services;
 use crate::sip::header_filter::HeaderFilter;
 use crate::sip::offer::{accept_invite, inbound_media};
@@ -38,6 +37,7 @@ use crate::sip::remote_headers::RemoteHeaders;
 use crate::sip::request::{IncomingRequest, Refused};
 use crate::sip::{evidence, headers};
 use crate::slot::Slot;
+use crate::stats::count_attempt;
 use crate::{record, toll};
 
 /// The status that strangers get in place of any refusal that would show which numbers and users exist.
@@ -326,7 +326,7 @@ impl Intake<'_> {
         let sip_call_id = self.invite.call_id().unwrap_or_default();
         let trunk = decision.trunk.as_deref();
         let peer = self.flow.peer.ip();
-        let standing = cx.edge.standing(peer, trunk);
+        let trust_level = cx.edge.trust_level(peer, trunk);
         let facts = Facts {
             from_headers: self.attributes(cx.services, trunk, rule),
             remote_headers: RemoteHeaders::of(self.invite),
@@ -337,7 +337,7 @@ impl Intake<'_> {
         if cx.stale_credentials.take(sip_call_id) {
             entry.notice(ReasonCode::StaleProof);
         }
-        tracing::debug!(call = %self.id, ?standing, codec = entry.codec, "an INVITE is admitted");
+        tracing::debug!(call = %self.id, ?trust_level, codec = entry.codec, "an INVITE is admitted");
         cx.services.plane.calls().begin(entry);
         cx.services.note_repair(&self.id, self.invite);
         instruments::call_began();
@@ -366,10 +366,10 @@ impl Intake<'_> {
         };
         cx.add_call(call, |call, cx| {
             call.peer.begin_dialog(call.side.dialog(), &call.facts);
-            let is_flood = standing == Standing::Stranger && cx.edge.is_flood(peer, cx.now);
+            let is_flood = trust_level == TrustLevel::Stranger && cx.edge.is_flood(peer, cx.now);
             cx.edge
                 .shares()
-                .insert(call.slot, peer.into(), standing, is_flood, cx.now);
+                .insert(call.slot, peer.into(), trust_level, is_flood, cx.now);
             // Until its ACK, a call of a flood has only the trace of a refused INVITE. It reserves no capacity either, or
             // forged INVITEs could keep real callers out.
             if !is_flood {
@@ -431,9 +431,9 @@ impl Intake<'_> {
     fn check_share(&self, decision: &Decision, cx: &mut CallContext<'_>) -> bool {
         let call = ShareRequest {
             source: self.flow.peer.ip().into(),
-            standing: cx
+            trust_level: cx
                 .edge
-                .standing(self.flow.peer.ip(), decision.trunk.as_deref()),
+                .trust_level(self.flow.peer.ip(), decision.trunk.as_deref()),
             sip_call_id: self.invite.call_id().unwrap_or_default(),
             has_connection: self.flow.transport.is_reliable(),
         };

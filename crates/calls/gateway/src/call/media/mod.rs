@@ -345,7 +345,9 @@ impl CallMedia {
         let mut parameters = parameters.clone();
         // Checks are packets to addresses of the peer's choice, so the rules for the address of media apply to them.
         if let IceRole::Controlling(candidates) = &mut parameters.role {
-            candidates.retain(|one| self.reaches(one.ip()) && services.may_send(one.ip(), flow));
+            candidates.retain(|candidate| {
+                self.reaches(candidate.ip()) && services.may_send(candidate.ip(), flow)
+            });
         }
         services.media.update_webrtc(leg, stream, parameters);
     }

@@ -66,8 +66,9 @@ impl Redirects {
 
     /// The Identity fields for the INVITE to a contact of the open redirection.
     fn identities(&self, contact: &[u8]) -> Vec<Vec<u8>> {
-        let open = self.open.as_ref();
-        open.map(|(message, _)| Contacts::identities(message, contact))
+        self.open
+            .as_ref()
+            .map(|(message, _)| Contacts::identities(message, contact))
             .unwrap_or_default()
     }
 }

@@ -96,12 +96,12 @@ impl Callees<'_> {
         self.timeout = Some(policy.timeout.unwrap_or(RingPolicy::DEFAULT_TIMEOUT));
         // A member that calls its own group does not ring.
         let mut seen: HashSet<_> = self.call.facts.account_id().into_iter().collect();
-        let accounts = policy
+        let calls = policy
             .accounts
             .iter()
-            .filter_map(|name| self.catalog.accounts().named(name));
-        let accounts = accounts.filter(|account| seen.insert(&account.id));
-        let calls = accounts.map(|account| self.account(account));
+            .filter_map(|name| self.catalog.accounts().named(name))
+            .filter(|account| seen.insert(&account.id))
+            .map(|account| self.account(account));
         let alone = |call| RingStep::All(vec![call]);
         let mut steps: RingSteps = match policy.strategy {
             RingStrategy::All => vec![RingStep::All(calls.collect())],
@@ -180,8 +180,11 @@ impl Callees<'_> {
 
     /// Whether the trunk of a call, or another one that its route set offers, has this number.
     fn has_number(&self, dial: &Dial, number: &PhoneNumber) -> bool {
-        let others = dial.route.iter().flat_map(|route| &route.untried);
-        let mut others = others.filter_map(|id| self.catalog.outbound_trunk(id));
+        let mut others = dial
+            .route
+            .iter()
+            .flat_map(|route| &route.untried)
+            .filter_map(|id| self.catalog.outbound_trunk(id));
         dial.trunk.numbers.contains(number)
             || others.any(|trunk| trunk.spec.numbers.contains(number))
     }

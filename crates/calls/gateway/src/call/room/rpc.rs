@@ -101,8 +101,9 @@ pub(super) struct EndCall {
 impl GetRemoteHeaders {
     pub(super) fn run(&self, call: CallProfile<'_>, services: &Services) -> String {
         let filter = call.header_filter(services);
-        let has =
-            |names: &[String], name: &str| names.iter().any(|one| one.eq_ignore_ascii_case(name));
+        let has = |names: &[String], name: &str| {
+            names.iter().any(|other| other.eq_ignore_ascii_case(name))
+        };
         let fields = call.facts.remote_headers.to_map(call.hides_number());
         let mut headers: BTreeMap<_, _> = fields
             .iter()

@@ -316,8 +316,10 @@ fn last_step(outcome: TransferOutcome) -> Step {
 /// The REFER of a request.
 pub(super) fn refer(request: &TransferRequest, services: &Services) -> DialogRequest {
     let request = with_dialog_secret(request, services);
-    let own = request.headers.iter();
-    let own = own.map(|(name, value)| (name.to_string(), value.to_string()));
+    let own = request
+        .headers
+        .iter()
+        .map(|(name, value)| (name.to_string(), value.to_string()));
     let to = ("Refer-To".to_owned(), request.to.to_string());
     DialogRequest {
         method: Method::Refer,

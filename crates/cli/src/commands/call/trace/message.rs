@@ -7,7 +7,7 @@ use tandem_sip_proto::Transport;
 use tandem_wire::admin::trace_entry::What;
 use tandem_wire::admin::{Call, CallTrace, MediaFact, SipMessage};
 
-use crate::Fault;
+use crate::CliError;
 
 /// The trace in the node's response.
 pub(super) struct Trace {
@@ -64,7 +64,7 @@ impl TracedMessage {
 }
 
 impl Trace {
-    pub(super) fn from_wire(trace: &CallTrace) -> Result<Self, Fault> {
+    pub(super) fn from_wire(trace: &CallTrace) -> Result<Self, CliError> {
         let mut messages = Vec::new();
         let mut media_events = Vec::new();
         for entry in &trace.entries {
@@ -72,7 +72,7 @@ impl Trace {
             match &entry.what {
                 Some(What::Message(message)) => {
                     let broken =
-                        || Fault::Input("the node's answer contains no SIP messages".to_owned());
+                        || CliError::Input("the node's answer contains no SIP messages".to_owned());
                     messages.push(TracedMessage::from_wire(message, at).ok_or_else(broken)?);
                 }
                 Some(What::Media(fact)) => media_events.push(MediaEvent {

@@ -12,7 +12,7 @@ use tandem_sip_trace::pcap::{self, Packet};
 use tandem_wire::admin::TraceCallRequest;
 
 use self::message::{Trace, TracedMessage};
-use crate::Fault;
+use crate::CliError;
 use crate::args::Common;
 use crate::client::{Client, methods};
 use crate::output::show;
@@ -37,7 +37,7 @@ pub struct TraceArgs {
     pub common: Common,
 }
 
-pub(super) fn run(args: &TraceArgs, out: &mut dyn Write) -> Result<(), Fault> {
+pub(super) fn run(args: &TraceArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let client = Client::new(&args.common.connection)?;
     let request = TraceCallRequest {
         call: args.call.clone(),
@@ -58,7 +58,7 @@ pub(super) fn run(args: &TraceArgs, out: &mut dyn Write) -> Result<(), Fault> {
     show(&args.common.output, &answer, out, |_| render(&trace))
 }
 
-fn write_pcap(trace: &Trace, file: &Path) -> Result<(), Fault> {
+fn write_pcap(trace: &Trace, file: &Path) -> Result<(), CliError> {
     let packets = trace.messages.iter().map(|entry| {
         let (source, destination) = entry.endpoints();
         Packet {
@@ -71,7 +71,7 @@ fn write_pcap(trace: &Trace, file: &Path) -> Result<(), Fault> {
     });
     std::fs::write(file, pcap::file(packets)).map_err(|error| {
         let text = format!("cannot write {}: {error}", file.display());
-        Fault::Input(text)
+        CliError::Input(text)
     })
 }
 

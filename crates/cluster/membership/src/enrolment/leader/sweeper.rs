@@ -107,8 +107,8 @@ impl Sweeper {
     }
 
     fn is_heard(&self, node: NodeId) -> bool {
-        let pulse = self.nodes.pulse_of(node);
-        pulse.is_some_and(|(_, age)| age < HEARTBEAT_EXPIRY)
+        let heartbeat = self.nodes.heartbeat_of(node);
+        heartbeat.is_some_and(|(_, age)| age < HEARTBEAT_EXPIRY)
     }
 
     async fn take(
@@ -132,8 +132,8 @@ impl Sweeper {
 
     /// The second voter of a cluster is needed for every change, so a node must run to get its vote.
     async fn promote(&self, node: NodeId) -> Result<(), JoinError> {
-        let pulse = self.nodes.pulse_of(node);
-        if !self.is_heard(node) || !pulse.is_some_and(|(pulse, _)| pulse.is_ready) {
+        let heartbeat = self.nodes.heartbeat_of(node);
+        if !self.is_heard(node) || !heartbeat.is_some_and(|(heartbeat, _)| heartbeat.is_ready) {
             return Ok(());
         }
         self.plane().promote(node).await?;

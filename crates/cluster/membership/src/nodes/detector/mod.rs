@@ -3,15 +3,15 @@
 //! A node keeps one request for a heartbeat open at each member that it probes. The member holds the request for a moment,
 //! so when its process ends, its kernel breaks that request and refuses the next connection.
 //!
-//! In a small cluster a node probes all members. In a large one it probes a few neighbours ([`roster`]) and the members
-//! that it watches closely, and its neighbours pass on the reports of all others ([`news`]). A report also names the
+//! In a small cluster a node probes all members. In a large one it probes a few neighbours ([`member_list`]) and the members
+//! that it watches closely, and its neighbours pass on the reports of all others ([`gossip`]). A report also names the
 //! neighbours that its node misses. That is only a reason to look: a member is never away because another node says so,
 //! but only because it does not answer this one.
 
-mod news;
+mod gossip;
+mod member_list;
 mod peer;
 mod probe;
-mod roster;
 #[cfg(test)]
 mod simulation;
 #[cfg(test)]
@@ -25,11 +25,11 @@ use tandem_consensus::NodeId;
 use tandem_peers::Links;
 
 use super::report::{Answer, Cursor, Outcome, Report, Request};
-use super::{HEARTBEAT_EXPIRY, Incarnation, Liveness, NodeState, Pulse};
-use news::News;
+use super::{HEARTBEAT_EXPIRY, Heartbeat, Incarnation, Liveness, NodeState};
+use gossip::Gossip;
+pub(super) use member_list::{ListedMember, MemberList};
 use peer::Peer;
 use probe::{Distance, Pace, Probe};
-pub(super) use roster::{Roster, Seat};
 
 /// How often [`Detector::tick`] must be called.
 pub(super) const TICK: Duration = Duration::from_millis(50);
@@ -44,10 +44,10 @@ const MAX_AWAY_AT_FULL_RATE: usize = 8;
 /// One node's view of the other members.
 #[derive(Debug)]
 pub(super) struct Detector {
-    roster: Roster,
+    member_list: MemberList,
     peers: BTreeMap<NodeId, Peer>,
     probes: BTreeMap<NodeId, Probe>,
-    news: News,
+    gossip: Gossip,
     watched: Watched,
     /// The members whose verdict or heartbeat has changed since [`Self::take_changed`].
     changed: BTreeSet<NodeId>,
@@ -68,18 +68,18 @@ struct Watched {
 impl Detector {
     pub(super) fn new(own: NodeId, incarnation: Incarnation) -> Self {
         Self {
-            roster: Roster::new(own, BTreeMap::new()),
+            member_list: MemberList::new(own, BTreeMap::new()),
             peers: BTreeMap::new(),
             probes: BTreeMap::new(),
-            news: News::new(own, incarnation),
+            gossip: Gossip::new(own, incarnation),
             watched: Watched::default(),
             changed: BTreeSet::new(),
             ticked_at: None,
         }
     }
 
-    pub(super) fn roster(&self) -> &Roster {
-        &self.roster
+    pub(super) fn member_list(&self) -> &MemberList {
+        &self.member_list
     }
 
     /// Whether the member is a neighbour, or watched closely.
@@ -91,8 +91,8 @@ impl Detector {
         self.peers.get(&node)?.liveness()
     }
 
-    pub(super) fn pulse(&self, node: NodeId) -> Option<&Pulse> {
-        Some(&self.peers.get(&node)?.report()?.pulse)
+    pub(super) fn heartbeat(&self, node: NodeId) -> Option<&Heartbeat> {
+        Some(&self.peers.get(&node)?.report()?.heartbeat)
     }
 
     /// The time since a member was last known to run.
@@ -102,7 +102,7 @@ impl Detector {
             return HEARTBEAT_EXPIRY;
         };
         let age = now.saturating_duration_since(heard_at);
-        if self.roster.is_small() || peer.is_some_and(Peer::is_away) {
+        if self.member_list.is_small() || peer.is_some_and(Peer::is_away) {
             return age;
         }
         // Its neighbours hear it that often, and would report if they did not.
@@ -114,7 +114,7 @@ impl Detector {
     pub(super) fn stale(&self, max_age: Duration, now: Instant) -> Vec<NodeId> {
         let is_stale = |peer: &Peer| {
             let is_old = |at: Instant| now.saturating_duration_since(at) > max_age;
-            !self.roster.is_small() && !peer.is_away() && peer.heard_at().is_none_or(is_old)
+            !self.member_list.is_small() && !peer.is_away() && peer.heard_at().is_none_or(is_old)
         };
         self.select(|_, peer| is_stale(peer))
     }
@@ -126,23 +126,27 @@ impl Detector {
 
     /// A held request is answered early if its cursor lacks this place.
     pub(super) fn last_urgent(&self) -> Cursor {
-        self.news.last_urgent()
+        self.gossip.last_urgent()
     }
 
     /// Takes the members from the log.
-    pub(super) fn set_roster(&mut self, roster: Roster) {
-        let former = std::mem::replace(&mut self.roster, roster);
+    pub(super) fn set_member_list(&mut self, member_list: MemberList) {
+        let former = std::mem::replace(&mut self.member_list, member_list);
         for node in former.others() {
-            if self.roster.seat(node).is_none() {
+            if self.member_list.member(node).is_none() {
                 self.peers.remove(&node);
                 self.probes.remove(&node);
-                self.news.remove(node);
+                self.gossip.remove(node);
                 self.changed.insert(node);
             }
         }
-        for node in self.roster.others() {
-            let address = |roster: &Roster| roster.seat(node).map(|seat| seat.address.clone());
-            if former.seat(node).is_none() {
+        for node in self.member_list.others() {
+            let address = |member_list: &MemberList| {
+                member_list
+                    .member(node)
+                    .map(|member| member.address.clone())
+            };
+            if former.member(node).is_none() {
                 self.peers.insert(node, Peer::default());
                 let is_wanted = self.watched.closely.contains(&node);
                 let mut probe = Probe::after(INTRODUCTION_TIMEOUT);
@@ -150,12 +154,12 @@ impl Detector {
                     probe.hurry();
                 }
                 self.probes.insert(node, probe);
-            } else if address(&former) != address(&self.roster) {
+            } else if address(&former) != address(&self.member_list) {
                 self.probes.insert(node, Probe::after(Duration::ZERO));
             }
         }
         // Reports about nodes that were not yet members here have been ignored.
-        self.read_news_again();
+        self.read_gossip_again();
         self.watched.is_outdated = true;
     }
 
@@ -181,7 +185,7 @@ impl Detector {
     }
 
     /// Lets time pass, and takes this node's present heartbeat.
-    pub(super) fn tick(&mut self, own: &Pulse, links: &Links, now: Instant) {
+    pub(super) fn tick(&mut self, own: &Heartbeat, links: &Links, now: Instant) {
         let last = self.ticked_at.replace(now).unwrap_or(now);
         let step = now.saturating_duration_since(last);
         for probe in self.probes.values_mut() {
@@ -201,9 +205,12 @@ impl Detector {
 
     /// The requests to send now. Each replaces the open request to its member, if there is one.
     pub(super) fn take_requests(&mut self, now: Instant) -> Vec<(NodeId, Request)> {
-        let probes = self.probes.iter();
-        let due = probes.filter(|(_, probe)| probe.is_due());
-        let due: Vec<NodeId> = due.map(|(node, _)| *node).collect();
+        let due: Vec<NodeId> = self
+            .probes
+            .iter()
+            .filter(|(_, probe)| probe.is_due())
+            .map(|(node, _)| *node)
+            .collect();
         due.into_iter()
             .filter_map(|node| Some((node, self.send(node, now)?)))
             .collect()
@@ -225,13 +232,13 @@ impl Detector {
         }
     }
 
-    /// A request that the member answers at once, and without news. Its answer goes to [`Self::handle_fetched`].
+    /// A request that the member answers at once, and without gossip. Its answer goes to [`Self::handle_fetched`].
     pub(super) fn plain_request(&self) -> Request {
         Request {
-            from: self.roster.own(),
-            incarnation: self.news.incarnation(),
+            from: self.member_list.own(),
+            incarnation: self.gossip.incarnation(),
             hold: Duration::ZERO,
-            news_after: None,
+            gossip_after: None,
         }
     }
 
@@ -255,28 +262,28 @@ impl Detector {
     }
 
     /// The answer to a request, when it has been held.
-    pub(super) fn answer(&mut self, request: &Request, own: Pulse) -> Answer {
+    pub(super) fn answer(&mut self, request: &Request, own: Heartbeat) -> Answer {
         let own = Report {
             version: self.publish(&own),
             missed: self.watched.missed.clone(),
-            pulse: own,
+            heartbeat: own,
         };
-        let news = request.news_after.map(|cursor| self.news.after(cursor));
+        let gossip = request.gossip_after.map(|cursor| self.gossip.after(cursor));
         Answer {
             own,
-            news: news.unwrap_or_default(),
-            news_until: request.news_after.map(|_| self.news.end()),
+            gossip: gossip.unwrap_or_default(),
+            gossip_until: request.gossip_after.map(|_| self.gossip.end()),
         }
     }
 
-    fn publish(&mut self, own: &Pulse) -> u64 {
-        self.news
-            .publish(own, &self.watched.missed, self.roster.len())
+    fn publish(&mut self, own: &Heartbeat) -> u64 {
+        self.gossip
+            .publish(own, &self.watched.missed, self.member_list.len())
     }
 
     fn choose_neighbours(&mut self, links: &Links) {
         let relays = |node: NodeId| self.peers.get(&node).is_some_and(|peer| !peer.is_away());
-        let chosen = self.roster.neighbours(relays);
+        let chosen = self.member_list.neighbours(relays);
         let missed = chosen.watched.iter().copied().filter(|node| !relays(*node));
         self.watched.missed = missed.collect();
         let new = &chosen.watched - &self.watched.neighbours;
@@ -284,14 +291,16 @@ impl Detector {
             tracing::debug!(neighbours = ?chosen.watched, "watching members");
         }
         self.watched.neighbours = chosen.watched;
-        let samples = chosen.samples.into_iter();
-        let unmeasured = samples.filter(|node| links.estimate(*node).is_none());
+        let unmeasured = chosen
+            .samples
+            .into_iter()
+            .filter(|node| links.estimate(*node).is_none());
         for node in new.into_iter().chain(unmeasured) {
             self.check(node);
         }
     }
 
-    fn read_news_again(&mut self) {
+    fn read_gossip_again(&mut self) {
         for (node, peer) in &mut self.peers {
             let has_read = std::mem::take(&mut peer.cursor) != Cursor::default();
             // The answer to the open request would move the cursor on.
@@ -304,11 +313,11 @@ impl Detector {
     fn pace(&self, node: NodeId) -> Pace {
         let peer = self.peers.get(&node);
         let is_close = self.watched.closely.contains(&node);
-        if is_close && self.roster.share_region(node, self.roster.own()) {
+        if is_close && self.member_list.share_region(node, self.member_list.own()) {
             Pace::CLOSE
         } else if is_close {
             Pace::CLOSE_AND_FAR
-        } else if self.roster.is_small() {
+        } else if self.member_list.is_small() {
             Pace::SMALL
         } else if self.is_watched(node) {
             Pace::NEIGHBOUR
@@ -322,10 +331,10 @@ impl Detector {
     fn send(&mut self, node: NodeId, now: Instant) -> Option<Request> {
         let pace = self.pace(node);
         let hold = self.probes.get_mut(&node)?.send(pace, now);
-        let reads_news = !self.roster.is_small() && self.watched.neighbours.contains(&node);
+        let reads_gossip = !self.member_list.is_small() && self.watched.neighbours.contains(&node);
         Some(Request {
             hold,
-            news_after: reads_news.then_some(self.peers.get(&node)?.cursor),
+            gossip_after: reads_gossip.then_some(self.peers.get(&node)?.cursor),
             ..self.plain_request()
         })
     }
@@ -339,7 +348,7 @@ impl Detector {
             }
             let distance = || Distance {
                 round_trip: links.estimate(*node),
-                is_other_region: !self.roster.share_region(*node, self.roster.own()),
+                is_other_region: !self.member_list.share_region(*node, self.member_list.own()),
             };
             Some((*node, probe.overdue_since(self.pace(*node), distance)?))
         });
@@ -372,10 +381,10 @@ impl Detector {
             probe.handle_answer();
         }
         self.hear(node, answer.own, now);
-        for (subject, report) in answer.news {
-            self.handle_hearsay(subject, report, now);
+        for (subject, report) in answer.gossip {
+            self.handle_indirect_report(subject, report, now);
         }
-        if let (Some(peer), Some(cursor)) = (self.peers.get_mut(&node), answer.news_until) {
+        if let (Some(peer), Some(cursor)) = (self.peers.get_mut(&node), answer.gossip_until) {
             peer.cursor = cursor;
         }
         if self.pace(node) == Pace::CHECK && self.probes.get(&node).is_some_and(Probe::is_satisfied)
@@ -398,16 +407,18 @@ impl Detector {
         }
     }
 
-    fn handle_hearsay(&mut self, node: NodeId, report: Arc<Report>, now: Instant) {
-        if node == self.roster.own() {
-            self.news.supersede(&report);
+    fn handle_indirect_report(&mut self, node: NodeId, report: Arc<Report>, now: Instant) {
+        if node == self.member_list.own() {
+            self.gossip.supersede(&report);
             return;
         }
         if !self.peers.contains_key(&node) || !self.learn(node, &report) {
             return;
         }
         let mut must_ask = false;
-        self.change(node, |peer| must_ask = peer.handle_hearsay(report, now));
+        self.change(node, |peer| {
+            must_ask = peer.handle_indirect_report(report, now)
+        });
         if must_ask {
             self.check(node);
         } else if self.pace(node) == Pace::CHECK
@@ -421,8 +432,8 @@ impl Detector {
     /// Passes a report on if it is new, and checks the members on which it disagrees with this node. Returns whether it was
     /// new.
     fn learn(&mut self, author: NodeId, report: &Arc<Report>) -> bool {
-        let former = self.news.of(author).cloned();
-        if !self.news.learn(author, report) {
+        let former = self.gossip.of(author).cloned();
+        if !self.gossip.learn(author, report) {
             return false;
         }
         let is_away = |node: &NodeId| self.peers.get(node).is_some_and(Peer::is_away);
@@ -432,11 +443,16 @@ impl Detector {
         }
         // If the author is far from both, only the link between its region and the member's may be down.
         let concerns_here = |node: &NodeId| {
-            self.roster.share_region(author, *node)
-                || self.roster.share_region(author, self.roster.own())
+            self.member_list.share_region(author, *node)
+                || self
+                    .member_list
+                    .share_region(author, self.member_list.own())
         };
-        let missed = report.missed.iter().copied();
-        let lost = missed.filter(|node| !is_away(node) && concerns_here(node));
+        let lost = report
+            .missed
+            .iter()
+            .copied()
+            .filter(|node| !is_away(node) && concerns_here(node));
         let no_longer_missed = former
             .iter()
             .flat_map(|former| former.missed.difference(&report.missed));
@@ -450,15 +466,17 @@ impl Detector {
 
     fn check_region_of(&mut self, member: NodeId, is_doubted: impl Fn(&Peer) -> bool) {
         let is_chosen =
-            |node, peer: &Peer| is_doubted(peer) && self.roster.share_region(node, member);
+            |node, peer: &Peer| is_doubted(peer) && self.member_list.share_region(node, member);
         for node in self.select(is_chosen) {
             self.check(node);
         }
     }
 
     fn select(&self, is_chosen: impl Fn(NodeId, &Peer) -> bool) -> Vec<NodeId> {
-        let peers = self.peers.iter();
-        let chosen = peers.filter(|(node, peer)| is_chosen(**node, peer));
+        let chosen = self
+            .peers
+            .iter()
+            .filter(|(node, peer)| is_chosen(**node, peer));
         chosen.map(|(node, _)| *node).collect()
     }
 
@@ -467,8 +485,8 @@ impl Detector {
             return;
         };
         let flags = |peer: &Peer| {
-            let pulse = &peer.report()?.pulse;
-            Some((pulse.is_ready, pulse.is_draining))
+            let heartbeat = &peer.report()?.heartbeat;
+            Some((heartbeat.is_ready, heartbeat.is_draining))
         };
         let former_flags = flags(peer);
         let was_away = peer.is_away();

@@ -13,7 +13,7 @@ pub(super) struct Peer {
     report: Option<Arc<Report>>,
     /// When the member was last known to run. A report that others pass on does not count while it is away from here.
     heard_at: Option<Instant>,
-    /// How far this node has read the member's news.
+    /// How far this node has read the member's gossip.
     pub(super) cursor: Cursor,
 }
 
@@ -46,7 +46,7 @@ impl Peer {
     /// Takes the member's own answer.
     pub(super) fn handle_answer(&mut self, report: Arc<Report>, now: Instant) {
         self.liveness = Some(Liveness {
-            incarnation: report.pulse.incarnation,
+            incarnation: report.heartbeat.incarnation,
             state: NodeState::Alive,
         });
         self.heard_at = Some(now);
@@ -55,8 +55,8 @@ impl Peer {
 
     /// Takes a report that another member has passed on. Returns whether the member must be asked itself, because the
     /// report suggests that it has returned or restarted.
-    pub(super) fn handle_hearsay(&mut self, report: Arc<Report>, now: Instant) -> bool {
-        let incarnation = report.pulse.incarnation;
+    pub(super) fn handle_indirect_report(&mut self, report: Arc<Report>, now: Instant) -> bool {
+        let incarnation = report.heartbeat.incarnation;
         // The report may be one of an earlier process. Taking its incarnation for the member's would declare the present
         // process ended, and start a take-over of its calls. So only answers set the incarnation.
         if self.knows_other_than(incarnation) {
@@ -64,7 +64,7 @@ impl Peer {
         }
         let has_restarted = self
             .report()
-            .is_some_and(|known| known.pulse.incarnation != incarnation);
+            .is_some_and(|known| known.heartbeat.incarnation != incarnation);
         self.store(report);
         if self.is_away() {
             return true;
@@ -90,7 +90,8 @@ impl Peer {
     /// Reports come by several ways, and may overtake each other.
     fn store(&mut self, report: Arc<Report>) {
         let is_outdated = self.report().is_some_and(|known| {
-            known.pulse.incarnation == report.pulse.incarnation && known.version > report.version
+            known.heartbeat.incarnation == report.heartbeat.incarnation
+                && known.version > report.version
         });
         if !is_outdated {
             self.report = Some(report);

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use crate::nodes::PULSE_INTERVAL;
+use crate::nodes::HEARTBEAT_INTERVAL;
 
 /// The round trips that a far member gets on top of [`Pace::grace`]: TCP needs about two for each packet that is lost,
 /// and a new TLS connection four.
@@ -35,7 +35,7 @@ impl Pace {
     pub(super) const CLOSE: Self = Self {
         hold: Duration::from_millis(150),
         grace: Duration::from_millis(450),
-        max_retry: PULSE_INTERVAL,
+        max_retry: HEARTBEAT_INTERVAL,
     };
     /// The same for a member in another region. The grace outlasts two retransmissions in a row, which at 1 % loss happen
     /// several times an hour.
@@ -45,9 +45,9 @@ impl Pace {
     };
     /// For every member of a small cluster.
     pub(super) const SMALL: Self = Self {
-        hold: PULSE_INTERVAL,
+        hold: HEARTBEAT_INTERVAL,
         grace: Duration::from_millis(750),
-        max_retry: PULSE_INTERVAL,
+        max_retry: HEARTBEAT_INTERVAL,
     };
     /// For a neighbour in a large cluster. With the longest round trip the hold stays below a second, after which HTTP/2
     /// would add a ping.
@@ -183,7 +183,7 @@ impl Probe {
     }
 
     pub(super) fn handle_answer(&mut self) {
-        // A member with a lot of news answers at once, and must not make this node ask in a tight loop.
+        // A member with a lot of gossip answers at once, and must not make this node ask in a tight loop.
         let is_instant = self.wait.take().is_none_or(|wait| wait.elapsed.is_zero());
         self.pause = Some(if is_instant {
             NEXT_TICK

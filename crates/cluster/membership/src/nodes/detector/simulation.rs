@@ -12,10 +12,10 @@ use rand::{Rng as _, SeedableRng as _};
 use tandem_consensus::NodeId;
 use tandem_peers::{Link, Links};
 
-use super::{Detector, Roster, Seat, TICK};
-use crate::nodes::pulse::tests::pulse;
+use super::{Detector, ListedMember, MemberList, TICK};
+use crate::nodes::heartbeat::tests::heartbeat;
 use crate::nodes::report::{Outcome, Request};
-use crate::nodes::{Incarnation, NodeState, Pulse, to_wire};
+use crate::nodes::{Heartbeat, Incarnation, NodeState, to_wire};
 
 pub(super) const EU: usize = 0;
 pub(super) const AP: usize = 2;
@@ -54,7 +54,7 @@ pub(super) enum Power {
 pub(super) struct Host {
     pub(super) detector: Detector,
     pub(super) links: Links,
-    pub(super) pulse: Pulse,
+    pub(super) heartbeat: Heartbeat,
     pub(super) sent_bytes: usize,
     power: Power,
     started_at: Duration,
@@ -120,24 +120,24 @@ impl Simulation {
 
     /// Starts a new process of a node.
     pub(super) fn start(&mut self, node: NodeId) {
-        let seat = |member| Seat {
+        let listed = |member| ListedMember {
             address: String::new(),
             region: region_of(member).to_string(),
             is_voter: member <= 3,
         };
-        let seats = (1..=self.size).map(|member| (member, seat(member)));
-        let roster = Roster::new(node, seats.collect());
+        let members = (1..=self.size).map(|member| (member, listed(member)));
+        let member_list = MemberList::new(node, members.collect());
         let links = Links::default();
-        links.set_members(roster.regions());
+        links.set_members(member_list.regions());
         let incarnation = Incarnation(self.random.random_range(1..u64::MAX));
         let mut detector = Detector::new(node, incarnation);
-        detector.set_roster(roster);
+        detector.set_member_list(member_list);
         let host = Host {
             detector,
             links,
-            pulse: Pulse {
+            heartbeat: Heartbeat {
                 incarnation,
-                ..pulse()
+                ..heartbeat()
             },
             sent_bytes: 0,
             power: Power::Running,
@@ -162,8 +162,10 @@ impl Simulation {
     }
 
     pub(super) fn running(&self) -> impl Iterator<Item = (NodeId, &Host)> {
-        let hosts = self.hosts.iter().map(|(node, host)| (*node, host));
-        hosts.filter(|(_, host)| host.power == Power::Running)
+        self.hosts
+            .iter()
+            .map(|(node, host)| (*node, host))
+            .filter(|(_, host)| host.power == Power::Running)
     }
 
     pub(super) fn run(&mut self, time: Duration) {
@@ -198,7 +200,7 @@ impl Simulation {
         let running: BTreeSet<NodeId> = self.running().map(|(node, _)| node).collect();
         let cut = self.cut;
         self.until_all(|node, detector| {
-            detector.roster().others().all(|other| {
+            detector.member_list().others().all(|other| {
                 let is_alive = running.contains(&other) && !is_cut(cut, node, other);
                 let verdict = detector.liveness(other);
                 verdict.is_some_and(|verdict| (verdict.state == NodeState::Alive) == is_alive)
@@ -221,8 +223,8 @@ impl Simulation {
         let instant = self.epoch + now;
         let host = self.host(node);
         if host.power == Power::Running {
-            host.pulse.uptime = now - host.started_at;
-            host.detector.tick(&host.pulse, &host.links, instant);
+            host.heartbeat.uptime = now - host.started_at;
+            host.detector.tick(&host.heartbeat, &host.links, instant);
             self.act(node);
         }
     }
@@ -238,12 +240,12 @@ impl Simulation {
             }
         }
         let urgent = host.detector.last_urgent();
-        let has_news = |held: &&Exchange| {
-            let cursor = held.request.news_after;
+        let has_gossip = |held: &&Exchange| {
+            let cursor = held.request.gossip_after;
             cursor.is_some_and(|cursor| cursor.lacks(urgent))
         };
         let held = host.held.values();
-        let early: Vec<u64> = held.filter(has_news).map(|held| held.id).collect();
+        let early: Vec<u64> = held.filter(has_gossip).map(|held| held.id).collect();
         let requests = host.detector.take_requests(instant);
         for id in early {
             self.answer(node, id);
@@ -301,7 +303,9 @@ impl Simulation {
             return;
         }
         let host = self.host(server);
-        let answer = host.detector.answer(&exchange.request, host.pulse.clone());
+        let answer = host
+            .detector
+            .answer(&exchange.request, host.heartbeat.clone());
         let reply = to_wire::answer(&answer, exchange.request.hold);
         host.sent_bytes += MESSAGE_OVERHEAD + reply.encoded_len();
         let way_back = self.one_way(server, exchange.request.from);

@@ -1,6 +1,6 @@
 use super::simulation::{AP, EU, Power, Simulation, region_of};
 use super::*;
-use crate::nodes::pulse::tests::pulse;
+use crate::nodes::heartbeat::tests::heartbeat;
 
 const SECOND: Duration = Duration::from_secs(1);
 
@@ -47,9 +47,9 @@ fn measure(size: NodeId) -> Figures {
 
     // In ap, which is farthest from the others.
     let subject = 6;
-    cluster.host(subject).pulse.is_draining = true;
+    cluster.host(subject).heartbeat.is_draining = true;
     let drain = cluster.until_all(|node, detector| {
-        node == subject || detector.pulse(subject).is_some_and(|it| it.is_draining)
+        node == subject || detector.heartbeat(subject).is_some_and(|it| it.is_draining)
     });
     cluster.stop(subject, Power::Killed);
     let death = cluster.until_all(|_, detector| state(detector, subject) == Some(NodeState::Dead));
@@ -97,11 +97,11 @@ fn broken_link_parts_only_its_two_regions() {
         let noticed = cluster.until_verdicts_are_right();
         assert!(noticed <= 7 * SECOND, "{size} nodes: {noticed:?}");
         // Reports still come through us, and must not bring the other side back.
-        cluster.host(3).pulse.is_draining = true;
+        cluster.host(3).heartbeat.is_draining = true;
         cluster.run(10 * SECOND);
         assert_eq!(cluster.until_verdicts_are_right(), Duration::ZERO);
         let seen_from_eu = &cluster.host(4).detector;
-        assert!(seen_from_eu.pulse(3).is_some_and(|it| it.is_draining) || size == 9);
+        assert!(seen_from_eu.heartbeat(3).is_some_and(|it| it.is_draining) || size == 9);
 
         cluster.cut = None;
         let healed = cluster.until_verdicts_are_right();
@@ -153,18 +153,18 @@ fn close_watch_finds_silence_within_a_second() {
 fn restarted_node_is_known_although_its_versions_begin_again() {
     let mut cluster = settled(30, 1);
     cluster.run(60 * SECOND);
-    let first = cluster.host(5).pulse.incarnation;
+    let first = cluster.host(5).heartbeat.incarnation;
     cluster.stop(5, Power::Killed);
     cluster.start(5);
-    let second = cluster.host(5).pulse.incarnation;
+    let second = cluster.host(5).heartbeat.incarnation;
     cluster.until_all(|node, detector| {
         let verdict = detector.liveness(5);
         node == 5 || verdict.is_some_and(|it| it.has_ended(first) && !it.has_ended(second))
     });
     cluster.run(3 * SECOND);
-    cluster.host(5).pulse.is_draining = true;
+    cluster.host(5).heartbeat.is_draining = true;
     let known = cluster.until_all(|node, detector| {
-        node == 5 || detector.pulse(5).is_some_and(|it| it.is_draining)
+        node == 5 || detector.heartbeat(5).is_some_and(|it| it.is_draining)
     });
     assert!(known <= SECOND, "{known:?}");
 }
@@ -181,23 +181,26 @@ fn every_member_has_a_round_trip() {
 
 /// Node 1 of a cluster of two, with its first request open.
 fn pair(now: Instant) -> Detector {
-    let seat = Seat {
+    let member = ListedMember {
         address: String::new(),
         region: String::new(),
         is_voter: true,
     };
     let mut detector = Detector::new(1, Incarnation(9));
-    detector.set_roster(Roster::new(1, [(1, seat.clone()), (2, seat)].into()));
-    detector.tick(&pulse(), &Links::default(), now);
+    detector.set_member_list(MemberList::new(
+        1,
+        [(1, member.clone()), (2, member)].into(),
+    ));
+    detector.tick(&heartbeat(), &Links::default(), now);
     assert_eq!(detector.take_requests(now).len(), 1);
     detector
 }
 
 fn report(incarnation: u64, version: u64) -> Report {
     Report {
-        pulse: Pulse {
+        heartbeat: Heartbeat {
             incarnation: Incarnation(incarnation),
-            ..pulse()
+            ..heartbeat()
         },
         version,
         missed: BTreeSet::new(),
@@ -208,7 +211,7 @@ fn report(incarnation: u64, version: u64) -> Report {
 fn own_pause_makes_no_member_silent() {
     let now = Instant::now();
     let mut detector = pair(now);
-    detector.tick(&pulse(), &Links::default(), now + 60 * SECOND);
+    detector.tick(&heartbeat(), &Links::default(), now + 60 * SECOND);
     assert_eq!(state(&detector, 2), None);
 }
 
@@ -219,7 +222,7 @@ fn starved_node_makes_no_member_silent() {
     let mut tick_every = |step: Duration| {
         for _ in 0..100 {
             now += step;
-            detector.tick(&pulse(), &Links::default(), now);
+            detector.tick(&heartbeat(), &Links::default(), now);
             detector.take_requests(now);
         }
         state(&detector, 2)
@@ -244,12 +247,12 @@ fn only_death_and_restart_end_an_incarnation() {
     detector.handle_fetched(2, report(1, 1), now);
     assert!(!has_ended(&detector));
     // Others still pass on a report of an earlier process.
-    detector.handle_hearsay(2, Arc::new(report(7, 50)), now);
+    detector.handle_indirect_report(2, Arc::new(report(7, 50)), now);
     assert!(!has_ended(&detector));
     detector.handle_outcome(2, Outcome::Refused, now);
     assert!(has_ended(&detector));
     for ticks in 1..100 {
-        detector.tick(&pulse(), &Links::default(), now + ticks * TICK);
+        detector.tick(&heartbeat(), &Links::default(), now + ticks * TICK);
     }
     assert_eq!(state(&detector, 2), Some(NodeState::Dead));
     detector.handle_fetched(2, report(2, 1), now);
@@ -262,7 +265,7 @@ fn removed_member_is_forgotten() {
     let mut detector = pair(now);
     detector.handle_fetched(2, report(1, 1), now);
     detector.take_changed();
-    detector.set_roster(Roster::new(1, BTreeMap::new()));
+    detector.set_member_list(MemberList::new(1, BTreeMap::new()));
     assert_eq!(detector.take_changed(), [2].into());
-    assert!(detector.pulse(2).is_none() && detector.liveness(2).is_none());
+    assert!(detector.heartbeat(2).is_none() && detector.liveness(2).is_none());
 }

@@ -154,8 +154,8 @@ impl Room {
             let passed = packet.header.timestamp.wrapping_sub(first.header.timestamp) / FRAME;
             i64::from(packet.tick) - i64::from(first.tick) - i64::from(passed)
         };
-        let audio = self.heard.iter();
-        audio
+        self.heard
+            .iter()
             .filter(|packet| packet.header.payload_type == 0)
             .map(lag)
             .collect()

@@ -104,8 +104,8 @@ impl Link {
 impl Forwarded {
     /// The longest delay of frames sent in these seconds, in milliseconds.
     fn greatest_delay(&self, sent: std::ops::Range<u64>) -> u64 {
-        let frames = self.frames.iter();
-        frames
+        self.frames
+            .iter()
             .filter(|frame| sent.contains(&(frame.sent / 1_000_000)))
             .map(|frame| (frame.at - frame.sent) / 1000)
             .max()
@@ -334,8 +334,10 @@ fn pause_of_sender() {
                 let mut packets = link.packets(14 + pause_ms / 1000);
                 let pause = 10_000_000..10_000_000 + pause_ms * 1000;
                 packets.retain(|packet| !pause.contains(&packet.sent));
-                let resumed = packets.iter().filter(|packet| packet.sent >= pause.end);
-                let resumed = resumed.count();
+                let resumed = packets
+                    .iter()
+                    .filter(|packet| packet.sent >= pause.end)
+                    .count();
                 let forwarded = link.forward(packets, 14 + pause_ms / 1000);
                 let what = format!("{what}, pause of {pause_ms} ms");
                 assert!(
@@ -343,8 +345,11 @@ fn pause_of_sender() {
                     "{what}: {} concealed",
                     forwarded.concealed
                 );
-                let after = forwarded.frames.iter();
-                let after = after.filter(|frame| frame.sent >= pause.end).count();
+                let after = forwarded
+                    .frames
+                    .iter()
+                    .filter(|frame| frame.sent >= pause.end)
+                    .count();
                 assert!(after + 5 >= resumed, "{what}: {after} of {resumed}");
                 let delay = forwarded.greatest_delay(12 + pause_ms / 1000..20 + pause_ms / 1000);
                 assert!(delay <= MAX_DELAY, "{what}: {delay} ms");

@@ -41,8 +41,11 @@ struct Claim {
 impl Directory {
     /// The nodes that have reported a room, the one with the oldest room first.
     pub(super) fn hosts(&self, room: &RoomName, now: Instant) -> impl Iterator<Item = u64> {
-        let hosts = self.entries.get(room).into_iter();
-        let hosts = hosts.flat_map(|entry| &entry.hosts);
+        let hosts = self
+            .entries
+            .get(room)
+            .into_iter()
+            .flat_map(|entry| &entry.hosts);
         hosts
             .filter(move |host| now < host.expires_at)
             .map(|host| host.node)

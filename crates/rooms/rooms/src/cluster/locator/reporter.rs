@@ -115,8 +115,10 @@ impl Reporter {
 
     /// When [`Self::poll`] must be called, at the latest.
     pub(super) fn next_timeout(&self) -> Option<Instant> {
-        let receivers = self.receivers.values();
-        let timeouts = receivers.flat_map(|receiver| [receiver.retry_at, receiver.renew_at]);
+        let timeouts = self
+            .receivers
+            .values()
+            .flat_map(|receiver| [receiver.retry_at, receiver.renew_at]);
         timeouts.chain([self.merge_at]).flatten().min()
     }
 
@@ -146,8 +148,10 @@ impl Reporter {
         for (node, receiver) in &mut self.receivers {
             receiver.retry_at.take_if(|at| *at <= now);
             if receiver.renew_at.take_if(|at| *at <= now).is_some() {
-                let rooms = self.rooms.iter();
-                let owned = rooms.filter(|(_, audience)| audience.owners.contains(node));
+                let owned = self
+                    .rooms
+                    .iter()
+                    .filter(|(_, audience)| audience.owners.contains(node));
                 receiver.pending.extend(owned.map(|(room, _)| room.clone()));
             }
         }

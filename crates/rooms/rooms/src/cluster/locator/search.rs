@@ -258,8 +258,10 @@ impl Search {
             return None;
         }
         let candidates = self.view.candidates(&self.goal.room, &self.goal.residency);
-        let mut candidates = candidates.iter().map(|node| node.id);
-        let node = candidates.find(|node| self.may_ask(*node))?;
+        let node = candidates
+            .iter()
+            .map(|node| node.id)
+            .find(|node| self.may_ask(*node))?;
         // The other node must not name a host that only it can reach.
         let nodes = self.view.room_nodes().map(|node| node.id);
         let goal = Goal {

@@ -4,24 +4,24 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 
 use futures::{Stream, StreamExt as _};
-use tandem_rooms::{Outbox, PeerCommand, PeerEvent, RelayedEvent};
+use tandem_rooms::{PeerCommand, PeerEvent, RelayedEvent, Uplink};
 use tandem_tasks::lock;
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 
-/// The most octets of data packets that wait for the other node, as for a slow client. Later ones are lost.
+/// The most bytes of data packets that wait for the other node, as for a slow client. Later ones are lost.
 const MAX_DATA: usize = 8 << 20;
-/// From this many waiting octets on, their senders are slowed down.
+/// From this many waiting bytes on, their senders are slowed down.
 const CONGESTED: usize = 512 << 10;
-/// A shorter data packet counts as this many octets.
+/// A shorter data packet counts as this many bytes.
 const LEAST_COST: usize = 512;
 /// Messages that may wait. Data packets fill half of them at most, so that other participants cannot end a connection.
 const MESSAGE_BOUND: usize = 2 * MAX_DATA / LEAST_COST;
 
 /// A message between the two nodes of a client.
 pub(super) trait Message: Send + 'static {
-    /// The octets of its data packet; `None` for any other message.
+    /// The bytes of its data packet; `None` for any other message.
     fn data_octets(&self) -> Option<usize>;
 
     fn cost(&self) -> usize {
@@ -50,7 +50,7 @@ pub(super) fn outbox<T: Message>() -> (StreamOutbox<T>, impl Stream<Item = T>) {
     (outbox, messages)
 }
 
-impl<T: Message> Outbox<T> for StreamOutbox<T> {
+impl<T: Message> Uplink<T> for StreamOutbox<T> {
     fn post(&self, message: T) {
         let mut sender = lock(&self.sender);
         if self.waiting.load(Ordering::Relaxed) + message.cost() > MAX_DATA {

@@ -52,7 +52,7 @@ const TOKEN_INTERVAL: Duration = Duration::from_secs(5 * 60);
 const MAX_DEPARTURES: usize = 128;
 /// This many copies of an update cost as much as reading it once.
 const COPIES_PER_READ: usize = 8;
-/// A shorter copy of a data packet counts as this many octets, which allows 8,000 copies a second.
+/// A shorter copy of a data packet counts as this many bytes, which allows 8,000 copies a second.
 const LEAST_COPY_COST: usize = 512;
 
 /// One client in a room. Dropping it leaves the room, also if the WebSocket never opens.
@@ -339,7 +339,7 @@ impl Session {
         }
     }
 
-    /// The octets that a change of this participant counts as. Each update repeats its metadata and attributes.
+    /// The bytes that a change of this participant counts as. Each update repeats its metadata and attributes.
     pub(super) fn cost_of_update(&self) -> usize {
         let attributes = self
             .own
@@ -363,8 +363,7 @@ impl Session {
     }
 
     fn ice_servers(&self) -> Vec<wire::IceServer> {
-        let turn = self.turn.iter();
-        turn.map(TurnAccess::ice_server).collect()
+        self.turn.iter().map(TurnAccess::ice_server).collect()
     }
 
     async fn handle_event(&mut self, event: Event, connection: &mut Connection) -> Result<(), End> {

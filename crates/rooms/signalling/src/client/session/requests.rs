@@ -22,11 +22,11 @@ use crate::client::to_wire::now_ms;
 const MAX_CANDIDATES: usize = 256;
 /// The most audio features of a track; LiveKit defines seven.
 const MAX_FEATURES: usize = 16;
-/// A request that other participants notice counts as this many octets, which allows 64 in a second.
+/// A request that other participants notice counts as this many bytes, which allows 64 in a second.
 const VISIBLE_COST: usize = 8 << 10;
-/// A media section of a description counts as this many octets, because the thread of all media answers it.
+/// A media section of a description counts as this many bytes, because the thread of all media answers it.
 const SECTION_COST: usize = 4 << 10;
-/// A track in a request about subscriptions counts as this many octets, because a change reaches the media threads.
+/// A track in a request about subscriptions counts as this many bytes, because a change reaches the media threads.
 const TRACK_COST: usize = 2 << 10;
 
 impl Session {
@@ -154,7 +154,7 @@ impl Session {
             && (request.disable_dtx
                 || request
                     .audio_features()
-                    .any(|one| one == AudioTrackFeature::TfNoDtx))
+                    .any(|feature| feature == AudioTrackFeature::TfNoDtx))
         {
             self.tracks.forbid_dtx();
         }
@@ -228,7 +228,7 @@ impl Session {
         let others = request
             .participant_tracks
             .iter()
-            .flat_map(|one| &one.track_sids);
+            .flat_map(|track| &track.track_sids);
         for track in track_ids(request.track_sids.iter().chain(others)) {
             connection.charge(TRACK_COST);
             let changed = self
@@ -251,18 +251,18 @@ impl Session {
             return self.rooms.set_audience(&self.handle, Audience::All);
         }
         let all = self.rooms.list_participants(&self.handle.room);
-        let permissions = request.track_permissions.iter().filter_map(|one| {
-            let identity = match one.participant_identity.as_str() {
+        let permissions = request.track_permissions.iter().filter_map(|permission| {
+            let identity = match permission.participant_identity.as_str() {
                 "" => {
                     &all.iter()
-                        .find(|other| other.sid.as_str() == one.participant_sid)?
+                        .find(|other| other.sid.as_str() == permission.participant_sid)?
                         .identity
                 }
                 identity => identity,
             };
             Some(TrackPermission {
                 identity: identity.into(),
-                tracks: (!one.all_tracks).then(|| track_ids(&one.track_sids)),
+                tracks: (!permission.all_tracks).then(|| track_ids(&permission.track_sids)),
             })
         });
         self.rooms

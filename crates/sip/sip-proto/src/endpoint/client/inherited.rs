@@ -93,7 +93,7 @@ impl Endpoint {
             && !dialog.remote_tag().is_empty()
             && !dialogs
                 .iter()
-                .any(|one| dialog.has_remote_tag(&one.remote_tag))
+                .any(|other| dialog.has_remote_tag(&other.remote_tag))
         {
             dialogs.push(dialog.save());
         }

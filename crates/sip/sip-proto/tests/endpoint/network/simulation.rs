@@ -157,8 +157,9 @@ impl Simulation {
     }
 
     fn unanswered(&self) -> impl Iterator<Item = &String> {
-        let transactions = self.caller.transactions.iter();
-        transactions
+        self.caller
+            .transactions
+            .iter()
             .filter(|(_, transaction)| transaction.finals.is_empty())
             .map(|(key, _)| key)
     }

@@ -62,7 +62,10 @@ fn host_name_in_each_request_of_a_call() {
     sent.extend(cancelled.cancel());
     let via = "SIP/2.0/UDP sbc.example.com:5060;branch=z9hG4bK";
     let is_named = |sent: &Sent| sent.header("Via").starts_with(via);
-    let methods = sent.iter().filter(|sent| is_named(sent));
-    let methods: Vec<String> = methods.map(|sent| sent.header("CSeq")).collect();
+    let methods: Vec<String> = sent
+        .iter()
+        .filter(|sent| is_named(sent))
+        .map(|sent| sent.header("CSeq"))
+        .collect();
     assert_eq!(methods, ["1 INVITE", "1 ACK", "2 BYE", "1 CANCEL"]);
 }

@@ -5,7 +5,7 @@ use tandem_registrar_io::phones::Binding;
 use tandem_sip_proto::{Uri, is_emergency_urn};
 
 use super::Intake;
-use super::claim::Origin;
+use super::claim::SenderEvidence;
 use crate::auth::Authenticator;
 use crate::call::CallContext;
 use crate::phones::lookups::NextStep;
@@ -116,13 +116,13 @@ impl Intake<'_> {
     }
 }
 
-fn origin(intake: &Intake<'_>, bindings: &[Binding], is_carrier: bool) -> Origin {
+fn origin(intake: &Intake<'_>, bindings: &[Binding], is_carrier: bool) -> SenderEvidence {
     let source = intake.flow.peer;
     let from_host = &*intake.facts.caller_host;
     let is_dialled_domain = Uri::parse(intake.invite.request_uri())
         .is_ok_and(|uri| uri.host().eq_ignore_ascii_case(from_host.as_bytes()));
     let mut registered = bindings.iter().map(|binding| binding.flow.peer);
-    Origin {
+    SenderEvidence {
         is_carrier,
         // A carrier on this node's host writes its own address, which is ours too.
         has_our_domain: is_dialled_domain && from_host.parse() != Ok(source.ip()),

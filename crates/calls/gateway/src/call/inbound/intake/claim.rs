@@ -7,7 +7,7 @@ const MIN_PUBLIC_DIGITS: usize = 7;
 
 /// The origin of an INVITE without credentials, whose From has the user or the number of an account.
 #[derive(Clone, Copy, Default)]
-pub(crate) struct Origin {
+pub(crate) struct SenderEvidence {
     /// A trunk lists the source, or asks it for its own password.
     pub(super) is_carrier: bool,
     /// From has the domain that the INVITE is sent to, as phones write it.
@@ -18,7 +18,7 @@ pub(crate) struct Origin {
     pub(super) has_registered_flow: bool,
 }
 
-impl Origin {
+impl SenderEvidence {
     /// Whether the sender claims to be a phone of the account, and so is asked for its password.
     pub(super) fn claims(self, account: &AccountSpec, from_user: &str) -> bool {
         if self.has_registered_flow || (self.has_registered_address && !self.is_carrier) {
@@ -45,20 +45,20 @@ mod tests {
 
     #[test]
     fn users_are_claims_and_shown_numbers_are_not() {
-        let stranger = Origin::default();
-        let carrier = Origin {
+        let stranger = SenderEvidence::default();
+        let carrier = SenderEvidence {
             is_carrier: true,
             ..stranger
         };
-        let at_our_domain = |origin| Origin {
+        let at_our_domain = |origin| SenderEvidence {
             has_our_domain: true,
             ..origin
         };
-        let beside_phone = Origin {
+        let beside_phone = SenderEvidence {
             has_registered_address: true,
             ..carrier
         };
-        let registered = Origin {
+        let registered = SenderEvidence {
             has_registered_flow: true,
             ..beside_phone
         };

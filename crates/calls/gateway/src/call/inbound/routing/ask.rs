@@ -12,7 +12,7 @@ use crate::call::room::entry::first_entry;
 use crate::callbacks::PendingCallback;
 use crate::command::{GatewayCommand, RouteResponse};
 use crate::routing::answer::MAX_ANSWER_LEN;
-use crate::routing::request::{self, CallFacts};
+use crate::routing::request::{self, CallInfo};
 use crate::services::Services;
 
 /// The outcome reaches the call's thread as [`GatewayCommand::Routed`].
@@ -44,7 +44,7 @@ fn facts<'a>(
     inbound: &'a Inbound,
     identity: Option<&'a str>,
     services: &Services,
-) -> CallFacts<'a> {
+) -> CallInfo<'a> {
     let is_hidden = call.hides_number();
     let filter = call.header_filter(services);
     let fields = call.facts.remote_headers.to_map(is_hidden).into_iter();
@@ -53,7 +53,7 @@ fn facts<'a>(
         Some((name.to_ascii_lowercase(), value))
     });
     let account = call.facts.account_id().filter(|_| !is_hidden);
-    CallFacts {
+    CallInfo {
         call_id: call.id.as_str(),
         from: if is_hidden { "" } else { &call.facts.caller },
         to: &call.facts.called,

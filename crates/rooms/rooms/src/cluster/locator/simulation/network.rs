@@ -72,7 +72,7 @@ impl Network {
         };
         let added = regions
             .iter()
-            .filter_map(|one| self.delay_by_region.get(one));
+            .filter_map(|region| self.delay_by_region.get(region));
         Some(Duration::from_millis(millis) + added.sum::<Duration>())
     }
 }

@@ -176,8 +176,10 @@ impl World {
 impl World {
     pub(super) fn crash(&mut self, id: u64) {
         self.nodes.remove(&id);
-        let callers = self.callers.iter();
-        let lost = callers.filter(|(_, caller)| caller.gateway == id);
+        let lost = self
+            .callers
+            .iter()
+            .filter(|(_, caller)| caller.gateway == id);
         for caller in lost.map(|(caller, _)| *caller).collect::<Vec<_>>() {
             self.hang_up(caller);
         }
@@ -605,8 +607,10 @@ impl World {
 /// The invariants.
 impl World {
     pub(super) fn hosts_of(&self, room: &RoomName) -> Vec<u64> {
-        let nodes = self.nodes.iter();
-        let hosts = nodes.filter(|(_, node)| node.rooms.contains_key(room));
+        let hosts = self
+            .nodes
+            .iter()
+            .filter(|(_, node)| node.rooms.contains_key(room));
         hosts.map(|(id, _)| *id).collect()
     }
 

@@ -33,8 +33,8 @@ pub enum NoticeKind {
 
 /// The last known take-over of each call. They outlast their calls, because a former owner may return at any time.
 #[derive(Clone, Default)]
-pub(crate) struct Fates {
-    by_call: BTreeMap<CallId, Fate>,
+pub(crate) struct Tombstones {
+    by_call: BTreeMap<CallId, Tombstone>,
     oldest_first: VecDeque<CallId>,
     /// The outcomes of this node's own take-overs, the oldest first.
     own: VecDeque<Notice>,
@@ -44,17 +44,17 @@ pub(crate) struct Fates {
 
 /// A take-over that has moved a call or has reported it as lost.
 #[derive(Clone, Copy)]
-pub(crate) struct Fate {
+pub(crate) struct Tombstone {
     pub(crate) epoch: u32,
     pub(crate) kind: NoticeKind,
 }
 
-impl Fates {
-    /// Keeps the fate unless a later one is known.
-    pub(crate) fn record(&mut self, id: &CallId, fate: Fate) {
+impl Tombstones {
+    /// Keeps the tombstone unless a later one is known.
+    pub(crate) fn record(&mut self, id: &CallId, tombstone: Tombstone) {
         if let Some(known) = self.by_call.get_mut(id) {
-            if fate.epoch > known.epoch {
-                *known = fate;
+            if tombstone.epoch > known.epoch {
+                *known = tombstone;
             }
             return;
         }
@@ -63,20 +63,20 @@ impl Fates {
         {
             self.by_call.remove(&oldest);
         }
-        self.by_call.insert(id.clone(), fate);
+        self.by_call.insert(id.clone(), tombstone);
         self.oldest_first.push_back(id.clone());
     }
 
     /// Keeps the outcome of a take-over by this node on disk too, because the former owner asks this node, however often that
     /// has restarted.
-    pub(crate) fn persist(&mut self, id: &CallId, fate: Fate) {
+    pub(crate) fn persist(&mut self, id: &CallId, tombstone: Tombstone) {
         if self.own.len() >= MAX_ON_DISK {
             self.own.pop_front();
         }
         self.own.push_back(Notice {
             id: id.clone(),
-            epoch: fate.epoch,
-            kind: fate.kind,
+            epoch: tombstone.epoch,
+            kind: tombstone.kind,
         });
         self.unwritten = self.own.len().min(self.unwritten + 1);
     }
@@ -92,9 +92,9 @@ impl Fates {
         self.unwritten == 0
     }
 
-    /// The fate of a call in an epoch after this one.
-    pub(crate) fn after(&self, id: &CallId, epoch: u32) -> Option<Fate> {
+    /// The tombstone of a call in an epoch after this one.
+    pub(crate) fn after(&self, id: &CallId, epoch: u32) -> Option<Tombstone> {
         let known = self.by_call.get(id).copied();
-        known.filter(|fate| fate.epoch > epoch)
+        known.filter(|tombstone| tombstone.epoch > epoch)
     }
 }

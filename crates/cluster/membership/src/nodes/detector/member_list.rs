@@ -12,15 +12,15 @@ const MAX_FAR_WATCHERS: usize = 2;
 
 /// The members, as the log lists them.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(in crate::nodes) struct Roster {
+pub(in crate::nodes) struct MemberList {
     own: NodeId,
     /// Lacks this node until it has joined.
-    seats: BTreeMap<NodeId, Seat>,
+    members: BTreeMap<NodeId, ListedMember>,
 }
 
-/// One member in a [`Roster`].
+/// One member in a [`MemberList`].
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(in crate::nodes) struct Seat {
+pub(in crate::nodes) struct ListedMember {
     pub(in crate::nodes) address: String,
     /// Empty for all members without a region, which count as one.
     pub(in crate::nodes) region: String,
@@ -36,9 +36,9 @@ pub(super) struct Neighbours {
     pub(super) samples: Vec<NodeId>,
 }
 
-impl Roster {
-    pub(in crate::nodes) fn new(own: NodeId, seats: BTreeMap<NodeId, Seat>) -> Self {
-        Self { own, seats }
+impl MemberList {
+    pub(in crate::nodes) fn new(own: NodeId, members: BTreeMap<NodeId, ListedMember>) -> Self {
+        Self { own, members }
     }
 
     pub(super) fn own(&self) -> NodeId {
@@ -46,27 +46,30 @@ impl Roster {
     }
 
     pub(super) fn len(&self) -> usize {
-        self.seats.len()
+        self.members.len()
     }
 
     pub(in crate::nodes) fn is_small(&self) -> bool {
         self.len() <= MAX_SMALL_CLUSTER
     }
 
-    pub(in crate::nodes) fn seat(&self, node: NodeId) -> Option<&Seat> {
-        self.seats.get(&node)
+    pub(in crate::nodes) fn member(&self, node: NodeId) -> Option<&ListedMember> {
+        self.members.get(&node)
     }
 
     /// All members but this node.
     pub(in crate::nodes) fn others(&self) -> impl Iterator<Item = NodeId> {
-        self.seats.keys().copied().filter(|node| *node != self.own)
+        self.members
+            .keys()
+            .copied()
+            .filter(|node| *node != self.own)
     }
 
     /// The region of each member.
     pub(in crate::nodes) fn regions(&self) -> BTreeMap<NodeId, String> {
-        let seats = self.seats.iter();
-        seats
-            .map(|(node, seat)| (*node, seat.region.clone()))
+        self.members
+            .iter()
+            .map(|(node, member)| (*node, member.region.clone()))
             .collect()
     }
 
@@ -123,11 +126,11 @@ impl Roster {
     }
 
     fn region(&self, node: NodeId) -> &str {
-        self.seat(node).map_or("", |seat| &seat.region)
+        self.member(node).map_or("", |member| &member.region)
     }
 
     fn is_voter(&self, node: NodeId) -> bool {
-        self.seat(node).is_some_and(|seat| seat.is_voter)
+        self.member(node).is_some_and(|member| member.is_voter)
     }
 }
 
@@ -142,26 +145,26 @@ mod tests {
     use super::*;
 
     /// Nodes 1 to 20 are in eu, 21 to 29 in us, and 30 is alone in ap.
-    fn roster(own: NodeId) -> Roster {
-        let seat = |node| {
+    fn member_list(own: NodeId) -> MemberList {
+        let member = |node| {
             let region = match node {
                 1..=20 => "eu",
                 21..=29 => "us",
                 _ => "ap",
             };
-            Seat {
+            ListedMember {
                 address: String::new(),
                 region: region.to_owned(),
                 is_voter: false,
             }
         };
-        Roster::new(own, (1..=30).map(|node| (node, seat(node))).collect())
+        MemberList::new(own, (1..=30).map(|node| (node, member(node))).collect())
     }
 
     #[test]
     fn every_member_has_a_few_watchers() {
         let all: Vec<_> = (1..=30)
-            .map(|own| roster(own).neighbours(|_| true))
+            .map(|own| member_list(own).neighbours(|_| true))
             .collect();
         for node in 1..=30 {
             let watchers = all.iter().filter(|of| of.watched.contains(&node)).count();
@@ -172,13 +175,13 @@ mod tests {
 
     #[test]
     fn members_that_are_away_are_replaced_and_still_watched() {
-        let neighbours = roster(1).neighbours(|node| ![2, 3, 21].contains(&node));
+        let neighbours = member_list(1).neighbours(|node| ![2, 3, 21].contains(&node));
         assert_eq!(neighbours.watched, [2, 3, 4, 6, 21, 22, 30].into());
     }
 
     #[test]
     fn region_without_a_neighbour_is_sampled() {
-        let neighbours = roster(3).neighbours(|_| true);
+        let neighbours = member_list(3).neighbours(|_| true);
         assert!(!neighbours.watched.contains(&30));
         assert_eq!(neighbours.samples, [30]);
     }

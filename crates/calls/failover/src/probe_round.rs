@@ -16,11 +16,11 @@ const THIRD_REGION_WITNESSES: usize = 2;
 /// After an outage of this length, a witness in the standby's own region is enough for a re-INVITE: the third region may be
 /// lost too.
 const THIRD_REGION_TIMEOUT: Duration = Duration::from_secs(10);
-/// How long the answers of an inquiry count. Longer than its slowest request takes.
+/// How long the answers of a probe round count. Longer than its slowest request takes.
 const LIFETIME: Duration = Duration::from_secs(3);
 
 /// One round of questions.
-pub(crate) struct Inquiry {
+pub(crate) struct ProbeRound {
     number: u64,
     began_at: Instant,
     answers: BTreeMap<NodeId, Answer>,
@@ -42,7 +42,7 @@ enum Answer {
     Given(Report),
 }
 
-/// The result of an inquiry.
+/// The result of a probe round.
 #[derive(Debug)]
 pub(crate) enum Finding {
     /// The owner answers this node or a witness.
@@ -80,8 +80,8 @@ pub(crate) enum OwnerState {
     Gone,
 }
 
-impl Inquiry {
-    /// Begins an inquiry at the node `own`, and returns it with its requests.
+impl ProbeRound {
+    /// Begins a probe round at the node `own`, and returns it with its requests.
     pub(crate) fn begin(
         number: u64,
         own: NodeId,
@@ -100,8 +100,10 @@ impl Inquiry {
         } else {
             replica.ahead()
         };
-        let suspects = rivals.iter().copied().chain([owner]);
-        let suspects: BTreeSet<NodeId> = suspects
+        let suspects: BTreeSet<NodeId> = rivals
+            .iter()
+            .copied()
+            .chain([owner])
             .filter(|node| members.get(*node).is_some())
             .collect();
         survey
@@ -132,7 +134,7 @@ impl Inquiry {
             .iter()
             .map(|request| (request.node, Answer::Pending));
         let to_owner = requests.iter().find(|request| request.node == owner);
-        let inquiry = Self {
+        let probe_round = Self {
             number,
             began_at: now,
             answers: pending.collect(),
@@ -141,7 +143,7 @@ impl Inquiry {
             unable: unable_calls(replica),
             owner_deadline: to_owner.map(|request| now + request.timeout),
         };
-        (inquiry, requests)
+        (probe_round, requests)
     }
 
     pub(crate) fn number(&self) -> u64 {
@@ -227,7 +229,7 @@ impl Inquiry {
         }))
     }
 
-    /// A call whose attempt has failed during this inquiry counts too. The others have left it to this node, but take their
+    /// A call whose attempt has failed during this probe round counts too. The others have left it to this node, but take their
     /// turn as soon as they learn of the failure.
     fn claimed(&self, replica: &Replica) -> BTreeSet<CallId> {
         let mut claimed = &unable_calls(replica) - &self.unable;
@@ -333,7 +335,7 @@ fn request(number: u64, node: NodeId, survey: &Survey, members: &Members) -> Opt
     }
     Some(Outgoing {
         node,
-        topic: Topic::Inquiry { number },
+        topic: Topic::ProbeRound { number },
         timeout,
         request: Request::Survey(survey),
     })
@@ -362,8 +364,9 @@ pub(crate) fn witnesses(owner: NodeId, members: &Members) -> BTreeSet<NodeId> {
 }
 
 fn candidates(owner: NodeId, members: &Members) -> impl Iterator<Item = NodeId> {
-    let others = members.others.iter();
-    others
+    members
+        .others
+        .iter()
         .filter(move |(node, member)| **node != owner && member.health != Health::Dead)
         .map(|(node, _)| *node)
 }
@@ -404,16 +407,16 @@ mod tests {
         held.store(own, 1, Duration::ZERO, batch, began)
             .expect("stored");
         let replica = held.get(OWNER).expect("a replica");
-        let (mut inquiry, _) = Inquiry::begin(1, own, replica, &members, &config, began);
-        inquiry.handle_reply(OWNER.node, None, began);
+        let (mut probe_round, _) = ProbeRound::begin(1, own, replica, &members, &config, began);
+        probe_round.handle_reply(OWNER.node, None, began);
         for &(node, is_alive) in answers {
             let report = Report {
                 is_alive,
                 ..Report::default()
             };
-            inquiry.handle_reply(node, Some(report), began);
+            probe_round.handle_reply(node, Some(report), began);
         }
-        inquiry.conclude(replica, &members, &config, began + config.silence_timeout)
+        probe_round.conclude(replica, &members, &config, began + config.silence_timeout)
     }
 
     #[test]

@@ -10,7 +10,7 @@ use crate::sip::request::{IncomingRequest, Refused};
 
 /// Which process may act in the dialog of a call.
 #[derive(Clone, Copy, PartialEq, Eq, Default)]
-pub(super) enum Custody {
+pub(super) enum DialogOwner {
     #[default]
     Own,
     /// Another gateway is sending its re-INVITE.
@@ -19,7 +19,7 @@ pub(super) enum Custody {
     Left,
 }
 
-impl Custody {
+impl DialogOwner {
     /// Goes on with a call that was offered. The call must be driven afterwards.
     pub(super) fn reclaim(&mut self, dialog: Option<&mut Dialog>) {
         if *self != Self::Offered {

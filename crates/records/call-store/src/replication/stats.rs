@@ -1,4 +1,4 @@
-//! The figures of the whole cluster, in which each call counts once.
+//! The statistics of the whole cluster, in which each call counts once.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,14 +16,14 @@ use crate::period::{HOUR, MINUTE, round_down};
 use crate::sql::Sql;
 use crate::{CallStore, Scope, StoreError, database};
 
-/// The least time between two copies of this node's figures.
+/// The least time between two copies of this node's statistics.
 const COPY_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The answer of all databases.
 #[derive(Default, Debug)]
-pub struct ClusterFigures {
+pub struct ClusterStats {
     /// One for each origin, group and step.
-    pub rows: Vec<wire::FiguresRow>,
+    pub rows: Vec<wire::StatsRow>,
     /// Why rows may be missing.
     pub problems: Vec<String>,
     /// The members that have not answered.
@@ -33,15 +33,15 @@ pub struct ClusterFigures {
 impl RecordPeers {
     /// Asks all nodes and PostgreSQL. Copies count only for an origin whose own database has not answered: its node is
     /// away, has left, or has lost its disk.
-    pub async fn figures(&self, request: &wire::FiguresRequest) -> ClusterFigures {
+    pub async fn stats(&self, request: &wire::StatsRequest) -> ClusterStats {
         let (mut answers, own) = tokio::join!(
-            self.own_figures_of_others(request),
-            own_figures(self.store(), request.clone())
+            self.own_stats_of_others(request),
+            own_stats(self.store(), request.clone())
         );
         answers.replies.push(own);
-        let mut all = ClusterFigures {
+        let mut all = ClusterStats {
             missing_nodes: answers.missing_nodes,
-            ..ClusterFigures::default()
+            ..ClusterStats::default()
         };
         let origins = unanswered_origins(&answers.replies);
         for reply in answers.replies {
@@ -53,42 +53,42 @@ impl RecordPeers {
         }
         // Read last, because each node has written its latest records there before it answered.
         let mut shared = self.store().reader(Scope::Shared).await;
-        all.rows.extend(shared.figures(request.clone()).await);
+        all.rows.extend(shared.stats(request.clone()).await);
         all.problems.extend_from_slice(shared.problems());
         all
     }
 
     async fn add_copies(
         &self,
-        selection: &wire::FiguresRequest,
+        selection: &wire::StatsRequest,
         origins: Vec<u64>,
-        all: &mut ClusterFigures,
+        all: &mut ClusterStats,
     ) {
-        let request = wire::CopiedFiguresRequest {
+        let request = wire::CopiedStatsRequest {
             selection: Some(selection.clone()),
             origins,
         };
         let (answers, own) = tokio::join!(
-            self.copied_figures_of_others(&request),
-            copied_figures(self.store(), request.clone())
+            self.copied_stats_of_others(&request),
+            copied_stats(self.store(), request.clone())
         );
         all.missing_nodes.extend(answers.missing_nodes);
         all.problems.extend(
             own.as_ref()
                 .err()
-                .map(|error| format!("copied figures cannot be read: {error}")),
+                .map(|error| format!("copied statistics cannot be read: {error}")),
         );
         let copies = answers
             .replies
             .into_iter()
             .chain(own)
-            .flat_map(|figures| figures.rows);
+            .flat_map(|stats| stats.rows);
         all.rows
             .extend(database::sum_by_step(selection, latest_rows(copies)));
     }
 }
 
-fn unanswered_origins(replies: &[wire::FiguresReply]) -> Vec<u64> {
+fn unanswered_origins(replies: &[wire::StatsReply]) -> Vec<u64> {
     let has_answered = |origin: &u64| {
         replies.iter().any(|reply| {
             reply.origin == *origin && (reply.problems.is_empty() || !reply.rows.is_empty())
@@ -105,9 +105,7 @@ fn unanswered_origins(replies: &[wire::FiguresReply]) -> Vec<u64> {
 }
 
 /// Of several copies of a row, the one with the most attempts is the latest.
-fn latest_rows(
-    copies: impl Iterator<Item = wire::StoredFiguresRow>,
-) -> Vec<wire::StoredFiguresRow> {
+fn latest_rows(copies: impl Iterator<Item = wire::StoredStatsRow>) -> Vec<wire::StoredStatsRow> {
     let mut latest = BTreeMap::new();
     for row in copies {
         let key = (
@@ -132,19 +130,16 @@ fn latest_rows(
     latest.into_values().collect()
 }
 
-/// The figures of this node's own records. Its latest ones are in PostgreSQL by then, if it has that.
-pub(super) async fn own_figures(
-    store: &CallStore,
-    request: wire::FiguresRequest,
-) -> wire::FiguresReply {
+/// The statistics of this node's own records. Its latest ones are in PostgreSQL by then, if it has that.
+pub(super) async fn own_stats(store: &CallStore, request: wire::StatsRequest) -> wire::StatsReply {
     let (mut reader, shared) = tokio::join!(store.reader(Scope::Node), store.reader(Scope::Shared));
     let (rows, copies): (Vec<_>, Vec<_>) = reader
-        .figures(request)
+        .stats(request)
         .await
         .into_iter()
         .partition(|row| row.origin == store.origin());
     let copied_origins: BTreeSet<u64> = copies.iter().map(|row| row.origin).collect();
-    wire::FiguresReply {
+    wire::StatsReply {
         origin: store.origin(),
         rows,
         problems: [reader.problems(), shared.problems()].concat(),
@@ -152,24 +147,24 @@ pub(super) async fn own_figures(
     }
 }
 
-pub(super) async fn copied_figures(
+pub(super) async fn copied_stats(
     store: &CallStore,
-    request: wire::CopiedFiguresRequest,
-) -> Result<wire::StoredFigures, StoreError> {
+    request: wire::CopiedStatsRequest,
+) -> Result<wire::StoredStats, StoreError> {
     let selection = request.selection.unwrap_or_default();
     let read =
-        move |sql: &mut dyn Sql| database::read_copied_figures(sql, &selection, &request.origins);
-    Ok(wire::StoredFigures {
+        move |sql: &mut dyn Sql| database::read_copied_stats(sql, &selection, &request.origins);
+    Ok(wire::StoredStats {
         rows: store.read_local_now(read).await?,
     })
 }
 
-/// Copies this node's figures of split hours whenever they change. Runs until it is aborted.
+/// Copies this node's statistics of split hours whenever they change. Runs until it is aborted.
 pub(super) async fn keep_copied(replicator: Arc<Replicator>) {
     loop {
         let minutes = replicator.split_hours.take_minutes().await;
         if let Err(error) = copy_minutes(replicator.store(), minutes).await {
-            tracing::debug!(%error, "figures were not copied");
+            tracing::debug!(%error, "stats were not copied");
         }
         sleep(COPY_INTERVAL).await;
     }
@@ -184,7 +179,7 @@ async fn copy_minutes(store: &CallStore, minutes: BTreeSet<u64>) -> Result<(), S
     let read = move |sql: &mut dyn Sql| {
         let mut rows = Vec::new();
         for &(step, start) in &periods {
-            rows.extend(database::figures_of_origin(
+            rows.extend(database::stats_of_origin(
                 sql,
                 origin,
                 step,
@@ -200,7 +195,7 @@ async fn copy_minutes(store: &CallStore, minutes: BTreeSet<u64>) -> Result<(), S
     let entry = wire::RecordEntry {
         is_for_postgres: false,
         ..store.entry(
-            Change::Figures(wire::StoredFigures { rows }),
+            Change::Stats(wire::StoredStats { rows }),
             &Residency::ANYWHERE,
         )
     };
@@ -214,7 +209,7 @@ mod tests {
 
     #[test]
     fn copies_count_only_for_silent_origins() {
-        let reply = |origin, copied: &[u64], problems: &[&str]| wire::FiguresReply {
+        let reply = |origin, copied: &[u64], problems: &[&str]| wire::StatsReply {
             origin,
             copied_origins: copied.into(),
             problems: problems.iter().map(ToString::to_string).collect(),
@@ -230,7 +225,7 @@ mod tests {
 
     #[test]
     fn overlapping_copies_count_once() {
-        let row = |start_unix_seconds, attempts, peak| wire::StoredFiguresRow {
+        let row = |start_unix_seconds, attempts, peak| wire::StoredStatsRow {
             start_unix_seconds,
             peak,
             sums: vec![attempts],

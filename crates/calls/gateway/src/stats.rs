@@ -3,7 +3,7 @@
 use tandem_call_log::{CallRecord, Direction};
 use tandem_telemetry::instruments::TrunkSeries;
 
-/// Counts an ended call for its trunk, if it has one. The figures come from the complete record, so that metrics and
+/// Counts an ended call for its trunk, if it has one. The statistics come from the complete record, so that metrics and
 /// records agree.
 pub(crate) fn count_attempt(record: &CallRecord) {
     let Some(series) = series_of(record) else {

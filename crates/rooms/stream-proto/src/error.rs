@@ -2,7 +2,7 @@ use tandem_model::ReasonCode;
 
 /// Why the stream of a bot is ended. The texts contain nothing that the bot has sent, so they may be logged.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
-pub enum Fault {
+pub enum ProtocolError {
     /// A text message is not JSON.
     #[error("a text message is not JSON")]
     Json,
@@ -32,7 +32,7 @@ pub enum Fault {
     Stalled,
 }
 
-impl Fault {
+impl ProtocolError {
     /// The code for the call's record and for the metrics.
     #[must_use]
     pub fn reason(self) -> ReasonCode {

@@ -10,7 +10,7 @@ use crate::client::ClientError;
 
 /// Why a command failed.
 #[derive(Debug, thiserror::Error)]
-pub enum Fault {
+pub enum CliError {
     /// The node refused the request or is unreachable.
     #[error(transparent)]
     Client(#[from] ClientError),
@@ -29,7 +29,7 @@ pub enum Fault {
     },
     /// Files have mistakes.
     #[error("{}", .0.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n"))]
-    Mistakes(Vec<Mistake>),
+    Mistakes(Vec<FileError>),
     /// A comparison found a difference, which the command has printed.
     #[error("there is a difference")]
     Difference,
@@ -38,7 +38,7 @@ pub enum Fault {
     Write(#[from] io::Error),
 }
 
-impl Fault {
+impl CliError {
     /// A failure with exit code 1.
     pub fn new(message: impl Into<String>, remedy: impl Into<String>) -> Self {
         Self::Failed {
@@ -142,7 +142,7 @@ impl From<Exit> for ExitCode {
 
 /// A mistake in a file.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
-pub struct Mistake {
+pub struct FileError {
     /// The name of the file.
     pub file: String,
     /// From 1.
@@ -155,7 +155,7 @@ pub struct Mistake {
     pub remedy: String,
 }
 
-impl fmt::Display for Mistake {
+impl fmt::Display for FileError {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "{}:{}", self.file, self.line)?;
         let parts = [&self.field, &self.problem, &self.remedy].into_iter();

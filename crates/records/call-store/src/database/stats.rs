@@ -1,4 +1,4 @@
-//! The table of figures. It changes in the transaction of the records, and outlives them.
+//! The table of statistics. It changes in the transaction of the records, and outlives them.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -7,9 +7,9 @@ use tandem_wire::internal as wire;
 
 use super::knowledge::Knowledge;
 use super::{StoredCall, Table};
-use crate::figures::{Group, SUM_COLUMNS};
 use crate::period::{HOUR, MINUTE, round_down};
 use crate::sql::{Row, Sql, Value, placeholders};
+use crate::stats::{Group, SUM_COLUMNS};
 use crate::{Dimension, Period, StoreError, Sums};
 
 const NANOS: u64 = 1_000_000_000;
@@ -41,9 +41,9 @@ struct Change {
 
 /// The additions of a batch to the rows of single minutes. The hours follow from these.
 #[derive(Default)]
-pub(super) struct FigureChanges(BTreeMap<Key, Change>);
+pub(super) struct StatsChanges(BTreeMap<Key, Change>);
 
-impl FigureChanges {
+impl StatsChanges {
     pub(super) fn add_call(&mut self, table: Table, call: &StoredCall) {
         self.add(table, call, Sums::of(&call.record));
     }
@@ -111,7 +111,7 @@ impl FigureChanges {
             hour.peak = hour.peak.max(change.peak);
         }
         let rows: Vec<_> = self.0.iter().chain(&hours).map(values).collect();
-        let additions = SUM_COLUMNS.map(|sum| format!("{sum} = figures.{sum} + excluded.{sum}"));
+        let additions = SUM_COLUMNS.map(|sum| format!("{sum} = stats.{sum} + excluded.{sum}"));
         let upsert = format!("{}, {}", upsert_with_peak(), additions.join(", "));
         sql.execute_each(&upsert, &rows).map(drop)
     }
@@ -133,13 +133,13 @@ fn values((key, change): (&Key, &Change)) -> Vec<Value> {
 }
 
 /// Applies the rows of another database. Of two rows with the same key, the one with more attempts is the later one.
-pub(super) fn merge(sql: &mut dyn Sql, rows: &[&wire::StoredFiguresRow]) -> Result<(), StoreError> {
+pub(super) fn merge(sql: &mut dyn Sql, rows: &[&wire::StoredStatsRow]) -> Result<(), StoreError> {
     if rows.is_empty() {
         return Ok(());
     }
     let replacements = SUM_COLUMNS.map(|sum| format!("{sum} = excluded.{sum}"));
     let upsert = format!(
-        "{}, {} WHERE excluded.attempts >= figures.attempts",
+        "{}, {} WHERE excluded.attempts >= stats.attempts",
         upsert_with_peak(),
         replacements.join(", ")
     );
@@ -150,8 +150,8 @@ pub(super) fn merge(sql: &mut dyn Sql, rows: &[&wire::StoredFiguresRow]) -> Resu
 /// The beginning of a statement that inserts a row, or else keeps the higher peak.
 fn upsert_with_peak() -> String {
     format!(
-        "INSERT INTO figures ({}) VALUES ({}) ON CONFLICT ({KEY_COLUMNS}) DO UPDATE SET \
-         peak = CASE WHEN excluded.peak > figures.peak THEN excluded.peak ELSE figures.peak END",
+        "INSERT INTO stats ({}) VALUES ({}) ON CONFLICT ({KEY_COLUMNS}) DO UPDATE SET \
+         peak = CASE WHEN excluded.peak > stats.peak THEN excluded.peak ELSE stats.peak END",
         all_columns(),
         placeholders(8 + SUM_COLUMNS.len()),
     )
@@ -162,7 +162,7 @@ fn all_columns() -> String {
     format!("{KEY_COLUMNS}, peak, {}", SUM_COLUMNS.join(", "))
 }
 
-fn row_values(row: &wire::StoredFiguresRow) -> Vec<Value> {
+fn row_values(row: &wire::StoredStatsRow) -> Vec<Value> {
     let mut values = vec![
         row.step_seconds.into(),
         row.dimension.as_str().into(),
@@ -179,8 +179,8 @@ fn row_values(row: &wire::StoredFiguresRow) -> Vec<Value> {
     values
 }
 
-fn read_row(row: &Row) -> wire::StoredFiguresRow {
-    wire::StoredFiguresRow {
+fn read_row(row: &Row) -> wire::StoredStatsRow {
+    wire::StoredStatsRow {
         step_seconds: row.number(0),
         dimension: row.text(1).to_owned(),
         start_unix_seconds: row.number(2),
@@ -196,14 +196,14 @@ fn read_row(row: &Row) -> wire::StoredFiguresRow {
 }
 
 /// The rows of one origin whose minutes or hours, as `step` says, begin in a range of Unix seconds.
-pub(crate) fn figures_of_origin(
+pub(crate) fn stats_of_origin(
     sql: &mut dyn Sql,
     origin: u64,
     step: u64,
     starts: &Range<u64>,
-) -> Result<Vec<wire::StoredFiguresRow>, StoreError> {
+) -> Result<Vec<wire::StoredStatsRow>, StoreError> {
     let select = format!(
-        "SELECT {} FROM figures WHERE step_seconds = $1 AND dimension = $2 AND start_seconds >= $3 AND start_seconds < $4 AND origin = $5",
+        "SELECT {} FROM stats WHERE step_seconds = $1 AND dimension = $2 AND start_seconds >= $3 AND start_seconds < $4 AND origin = $5",
         all_columns()
     );
     let lists = Dimension::ALL.map(|dimension| {
@@ -222,14 +222,14 @@ pub(crate) fn figures_of_origin(
         .collect())
 }
 
-/// The first minute or hour from `since` on in which an origin has figures.
+/// The first minute or hour from `since` on in which an origin has statistics.
 pub(super) fn next_start(
     sql: &mut dyn Sql,
     origin: u64,
     step: u64,
     since: u64,
 ) -> Result<Option<u64>, StoreError> {
-    let select = "SELECT start_seconds FROM figures WHERE step_seconds = $1 AND dimension = $2 AND start_seconds >= $3 \
+    let select = "SELECT start_seconds FROM stats WHERE step_seconds = $1 AND dimension = $2 AND start_seconds >= $3 \
         AND origin = $4 ORDER BY start_seconds LIMIT 1";
     sql.number(
         select,
@@ -242,38 +242,38 @@ pub(super) fn next_start(
     )
 }
 
-/// All origins that have figures here.
+/// All origins that have statistics here.
 pub(crate) fn origins(sql: &mut dyn Sql) -> Result<Vec<u64>, StoreError> {
-    let select = "SELECT DISTINCT origin FROM figures WHERE step_seconds = $1 AND dimension = $2";
+    let select = "SELECT DISTINCT origin FROM stats WHERE step_seconds = $1 AND dimension = $2";
     let rows = sql.query(select, &[HOUR.into(), Dimension::All.name().into()])?;
     Ok(rows.iter().map(|row| row.number(0)).collect())
 }
 
 /// One row for each origin, group and step that has calls.
-pub(crate) fn read_figures(
+pub(crate) fn read_stats(
     sql: &mut dyn Sql,
-    request: &wire::FiguresRequest,
-) -> Result<Vec<wire::FiguresRow>, StoreError> {
+    request: &wire::StatsRequest,
+) -> Result<Vec<wire::StatsRow>, StoreError> {
     // PostgreSQL's sum of BIGINT has another type.
     let sums = SUM_COLUMNS
         .map(|sum| format!("CAST(sum({sum}) AS BIGINT)"))
         .join(", ");
     let select = format!(
-        "SELECT CAST(0 AS BIGINT), '', start_seconds, key, origin, '', '', CAST(sum(peak) AS BIGINT), {sums} FROM figures \
+        "SELECT CAST(0 AS BIGINT), '', start_seconds, key, origin, '', '', CAST(sum(peak) AS BIGINT), {sums} FROM stats \
          WHERE {SELECTION} GROUP BY start_seconds, key, origin LIMIT {MAX_ROWS}"
     );
     Ok(sum_by_step(request, select_period(sql, &select, request)?))
 }
 
 /// The rows of some origins as they are stored, so that those of several databases can be compared.
-pub(crate) fn read_copied_figures(
+pub(crate) fn read_copied_stats(
     sql: &mut dyn Sql,
-    request: &wire::FiguresRequest,
+    request: &wire::StatsRequest,
     origins: &[u64],
-) -> Result<Vec<wire::StoredFiguresRow>, StoreError> {
+) -> Result<Vec<wire::StoredStatsRow>, StoreError> {
     let origins: Vec<_> = origins.iter().map(u64::to_string).collect();
     let select = format!(
-        "SELECT {} FROM figures WHERE {SELECTION} AND origin IN ({}) LIMIT {MAX_ROWS}",
+        "SELECT {} FROM stats WHERE {SELECTION} AND origin IN ({}) LIMIT {MAX_ROWS}",
         all_columns(),
         origins.join(", ")
     );
@@ -283,8 +283,8 @@ pub(crate) fn read_copied_figures(
 fn select_period(
     sql: &mut dyn Sql,
     select: &str,
-    request: &wire::FiguresRequest,
-) -> Result<Vec<wire::StoredFiguresRow>, StoreError> {
+    request: &wire::StatsRequest,
+) -> Result<Vec<wire::StoredStatsRow>, StoreError> {
     let mut all = Vec::new();
     for (length, part) in period(request).parts() {
         let parameters = [
@@ -306,15 +306,15 @@ fn select_period(
 
 /// Adds stored rows up to one for each origin, group and step of the request.
 pub(crate) fn sum_by_step(
-    request: &wire::FiguresRequest,
-    rows: Vec<wire::StoredFiguresRow>,
-) -> Vec<wire::FiguresRow> {
+    request: &wire::StatsRequest,
+    rows: Vec<wire::StoredStatsRow>,
+) -> Vec<wire::StatsRow> {
     let mut steps = BTreeMap::new();
     for row in rows {
         let start = period(request).step_of(row.start_unix_seconds);
         let step = steps
             .entry((row.origin, row.key.clone(), start))
-            .or_insert_with(|| wire::FiguresRow {
+            .or_insert_with(|| wire::StatsRow {
                 origin: row.origin,
                 key: row.key,
                 start_unix_seconds: start,
@@ -332,7 +332,7 @@ pub(crate) fn sum_by_step(
     steps.into_values().collect()
 }
 
-fn period(request: &wire::FiguresRequest) -> Period {
+fn period(request: &wire::StatsRequest) -> Period {
     Period {
         since: request.since_unix_seconds,
         until: request.until_unix_seconds,

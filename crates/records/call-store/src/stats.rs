@@ -1,4 +1,4 @@
-//! The sums that a call adds to the figures, and the ratios that follow from the sums.
+//! The sums that a call adds to the statistics, and the ratios that follow from the sums.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -40,7 +40,7 @@ impl Dimension {
         Self::Agent,
     ];
 
-    /// The name in requests and in the table `figures`.
+    /// The name in requests and in the table `stats`.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -101,7 +101,7 @@ impl<'a> Group<'a> {
     }
 }
 
-/// A column of the table `figures`.
+/// A column of the table `stats`.
 #[derive(Clone, Copy)]
 enum Sum {
     Attempts,
@@ -264,17 +264,17 @@ fn ratio(part: u64, whole: u64) -> Option<f64> {
     (whole > 0).then(|| part as f64 / whole as f64)
 }
 
-/// The figures of one group in one period, from any number of databases.
+/// The statistics of one group in one period, from any number of databases.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
-pub struct Figures {
+pub struct Stats {
     sums: Sums,
     /// By the beginning of the minute or hour. Peaks of different times must not be added.
     peaks: BTreeMap<u64, u32>,
 }
 
-impl Figures {
+impl Stats {
     /// Adds other calls.
-    pub fn add(&mut self, row: &wire::FiguresRow) {
+    pub fn add(&mut self, row: &wire::StatsRow) {
         self.sums.add(&row.sums);
         for (time, calls) in &row.peaks {
             let peak = self.peaks.entry(*time).or_default();

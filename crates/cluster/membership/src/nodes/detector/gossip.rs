@@ -11,7 +11,7 @@ use tandem_consensus::NodeId;
 use tandem_dispatch::placement::Load;
 
 use crate::nodes::report::{Cursor, Report};
-use crate::nodes::{Incarnation, Pulse};
+use crate::nodes::{Heartbeat, Incarnation};
 
 /// The least time between two reports that differ only in load.
 const LOAD_PAUSE: Duration = Duration::from_secs(1);
@@ -22,7 +22,7 @@ const CPU_STEP: u32 = 150;
 
 /// The reports that this node passes on, including its own.
 #[derive(Debug)]
-pub(super) struct News {
+pub(super) struct Gossip {
     own: NodeId,
     incarnation: Incarnation,
     entries: BTreeMap<NodeId, Entry>,
@@ -38,7 +38,7 @@ struct Entry {
     position: u64,
 }
 
-impl News {
+impl Gossip {
     pub(super) fn new(own: NodeId, incarnation: Incarnation) -> Self {
         Self {
             own,
@@ -64,17 +64,17 @@ impl News {
     /// Makes this node's state a new report if it is worth passing on. Returns the version of the newest one.
     pub(super) fn publish(
         &mut self,
-        pulse: &Pulse,
+        heartbeat: &Heartbeat,
         missed: &BTreeSet<NodeId>,
         members: usize,
     ) -> u64 {
         let last = self.of(self.own);
         let is_due = last.is_none_or(|last| {
-            let age = pulse.uptime.saturating_sub(last.pulse.uptime);
+            let age = heartbeat.uptime.saturating_sub(last.heartbeat.uptime);
             last.missed != *missed
-                || has_other_state(&last.pulse, pulse)
-                || (age >= LOAD_PAUSE && has_other_load(last.pulse.load, pulse.load))
-                || turn(&last.pulse, members) != turn(pulse, members)
+                || has_other_state(&last.heartbeat, heartbeat)
+                || (age >= LOAD_PAUSE && has_other_load(last.heartbeat.load, heartbeat.load))
+                || turn(&last.heartbeat, members) != turn(heartbeat, members)
         });
         let version = last.map_or(0, |last| last.version);
         if !is_due {
@@ -82,7 +82,7 @@ impl News {
         }
         let version = version.saturating_add(1);
         let report = Report {
-            pulse: pulse.clone(),
+            heartbeat: heartbeat.clone(),
             version,
             missed: missed.clone(),
         };
@@ -93,7 +93,7 @@ impl News {
     /// Stores the report of another member if it is newer than the known one. Returns whether it was.
     pub(super) fn learn(&mut self, node: NodeId, report: &Arc<Report>) -> bool {
         // Two processes of a node may have used the same version. All members must then prefer the same one.
-        let order = |report: &Report| (report.version, report.pulse.incarnation.0);
+        let order = |report: &Report| (report.version, report.heartbeat.incarnation.0);
         let is_newer = self.of(node).is_none_or(|old| order(old) < order(report));
         if is_newer {
             self.append(node, Arc::clone(report));
@@ -107,7 +107,7 @@ impl News {
         let Some(own) = self.of(self.own) else {
             return;
         };
-        if earlier.pulse.incarnation != self.incarnation && earlier.version >= own.version {
+        if earlier.heartbeat.incarnation != self.incarnation && earlier.version >= own.version {
             let report = Report {
                 version: earlier.version.saturating_add(1),
                 ..Report::clone(own)
@@ -122,8 +122,8 @@ impl News {
         if cursor == self.end() {
             return Vec::new();
         }
-        let entries = self.entries.iter();
-        entries
+        self.entries
+            .iter()
             .filter(|(node, entry)| **node != self.own && cursor.lacks(self.at(entry.position)))
             .map(|(node, entry)| (*node, Arc::clone(&entry.report)))
             .collect()
@@ -150,8 +150,8 @@ impl News {
         self.position += 1;
         let is_urgent = self.of(node).is_none_or(|old| {
             old.missed != report.missed
-                || has_other_state(&old.pulse, &report.pulse)
-                || has_other_load(old.pulse.load, report.pulse.load)
+                || has_other_state(&old.heartbeat, &report.heartbeat)
+                || has_other_load(old.heartbeat.load, report.heartbeat.load)
         });
         if is_urgent {
             self.urgent_position = self.position;
@@ -161,7 +161,7 @@ impl News {
     }
 }
 
-fn has_other_state(old: &Pulse, new: &Pulse) -> bool {
+fn has_other_state(old: &Heartbeat, new: &Heartbeat) -> bool {
     old.incarnation != new.incarnation
         || old.is_ready != new.is_ready
         || old.is_draining != new.is_draining
@@ -178,7 +178,10 @@ fn has_other_load(old: Load, new: Load) -> bool {
 
 /// Changes once in as many seconds as the cluster has members. Each node renews its report then, so the whole cluster
 /// renews one a second, whatever its size. The random incarnation spreads the turns.
-fn turn(pulse: &Pulse, members: usize) -> u64 {
-    let seconds = pulse.uptime.as_secs().wrapping_add(pulse.incarnation.0);
+fn turn(heartbeat: &Heartbeat, members: usize) -> u64 {
+    let seconds = heartbeat
+        .uptime
+        .as_secs()
+        .wrapping_add(heartbeat.incarnation.0);
     seconds / members.max(1) as u64
 }

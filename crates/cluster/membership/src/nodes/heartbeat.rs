@@ -1,4 +1,4 @@
-//! The content of a heartbeat, which the code calls a *pulse*. These are not Raft's heartbeats.
+//! The content of a heartbeat, which the code calls a *heartbeat*. These are not Raft's heartbeats.
 
 use std::time::Duration;
 
@@ -9,13 +9,13 @@ use tandem_model::{CountryCode, Region, Revision};
 use super::{CertificateReport, Incarnation};
 
 /// The time between two heartbeats of a member in a small cluster.
-pub const PULSE_INTERVAL: Duration = Duration::from_millis(250);
+pub const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(250);
 /// The time after a node's last heartbeat until the node gets no more calls.
 pub const HEARTBEAT_EXPIRY: Duration = Duration::from_secs(3);
 
 /// The configuration of a node, as other nodes see it.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
-pub struct NodeFacts {
+pub struct NodeInfo {
     /// The node's region.
     pub region: Option<Region>,
     /// The countries that the node serves. An empty list serves all countries with a route to its region.
@@ -28,9 +28,9 @@ pub struct NodeFacts {
 
 /// A heartbeat: the state that a node reports of itself.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Pulse {
+pub struct Heartbeat {
     /// The node's configuration.
-    pub facts: NodeFacts,
+    pub facts: NodeInfo,
     /// The node's load.
     pub load: Load,
     /// Whether the node has caught up with the log and accepts calls.
@@ -64,7 +64,7 @@ pub struct DiskUsage {
     pub total_bytes: u64,
 }
 
-impl Pulse {
+impl Heartbeat {
     /// Whether the node accepts calls, if its heartbeat is this old.
     #[must_use]
     pub fn state(&self, since: Duration) -> GatewayState {
@@ -84,10 +84,10 @@ impl Pulse {
 pub(super) mod tests {
     use super::*;
 
-    pub(crate) fn pulse() -> Pulse {
-        Pulse {
+    pub(crate) fn heartbeat() -> Heartbeat {
+        Heartbeat {
             version: env!("CARGO_PKG_VERSION").to_owned(),
-            facts: NodeFacts::default(),
+            facts: NodeInfo::default(),
             load: Load {
                 calls: 1,
                 most_calls: 2,
@@ -109,21 +109,21 @@ pub(super) mod tests {
     #[test]
     fn heartbeat_expires() {
         let just_before = HEARTBEAT_EXPIRY - Duration::from_millis(1);
-        let draining = Pulse {
+        let draining = Heartbeat {
             is_draining: true,
-            ..pulse()
+            ..heartbeat()
         };
-        let starting = Pulse {
+        let starting = Heartbeat {
             is_ready: false,
-            ..pulse()
+            ..heartbeat()
         };
-        for (pulse, state) in [
-            (pulse(), GatewayState::Ready(pulse().load)),
+        for (heartbeat, state) in [
+            (heartbeat(), GatewayState::Ready(heartbeat().load)),
             (draining, GatewayState::Draining),
             (starting, GatewayState::Starting),
         ] {
-            assert_eq!(pulse.state(just_before), state);
-            assert_eq!(pulse.state(HEARTBEAT_EXPIRY), GatewayState::Away);
+            assert_eq!(heartbeat.state(just_before), state);
+            assert_eq!(heartbeat.state(HEARTBEAT_EXPIRY), GatewayState::Away);
         }
     }
 }
