@@ -69,6 +69,8 @@ pub struct TrunkOptions {
     pub noise_suppression: bool,
     /// Interval between health checks of each target; `None` disables them. Outbound trunks only.
     pub health_interval: Option<Duration>,
+    /// The user in the Request-URI of health checks; empty means none. Outbound trunks only.
+    pub health_user: Box<str>,
     /// Registers this node at the provider, which then sends calls here; `None` registers nothing. Outbound trunks
     /// only.
     pub registration: Option<Registration>,

@@ -63,6 +63,7 @@ macro_rules! read_outbound_fields {
         TrunkOptionsUpdate {
             health_interval: read_duration("health_interval", $message.health_interval)?
                 .map(unless_zero),
+            health_user: $message.health_user.as_deref().map(Into::into),
             registration: $message
                 .registration
                 .as_ref()
@@ -96,6 +97,7 @@ pub(crate) fn write_outbound_fields(options: &TrunkOptions) -> wire::SipOutbound
         international_prefix: unless_empty(&options.international_prefix),
         limits: write_limits(&options.limits),
         health_interval: options.health_interval.map(write_duration),
+        health_user: unless_empty(&options.health_user),
         registration: options.registration.as_ref().map(write_registration),
         max_queue_time: options.max_queue_time.map(write_duration),
         profile: options.profile.as_deref().map(write_profile),

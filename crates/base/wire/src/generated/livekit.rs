@@ -3116,6 +3116,9 @@ pub struct SipOutboundTrunkInfo {
     /// keeps what is stored, as in all fields of Tandem's own.
     #[prost(message, optional, tag = "64")]
     pub health_interval: ::core::option::Option<crate::well_known::Duration>,
+    /// Tandem's own: the user in the Request-URI of these OPTIONS, for servers that answer only one; none by default.
+    #[prost(string, optional, tag = "88")]
+    pub health_user: ::core::option::Option<::prost::alloc::string::String>,
     #[prost(message, optional, tag = "65")]
     pub registration: ::core::option::Option<SipRegistration>,
     /// Tandem's own: how long a call above limits.calls_per_second waits for its turn, up to 300 s; 60 s by default. With 0,
@@ -3240,6 +3243,8 @@ pub struct SipOutboundTrunkUpdate {
     pub media: ::core::option::Option<SipMediaConfig>,
     #[prost(message, optional, tag = "64")]
     pub health_interval: ::core::option::Option<crate::well_known::Duration>,
+    #[prost(string, optional, tag = "88")]
+    pub health_user: ::core::option::Option<::prost::alloc::string::String>,
     #[prost(message, optional, tag = "65")]
     pub registration: ::core::option::Option<SipRegistration>,
     #[prost(message, optional, tag = "100")]

@@ -17851,6 +17851,9 @@ impl serde::Serialize for SipOutboundTrunkInfo {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("livekit.SIPOutboundTrunkInfo", len)?;
         if true {
             struct_ser.serialize_field("sip_trunk_id", &self.sip_trunk_id)?;
@@ -17908,6 +17911,9 @@ impl serde::Serialize for SipOutboundTrunkInfo {
         struct_ser.serialize_field("media", &self.media)?;
         if let Some(v) = self.health_interval.as_ref() {
             struct_ser.serialize_field("health_interval", v)?;
+        }
+        if let Some(v) = self.health_user.as_ref() {
+            struct_ser.serialize_field("health_user", v)?;
         }
         if let Some(v) = self.registration.as_ref() {
             struct_ser.serialize_field("registration", v)?;
@@ -17971,6 +17977,8 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
             "media",
             "health_interval",
             "healthInterval",
+            "health_user",
+            "healthUser",
             "registration",
             "max_queue_time",
             "maxQueueTime",
@@ -18005,6 +18013,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
             UpdatedAt,
             Media,
             HealthInterval,
+            HealthUser,
             Registration,
             MaxQueueTime,
             Profile,
@@ -18053,6 +18062,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                             "updatedAt" | "updated_at" => Ok(GeneratedField::UpdatedAt),
                             "media" => Ok(GeneratedField::Media),
                             "healthInterval" | "health_interval" => Ok(GeneratedField::HealthInterval),
+                            "healthUser" | "health_user" => Ok(GeneratedField::HealthUser),
                             "registration" => Ok(GeneratedField::Registration),
                             "maxQueueTime" | "max_queue_time" => Ok(GeneratedField::MaxQueueTime),
                             "profile" => Ok(GeneratedField::Profile),
@@ -18098,6 +18108,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                 let mut updated_at__ = None;
                 let mut media__ = None;
                 let mut health_interval__ = None;
+                let mut health_user__ = None;
                 let mut registration__ = None;
                 let mut max_queue_time__ = None;
                 let mut profile__ = None;
@@ -18227,6 +18238,12 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                             }
                             health_interval__ = map_.next_value()?;
                         }
+                        GeneratedField::HealthUser => {
+                            if health_user__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("healthUser"));
+                            }
+                            health_user__ = map_.next_value()?;
+                        }
                         GeneratedField::Registration => {
                             if registration__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("registration"));
@@ -18294,6 +18311,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                     updated_at: updated_at__,
                     media: media__,
                     health_interval: health_interval__,
+                    health_user: health_user__,
                     registration: registration__,
                     max_queue_time: max_queue_time__,
                     profile: profile__,
@@ -18315,6 +18333,9 @@ impl serde::Serialize for SipOutboundTrunkUpdate {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -18407,6 +18428,9 @@ impl serde::Serialize for SipOutboundTrunkUpdate {
         }
         struct_ser.serialize_field("media", &self.media)?;
         struct_ser.serialize_field("health_interval", &self.health_interval)?;
+        if let Some(v) = self.health_user.as_ref() {
+            struct_ser.serialize_field("health_user", v)?;
+        }
         struct_ser.serialize_field("registration", &self.registration)?;
         struct_ser.serialize_field("max_queue_time", &self.max_queue_time)?;
         if let Some(v) = self.profile.as_ref() {
@@ -18452,6 +18476,8 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
             "media",
             "health_interval",
             "healthInterval",
+            "health_user",
+            "healthUser",
             "registration",
             "max_queue_time",
             "maxQueueTime",
@@ -18479,6 +18505,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
             FromHost,
             Media,
             HealthInterval,
+            HealthUser,
             Registration,
             MaxQueueTime,
             Profile,
@@ -18520,6 +18547,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                             "fromHost" | "from_host" => Ok(GeneratedField::FromHost),
                             "media" => Ok(GeneratedField::Media),
                             "healthInterval" | "health_interval" => Ok(GeneratedField::HealthInterval),
+                            "healthUser" | "health_user" => Ok(GeneratedField::HealthUser),
                             "registration" => Ok(GeneratedField::Registration),
                             "maxQueueTime" | "max_queue_time" => Ok(GeneratedField::MaxQueueTime),
                             "profile" => Ok(GeneratedField::Profile),
@@ -18558,6 +18586,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                 let mut from_host__ = None;
                 let mut media__ = None;
                 let mut health_interval__ = None;
+                let mut health_user__ = None;
                 let mut registration__ = None;
                 let mut max_queue_time__ = None;
                 let mut profile__ = None;
@@ -18639,6 +18668,12 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                             }
                             health_interval__ = map_.next_value()?;
                         }
+                        GeneratedField::HealthUser => {
+                            if health_user__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("healthUser"));
+                            }
+                            health_user__ = map_.next_value()?;
+                        }
                         GeneratedField::Registration => {
                             if registration__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("registration"));
@@ -18699,6 +18734,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                     from_host: from_host__,
                     media: media__,
                     health_interval: health_interval__,
+                    health_user: health_user__,
                     registration: registration__,
                     max_queue_time: max_queue_time__,
                     profile: profile__,
