@@ -1,7 +1,7 @@
 //! Health checks and registrations of outbound trunks.
 
 use std::collections::HashSet;
-use std::net::{IpAddr, SocketAddr};
+use std::net::{IpAddr, SocketAddr, UdpSocket};
 use std::process::Command;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
@@ -188,6 +188,33 @@ fn target_health() {
 }
 
 #[test]
+fn probes_follow_their_user() {
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), &[]);
+    let server = UdpSocket::bind("127.0.0.1:0").expect("a port");
+    server
+        .set_read_timeout(Some(tandem_test_kit::TIMEOUT))
+        .expect("a timeout");
+    let address = server.local_addr().expect("bound").to_string();
+    let expect_probe = |uri: &str| {
+        until("OPTIONS arrives", || {
+            let mut datagram = [0; 1500];
+            server.recv(&mut datagram).expect("a request");
+            datagram
+                .starts_with(format!("OPTIONS {uri}").as_bytes())
+                .then_some(())
+        });
+    };
+    let id = trunk(&node, &address, &json!({"health_interval": "1s"}));
+    expect_probe(&format!("sip:{address}"));
+    node.sip_api(
+        "UpdateSIPOutboundTrunk",
+        &json!({"sip_trunk_id": id, "update": {"health_user": "ping"}}),
+    );
+    expect_probe(&format!("sip:ping@{address}"));
+}
+
+#[test]
 fn down_target_tried_last() {
     let (silent, live) = (ScriptedCarrier::start(true), ScriptedCarrier::start(false));
     let records = vec![
@@ -322,6 +349,7 @@ fn invalid_registrations_and_removal_at_drain() {
             "trunk.registration.user",
         ),
         (json!({"health_interval": "0.5s"}), "trunk.health_interval"),
+        (json!({"health_user": "a@b"}), "trunk.health_user"),
         (json!({"refer_trunk_id": "x".repeat(300)}), "refer_trunk_id"),
     ] {
         let mut whole = json!({"name": "p", "address": "127.0.0.1:9", "numbers": ["+4930111"]});

@@ -92,6 +92,12 @@ impl Probe {
         &self.target
     }
 
+    /// The Request-URI.
+    #[must_use]
+    pub fn uri(&self) -> &str {
+        &self.uri
+    }
+
     #[must_use]
     pub fn interval(&self) -> Duration {
         self.interval

@@ -13,11 +13,15 @@ use tandem_dispatch::parties::transport_parameter;
 
 /// The Request-URI of OPTIONS to a trunk.
 pub(crate) fn probe_uri(spec: &OutboundTrunkSpec) -> String {
-    format!(
-        "sip:{}{}",
-        spec.address,
-        transport_parameter(spec.transport)
-    )
+    let transport = transport_parameter(spec.transport);
+    match spec
+        .options
+        .as_ref()
+        .map_or("", |options| &options.health_user)
+    {
+        "" => format!("sip:{}{transport}", spec.address),
+        user => format!("sip:{user}@{}{transport}", spec.address),
+    }
 }
 
 /// The registration settings of a trunk, if it has any.

@@ -277,12 +277,15 @@ impl TrunkMonitor {
             .trunks
             .get_mut(&plan.trunk.id)
             .map_or_else(Vec::new, |monitored| std::mem::take(&mut monitored.probes));
+        let uri = probe_uri(spec);
         let mut probes = Vec::new();
         for (target, interval) in targets {
             let is_its = |owner: &u64| {
                 let probe = self.probe(*owner);
                 probe.is_some_and(|probe| {
-                    is_same(probe.target(), target) && probe.interval() == interval
+                    is_same(probe.target(), target)
+                        && probe.interval() == interval
+                        && probe.uri() == uri
                 })
             };
             if let Some(at) = old.iter().position(is_its) {
@@ -294,7 +297,7 @@ impl TrunkMonitor {
             let host = config.host_name(spec.options.as_deref(), *target);
             let probe = Probe::new(
                 *target,
-                probe_uri(spec),
+                uri.clone(),
                 interval,
                 owner,
                 call_id(),

@@ -217,6 +217,12 @@ pub struct OutboundOptions {
     /// How long a call above --calls-per-second waits for its turn, 60s by default; 0s refuses it
     #[arg(long, value_name = "DURATION")]
     max_queue_time: Option<String>,
+    /// Send OPTIONS to each server this often, such as 30s; 0s stops that
+    #[arg(long, value_name = "DURATION")]
+    health_interval: Option<String>,
+    /// User in the Request-URI of these OPTIONS; "" removes it
+    #[arg(long, value_name = "USER")]
+    health_user: Option<String>,
     /// auto, udp, tcp or tls
     #[arg(long)]
     transport: Option<String>,

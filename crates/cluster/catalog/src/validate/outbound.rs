@@ -13,7 +13,7 @@ const QUEUE_TIME: [Duration; 2] = [Duration::ZERO, Duration::from_secs(300)];
 const MAX_HOST: usize = 253;
 /// The shortest and the longest lifetime of a registration.
 const EXPIRES: [Duration; 2] = [Duration::from_secs(10), Duration::from_secs(86_400)];
-/// Characters besides letters and digits that the user of a registration may have: URIs contain the user unescaped.
+/// Characters besides letters and digits that the user of a registration or of a health check may have: URIs contain the user unescaped.
 const USER_MARKS: &str = "-_.!~*'()&=+$,";
 
 /// Checks the fields that only outbound trunks have.
@@ -37,6 +37,12 @@ pub(super) fn check(spec: &OutboundTrunkSpec) -> Result<(), Refusal> {
     let options = spec.options.as_ref();
     let interval = options.and_then(|options| options.health_interval);
     check_span("trunk.health_interval", interval, HEALTH_INTERVAL)?;
+    if options.is_some_and(|options| !is_plain_user(&options.health_user)) {
+        let text = format!(
+            "health_user may have only letters, digits and {USER_MARKS}: write a user such as ping"
+        );
+        return Err(Refusal::invalid("trunk.health_user", text));
+    }
     let queue_time = options.and_then(|options| options.max_queue_time);
     check_span("trunk.max_queue_time", queue_time, QUEUE_TIME)?;
     super::profile::check(spec)?;
@@ -57,14 +63,18 @@ fn check_registration(
         "" => &spec.auth.username,
         _ => &registration.user,
     };
-    let is_allowed = |letter: char| letter.is_ascii_alphanumeric() || USER_MARKS.contains(letter);
-    if user.is_empty() || !user.chars().all(is_allowed) {
+    if user.is_empty() || !is_plain_user(user) {
         let text = format!(
             "registration needs a user with only letters, digits and {USER_MARKS}: set registration.user, or auth_username"
         );
         return Err(Refusal::invalid("trunk.registration.user", text));
     }
     Ok(())
+}
+
+fn is_plain_user(user: &str) -> bool {
+    user.chars()
+        .all(|letter| letter.is_ascii_alphanumeric() || USER_MARKS.contains(letter))
 }
 
 fn check_span(

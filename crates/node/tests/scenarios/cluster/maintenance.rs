@@ -46,9 +46,9 @@ fn drained_node_keeps_calls_until_undrained() {
 
 #[test]
 fn new_settings_wait_for_every_member() {
-    const CREATE: &str = "/twirp/livekit.SIP/CreateSIPInboundTrunk";
+    const CREATE: &str = "/twirp/livekit.SIP/CreateSIPOutboundTrunk";
     let mut cluster = Cluster::start();
-    let trunk = json!({"trunk": {"numbers": ["+4930111"], "limits": {"concurrent_calls": 2}}});
+    let trunk = json!({"trunk": {"numbers": ["+4930111"], "address": "127.0.0.1:9", "health_user": "ping"}});
     let absent = json!({"node_id": 9, "address": format!("{}:7883", cluster.ip(8))});
     cluster.ask(0, "tandem.admin.v1.Admin/ClusterAddLearner", &absent);
     let refusal = until("the member without a report is named", || {
@@ -56,11 +56,7 @@ fn new_settings_wait_for_every_member() {
         assert_ne!(status, 200);
         (answer["meta"]["node_id"] == "9").then(|| answer.to_string())
     });
-    for part in [
-        "upgrade-needed",
-        "TrunkOptions.limits",
-        "tandem cluster remove 9",
-    ] {
+    for part in ["upgrade-needed", "health_user", "tandem cluster remove 9"] {
         assert!(refusal.contains(part), "{refusal}");
     }
     make_rule(&cluster, 1, "900");
