@@ -4,7 +4,7 @@ import {findLossyTrunks, findWorseTrunks, isNews, reachabilityOf} from "../src/c
 
 function trunk(key, calls, changes = {}) {
   const good = {asr: 0.8, ner: 0.98, pdd_seconds: 1.5, mos: 4.35, packet_loss: 0.001};
-  return {key, figures: {attempts: String(calls), answered: String(calls), ...good, ...changes}};
+  return {key, stats: {attempts: String(calls), answered: String(calls), ...good, ...changes}};
 }
 
 const goodTrunks = (calls) => Array.from({length: 9}, (_, n) => trunk(`good${n}`, calls));

@@ -446,7 +446,12 @@ export const OUTBOUND_TRUNK: Kind = {
       type: "duration",
       hint: "Servers that do not answer are tried last.",
     },
-    {group: "Health checks", name: "health_user", label: "User in OPTIONS", hint: "For a server that answers only one."},
+    {
+      group: "Health checks",
+      name: "health_user",
+      label: "User in OPTIONS",
+      hint: "For a server that answers only one.",
+    },
     ...PROFILE_SETTINGS,
     DTLS,
     BEEP,
@@ -593,7 +598,11 @@ export function withValue(kind: Kind, object: CatalogObject, setting: Setting, v
   const isRecording = setting.type === "recording";
   const settings = withSetting(object[kind.name], setting, isRecording ? value && "true" : value);
   const endsOption = isRecording && object.rule_options?.recording;
-  return {...object, [kind.name]: settings, ...(endsOption && {rule_options: {...object.rule_options, recording: false}})};
+  return {
+    ...object,
+    [kind.name]: settings,
+    ...(endsOption && {rule_options: {...object.rule_options, recording: false}}),
+  };
 }
 
 export const objectLink = (kind: Kind, ...rest: string[]) => link([kind.section, kind.name, ...rest].join("/"));

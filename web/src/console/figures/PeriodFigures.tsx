@@ -63,11 +63,7 @@ function Charts({stats}: {stats: StatsResponse}) {
   const axis = axisOf(stats, chosenPeriod());
   const byStart = new Map(stats.total?.steps.map((step) => [Date.parse(step.start_time), step.stats]));
   const steps = axis.edges.slice(0, -1).map((start) => byStart.get(start));
-  const series = (
-    label: string,
-    read: (figures: CallStats) => number | undefined,
-    look?: Partial<Series>,
-  ): Series => ({
+  const series = (label: string, read: (figures: CallStats) => number | undefined, look?: Partial<Series>): Series => ({
     label,
     color: "blue",
     values: steps.map((figures) => figures && read(figures)),
