@@ -23,7 +23,7 @@ impl CpuMeter {
         }
     }
 
-    /// Returns the CPU usage since the last call, in thousandths of all cores that the process may use.
+    /// Returns the CPU usage since the last measurement, in thousandths of all cores that the process may use.
     pub(crate) fn permille(&mut self) -> u32 {
         let now = Instant::now();
         let used = used();

@@ -29,7 +29,7 @@ pub fn own(config: &Config, cluster: &Cluster) -> Member {
     }
 }
 
-/// Returns the facts that the node announces to the others.
+/// Returns the region, countries, gateway role and call limit that the node announces to the others.
 #[must_use]
 pub fn facts(config: &Config) -> NodeInfo {
     let node = &config.node;

@@ -58,7 +58,8 @@ fn room_nodes(nodes: &Nodes) -> Vec<RoomNode> {
     room_nodes.collect()
 }
 
-/// Has the nodes that share a room with this one probed fast, because participants hear silence until their verdict.
+/// Makes the failure detector probe the nodes that share a room with this one more often, because participants hear
+/// silence until a failure is detected.
 async fn watch_shared_nodes(nodes: &Nodes, rooms: &Cluster) {
     let Some(mut shared) = rooms.watch_shared_nodes() else {
         return;

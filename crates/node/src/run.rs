@@ -326,7 +326,8 @@ impl Node {
 
     /// Refuses new calls with 503, opens no more rooms, and gives up the leadership.
     async fn refuse_new_work(&mut self) {
-        // First, because providers send calls here until other gateways have registered.
+        // The registrations of trunks move first, because providers send calls here until other gateways have
+        // registered.
         self.state.outbound.lines().hand_over().await;
         tracing::info!(calls = self.state.plane().calls().live(), "draining");
         self.api.drain();

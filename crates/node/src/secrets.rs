@@ -1,4 +1,7 @@
-//! The key that encrypts passwords, PINs and recordings.
+//! Loads and checks the *vault key*, which encrypts passwords, PINs and recordings.
+//!
+//! A node starts with one configured key. A *rotation* makes a new key for the cluster, and the *ring* has all keys
+//! that this node knows. A start fails if the ring does not fit the data, unless `secrets.accept_new_key` is set.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -112,6 +115,8 @@ pub async fn replace_lost_key(plane: ControlPlane, keys: Arc<VaultKeys>) {
     }
 }
 
+/// Whether the node's keys fit its data. After a rotation the ring decides, and else the note and the stored secrets
+/// do.
 fn fits(plane: &ControlPlane, note: &str) -> bool {
     let ring = plane.vault().ring();
     let has = |key| ring.get(key).is_some();

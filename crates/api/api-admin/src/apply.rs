@@ -1,4 +1,8 @@
 //! Declarative changes: many objects in one revision.
+//!
+//! A *draft* lists objects, such as trunks and rules, in the state that they should have. `Apply` plans it against this
+//! node's catalog, to find the events and all problems. A dry run then only runs the policy tests; otherwise the draft
+//! is submitted to the log. The response lists the changes field by field.
 
 use std::collections::HashSet;
 use std::sync::Arc;

@@ -1,4 +1,5 @@
-//! Shows an audit entry in the form of a change, so that every reader of the history also shows it.
+//! Shows an audit entry, the record of a download or an erasure, in the form of a change, so that every reader of the
+//! history also shows it.
 
 use serde_json::Value;
 use tandem_api_base::time::rfc3339_millis;

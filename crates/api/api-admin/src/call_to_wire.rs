@@ -43,7 +43,8 @@ pub fn call_to_wire(record: &CallRecord) -> wire::Call {
     wire::Call {
         call_id: record.id.to_string(),
         sip_call_id: record.sip_call_id.to_string(),
-        // The record knows neither its node nor the ring that it is in. `ListCalls` fills in both fields.
+        // The record says neither which node has it, nor whether it is kept among the calls that were refused at once.
+        // `ListCalls` fills in both fields.
         node_id: 0,
         refused_at_once: false,
         direction: match record.direction {

@@ -1,4 +1,5 @@
-//! Converts recorded envelopes to messages. Secrets stay sealed, as watchers may store the messages.
+//! Converts recorded envelopes, each with the events of one revision, to the messages of `Watch`. Secrets are left out,
+//! as watchers may store the messages.
 
 use tandem_api_base::messages::to_wire::{ShownSecrets, Writer, timestamp};
 use tandem_catalog::{Envelope, Event};

@@ -1,4 +1,7 @@
 //! Keeps hidden numbers from tokens that may only read.
+//!
+//! The number of a call's peer is *hidden* by `Privacy: id` (RFC 3325), or by `hide_phone_number`. A `Caller` here is
+//! the client of the API, not a party of the call.
 
 use prost::Message;
 use tandem_api_base::auth::{Caller, Grant};
@@ -89,6 +92,7 @@ impl HiddenNumber {
     }
 }
 
+/// Reduces a SIP message to its first line and its `CSeq`. The URI of a request is replaced.
 fn outline(message: &[u8]) -> String {
     let text = String::from_utf8_lossy(message);
     let mut lines = text.lines();

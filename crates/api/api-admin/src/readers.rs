@@ -1,4 +1,8 @@
 //! The readers of a stream: how many a node serves, and when their streams end.
+//!
+//! A *reader* is a client of `Watch` or `WatchCalls`. Each holds one of a limited number of *slots*. When none is free,
+//! readers that have stopped reading lose theirs. A stream also ends at shutdown, when its token expires, and when its
+//! API key is no longer valid.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
@@ -173,7 +177,6 @@ impl Reader {
         let stopping = self.readers.stopping.clone();
         tokio::select! {
             biased;
-            // A dropped sender stops the server as well.
             () = stopping.cancelled() => Ending::SHUTDOWN,
             () = reached(self.expires_at) => Ending::EXPIRED,
             fault = self.key.ended() => Ending::of_key(fault),

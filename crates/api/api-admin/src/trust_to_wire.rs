@@ -1,4 +1,5 @@
-//! Describes the changes of authorities and pinned keys, for the history and for watchers.
+//! Describes the changes of the cluster's certificate authorities (CAs) and of the recorded (*pinned*) public keys of
+//! nodes, for the history and for watchers.
 
 use serde_json::Value;
 use tandem_catalog::trust::{Authorities, Rotation, TrustEvent};

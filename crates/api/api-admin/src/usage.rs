@@ -1,4 +1,5 @@
-//! The usage of trunks, API keys and accounts.
+//! The usage of trunks, API keys and accounts: their calls and talk time today and their live calls, beside their
+//! quotas.
 
 use std::sync::Arc;
 

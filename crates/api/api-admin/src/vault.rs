@@ -1,4 +1,7 @@
 //! The vault key: its status, and its rotation.
+//!
+//! The *vault key* encrypts (*seals*) the secrets in the log, such as passwords and PINs. A *rotation* replaces the
+//! key, and then seals all secrets again in batches.
 
 use std::sync::Arc;
 

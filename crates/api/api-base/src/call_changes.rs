@@ -1,4 +1,7 @@
 //! Acknowledges a change of a call only when a failure of its gateway cannot undo it.
+//!
+//! For failover, other nodes keep *copies* of a live call, and continue it if its gateway fails. A change that has not
+//! reached the copies would then be lost. To *flush* a change is to wait until they have it.
 
 use std::sync::Arc;
 

@@ -1,5 +1,9 @@
-//! Refuses buckets in forbidden networks while the requester can still correct them. The recorder's HTTP client is the
-//! actual guard: it also stops host names that later resolve to an inner network.
+//! Refuses S3 buckets and WebSockets for recordings whose URLs lead into forbidden networks, while the requester can
+//! still correct them. The recorder's HTTP client is the actual guard: it also stops host names that later resolve to
+//! an inner network.
+//!
+//! Inner networks are forbidden unless `webhooks.allowed_networks` lists them, so that API clients cannot make a node
+//! reach hosts that they cannot reach themselves.
 
 use prost::Message as _;
 use tandem_catalog::{Catalog, Command, Object};

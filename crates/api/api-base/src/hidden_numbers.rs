@@ -1,4 +1,5 @@
-//! The mask of a hidden number, and call records that have it.
+//! Masks hidden phone numbers in call records. The number of a call's peer is *hidden* by `Privacy: id` (RFC 3325), or
+//! by `hide_phone_number`.
 
 use tandem_call_log::{CallRecord, Direction};
 use tandem_model::{PhoneNumber, Role};
@@ -10,7 +11,8 @@ const SHOWN_CHARS: usize = 4;
 /// Shorter numbers are not looked for in other texts, where they would match parts of times and ids.
 pub const MIN_SEARCHED_LEN: usize = 7;
 
-/// As many bytes as the number has, which comes without a leading `+`. A short number shows nothing.
+/// Replaces all but the last four characters by `*`, and all of a short number. Pass the number without its leading
+/// `+`. The result has as many bytes as the number.
 #[must_use]
 pub fn masked(number: &str) -> String {
     let hidden = number.len().saturating_sub(SHOWN_CHARS);

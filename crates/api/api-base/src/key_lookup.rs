@@ -1,4 +1,7 @@
 //! Lets a new API key work at once at a node that is behind the leader.
+//!
+//! When a request names an unknown key, the node asks the leader for its revision. It then waits until it has either
+//! the key or that revision; in the second case the key does not exist.
 
 use std::collections::HashSet;
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -31,9 +34,10 @@ pub struct KeyLookup {
     plane: ControlPlane,
     forwarder: Forwarder,
     known: LimitsByKey,
-    /// Locked while the leader is asked, so that all strangers together cause one request at a time.
+    /// Locked while the leader is asked, so that all requests with unknown keys together cause one request at a time.
     last_answer: Arc<tokio::sync::Mutex<Option<LeaderAnswer>>>,
-    /// Keys that other nodes have accepted, and that waiting has not brought.
+    /// Keys that other nodes have accepted, and that were still unknown here after a wait. They are probably in those
+    /// nodes' configurations, and are not waited for again.
     foreign: Arc<Mutex<HashSet<String>>>,
 }
 
@@ -60,7 +64,8 @@ impl KeyLookup {
         self.plane.cluster().is_some() && ApiKeyId::is_generated(name) && !self.knows(name)
     }
 
-    /// Waits until this node knows the key that a client names, or has all changes that were acknowledged before this call.
+    /// Waits until this node knows the key that a client names, or has all changes that were acknowledged before this
+    /// function began.
     ///
     /// # Errors
     /// `unavailable` after 3 s. The key may be valid, so the client should try another node.
@@ -104,7 +109,7 @@ impl KeyLookup {
         };
         let current = async {
             let revision = self.leader_revision(Instant::now()).await;
-            // The callers limit the time.
+            // `for_client` and `for_node` limit the time.
             while self.plane.wait_for(revision, CLIENT_TIMEOUT).await.is_err() {
                 sleep(RETRY_PAUSE).await;
             }

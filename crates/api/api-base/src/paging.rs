@@ -99,7 +99,8 @@ impl<K: Serialize + DeserializeOwned> Paging<K> {
         self.size
     }
 
-    /// Takes the page from items that are in order and begin behind [`Self::after`]. Reads one more item than it returns.
+    /// Takes the page from items that are in order and begin after the key [`Self::after`]. Reads one more item than it
+    /// returns.
     pub fn take<T: PageItem>(&self, items: impl Iterator<Item = (K, T)>) -> Page<T> {
         let mut page = Page {
             items: Vec::new(),

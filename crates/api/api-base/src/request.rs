@@ -68,7 +68,8 @@ pub fn query(uri: &Uri, name: &str) -> String {
     value.unwrap_or_default().to_owned()
 }
 
-/// Reads the body, or returns the response to one that is too long or incomplete.
+/// Reads the body, up to `most` bytes. The error is the answer for the client: `Ok` with a 413 if the body is too long,
+/// and `Err` if it cannot be read.
 pub async fn collected(body: &mut Body, most: usize) -> Result<Bytes, Result<Response, ApiError>> {
     match Limited::new(&mut *body, most).collect().await {
         Ok(body) => Ok(body.to_bytes()),

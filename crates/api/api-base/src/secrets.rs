@@ -7,7 +7,7 @@ use crate::context::Context;
 use crate::messages::from_wire::Reader;
 use crate::messages::to_wire::{ShownSecrets, Writer};
 
-/// Seals the secrets of requests, and opens those that a caller may see.
+/// Encrypts (*seals*) the secrets of requests, and decrypts (*opens*) those that a caller may see.
 #[derive(Clone)]
 pub struct Secrets {
     vault: Vault,

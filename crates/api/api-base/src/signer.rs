@@ -19,7 +19,8 @@ use crate::{ApiError, Code};
 /// The length of the modulus, in bits.
 const BITS: usize = 2_048;
 
-/// Generates the signing keys once, for the first webhook. If this outlasts the request, the next one finds the keys.
+/// Generates the signing keys once, for the first webhook. If the generation takes longer than the request may, the
+/// next request finds the keys ready.
 #[derive(Clone, Default)]
 pub struct SigningKeyGenerator(Arc<Mutex<Option<WebhookKey>>>);
 

@@ -2,8 +2,8 @@
 
 use std::time::{Duration, Instant};
 
-/// How long a call goes on after a participant has asked for its end. The last word is still on its way to the peer, and
-/// LiveKit's SDKs fail a request whose recipient leaves before the response has come.
+/// How long a call goes on after a participant has asked for its end. The participant's last audio is still on its way
+/// to the peer, and LiveKit's SDKs fail a request whose recipient leaves before the response has come.
 const DELAY: Duration = Duration::from_millis(200);
 
 /// The end of a call that a participant has requested.

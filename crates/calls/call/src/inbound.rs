@@ -1,4 +1,10 @@
 //! The state machine of an inbound call: ringing, the PIN, the answer and the end.
+//!
+//! A call enters its room first, and rings until `AnswerPolicy` lets it be answered. Three things change this order:
+//!
+//! - A call that needs a PIN is answered at once, and enters its room after the PIN.
+//! - A *routing callback* is an HTTP request that may refuse the call or ask for a PIN before the call enters.
+//! - A rule may name *callees*: phones that are called for the caller, and whose outcome decides on the answer.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
@@ -28,6 +34,7 @@ pub struct InboundCall {
     callees: Callees,
     /// Between [`Input::Routing`] and [`Input::Routed`].
     is_routing: bool,
+    /// Whether the caller has joined its room.
     has_entered: bool,
     requested_end: Option<RequestedEnd>,
 }
@@ -416,7 +423,7 @@ impl InboundCall {
 
     fn on_heard(&mut self) {
         self.end_wait();
-        // While phones ring, only their outcome answers the call. It then needs to know that the room has audio.
+        // While phones ring, only their outcome answers the call. `on_rung` then needs to know that the room has audio.
         if let Callees::Ringing { is_heard } = &mut self.callees {
             *is_heard = true;
         } else if matches!(self.state, State::Ringing { .. }) {

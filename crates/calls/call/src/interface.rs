@@ -1,6 +1,9 @@
 //! Inputs and outputs of the call state machines.
 //!
-//! A wait policy sets the sounds, the timeout and the fallback of a caller that waits for an agent or a person.
+//! The *peer* is the SIP party at the other end of the call. A *wait policy* sets the sounds, the timeout and the
+//! fallback of a caller that waits for an agent or a person. A *script* is the TwiML and the media streams of a call,
+//! and a *bot* is the server of such a stream. *Branches* are outbound calls that ring together for one answer; their
+//! requester *settles* them by connecting the first that is answered and ending the others.
 
 use tandem_model::{CallStatus, ReasonCode};
 
@@ -43,8 +46,8 @@ pub enum Input {
     MediaTimedOut,
     /// The participant was removed from the room, or the gateway ends the call.
     HangupRequested(ReasonCode),
-    /// A participant wants the call to end after its last word. An inbound call that still rings gets this status, 400 to
-    /// 699.
+    /// A participant wants the call to end, after a short delay in which its last audio reaches the peer. An inbound
+    /// call that still rings gets this status, 400 to 699.
     EndRequested(u16),
     /// The callee is being alerted.
     Ringing,

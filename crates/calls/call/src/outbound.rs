@@ -1,5 +1,10 @@
-//! The state machine of an outbound call. A *branch* is one of several calls that ring for one answer: the *lead* is in
-//! the room while it rings, and a *standby* only enters when its requester *settles* it as the winner.
+//! The state machine of an outbound call.
+//!
+//! An ordinary call joins its room, sends the INVITE, sends any DTMF digits after the answer, and is then active.
+//!
+//! A *branch* is one of several calls that ring for one answer. The *requester* that has placed them *settles* each: it
+//! connects the first that is answered, and ends the others. The *lead* branch is in the room while it rings. A
+//! *standby* branch enters the room only when it is connected.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
@@ -374,7 +379,8 @@ impl OutboundCall {
 
     /// Ends the call: with CANCEL before the answer, with BYE after it.
     fn end(&mut self, reason: ReasonCode) {
-        // The branch that wins takes the identity of the lead.
+        // The branch that wins enters the room with the identity of the lead, so the room removes the lead as a
+        // duplicate.
         let has_lost =
             reason == ReasonCode::DuplicateIdentity && self.role.is_some() && !self.is_answered();
         let reason = if has_lost {

@@ -1,4 +1,9 @@
 //! The retries and timeouts of the re-INVITE after a take-over.
+//!
+//! In a *take-over*, this process continues the call of a failed one, its *former owner*, and moves the peer here by a
+//! re-INVITE. The call is *contested* if the former owner is only silent, and so may still carry it. A contested
+//! re-INVITE that gets no response is *recalled*: its retransmissions stop. A *probe* is an OPTIONS in the dialog,
+//! which shows whether the peer can be reached without moving it.
 
 use std::time::{Duration, Instant};
 
@@ -7,8 +12,8 @@ const TIMEOUT: Duration = Duration::from_secs(8);
 /// How long a re-INVITE without any response is repeated while the former owner may still carry the call: four
 /// transmissions over UDP. A later one could take the call from a region that was only cut off for a while.
 const CONTESTED_RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);
-/// How long its final response may take after a provisional one. Longer than timer B of a proxy (RFC 3261 §17.1.1.2),
-/// because the peer must not move after this process has given the call back.
+/// How long the final response to a contested re-INVITE may take after a provisional one. Longer than timer B of a
+/// proxy (RFC 3261 §17.1.1.2), because the peer must not move after this process has given the call back.
 const CONTESTED_TIMEOUT: Duration = Duration::from_secs(33);
 /// How long a phone may take to connect again. Browsers and softphones try within seconds, and a person whose call is
 /// silent for longer has hung up.
@@ -27,6 +32,7 @@ pub struct Resumption {
     probes_at: Option<Instant>,
     /// When the pending re-INVITE of a contested call is recalled.
     recalls_at: Option<Instant>,
+    /// Whether a re-INVITE waits for its final response.
     is_pending: bool,
     /// No re-INVITE begins later.
     last_attempt_at: Instant,

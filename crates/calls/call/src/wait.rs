@@ -1,4 +1,7 @@
 //! Tracks how long a caller has been without an attendant: an agent or a person that publishes audio in its room.
+//!
+//! The wait policy of the call gives the sounds, the timeout and the *fallback*: another agent, a phone or a room to
+//! try after the timeout. Without a fallback, the timeout ends the call.
 
 use std::time::{Duration, Instant};
 
@@ -13,7 +16,7 @@ pub(crate) struct Wait {
     pub(crate) has_sound: bool,
     has_music: bool,
     has_fallback: bool,
-    /// `None` once it has passed: a call has one fallback.
+    /// `None` if the policy has no timeout, or if it has passed: a call falls back only once.
     timeout: Option<Duration>,
     /// A second party rings, which has a timeout of its own.
     is_suspended: bool,
@@ -63,7 +66,7 @@ impl Wait {
         )
     }
 
-    /// Stops the timeout, or lets it begin anew.
+    /// With `true`, stops the timeout. With `false`, starts it again from the beginning.
     pub(crate) fn suspend(&mut self, is_suspended: bool, now: Instant) {
         self.is_suspended = is_suspended;
         self.restart(now);

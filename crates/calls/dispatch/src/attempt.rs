@@ -1,3 +1,6 @@
+//! The input and the output of the matcher. An *attempt* is an inbound call that asks to be admitted. One call may be
+//! decided several times: at its first INVITE, after a digest challenge, and after the caller has dialled a PIN.
+
 use std::net::IpAddr;
 use std::sync::Arc;
 

@@ -1,3 +1,6 @@
+//! A *bucket* has the rules of a large `RuleSet` that name the same caller and called number, and so can only be told
+//! apart by their PINs. A *candidate* is one rule for one such pair of numbers.
+
 use std::sync::Arc;
 
 use imbl::{OrdMap, OrdSet};
@@ -6,7 +9,7 @@ use tandem_model::PinTag;
 use crate::PinInput;
 use crate::candidate::{Candidate, Ranked};
 
-/// The rules for one pair of numbers. Their PINs differ: the catalog refuses a rule with a PIN that is taken.
+/// The rules for one pair of numbers. Their PINs differ, because the catalog refuses a second rule with the same PIN.
 #[derive(Clone)]
 pub(crate) struct Bucket {
     /// The best candidate, stored inline: most calls need no PIN, and most buckets hold one rule.

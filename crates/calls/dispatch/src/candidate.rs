@@ -1,3 +1,9 @@
+//! Dispatch rules in the form in which the matcher compares them with a call.
+//!
+//! A rule lists callers and called numbers, and an empty list stands for any number. The index has one *candidate* for
+//! each pair of a caller and a called number of the rule. The *shape* of a pair says which of its two numbers are
+//! wildcards. A *digest* is a hash of a pair, and the *tag* of a PIN is a keyed hash of the PIN.
+
 use std::cmp::{Ordering, Reverse};
 use std::num::NonZeroU64;
 use std::sync::Arc;
@@ -137,6 +143,8 @@ fn half(tag: PinTag) -> NonZeroU64 {
     NonZeroU64::new(u64::from_le_bytes([a, b, c, d, e, f, g, h])).unwrap_or(NonZeroU64::MIN)
 }
 
+/// The last criteria of the order, where the smallest value wins: higher priority, then kind, room name or prefix, and
+/// id.
 fn rank(rule: &DispatchRule) -> (Reverse<u16>, u8, &str, &str) {
     let (kind, room) = match &rule.spec.kind {
         RuleKind::Direct { room_name } => (0, room_name.as_str()),

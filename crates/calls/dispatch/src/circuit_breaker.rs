@@ -1,4 +1,6 @@
-//! Keeps the calls of route sets away from a trunk that keeps failing, and finds out when it works again.
+//! Keeps the calls of route sets away from a trunk that keeps failing, and finds out when it works again. A *route set*
+//! is a list of outbound trunks that a call tries in turn. While a trunk is failing, a single *trial call* is let
+//! through after each pause.
 //!
 //! Only a call proves that a trunk works. A trial call costs one round trip at a trunk that refuses at once, so trials
 //! are frequent there. At a trunk that lets callers wait, OPTIONS requests decide when a trial is worth it.
@@ -34,6 +36,7 @@ pub struct CircuitBreaker {
 
 #[derive(Clone, Copy, Debug)]
 struct Outage {
+    /// Whether the trunk lets callers wait before it fails. Otherwise it refuses at once.
     is_silent: bool,
     /// The beginning of the outage, or its last trial call.
     since: Instant,

@@ -1,3 +1,6 @@
+//! Lists the *candidates* of a decision for `tandem explain`: the trunks and rules that the matcher has found under the
+//! numbers of a call, each with the reason why it was chosen or not.
+
 use std::fmt;
 
 use tandem_model::{DispatchRuleId, TrunkId};

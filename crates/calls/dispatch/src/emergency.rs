@@ -8,8 +8,8 @@ use crate::route_sets::first_trunk;
 /// A longer text is no emergency number, even with a calling code. Most calls thus need no look-up.
 const MAX_DIALLED_DIGITS: usize = 9;
 
-/// The emergency number that a phone of the account means by `dialled`, as its carrier expects it. `None` for other numbers,
-/// and for an account without an outbound trunk.
+/// The emergency number that a phone of the account has dialled, written as the carrier expects it. `None` if `dialled`
+/// is another number, or if the account has no outbound trunk.
 #[must_use]
 pub fn number<'a>(catalog: &Catalog, account: &'a Account, dialled: &str) -> Option<&'a str> {
     let options = account.spec.options();
@@ -23,7 +23,7 @@ pub fn number<'a>(catalog: &Catalog, account: &'a Account, dialled: &str) -> Opt
         .find(dialled, &homes(catalog, account), is_extension)
 }
 
-/// The number that a phone of the account reaches by a service URN.
+/// The emergency number to call when a phone of the account dials a service URN such as `urn:service:sos`.
 #[must_use]
 pub fn general_number<'a>(catalog: &Catalog, account: &'a Account) -> &'a str {
     let numbers = &account.spec.options().emergency_numbers;
@@ -36,7 +36,8 @@ fn has_rule(catalog: &Catalog, dialled: &str) -> bool {
     !dialled.starts_with('+') && catalog.rules_of_number(&number).next().is_some()
 }
 
-/// The countries of the account's own number and of its trunk, in this order.
+/// The account's *home* countries, whose emergency numbers apply: that of its own number, then that of its outbound
+/// trunk.
 ///
 /// Of a route set only the first trunk counts. The others may serve calls abroad, where ordinary extensions such as 101 are
 /// emergency numbers.

@@ -1,3 +1,6 @@
+//! Makes the *entry* of a call that a dispatch rule has taken: the room that the caller enters, and the identity, name,
+//! metadata and attributes of its participant there.
+
 use tandem_model::{
     Account, Attributes, CallId, DispatchRule, IdSuffix, InboundTrunk, InvalidRoomName,
     MediaConfig, RECORDING_ATTRIBUTE, RoomName, RuleKind, is_private_attribute,
@@ -77,7 +80,8 @@ pub fn entry(
         attempt.caller
     };
     let room = room_name(rule, attempt, suffix)?;
-    // Callers with the same identity replace each other.
+    // A participant replaces an earlier one with the same identity. Anonymous callers would all have the same, so they
+    // get the id of their call.
     let identity = if is_anonymous(attempt.caller) {
         call_id.as_str()
     } else if is_hidden {
@@ -116,8 +120,8 @@ pub fn entry(
     })
 }
 
-/// The room of a call that a rule took. The name ends in the suffix if [`has_unique_room`], and if strangers without a
-/// number would otherwise meet in an individual room.
+/// The room of a call that a rule took. The name ends in the random `suffix` if [`has_unique_room`] says so. It also
+/// does for an anonymous caller of an individual rule, or all anonymous callers would meet in one room.
 ///
 /// # Errors
 /// [`InvalidRoomName`] if prefix and number make no valid room name.

@@ -1,4 +1,8 @@
 //! The forms in which the carriers of inbound trunks write numbers.
+//!
+//! A *format* is an international prefix and a country, by which a national or prefixed number is turned into E.164.
+//! The numbers of a call must be read before its trunk is known. So the matcher keeps all formats in use, and likewise
+//! all header fields that carry a called number, and tries each.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -7,7 +11,7 @@ use tandem_model::{CountryCode, InboundTrunk, ReceivedFormat, normalize};
 
 use crate::Attempt;
 
-/// The formats that trunks name, by international prefix and country, each with the number of its trunks.
+/// The formats in use, by international prefix and country, each with a count of the trunks that have it.
 #[derive(Clone, Default)]
 pub(crate) struct Formats(BTreeMap<(Box<str>, Option<CountryCode>), u32>);
 
@@ -34,7 +38,7 @@ pub(crate) fn format_of(trunk: &InboundTrunk) -> ReceivedFormat<'_> {
     ReceivedFormat::of(trunk.spec.options.as_deref())
 }
 
-/// The header fields in which trunks find the called number, each with the number of its trunks.
+/// The header fields in which trunks find the called number, each with a count of the trunks that name it.
 #[derive(Clone, Default)]
 pub(crate) struct NumberHeaders(BTreeMap<Box<str>, u32>);
 

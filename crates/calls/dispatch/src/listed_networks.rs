@@ -1,3 +1,6 @@
+//! Tells whether any inbound trunk lists a source address. Addresses of both families are compared as 128-bit integers,
+//! which `number` makes.
+
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 

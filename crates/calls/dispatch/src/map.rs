@@ -1,3 +1,6 @@
+//! A hash map on top of `Trie`. It is *persistent*: a clone shares its memory with the original, and does not see later
+//! changes.
+
 use crate::key::Key;
 use crate::trie::{Keyed, Trie};
 

@@ -2,6 +2,12 @@
 //!
 //! Both are looked up by hashes of the caller and the called number, once for each *shape*: each combination of exact
 //! number and wildcard.
+//!
+//! The trunk index has one *entry* for each pair of numbers that a trunk serves. An entry also caches the trunk's rules
+//! if they are few, so a change of a rule rebuilds entries (see `trunk_entry.rs`). A trunk may also list a *block* of
+//! called numbers: a prefix or a range. A block is indexed by its *stems*, the leading digits that its numbers share.
+//!
+//! Start at `decide`. Calls from accounts take another path, in `matcher/dial_plan.rs`.
 
 mod dial_plan;
 mod reading;
@@ -38,10 +44,11 @@ pub struct Matcher {
     revision: Revision,
     hasher: Arc<Hasher>,
     trunks: Trie<Arc<TrunkFilter>>,
-    /// Trunks by called number and caller, or any. The catalog refuses a second trunk for the same pair of numbers.
+    /// The entries of trunks, by called number and caller. The catalog refuses a second trunk for the same pair of
+    /// numbers.
     trunk_index: TrunkIndex,
     trunk_shapes: Shapes,
-    /// The number of trunks that restrict callers by number, for each called number.
+    /// For each called number, how many of its trunks have `allowed_numbers`.
     restricted: Map<u32>,
     formats: Formats,
     number_headers: NumberHeaders,
@@ -109,8 +116,9 @@ impl Matcher {
         matcher
     }
 
-    /// Updates the index with the events of one envelope, and adopts its revision. [`Self::share_accounts`] must
-    /// follow. An event of the vault needs the catalog: pass the result of [`Catalog::inbound_changes_to`] in its place.
+    /// Updates the index with the events of one revision of the catalog, and adopts that revision.
+    /// [`Self::share_accounts`] must follow. Events of the vault are ignored here, because their effect can only be
+    /// read from the catalog: for those, pass the result of [`Catalog::inbound_changes_to`] instead.
     pub fn apply(&mut self, revision: Revision, events: &[Event]) {
         for event in events {
             match event {
@@ -239,14 +247,16 @@ impl Matcher {
         named.chain(others.map(move |shape| call.key(shape)))
     }
 
-    /// The numbers of a call, and then the same with each stem that has the called number.
+    /// The hashed numbers of a call, followed by one variant for each stem that could contain the called number. In a
+    /// variant, the stem replaces the called number.
     fn called_as(&self, call: Numbers, called: &str) -> impl Iterator<Item = Numbers> {
         let stems = self.stem_forms.keys_of(called);
         let in_stems = stems.map(move |stem| self.hasher.with_called(call, &stem));
         std::iter::once(call).chain(in_stems)
     }
 
-    /// Finds the first trunk of [`Self::trunk_keys`] that admits a call.
+    /// Finds the first trunk of [`Self::trunk_keys`] that admits a call. `Ok(None)` means that no trunk serves the
+    /// called number, and `Err` that its trunks refuse this source or caller.
     fn find_trunk<R: Recorder>(
         &self,
         call: Numbers,
@@ -362,6 +372,7 @@ impl Matcher {
     }
 }
 
+/// Turns the result of the search for a rule into a verdict. `has_trunk` only chooses the refusal if no rule was found.
 fn verdict(
     rule: Result<Option<Found<'_>>, Refusal>,
     has_trunk: bool,
@@ -387,6 +398,7 @@ impl Matcher {
         self.trunks.insert(trunk_filter);
     }
 
+    /// Removes a trunk from the index.
     fn take_trunk(&mut self, id: &TrunkId) {
         if let Some(old) = self.trunks.remove(self.hasher.id(id.as_str())) {
             self.index_trunk(&old, false);
@@ -475,6 +487,7 @@ impl Matcher {
         entry.is_some_and(|entry| entry.trunk_key() == trunk_filter.key)
     }
 
+    /// Inserts or rebuilds the trunk's entry for one pair of numbers, with the rules that it can cache.
     fn put_entry(&mut self, trunk_filter: &Arc<TrunkFilter>, numbers: Numbers) {
         let of_number = || self.rules.of_number(trunk_filter.key, numbers);
         let of_number = (numbers.names_called() && !trunk_filter.has_blocks)

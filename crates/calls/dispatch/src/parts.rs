@@ -1,4 +1,6 @@
-//! Says where each part of a call would be, once its gateway is known. Only *explain* uses this.
+//! Says where each *part* of a call would be, once its gateway is known: signalling, room, agent, recording, the two
+//! copies for failover, and records. The call's *residency* is the set of regions that none of these may leave. Only
+//! *explain* uses this.
 //!
 //! The answer names regions and not nodes, because the node of a room or a copy is chosen when the call begins.
 

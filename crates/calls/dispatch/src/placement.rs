@@ -2,6 +2,10 @@
 //!
 //! The catalog's country routes give the allowed regions and their order; heartbeats give the state of each gateway.
 //! The live path, the dry run and *explain* share one function, [`place`].
+//!
+//! `plan` lists the regions to try, and `choose` takes the least loaded gateway of the first region that has a free
+//! one. A *country route*, also called an *entry*, lists the regions from which calls to one country may leave. The
+//! default route is for countries without their own.
 
 use std::cmp::Reverse;
 use std::fmt;
@@ -449,7 +453,8 @@ fn weight(call: &str, node: u64) -> u64 {
 
 fn unplaced(country: Option<CountryCode>, steps: &[Step]) -> Unplaced {
     let outcomes = steps.iter().flat_map(|step| &step.gateways);
-    // The outcomes are ordered by how soon they pass: report the one that passes soonest.
+    // `Outcome` is ordered so that its greatest value is the obstacle that is likely to end soonest. That one is
+    // reported.
     let reason = match outcomes.map(|(_, outcome)| *outcome).max() {
         Some(Outcome::Full) => ReasonCode::GatewaysFull,
         Some(Outcome::Draining) => ReasonCode::GatewaysDraining,

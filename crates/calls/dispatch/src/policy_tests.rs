@@ -1,4 +1,5 @@
-//! Runs policy tests, and refuses changes that break the required ones.
+//! Runs policy tests, and refuses changes of the catalog that break the required ones. A *policy test* is a made-up
+//! inbound call, stored with the routing that it must get.
 
 use tandem_catalog::{Catalog, Event, Refusal};
 use tandem_model::{Expectation, PolicyTest, matches_pattern};

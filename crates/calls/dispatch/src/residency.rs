@@ -1,4 +1,4 @@
-//! Finds the regions that a call never leaves.
+//! Finds the *residency* of a call: the regions that its signalling, audio, room and records never leave.
 
 use tandem_catalog::Catalog;
 use tandem_model::{Account, CountryCode, Destination, DispatchRule, InboundTrunk, Residency};
@@ -43,7 +43,8 @@ pub fn of_decision(
     of_inbound(decision.trunk.as_deref(), rule)
 }
 
-/// A phone's call to an outside number has the same number and audio as the outbound call that continues it.
+/// The regions of a phone's call to an outside number. They are those of the outbound call that continues it, because
+/// both calls carry the same numbers and audio.
 fn of_dial_out(account: &Account, catalog: &Catalog) -> Residency {
     let id = account.spec.options().outbound_trunk.as_ref();
     let trunk = id.and_then(|id| route_sets::first_trunk(catalog, id));

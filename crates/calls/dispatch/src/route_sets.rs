@@ -2,6 +2,10 @@
 //!
 //! The state of the trunks is not known here. A gateway takes the first trunk of the order that can take the call, which
 //! keeps the ratio of the weights among the remaining trunks.
+//!
+//! A *route set* can be called in place of an outbound trunk. It has *routes*, each for one prefix of called numbers;
+//! the default route has the empty prefix. The *targets* of a route are trunks or further sets, each with a priority
+//! (lowest first) and a weight.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -104,7 +108,8 @@ pub fn all_trunks<'a>(catalog: &'a Catalog, set: &'a RouteSet) -> Vec<&'a Arc<Ou
     order.trunks
 }
 
-/// The spelling that prefixes are compared with. A short code such as 911 has none, because it is not a number in India.
+/// The spelling that prefixes are compared with. It is empty for a short code, which thus takes the default route: 911
+/// must not match +91, the prefix of India.
 #[must_use]
 pub fn matched_form(number: &PhoneNumber) -> String {
     if number.as_str().starts_with('+') || number.country().is_some() {
@@ -123,7 +128,8 @@ struct Order<'a, 'n> {
 }
 
 impl<'a> Order<'a, '_> {
-    /// `point` is a fraction of 2^64.
+    /// Appends the trunks of a set. `point` takes the place of a random number in the weighted draws, as a fraction of
+    /// 2^64.
     fn add_set(&mut self, set: &'a RouteSet, point: u64) {
         if self.sets.contains(&&set.id) {
             return;

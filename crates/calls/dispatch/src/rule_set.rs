@@ -1,3 +1,7 @@
+//! A set of dispatch rules that can be searched by the numbers of a call: a sorted list while it is small, and a hash
+//! map beyond that. Its items are *candidates*: a rule has one for each pair of a caller and a called number that it
+//! lists. The *shape* of a pair says which of the two numbers are wildcards.
+
 use std::sync::Arc;
 
 use tandem_model::DispatchRule;
@@ -17,7 +21,8 @@ pub(crate) const FEW: usize = 16;
 /// A contiguous list of rules, best first.
 pub(crate) type Few = Arc<[Candidate]>;
 
-/// The sets with the rules of a trunk for one call.
+/// The two sets in which a call's rule is sought: the trunk's rules that name the called number, and those that name
+/// none.
 pub(crate) type RuleSets<'m> = [Option<&'m RuleSet>; 2];
 
 /// The rules of one trunk, or the rules without trunks, for each pair of numbers that they name.

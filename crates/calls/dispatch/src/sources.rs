@@ -38,6 +38,7 @@ impl Sources {
     }
 }
 
+/// An address as a 128-bit integer.
 pub(crate) fn number(address: IpAddr) -> u128 {
     match address {
         IpAddr::V4(address) => address.to_ipv6_mapped().into(),

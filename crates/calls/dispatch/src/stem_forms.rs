@@ -1,9 +1,15 @@
+//! Finds the prefixes and ranges of trunks that contain a called number, by hashing.
+//!
+//! A *stem* stands for all numbers that begin with the same digits. A prefix such as `+1510555*` is one stem, and a
+//! range is made of several. The *form* of a stem is its count of leading digits, and the length of its numbers if that
+//! is fixed. Cutting a called number to a form gives the only stem of that form that can contain it.
+
 use std::collections::BTreeMap;
 
 use tandem_model::{InboundTrunk, NumberBlock, StemForm};
 
-/// The forms of the stems in all trunks' prefixes and ranges, each with the number of its stems. A called number is
-/// looked up once for each form, however many trunks there are.
+/// The forms of the stems in all trunks' prefixes and ranges, each with a count of its stems. A called number is looked
+/// up once for each form, however many trunks there are.
 #[derive(Clone, Default)]
 pub(crate) struct StemForms(BTreeMap<StemForm, u32>);
 
@@ -23,7 +29,7 @@ impl StemForms {
         }
     }
 
-    /// The keys of the stems that would have a normalised number, the narrowest first.
+    /// The index keys of the stems that would contain this normalised number, the narrowest first.
     pub(crate) fn keys_of(&self, called: &str) -> impl Iterator<Item = String> {
         self.0
             .keys()

@@ -1,3 +1,10 @@
+//! A hash trie, on which the matcher's index is built. A changed copy shares nearly all of its memory with the
+//! original.
+//!
+//! Keys are hashes already. The *path* of a key is 64 bits from it, of which each level of branches uses the next four
+//! to choose a child. A leaf has a short list of values, and for each a *tag*: one byte of its key, which rules out
+//! most values without reading them.
+
 use std::sync::Arc;
 
 use crate::key::Key;

@@ -24,6 +24,7 @@ pub(crate) struct TrunkFilter {
     pub(crate) trunk: Arc<InboundTrunk>,
     pub(crate) key: Key,
     sources: Sources,
+    /// Whether the trunk's entries may also cache its rules without called numbers; see `FEW_ENTRIES`.
     pub(crate) has_few_entries: bool,
     /// Whether the trunk has a prefix or a range. One entry then serves many called numbers, and caches no rules.
     pub(crate) has_blocks: bool,

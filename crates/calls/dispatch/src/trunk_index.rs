@@ -1,9 +1,12 @@
+//! Finds the inbound trunk for the hashed pair of a caller and a called number. Each *entry* also has room to cache
+//! rules of its trunk: a *narrow* entry for one rule, and a *wide* entry for `FEW`.
+
 use crate::key::Key;
 use crate::rule_set::FEW;
 use crate::trie::Trie;
 use crate::trunk_entry::{EntryBase, TrunkEntry, TrunkMatch};
 
-/// Rules of a narrow entry. Trunks with one rule for each number have mostly such entries.
+/// The most rules of a narrow entry. Trunks with one rule for each number have mostly such entries.
 const NARROW: usize = 1;
 
 /// The index entries of all trunks, in two sizes: small entries save memory, and with it cache misses.

@@ -1,4 +1,4 @@
-//! Sends the requests of the protocol to other nodes.
+//! Sends the requests of the failover protocol to other nodes.
 
 use std::time::Duration;
 
@@ -11,7 +11,8 @@ use tonic::{Response, Status};
 
 use crate::{from_wire, to_wire};
 
-/// The first request after a pause may find its connection closed. Only a survey is repeated, because it changes nothing.
+/// The first request after a pause may find its connection closed. Only a survey, the question what a node knows of
+/// some calls, is repeated, because it changes nothing.
 const SURVEY_ATTEMPTS: usize = 3;
 
 /// Sends a request, and waits for its reply.

@@ -1,4 +1,8 @@
 //! The gateway's interface to failover: it saves and ends copies here, and background tasks carry them on.
+//!
+//! A *copy* is the saved state of a call, from which another process can continue it. The *driver* sends copies to
+//! other gateways, and the *writer* puts them on disk. An *orphan* is a call that this process is taking over; it is
+//! *contested* while another process may still carry it.
 
 use std::collections::HashSet;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -121,7 +125,7 @@ impl CallCopies {
         self.is_node_removed.store(is_removed, Ordering::Relaxed);
     }
 
-    /// Whether the cluster has removed this node. No member answers it then, so no answer ends a [`Ownership::InDoubt`].
+    /// Whether the cluster has removed this node. No member answers it then, so a call stays [`Ownership::InDoubt`].
     #[must_use]
     pub fn is_node_removed(&self) -> bool {
         self.is_node_removed.load(Ordering::Relaxed)
@@ -153,7 +157,8 @@ impl CallCopies {
         is_written && protocol.has_passed(id, barrier, is_closed, Instant::now())
     }
 
-    /// Runs a write to the disk. The protocol counts a batch as written as soon as it has handed that out.
+    /// Runs a write to the disk. The protocol counts a batch as written as soon as it has handed the batch out, so
+    /// `has_passed` must know of a write that is under way.
     pub(crate) fn while_writing<T>(&self, write: impl FnOnce() -> T) -> T {
         self.is_writing.store(true, Ordering::Relaxed);
         let version = self.protocol().version();

@@ -1,4 +1,7 @@
-//! The task that gives the protocol the time and the members, and carries out its outputs.
+//! The task that gives the failover protocol the time and the members, and carries out its outputs.
+//!
+//! The *owner* of a call is the process that carries it. A *witness* is a node that this one would ask to probe an
+//! owner that has fallen silent. An *orphan* is a call of a failed owner that this node tries to continue.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

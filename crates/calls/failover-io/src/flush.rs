@@ -1,4 +1,5 @@
-//! Lets a request wait until a take-over cannot undo what it has done to a call.
+//! Lets an API request that has changed a call wait until the change is in the call's copies: on disk, and at the
+//! *standbys*, the gateways that would continue the call. Until then, a take-over would undo the change.
 
 use std::time::Duration;
 

@@ -14,7 +14,7 @@ use tandem_wire::internal as wire;
 
 /// Decrypts and decodes a batch.
 pub(crate) fn batch(sealed: Bytes, vault: &Vault) -> Result<Batch, Unopened> {
-    // Decoded from a slice, so that the facts of one long call do not keep the whole batch in memory.
+    // Decoded from a slice, so that the saved state of one long call do not keep the whole batch in memory.
     let octets = vault.open_calls(&Sealed(Vec::from(sealed).into()))?;
     let message = wire::CopyBatch::decode(octets.as_slice()).map_err(|_| Unopened)?;
     let copies = by_id(message.saved);

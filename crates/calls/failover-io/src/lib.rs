@@ -7,7 +7,7 @@
 //!    └── Resume ◄─ driver: calls to continue, to drop, and to report as lost
 //! ```
 //!
-//! Only the gateway reads the facts in a copy.
+//! Only the gateway reads the *facts* in a copy: the state from which the call is continued.
 
 mod client;
 mod copies;

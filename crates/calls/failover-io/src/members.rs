@@ -1,4 +1,5 @@
-//! Describes the cluster to the protocol.
+//! Builds the failover protocol's view of the other members, from the membership, their heartbeats and the failure
+//! detector.
 
 use std::time::Duration;
 

@@ -1,4 +1,7 @@
 //! This node's part in failover, and its answers to other nodes.
+//!
+//! A *survey* asks a node what it knows of a process and its calls, and may ask it to probe other nodes first. An
+//! *orphan* is a call that this process is taking over from its *owner*, the process that has carried it.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -79,8 +82,8 @@ impl Replication {
         self.copies.protocol().is_withdrawn(call)
     }
 
-    /// Asks all gateways once for calls of this node's last process that its journal lacks, and adds the claimed ones
-    /// to [`CallCopies::is_continued`]. Takes at most 2 s.
+    /// Asks all gateways once for calls of this node's last process that its journal lacks, and adds those that another
+    /// gateway takes care of to [`CallCopies::is_continued`]. Takes at most 2 s.
     pub async fn find_continued(&self, calls: BTreeSet<CallId>) {
         let unknown = calls
             .into_iter()

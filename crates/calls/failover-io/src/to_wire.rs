@@ -1,3 +1,5 @@
+//! Converts the requests and replies of failover to protobuf.
+
 use std::time::Duration;
 
 use bytes::Bytes;

@@ -1,4 +1,4 @@
-//! The thread that keeps the journal up to date.
+//! The thread that writes the copies of this node's calls to their journal on disk.
 
 use std::sync::Arc;
 use std::thread::{park, park_timeout, sleep};
@@ -11,7 +11,8 @@ use tokio::task::spawn_blocking;
 use crate::journal::CallFile;
 use crate::{CallCopies, Replication};
 
-/// The least time between two batches for a place. Short, because a crash in this time loses the end of a call.
+/// The least time between two batches for the disk or for a standby. Short, because a crash in this time loses the end
+/// of a call.
 pub(crate) const BATCH_PAUSE: Duration = Duration::from_millis(5);
 /// The most time between two writes while calls last, and the pause after a failure.
 const REFRESH_INTERVAL: Duration = Duration::from_secs(1);

@@ -1,4 +1,7 @@
 //! The copy of a call, and the batches in which changes of copies are stored and sent.
+//!
+//! The *owner* of a call, the process that carries it, sends batches to two kinds of *places*: its own disk, and its
+//! *standbys*, the gateways that continue the call if the owner fails. Each take-over of a call increases its *epoch*.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
@@ -11,7 +14,7 @@ use crate::{NodeId, Notice, Process};
 
 /// The most nodes that a copy names as its parties: those of about three take-overs.
 const MAX_PARTIES: usize = 8;
-/// The most ends of a node's last process that are remembered: more than it has in its last second.
+/// The most ended calls of a node's last process that are remembered: more than it can end in its last second.
 const MAX_LAST_ENDS: usize = 8_192;
 
 /// Copies by the id of their call.
@@ -20,11 +23,13 @@ pub type CopyMap = BTreeMap<CallId, CallCopy>;
 /// The state of a call, which only the gateway reads. Not `Debug`, because the facts contain keys.
 #[derive(Clone, PartialEq, Eq, Default)]
 pub struct Saved {
-    /// All that is needed to continue the call. Empty at a node outside the residency.
+    /// The call's *facts*: all that is needed to continue it, as the gateway has encoded it. Empty at a node outside
+    /// the residency.
     pub facts: Bytes,
     /// The regions that may have the facts.
     pub residency: Residency,
-    /// Enough to report the end of a restricted call, without personal data. Empty for other calls.
+    /// For a call that is restricted to some regions: enough to report its end, without personal data. Empty for other
+    /// calls.
     pub outline: Bytes,
 }
 
@@ -50,7 +55,8 @@ impl CallCopy {
         !self.saved.facts.is_empty()
     }
 
-    /// Whether a process has carried the call after this epoch. An attempt is copied too, but may still be given back.
+    /// Whether a process has carried the call after this epoch. A take-over that still waits for the peer is copied
+    /// too, but does not count, because the call may be given back.
     pub(crate) fn supersedes(&self, epoch: u32) -> bool {
         self.saved_epoch > epoch
     }

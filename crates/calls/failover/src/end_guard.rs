@@ -2,6 +2,9 @@
 //!
 //! A call whose peer has followed another node looks like one with any other fault: its audio stops, its room removes it, its
 //! bot is out of reach. A BYE could end it at that node too, and its end would be reported twice.
+//!
+//! So while the call's ownership is uncertain, its end is held back. It is carried out once no other node can have the
+//! call, or the peer shows by a request, a response or continued audio that it still talks to this process.
 
 use std::time::{Duration, Instant};
 

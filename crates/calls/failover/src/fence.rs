@@ -2,6 +2,11 @@
 //!
 //! A new owner tells the former one. But after a pause, the timers of calls fire before that message is read, and during
 //! a partition it does not arrive. So the owner asks each standby that has missed its signs of life.
+//!
+//! A *standby* is a gateway that has copies of the calls, and takes them over if this process falls silent. The *lease*
+//! is the time until which no standby can have done so; after it, calls hold back their outputs until it is renewed. A
+//! *question* asks one node which calls it has taken over. *Rounds* number the reasons to ask, so that an old answer
+//! does not settle a new doubt.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -152,11 +157,12 @@ impl Fence {
         self.replaced.insert(node);
     }
 
-    /// Whether this process has not run for longer than a lease lasts. Each call of `advance` must follow one of this.
+    /// Whether this process has not run for longer than a lease lasts. Notes `now` as the time of the last run, so each
+    /// `Protocol::advance` must call it once.
     pub(crate) fn notice_pause(&mut self, lease: Duration, config: &Config, now: Instant) -> bool {
         let pause = now - self.advanced_at.replace(now).unwrap_or(now);
         self.insists_until.take_if(|until| now >= *until);
-        // A BYE that has waited in a socket meanwhile does not show that the end is still news.
+        // A BYE that has waited in a socket meanwhile does not show that the call's end is still unreported.
         if pause > config.max_outage {
             self.insists_until = Some(now + RETURN_TIMEOUT);
         }

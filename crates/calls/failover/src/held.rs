@@ -1,4 +1,9 @@
 //! The copies that this process holds of the calls of other processes.
+//!
+//! A `Replica` has the copies from one *owner*, the process that carries those calls. The owner's *line* lists its
+//! standbys in the order in which they take over. A *term* begins each time that the owner starts to send this node all
+//! its calls; it is unrelated to Raft. A *finding* is the result of a probe round, in which this node asks other nodes,
+//! the *witnesses*, whether they reach a silent owner.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -234,7 +239,8 @@ impl Replica {
         self.earlier_outage + now.saturating_duration_since(self.heard_at)
     }
 
-    /// Whether a call that another node had at this version has ended or moved, if it is missing here.
+    /// Whether this replica has all changes up to `version`. If so, a call that another standby had at that version,
+    /// and that is missing here, has ended or moved.
     pub(crate) fn is_complete_at(&self, version: u64) -> bool {
         self.contents.complete_version >= Some(version)
     }
@@ -247,7 +253,8 @@ impl Replica {
         self.setbacks.get(id).map_or(0, |(_, attempts)| *attempts)
     }
 
-    /// Whether this node leaves a call to every standby that has not tried it yet.
+    /// Whether this node cannot continue a call: its copy lacks the call's state, or the peer has not answered it. It
+    /// then leaves the call to every standby that has not tried it yet.
     pub(crate) fn is_unable(&self, id: &CallId, copy: &CallCopy) -> bool {
         !copy.has_facts() || self.setback(id) == Some(Setback::Unanswered)
     }

@@ -1,4 +1,7 @@
 //! Keeps the calls of a node's last process on its disk until they are continued or ended, in case this process fails too.
+//!
+//! This process replaces the journal that the last one has left. So the *recovered* copies, which it has read from
+//! there, are added to its own batches for the disk.
 
 use std::collections::BTreeSet;
 

@@ -9,7 +9,8 @@ use crate::{NodeId, Process};
 
 /// The least time that a probe waits, so that a busy node is not taken for a silent one.
 pub(crate) const MIN_PROBE_TIMEOUT: Duration = Duration::from_millis(300);
-/// The most time that a probe waits, so that the requester knows how long a witness needs.
+/// The most time that a probe waits, so that the requester knows how long a witness needs: a node that it has asked to
+/// probe a silent one.
 pub(crate) const MAX_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 /// The least time after which TCP sends a lost packet again.
 const RETRANSMISSION: Duration = Duration::from_millis(200);

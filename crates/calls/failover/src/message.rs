@@ -1,4 +1,8 @@
 //! The requests between nodes, and their replies.
+//!
+//! The *owner* of a call sends batches of copies to its *standbys*, which form a *line* in the order in which they take
+//! over. A *survey* asks what a node knows of an owner and its calls. Its receiver acts as a *witness* if it is also
+//! asked to probe other nodes. Each take-over increases a call's *epoch*.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -39,7 +43,7 @@ pub enum Topic {
         /// Counts the probe rounds of this process.
         number: u64,
     },
-    /// News of take-overs.
+    /// The outcomes of take-overs.
     Notices,
 }
 
@@ -97,7 +101,8 @@ pub struct Asker {
     pub term: u64,
     /// The version of its last batch.
     pub version: u64,
-    /// The calls whose peers have not answered it, or of which it has only outlines. Other standbys come first for these.
+    /// The calls whose peers have not answered it, or whose state it may not have in its region. Other standbys come
+    /// first for these.
     pub unable: BTreeSet<CallId>,
 }
 

@@ -1,4 +1,7 @@
-//! What the protocol asks of its adapter.
+//! The actions that the failover protocol asks of `tandem-failover-io`, which does its I/O.
+//!
+//! The *owner* of a call is the process that carries it, and its *standbys* have copies of it. The *facts* in a copy
+//! are the state from which the call can be continued. Each take-over increases the call's *epoch*.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
@@ -50,7 +53,7 @@ pub struct Orphan {
 pub struct LostCall {
     /// The call's id.
     pub id: CallId,
-    /// Its last state; only the outline at a node outside its residency.
+    /// Its last state; at a node outside the call's regions only the *outline*, which is enough to report the end.
     pub saved: Saved,
     /// As [`Orphan::take_overs`].
     pub take_overs: u32,
@@ -74,7 +77,7 @@ impl LostCall {
     }
 }
 
-/// News for a call at this node.
+/// What a call at this node must know of a take-over.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Advice {
     /// Another process has the call after all. Send no further re-INVITE, and give the call back unless the peer

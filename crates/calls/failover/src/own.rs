@@ -1,4 +1,8 @@
 //! The calls of this process, and the changes that its disk and its standbys still lack.
+//!
+//! A *place* (`CopyTarget`) is the disk or a *standby*, a gateway that continues the calls if this process fails. Each
+//! place has a *backlog*: the ids of the calls that have changed since its last batch. A call's *facts* are its saved
+//! state, and its *residency* is the set of regions that may have them.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 

@@ -1,4 +1,11 @@
 //! A standby's questions about an overdue owner: to that owner, to its other standbys, and to a few witnesses.
+//!
+//! The *owner* is the process whose calls this standby has copies of. Its *line* lists its standbys in the order in
+//! which they take over; the others are this node's *rivals*. A *witness* is a node that is asked to try to reach the
+//! owner too, so that one broken link does not look like a failure.
+//!
+//! `ProbeRound::begin` makes the requests, `handle_reply` collects the answers, and `conclude` gives a `Finding` as
+//! soon as they suffice.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -229,8 +236,8 @@ impl ProbeRound {
         }))
     }
 
-    /// A call whose attempt has failed during this probe round counts too. The others have left it to this node, but take their
-    /// turn as soon as they learn of the failure.
+    /// A call whose attempt has failed during this probe round counts too. The others have left it to this node, but
+    /// try it themselves as soon as they learn of the failure.
     fn claimed(&self, replica: &Replica) -> BTreeSet<CallId> {
         let mut claimed = &unable_calls(replica) - &self.unable;
         for (_, report) in self.reports() {

@@ -1,4 +1,8 @@
 //! Answers the surveys of other nodes.
+//!
+//! A *survey* names an owner and its calls, each with the *epoch* (which grows with each take-over) that the requester
+//! knows. It comes from the owner, which asks whether its calls have moved, or from a standby that considers a
+//! take-over.
 
 use std::cmp::Reverse;
 
@@ -23,9 +27,13 @@ pub(crate) struct Knowledge<'a> {
 
 /// The answer about one call.
 enum Answer {
+    /// This node knows no reason why the requester should not act on the call.
     Unknown,
+    /// This node has the call or a copy of it. A standby that asks must wait.
     Claimed,
+    /// The requester's call or copy is obsolete.
     Superseded,
+    /// Like `Superseded`, because the call's end has been reported.
     Lost,
 }
 

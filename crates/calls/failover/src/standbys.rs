@@ -1,4 +1,9 @@
 //! Keeps the standbys of this process up to date, and dismisses former ones.
+//!
+//! A *standby* is a gateway that gets copies of this process's calls in batches, and continues the calls if the batches
+//! stop. A `Feed` is the stream of batches to one standby during one *term*, which begins with all calls and ends when
+//! a batch fails, the standby is replaced, or no call is left. A former standby is *released*, told to drop its copies,
+//! once the present ones have all calls. A *version* counts the changes of the calls.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};

@@ -1,4 +1,7 @@
 //! Remembers how take-overs have ended, so that no obsolete copy brings a call back.
+//!
+//! A *tombstone* is the outcome of the last known take-over of a call, with its *epoch*, a number that grows with each
+//! take-over. A copy of an earlier epoch is obsolete.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -67,8 +70,8 @@ impl Tombstones {
         self.oldest_first.push_back(id.clone());
     }
 
-    /// Keeps the outcome of a take-over by this node on disk too, because the former owner asks this node, however often that
-    /// has restarted.
+    /// Keeps the outcome of a take-over by this node on disk too, because the former owner may ask for it after this
+    /// node has restarted.
     pub(crate) fn persist(&mut self, id: &CallId, tombstone: Tombstone) {
         if self.own.len() >= MAX_ON_DISK {
             self.own.pop_front();

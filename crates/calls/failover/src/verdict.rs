@@ -1,4 +1,9 @@
 //! Decides what a standby does with one call of a failed owner.
+//!
+//! The *owner* is the process that has carried the call. The `Replica` has this standby's copies of its calls, and the
+//! `Failure` is what other nodes, the *witnesses*, have found out about it. A call is *contested* while another process
+//! may still carry it, and is then never ended here. A *setback* is a failed re-INVITE of this standby. A copy without
+//! *facts* lacks the call's state, and serves only to report the end.
 
 use std::time::{Duration, Instant};
 
@@ -80,8 +85,8 @@ impl Case<'_> {
             || (self.may_go_on_elsewhere(id, copy) && !self.is_given_up(id))
     }
 
-    /// Whether the owner's node has restarted, and gets its turn if the first attempt fails. It may be the only node that
-    /// reaches the peer.
+    /// Whether the owner's node has restarted, and may try the call itself if the first attempt fails. It may be the
+    /// only node that reaches the peer.
     fn has_second_chance(&self, id: &CallId, copy: &CallCopy) -> bool {
         let is_first = copy.has_facts() && self.replica.setback(id).is_none();
         let is_back = self.failure.owner == OwnerState::Gone

@@ -1,4 +1,7 @@
-//! Decides when a standby inquires about an owner.
+//! Decides when a standby asks other nodes about an *owner*, a process whose calls it has copies of.
+//!
+//! An owner whose batches of copies are overdue becomes a *suspect*. The standby then runs *probe rounds*, with pauses
+//! between them, in which it asks the owner and a few *witnesses*, nodes that try to reach the owner too.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};

@@ -42,7 +42,7 @@ pub enum CallbackError {
     /// The response was not complete within this time.
     #[error("the server has not responded within {0:?}")]
     Late(Duration),
-    /// The server is forbidden or away, or its response is broken or too long.
+    /// The server's address is forbidden or unreachable, or its response is broken or too long.
     #[error("the server has failed: {0}")]
     Request(#[from] RequestError),
 }

@@ -85,7 +85,8 @@ impl GatewayConfig {
         {
             return (ip, ip);
         }
-        // A peer in another network may later replace this one.
+        // With advertised addresses the socket is bound to the wildcard, because a peer in another network may later
+        // replace this peer in the call.
         let bind = match local {
             _ if self.advertised_media.is_empty() => local,
             IpAddr::V4(_) => Ipv4Addr::UNSPECIFIED.into(),
@@ -117,7 +118,7 @@ impl GatewayConfig {
 /// Which redirections of outbound calls are followed. No URI is called twice.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct RedirectPolicy {
-    /// Maximum number per call, up to 5; 5.
+    /// The most redirections of one call, up to 5; 5 by default.
     pub most: u8,
     /// Allowed hosts besides the trunk's own. A leading dot allows all subdomains.
     pub hosts: Vec<String>,
@@ -178,7 +179,8 @@ impl RedirectPolicy {
     }
 }
 
-/// The treatment of peers that the operator has not named.
+/// The treatment of peers whose address the operator has not listed. A *stranger* is such a peer that has not yet
+/// proved its address either, by an ACK, a password or a response.
 #[derive(Clone, Debug)]
 pub struct EdgeConfig {
     /// Whether strangers learn the reason of a refusal; off by default.

@@ -1,4 +1,5 @@
-//! The parties of a call.
+//! The *facts* of a call: its caller and callee, and other values that are settled while it is set up and needed later.
+//! Most come from the INVITE of an inbound call, or from the request for an outbound one.
 
 use std::sync::Arc;
 
@@ -11,7 +12,7 @@ use tandem_sip_proto::Message;
 use crate::sip::headers;
 use crate::sip::remote_headers::RemoteHeaders;
 
-/// Information from the INVITE.
+/// The parties of a call, and the values that come with them.
 #[derive(Clone, Default)]
 pub(crate) struct Facts {
     pub(crate) caller: Box<str>,
@@ -26,7 +27,7 @@ pub(crate) struct Facts {
     pub(crate) account: Option<Arc<Account>>,
     /// The `gr` parameter of the URI that an account has dialled.
     pub(crate) instance: Option<Box<str>>,
-    /// The bridge of a call that ends together with another one.
+    /// The id that this call shares with the calls that end together with it (`sip.bridgeID`).
     pub(crate) bridge: Option<Box<str>>,
     /// Max-Forwards for calls that continue this inbound one.
     pub(crate) hops_left: Option<u8>,

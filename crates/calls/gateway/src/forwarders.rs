@@ -1,4 +1,7 @@
 //! Passes events of media legs and rooms to the SIP thread of their call.
+//!
+//! A *cookie* is the `u64` that a media thread returns with each event of a leg. It holds the call's *slot*, its key in
+//! the table of its SIP thread, and the index of that thread. The *mailbox* is the thread's queue of commands.
 
 use std::sync::{Arc, OnceLock};
 

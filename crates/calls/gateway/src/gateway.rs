@@ -133,7 +133,7 @@ impl Gateway {
         }
     }
 
-    /// Lends the parts that calls work with, for one event.
+    /// Borrows the parts of the gateway that a call needs while it handles one event.
     fn context<'a>(&'a mut self, endpoint: &'a mut Endpoint, now: Instant) -> CallContext<'a> {
         CallContext {
             endpoint,
@@ -422,7 +422,8 @@ impl TransactionUser for Gateway {
             }
             GatewayCommand::RoomMoved(slot, checkpoint) => {
                 cx.with_call(Slot::of(slot), |call, cx| {
-                    // The room's other callers wait for this one, which therefore does not wait for the fence.
+                    // A planned move is followed at once, because the room's other callers wait for this one. After any
+                    // other move, `fence` first makes sure that no other node has taken the call over.
                     if checkpoint.is_planned() {
                         events::follow_room(call, *checkpoint, cx);
                     } else {

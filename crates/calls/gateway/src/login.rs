@@ -1,4 +1,4 @@
-//! Selects the credentials for challenges to our requests.
+//! Selects the *login*, a user name and a password, with which we answer a 401 or 407 to a request of ours.
 
 use std::net::IpAddr;
 use std::sync::Arc;

@@ -1,4 +1,5 @@
-//! The number that the SIP stack returns with each response or failure of a request of ours.
+//! The *owner* of a request of ours is the part of the gateway that has sent it. It is packed into a `u64`, which the
+//! SIP stack returns with each response or failure, so that the gateway knows where to deliver these.
 
 use crate::slot::Slot;
 

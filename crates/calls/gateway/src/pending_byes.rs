@@ -1,4 +1,11 @@
 //! BYEs that wait for their responses. Their calls are over already, or go on with another peer.
+//!
+//! Each BYE is found by its *owner*, the `u64` that the SIP stack returns with its response. Besides answering
+//! challenges, a BYE may be sent anew in two ways:
+//!
+//! - A BYE to a registered phone *follows* the phone: it is sent again when the phone registers over a new flow.
+//! - A BYE to a peer that has acknowledged the call is *repeated* with a higher CSeq after a timeout or a 500. A
+//!   *standby*, a gateway that has tried to take the call over, may have used the lower ones.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -26,7 +33,8 @@ const FOLLOW_TIMEOUT: Duration = Duration::from_secs(32);
 const FOLLOW_INTERVAL: Duration = Duration::from_millis(250);
 /// How often a BYE is sent anew after timer F. With three, it outlasts an outage of two minutes.
 const MAX_REPETITIONS: u8 = 3;
-/// More CSeq numbers than the standbys of a call use up in vain until `max_outage`.
+/// How far a repeated BYE raises its CSeq. It is more than the standbys of a call can use up in failed take-overs
+/// within `max_outage`.
 pub(crate) const MAX_SKIPPED_REQUESTS: u32 = 256 * SKIPPED_REQUESTS;
 
 /// The parts of a call that its BYE keeps.
@@ -39,7 +47,7 @@ pub(crate) struct PendingBye {
     follower: Option<Box<Follower>>,
     /// Present if the peer has acknowledged the call, and so has no forged address.
     repeater: Option<Box<Repeater>>,
-    /// The id of the copy from which other processes send the BYE if this one fails.
+    /// The id of the call's saved copy. If this process fails, another one sends the BYE from that copy.
     copy: Option<CallId>,
     /// Ends with the response.
     _span: Span,
@@ -109,7 +117,7 @@ impl PendingBye {
         }
     }
 
-    /// A shutdown waits only for the first attempt.
+    /// Whether the first attempt is still unanswered. A shutdown waits only for that.
     fn awaits_response(&self) -> bool {
         let has_failed = self.follower.as_ref().is_some_and(|one| one.has_failed);
         let is_repeated = self

@@ -1,4 +1,8 @@
 //! Leads the requests of a dialog to the newest binding of its phone, at this node or at another one.
+//!
+//! A *binding* is one registration of a phone, and a *flow* is the transport and the addresses over which the phone is
+//! reached. A phone that changes its network during a call registers again over a new flow, perhaps at another node. If
+//! that flow is a connection, the requests are relayed through that node.
 
 use std::sync::Arc;
 
@@ -57,8 +61,8 @@ impl PhoneRoute {
         self.phones.poll_lookup(&self.account) == Lookup::Waiting
     }
 
-    /// Moves the dialog to the phone's newest binding, if that is news. Returns whether its flow has changed. `is_lost`
-    /// says that the dialog's flow is known not to reach the phone.
+    /// Moves the dialog to the phone's newest binding, if it does not use that already. Returns whether the dialog's
+    /// flow has changed. `is_lost` says that the dialog's flow is known not to reach the phone.
     pub(crate) fn follow(&mut self, dialog: &mut Dialog, is_lost: bool) -> bool {
         // A proxy keeps the phone's flow itself.
         if !dialog.is_direct() {
@@ -103,7 +107,8 @@ impl PhoneRoute {
         true
     }
 
-    /// Handles a request that got no response. Returns whether the dialog has left a flow through another node.
+    /// Handles a request that got no response. If it was relayed through another node, the dialog returns to its
+    /// `direct` flow. Returns whether it has.
     pub(crate) fn fall_back(&mut self, dialog: &mut Dialog) -> bool {
         let is_relayed = dialog.flow().relay().is_some() && self.direct.relay().is_none();
         if is_relayed {

@@ -1,6 +1,7 @@
-//! Decides whether this gateway can keep a call within its regions.
+//! Decides whether this gateway can keep a call within its *residency*: the regions that its signalling, audio, room
+//! and records must never leave.
 //!
-//! Rooms, workers and copies check for themselves, with the residency that the call gives them.
+//! Rooms, agent workers and the copies for failover check for themselves, with the residency that the call gives them.
 
 use tandem_dispatch::parts::external_rooms_text;
 use tandem_dispatch::{Decision, residency};

@@ -107,8 +107,8 @@ impl Services {
         DialogTags::new(self.plane.vault())
     }
 
-    /// Whether a call must wait for the rate of its trunk or the choice of its route set, or leave from the gateway that
-    /// has registered the trunk. A SIP thread can do none of this, so the call rings as a branch.
+    /// Whether a call must wait for the rate of its trunk or the choice of its route set, or leave from the gateway
+    /// that has registered the trunk. A SIP thread can do none of this, so `ringer` must place the call.
     pub(crate) fn needs_placement(&self, request: &OutboundRequest) -> bool {
         let trunk = request.dial.trunk_id.as_ref();
         request.rate().is_some()

@@ -10,7 +10,8 @@ use crate::trunks::monitor::TrunkMonitor;
 /// The number of calls of the node, and its trunk monitor.
 pub(crate) struct Shared {
     calls: AtomicUsize,
-    /// The first thread sends its requests, and the others only read it.
+    /// Probes and registers outbound trunks. The first SIP thread sends these requests, and the other threads only read
+    /// the results.
     trunk_monitor: Mutex<TrunkMonitor>,
 }
 

@@ -1,4 +1,8 @@
 //! Turns a call to an account into calls to its registered phones.
+//!
+//! A *branch* is one of several outbound calls that ring for one answer. Phones share a branch if the same gateway has
+//! their flows and they can get the same SDP offer. The *lead* is the one branch that is in the room while it rings; a
+//! *standby* branch enters the room only when it is connected.
 
 use std::collections::{BTreeMap, HashSet};
 

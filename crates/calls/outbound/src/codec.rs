@@ -1,4 +1,4 @@
-//! Requests as octets, for the copies of calls.
+//! Requests as bytes, for the copies of calls.
 
 use bytes::Bytes;
 use prost::Message as _;

@@ -1,4 +1,8 @@
-//! The waits of a call before its INVITE: for the rate of its trunk, and for the gateway that registers its line.
+//! The waits of a call before its INVITE.
+//!
+//! A call over a trunk with a limit of calls per second waits for its *turn*, the permit to send one INVITE. A call
+//! over a *line*, a trunk that registers at its provider, must leave from the gateway that has registered it, and waits
+//! while the line moves to another gateway.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -56,7 +60,7 @@ impl Departures {
         };
         // A forbidden call neither waits for its refusal, nor takes a place in the queue.
         gateway.check(request).map_err(unplaced)?;
-        // A branch rings for a caller, who would not wait behind a dialler's calls.
+        // A call with a role rings for a waiting caller, who would not wait behind a dialler's calls.
         let is_urgent = request.role.is_some();
         let turn = self.pacer.turn(&rate, &request.call, is_urgent).await;
         if let Err(denied) = &turn
@@ -79,7 +83,8 @@ impl Departures {
     }
 
     /// The only gateway that may place a call; `None` for any. Waits while the line changes its gateway, or must do so
-    /// because of a `refusal` of this call. At last any gateway is tried, because many providers admit calls by password.
+    /// because that gateway has refused this call (`refusal` returns its state then). After the timeout any gateway may
+    /// be tried, because many providers admit calls by password.
     pub(crate) async fn gateway(
         &self,
         request: &OutboundRequest,

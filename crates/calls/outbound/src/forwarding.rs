@@ -1,4 +1,7 @@
 //! The call that follows when a phone forwards its call with a 3xx (RFC 3261 §8.1.3.4).
+//!
+//! A *branch* is one of the calls that ring for one caller. A forwarded branch is replaced by a call to another
+//! account, or to a number over the trunk of the account that forwards.
 
 use std::collections::{HashMap, HashSet};
 
@@ -20,7 +23,7 @@ pub(crate) struct Forwardings {
     placed: HashMap<CallId, OutboundRequest>,
     /// No account rings twice because of a forwarding, so a loop ends.
     rung: HashSet<AccountId>,
-    /// The accounts that a forwarding has reached. They do not ring again in their own turn.
+    /// The accounts that a forwarding has reached. They do not ring again in a later step of the ringing.
     reached: HashSet<AccountId>,
     /// Several phones of an account may forward the same call.
     forwarders: HashSet<AccountId>,
@@ -127,7 +130,8 @@ fn without_account(mut request: OutboundRequest, account: &Account) -> OutboundR
     request.dial.trunk.media.take_if(|used| *used == media);
     request.dial.own = OwnAddresses::default();
     request.dial.phones = None;
-    // A lead stays in the room until it is settled, and stands for this call too.
+    // The lead, the branch that represents all others in the room, stays there until the ringing ends. So this call
+    // must not be another lead.
     request.role = None;
     request
 }
@@ -144,7 +148,7 @@ fn to_number(
     let number = PhoneNumber::new(target);
     let trunk = router.resolve(catalog, options.outbound_trunk.as_ref()?, &number)?;
     let owner = &mut request.owner;
-    // An owner has room for one inherited list, and none may be lost.
+    // `CallOwner` can inherit only one list of allowed destinations, and dropping one would lift a restriction.
     if number.check().is_err() || target.is_empty() || !owner.inherited.is_empty() {
         return None;
     }

@@ -1,3 +1,5 @@
+//! Reads the requests for outbound calls and their outcomes from protobuf.
+
 use std::time::Duration;
 
 use tandem_consensus::decode_trunk;

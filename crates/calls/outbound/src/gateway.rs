@@ -31,7 +31,8 @@ pub trait Originate: Send + Sync + 'static {
     /// if the future is dropped.
     fn originate(&self, request: OutboundRequest) -> BoxFuture<'static, Result<Begun, NotTaken>>;
 
-    /// Checks the trunk and the destination of a call that is about to wait for its turn. By default all pass.
+    /// Checks the trunk and the destination of a call that is about to wait in the queue of its trunk. By default all
+    /// pass.
     ///
     /// # Errors
     /// [`Denied`]; the refusal is recorded.
@@ -59,13 +60,14 @@ pub trait Originate: Send + Sync + 'static {
     /// [`GatewayBusy`]; the call then continues.
     fn hang_up(&self, call: &CallId) -> Result<(), GatewayBusy>;
 
-    /// Saves a call at once if it has a change, after all earlier orders. By default, calls have no copies.
+    /// Updates the failover copy of a call at once if the call has `change`, after all earlier commands to the gateway.
+    /// By default, calls have no copies.
     fn save(&self, _call: &CallId, _change: CallChange) -> BoxFuture<'static, SaveOutcome> {
         std::future::ready(SaveOutcome::Needless).boxed()
     }
 
-    /// Connects or ends a call that has a role. Resolves with a connected call once it is in its room. By default, no
-    /// call is connected.
+    /// Connects or ends a *branch*: one of several calls that ring for one answer. Resolves with a connected call once
+    /// it is in its room. By default, no call is connected.
     fn settle(
         &self,
         _call: &CallId,

@@ -1,3 +1,5 @@
+//! Counts how outbound calls were placed: in the first region of their route, in a later one, or not at all.
+
 use tandem_dispatch::placement::{Placed, PlacementReason};
 
 /// Receives counts for the node's metrics.

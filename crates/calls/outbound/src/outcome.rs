@@ -1,3 +1,5 @@
+//! The outcomes of placing an outbound call.
+
 use futures::future::BoxFuture;
 use tandem_consensus::NodeId;
 use tandem_dispatch::placement::Unplaced;
@@ -14,7 +16,8 @@ pub enum PlaceError {
     /// The call was placed, and ended before the answer.
     #[error(transparent)]
     Failed(#[from] CallFailed),
-    /// The connection to the gateway was lost after `go`. The callee's phone may ring, so no other gateway is tried.
+    /// The connection to the gateway was lost after this node had told it to send the INVITE. The callee's phone may
+    /// ring, so no other gateway is tried.
     #[error(
         "the connection to node {node} was lost while it placed the call, and the callee's phone may ring: check before \
          trying again, or try again with the same idempotency key"

@@ -1,6 +1,9 @@
 //! Chooses a gateway for an outbound call, and tries the next one if that gateway is unreachable, full or draining.
 //!
 //! A remote gateway sends its INVITE only after this node confirms with the message `go`; see `hand_over.rs`.
+//!
+//! A call may have to wait first: for its *turn*, if its trunk limits the calls per second, and for its *line*, if the
+//! trunk is registered at its provider by one gateway, from which the call must then leave.
 
 use std::collections::BTreeMap;
 use std::future::pending;
@@ -34,7 +37,7 @@ use crate::{
 };
 use crate::{TrunkChooser, TrunkHealth};
 
-/// The number of gateways that a call is offered to, one after the other, unless they refuse within ten seconds.
+/// A call is given up when this many gateways have not taken it, and at least ten seconds have passed.
 pub const MAX_TRIES: usize = 4;
 /// For this time further gateways are tried, each once. The failure detector may need most of it to find that a whole
 /// region is gone, whose gateways must not use up the tries.
@@ -251,7 +254,8 @@ impl Outbound {
         loop {
             let refusal = |node| tried.get(&node).copied();
             let line = self.departures.gateway(request, refusal, began).await;
-            // All attempts leave from one gateway, so that of a later line is preferred.
+            // All attempts leave from one gateway, so the gateway that has registered a later trunk of the route set is
+            // preferred.
             let reserve = self.departures.gateway_of_reserve(request);
             let mut placed = self.decide_placement(&wanted, &tried, line.or(reserve));
             if line.is_none() && reserve.is_some() && placed.outcome.is_err() {
@@ -340,7 +344,8 @@ impl Outbound {
         Ok(Ok(RingingCall { node, call, answer }))
     }
 
-    /// Settles a call at its gateway. Returns the call if it is now answered and in its room.
+    /// Connects or ends, at its gateway, one of several calls that ring for one answer. Returns the call if it is now
+    /// answered and in its room.
     pub(crate) async fn settle(
         &self,
         node: NodeId,

@@ -274,7 +274,8 @@ impl OutboundRequest {
     pub(crate) fn over_trunk(&self, trunk: &OutboundTrunk) -> Self {
         let mut request = self.clone();
         let dial = &mut request.dial;
-        // The copy of the current trunk stays, because it shows that the call has had its turn.
+        // The copy of the current trunk stays, because its lifted rate shows that the call has already waited in the
+        // trunk's queue.
         if let Some(route) = &mut dial.route
             && dial.trunk_id.as_ref() != Some(&trunk.id)
         {

@@ -2,6 +2,9 @@
 //!
 //! Each *branch* is an outbound call. Only this module connects a branch to the room, so two phones that answer at the
 //! same moment cannot both win.
+//!
+//! The callees ring in *steps*, one after the other. To *settle* a branch is to connect or end it. The *lead*, if there
+//! is one, is the branch that is in the room while it rings, and represents all branches there.
 
 use futures::future::{BoxFuture, join_all};
 use futures::stream::FuturesUnordered;
@@ -51,7 +54,7 @@ pub(crate) struct Ring<'a> {
     /// Resolves with the reason if the ringing must stop.
     stop: BoxFuture<'static, ReasonCode>,
     is_stopped: bool,
-    /// Changes when a step is over. Its branches that still wait for their turn are then not placed.
+    /// Changes when a step is over. Its branches that still wait in the queue of their trunk are then not placed.
     step_over: watch::Sender<()>,
     /// Receives the lead once it is in the room.
     lead: Option<oneshot::Sender<Branch>>,
@@ -239,7 +242,8 @@ fn stops_all(reason: ReasonCode) -> bool {
     )
 }
 
-/// A phone that rang tells the caller more than one that refused, and that more than one that was not reached.
+/// A phone that rang tells the caller more than one that refused, and a refusal tells more than a phone that was not
+/// reached.
 fn rank(error: &PlaceError) -> (bool, bool, bool) {
     let reason = error.reason();
     (

@@ -1,4 +1,7 @@
-//! Runs each ring of `ring.rs` as a task, so that SIP threads and API requests can start and stop it.
+//! Runs the ringing of several callees for one answer as a task, so that SIP threads and API requests can start and
+//! stop it. `ring.rs` has the logic.
+//!
+//! Each outbound call of such a *ring* is a *branch*. The *lead* is the branch that is in the room while it rings.
 
 use std::sync::Arc;
 

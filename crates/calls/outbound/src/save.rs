@@ -1,4 +1,6 @@
-//! The order to a gateway to save what a request has done to a call.
+//! The command to a gateway to save a change that an API request has made to a call.
+//!
+//! It is saved in the call's *copies*, from which another process continues the call if the gateway fails.
 
 /// The change that a request has made to a call.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -1,4 +1,6 @@
 //! Types for changing the verbs and streams of a live call.
+//!
+//! A call's *script* is its list of TwiML verbs, and its *streams* carry its audio to bots over WebSockets.
 
 use tandem_model::{CallId, StreamSpec};
 use tandem_twiml::{ScriptChange, ScriptError};

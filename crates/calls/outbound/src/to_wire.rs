@@ -1,3 +1,5 @@
+//! Converts the requests for outbound calls and their outcomes to protobuf.
+
 use std::time::Duration;
 
 use tandem_consensus::encode_trunk;

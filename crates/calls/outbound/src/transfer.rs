@@ -1,3 +1,5 @@
+//! Types for transferring the peer of a live call by REFER.
+
 use std::time::Duration;
 
 use tandem_model::{CallId, Dialtone};

@@ -2,6 +2,9 @@
 //!
 //! The node that is asked for the call chooses first, because the trunk decides the gateway and the queue. The gateway
 //! confirms or changes that choice by its own knowledge, and chooses again after each failure.
+//!
+//! A *route set* lists trunks to try one after the other. A trunk's *rate* is its limit of calls per second, and a
+//! *turn* is the permit to send one INVITE within it. A *line* is a trunk that one gateway registers at its provider.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -64,7 +67,7 @@ enum Prospect {
 }
 
 struct Candidate {
-    /// Its rate is lifted.
+    /// Its trunk has no limit of calls per second any more, because the call waits for `rate` instead.
     request: OutboundRequest,
     rate: Option<Rate>,
     prospect: Prospect,

@@ -1,4 +1,7 @@
 //! Resolves the id of a trunk or route set, and moves a call from one trunk of its set to another.
+//!
+//! A *route set* stands in for a trunk. It has *routes*, each with a prefix of called numbers and the trunks for it,
+//! which are ordered by priority and weight.
 
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::sync::Arc;
@@ -48,6 +51,7 @@ pub struct NamedTrunk {
 
 /// Resolves the ids that calls name, and counts the calls of each route, so that the weights hold.
 pub struct TrunkRouter {
+    /// The calls so far, by a hash of set and route. The count decides which trunk comes first.
     turns: [AtomicU64; COUNTERS],
 }
 

@@ -1,3 +1,8 @@
+//! A *binding*: one Contact that a phone has registered for an account (RFC 3261 §10).
+//!
+//! Its *flow* is the transport and the addresses over which the REGISTER came (RFC 5626). Nodes exchange copies of
+//! bindings, and the newest copy wins.
+
 use std::net::{IpAddr, SocketAddr};
 
 use tandem_model::{Account, Timestamp};
@@ -103,7 +108,7 @@ impl Binding {
         (self.reg_id, &self.texts) == (other.reg_id, &other.texts) || self.key() == other.key()
     }
 
-    /// Whether this is the new contact of the phone that has registered `old`, which it can no longer use.
+    /// Whether this is the new contact of the phone that has registered `old`, and can no longer use `old`.
     pub(crate) fn succeeds(&self, old: &Self) -> bool {
         if self.instance().is_empty() && old.instance().is_empty() {
             // A phone keeps its Call-ID (RFC 3261 §10.2.4) and the user of its contact. Contacts that it adds over one flow are

@@ -1,3 +1,6 @@
+//! The compact form in which a binding stores its *flow*: the transport and the addresses between a phone and its
+//! gateway.
+
 use std::net::SocketAddr;
 use std::sync::Arc;
 

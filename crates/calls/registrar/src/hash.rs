@@ -10,8 +10,8 @@ pub(crate) fn of(octets: impl IntoIterator<Item = u8>) -> u64 {
         })
 }
 
-/// The claim of a node to a shard, for rendezvous hashing. This is the finaliser of `SplitMix64`: with FNV, nodes with
-/// neighbouring ids would get very unequal shares.
+/// The weight of a node for a shard, for rendezvous hashing. This is the finaliser of `SplitMix64`: with FNV, nodes
+/// with neighbouring ids would get very unequal shares.
 pub(crate) fn weight(node: u64, shard: usize) -> u64 {
     let mut mixed = node.wrapping_mul(0x9e37_79b9_7f4a_7c15) ^ shard as u64;
     mixed = (mixed ^ (mixed >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);

@@ -1,3 +1,8 @@
+//! The notifier of RFC 6665: it keeps the subscriptions of phones, and sends a NOTIFY when the watched account changes.
+//!
+//! The *resource* of a subscription is the watched account. The *owner* of a NOTIFY is the number that the SIP endpoint
+//! returns with its response; its lower half is the id of the subscription.
+
 use std::collections::{BTreeSet, HashMap};
 use std::time::Instant;
 

@@ -1,3 +1,5 @@
+//! The state of an account that calls and subscribers read: its registered phones, its calls and its voice messages.
+
 use tandem_model::Timestamp;
 
 use crate::Binding;

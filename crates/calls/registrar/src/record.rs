@@ -1,3 +1,8 @@
+//! The record of one account, and the rules by which a REGISTER, another node's copy and the passing of time change it.
+//!
+//! Removed bindings and ended dialogs stay until they expire, so that an older copy cannot bring them back. A *sweep*
+//! is the periodic pass that drops expired entries.
+
 use std::cmp::Reverse;
 use std::time::Duration;
 
@@ -106,7 +111,7 @@ impl Record {
         Ok(())
     }
 
-    /// Returns whether the other record had news.
+    /// Takes the newer entries of another copy. Returns whether this record has changed.
     pub(crate) fn merge(&mut self, other: Self) -> bool {
         // The limits may drop an entry at once. If that counted as news, two nodes would exchange it for ever.
         let before = self.clone();

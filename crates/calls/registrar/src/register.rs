@@ -1,3 +1,7 @@
+//! Reads and checks a REGISTER (RFC 3261 §10.3), derives its bindings, and writes the header fields of its 200.
+//!
+//! *Outbound* here is SIP Outbound (RFC 5626), by which a phone is reached over the flow that it has opened.
+
 use std::fmt::Write as _;
 use std::str::from_utf8;
 use std::time::Duration;

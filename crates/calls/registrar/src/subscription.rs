@@ -1,3 +1,5 @@
+//! One SIP subscription: its dialog, its expiry, and the NOTIFY requests that it needs.
+
 use std::time::{Duration, Instant};
 
 use tandem_model::{Account, AccountId};

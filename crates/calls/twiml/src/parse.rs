@@ -112,7 +112,8 @@ impl Element<'_> {
         }
         let status_url = self.attribute("statusCallback").map(|url| self.url(url));
         stream.status_url = status_url.transpose()?;
-        // `addedBy` is for the copies of calls. An application that sets it can only make its own stream end earlier.
+        // `addedBy` is not Twilio's either. It preserves `added_by` when a script is written as TwiML for failover. An
+        // application that sets it can only make its own stream end earlier.
         stream.added_by = self.attribute("addedBy").map(Into::into);
         for parameter in self.children().filter(|child| child.name() == "Parameter") {
             let name = parameter.node.attribute("name");

@@ -1,4 +1,6 @@
 //! The counters of one quota owner at one node, and their sum over all nodes.
+//!
+//! An *owner* is a trunk, API key or account. Times are Unix time in milliseconds.
 
 use tandem_model::ReasonCode;
 

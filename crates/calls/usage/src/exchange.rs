@@ -1,4 +1,7 @@
 //! Exchanges counts with the other nodes, and ends calls whose minutes are used up.
+//!
+//! Each node counts its own calls for each trunk, API key and account with a quota. It sends a *report* of the changed
+//! counts to all reachable nodes. A node that may have missed one gets all counts in a *catch-up*.
 
 use std::path::Path;
 use std::sync::{Arc, Weak};
@@ -104,7 +107,8 @@ impl Usage {
             return Ok(());
         }
         self.admit(call, budgets)?;
-        // A paced call without further limits is only counted, and need not wait for far nodes.
+        // A call that has waited in its trunk's queue has this rate. Without further limits it is only counted, and
+        // need not wait for far nodes.
         let paced = Quota {
             calls_per_second: u32::MAX,
             ..Quota::default()

@@ -1,4 +1,5 @@
-//! Keeps counts and known destinations over a restart.
+//! Keeps the counts of calls against quotas, and the destinations that each API key or account has called, over a
+//! restart.
 
 use std::io::{self, ErrorKind};
 use std::path::PathBuf;

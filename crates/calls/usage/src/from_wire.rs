@@ -1,3 +1,5 @@
+//! Reads a report of usage counts from protobuf.
+
 use tandem_model::{AccountId, TrunkId};
 use tandem_wire::internal::{self as wire, usage_count};
 

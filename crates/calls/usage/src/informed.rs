@@ -1,4 +1,5 @@
-//! Which nodes have every count of this one, so that counts are repeated only to those that do not.
+//! Tracks which nodes have received all of this node's usage counts, so that the counts are sent again only to the
+//! others.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,8 @@
 //! The bookkeeping of quotas. Each node changes only its own counts, and keeps the newest version of the others'.
+//!
+//! An *owner* is a trunk, API key or account, and has one `Count` for each node. A *budget* is an owner with its quota;
+//! a call counts for each of its budgets. The ledger also has the destinations that each owner has called. Times are
+//! Unix time in milliseconds.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
@@ -10,7 +14,8 @@ use crate::{Budget, Denied, QuotaOwner, Totals};
 
 /// The live calls of a node that is silent for this long no longer count. Nodes report them every second.
 pub(crate) const LIVE_EXPIRY_MS: u64 = 3_500;
-/// An admitted call must have its record after this time. Its requester may have disconnected before.
+/// An admitted call that is not among the node's live calls after this time is no longer counted as live. Its requester
+/// may have disconnected before it began.
 pub(crate) const BEGIN_TIMEOUT_MS: u64 = 5_000;
 /// The most talk time that is added to a call in one step, so that a jump of the clock does not use up a quota.
 const MAX_STEP_MS: u64 = 60_000;
@@ -274,7 +279,7 @@ impl Ledger {
         }
     }
 
-    /// This node's changes since the last call; `None` without any.
+    /// This node's changes since this method last ran; `None` without any.
     pub(crate) fn take_unsent(&mut self, now: u64) -> Option<Report> {
         let owners = std::mem::take(&mut self.unsent);
         let mut report = self.own_report(owners, now);
@@ -351,7 +356,7 @@ impl Ledger {
             .entry(self.node)
             .or_default();
         *count = count.at(now);
-        // Microseconds exceed the versions of an earlier process, even those that it did not save.
+        // The time in microseconds exceeds the versions of an earlier process, even those that it did not save.
         count.version = (count.version + 1).max(now * 1_000);
         change(count);
         self.unsent.insert(owner.clone());

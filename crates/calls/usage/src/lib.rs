@@ -138,8 +138,8 @@ impl Usage {
         self.file.hurry();
     }
 
-    /// Sets the receiver of new destinations, which runs on a SIP thread and must not block. Only the first call has
-    /// an effect.
+    /// Sets the receiver of new destinations, which runs on a SIP thread and must not block. Only the first receiver is
+    /// kept.
     pub fn observe(&self, observer: impl Fn(NewDestination<'_>) + Send + Sync + 'static) {
         self.observer.get_or_init(|| Box::new(observer));
     }

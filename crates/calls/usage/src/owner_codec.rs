@@ -1,4 +1,4 @@
-//! The owner of a call, as nodes exchange and save it.
+//! The API key or account that a call is placed for, with its limits, as nodes exchange and save it.
 
 use bytes::Bytes;
 use prost::Message as _;

@@ -1,3 +1,5 @@
+//! Converts a report of usage counts to protobuf.
+
 use tandem_wire::internal::{self as wire, usage_count};
 
 use crate::QuotaOwner;

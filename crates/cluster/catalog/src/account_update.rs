@@ -26,7 +26,7 @@ pub struct AccountUpdate {
     pub metadata: Option<Box<str>>,
     /// Merged by key; an empty value removes the key.
     pub attributes: Attributes,
-    /// Sources.
+    /// The source addresses that the account accepts.
     pub allowed_addresses: Option<ListChange<AllowedAddress>>,
     /// Entries of [`AllowedDestinations`], in the spelling of its `to_texts`.
     pub allowed_destinations: Option<ListChange<String>>,

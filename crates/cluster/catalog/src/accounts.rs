@@ -1,3 +1,6 @@
+//! The SIP accounts of the catalog, with their indexes. An *account* has the credentials and settings with which phones
+//! register and call.
+
 use std::borrow::Borrow;
 use std::cmp::Ordering;
 use std::marker::PhantomData;
@@ -68,13 +71,13 @@ impl Accounts {
         self.by_id.iter().map(Entry::account)
     }
 
-    /// The accounts behind this id, by ascending id.
+    /// The accounts whose id sorts after this one, by ascending id.
     pub fn after_id<'a>(&'a self, id: &str) -> impl Iterator<Item = &'a Arc<Account>> + use<'a> {
         let range = (Bound::Excluded(id), Bound::Unbounded);
         self.by_id.range::<_, str>(range).map(Entry::account)
     }
 
-    /// The accounts behind this user, by ascending user.
+    /// The accounts whose user sorts after this one, by ascending user.
     pub fn after_user<'a>(
         &'a self,
         user: &str,

@@ -1,3 +1,5 @@
+//! The requester of a change, as the history records it.
+
 use std::net::IpAddr;
 
 /// The requester of a change.
@@ -29,7 +31,8 @@ impl Actor {
 }
 
 impl Origin {
-    /// Clients choose the texts, and the journal keeps them for ever.
+    /// The limit of the identity and of the user agent: clients choose these texts, and the journal keeps them for
+    /// ever.
     const MAX_CHARS: usize = 64;
 
     /// Keeps the first 64 characters of each text, without control characters.

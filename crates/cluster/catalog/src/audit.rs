@@ -1,3 +1,8 @@
+//! Audit entries, which record in the history who has downloaded or erased data.
+//!
+//! An entry is stored as the only event of an *envelope*, the record of one revision. The envelope names the *actor*:
+//! the API key or person that made the request.
+
 use tandem_model::{Revision, Timestamp};
 
 /// A download or an erasure by the actor of its envelope. It takes a revision, and changes no setting.
@@ -24,6 +29,7 @@ pub enum AuditedAction {
     RecordingDeleted(Box<str>),
     /// The actor began to download a backup of this revision.
     BackupDownloaded(Revision),
-    /// The actor erased the calls of a phone number, with their recordings. So many calls were found.
+    /// The actor erased the calls of a phone number, with their recordings. The value is the count of calls that were
+    /// found.
     CallsErased(u64),
 }

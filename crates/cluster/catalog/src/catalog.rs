@@ -1,3 +1,12 @@
+//! The catalog: all settings of the cluster, as the sum of the recorded events.
+//!
+//! An *envelope* has the events of one change, and applying it advances the *revision* by one. To *fold* an event is to
+//! apply it to the maps and to their indexes.
+//!
+//! Two kinds of index are kept: from phone numbers to objects, and from claims to objects. A *claim* is one combination
+//! of PIN, trunk, caller and called number that an inbound trunk or a dispatch rule matches. Two trunks, or two rules,
+//! conflict if they share a claim.
+
 pub(crate) mod secrets;
 
 use std::sync::Arc;
@@ -347,7 +356,8 @@ impl Catalog {
         international_prefix(options.and_then(|options| options.as_deref()))
     }
 
-    /// Finds the first claim of `scope` that another trunk than `own_id` has, and passes both to `report`.
+    /// Finds the first claim of `scope` that a trunk other than `own_id` also has, and passes the claim and that trunk
+    /// to `report`.
     pub(crate) fn trunk_conflict<R>(
         &self,
         scope: &Scope<'_>,
@@ -419,6 +429,8 @@ impl Catalog {
         }
     }
 
+    /// Stores the trunk, or deletes it if `now` is `None`. In the indexes, its old numbers are removed (`false`) before
+    /// the new ones are added (`true`). The next two functions work alike.
     fn fold_inbound_trunk(&mut self, id: &TrunkId, now: Option<&Arc<InboundTrunk>>) {
         let before = match now {
             Some(now) => self.inbound_trunks.insert(id.clone(), Arc::clone(now)),

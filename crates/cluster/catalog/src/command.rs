@@ -1,6 +1,9 @@
 //! Commands and their partial updates.
 //!
 //! The *options* of a trunk or rule are its settings that LiveKit's API does not have.
+//!
+//! A *routing rule* is a dispatch rule that is given by its phone numbers. Its trunks are not chosen: they are those
+//! that have these numbers.
 
 use std::collections::BTreeMap;
 
@@ -101,7 +104,7 @@ pub enum Command {
 pub struct InboundTrunkUpdate {
     /// Called numbers.
     pub numbers: Option<ListChange<PhoneNumber>>,
-    /// Sources.
+    /// The source addresses that the trunk accepts.
     pub allowed_addresses: Option<ListChange<AllowedAddress>>,
     /// Calling numbers.
     pub allowed_numbers: Option<ListChange<PhoneNumber>>,

@@ -1,3 +1,9 @@
+//! Turns a command into the events that carry it out, or refuses it. Nothing is changed here.
+//!
+//! The steps are: check the revision that the requester expects; let the module for the command's kind of object
+//! validate it and make its events; add the updates of routing rules that must now also name a changed trunk. The
+//! events are returned in an *envelope*, which the log records as one revision.
+
 mod account;
 mod api_key;
 mod follow;
@@ -84,7 +90,7 @@ fn all_events_of(
         return Ok(events);
     }
     let mut events = events_of(catalog, command, facts)?;
-    // A draft states its rules completely, so no rule follows a trunk.
+    // A draft states its rules completely, so no trunk is added to a rule automatically.
     if matches!(command, Command::Apply(_)) {
         return Ok(events);
     }
@@ -197,6 +203,7 @@ fn free_trunk_id(catalog: &Catalog, random: u128) -> TrunkId {
     first_free(random, TrunkId::from_random, is_free)
 }
 
+/// Makes ids from `random`, `random + 1` and so on, and returns the first free one.
 fn first_free<I>(random: u128, name: fn(u128) -> I, is_free: impl Fn(&I) -> bool) -> I {
     (0..=u128::MAX)
         .map(|step| name(random.wrapping_add(step)))

@@ -1,3 +1,6 @@
+//! Drafts: requests that store and delete many objects in one revision, as `tandem apply` does. An *object* is a trunk,
+//! route set, dispatch rule, country route, webhook or account.
+
 use std::collections::HashMap;
 use std::sync::Arc;
 

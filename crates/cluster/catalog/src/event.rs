@@ -1,3 +1,8 @@
+//! The events that the log records, and the envelope that groups those of one revision.
+//!
+//! An *object* is a trunk, route set, dispatch rule, country route, webhook or account. The other events concern the
+//! cluster as a whole, such as its keys and certificates.
+
 use std::sync::Arc;
 
 use tandem_model::{
@@ -290,8 +295,9 @@ impl Envelope {
         Some(entry)
     }
 
-    /// Whether it only has audit entries, records of joins and certificates, or steps of a rotation. No plan depends on those, and the cluster
-    /// writes them by itself at any time.
+    /// Whether the envelope only has audit entries, records of joins and certificates, or steps of a rotation of the
+    /// vault key. The cluster writes those by itself at any time, and they change no setting, so they do not invalidate
+    /// the revision that a client expects.
     #[must_use]
     pub fn is_bookkeeping(&self) -> bool {
         self.events.iter().all(|event| {

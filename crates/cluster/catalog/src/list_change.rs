@@ -3,7 +3,7 @@ use tandem_model::{AllowedAddress, PhoneNumber, Region, Residency, TrunkId};
 use crate::{Refusal, texts};
 
 /// A change of a list. LiveKit's API allows contradictory combinations of these fields; they are refused when the
-/// command is decided, with the texts of the reference.
+/// command is decided, with the error texts of LiveKit's server.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ListChange<T> {
     /// Replaces the list.

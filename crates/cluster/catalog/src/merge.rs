@@ -12,7 +12,8 @@ pub(crate) fn set<T: Clone>(field: &mut T, change: Option<&T>) {
     }
 }
 
-/// Makes a trunk with numbers take calls again.
+/// Clears `is_idle` if the trunk has numbers. That flag is set when a trunk loses its last number, so that its empty
+/// list does not match every call.
 pub(crate) fn clear_idle(options: &mut Option<Box<TrunkOptions>>, numbers: &[PhoneNumber]) {
     if !numbers.is_empty() {
         TrunkOptionsUpdate {
@@ -23,7 +24,8 @@ pub(crate) fn clear_idle(options: &mut Option<Box<TrunkOptions>>, numbers: &[Pho
     }
 }
 
-/// Changes credentials. Removing the username also removes the password, unless the change sets one.
+/// Changes credentials. `None` keeps a field, and `Some(None)` removes the password. Removing the username also removes
+/// the password, unless the change sets one.
 pub(crate) fn change_auth(
     auth: &mut Auth,
     username: Option<&str>,

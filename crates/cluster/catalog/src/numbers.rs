@@ -44,14 +44,14 @@ impl<I: Ord + Clone> Default for NumberIndex<I> {
     }
 }
 
-/// Replaces this international prefix by `+`, as calls are compared.
+/// Replaces this international prefix by `+`, because the numbers of calls are compared in that form.
 pub(crate) fn replace_prefix(numbers: &mut [PhoneNumber], prefix: &str) {
     for number in numbers.iter_mut().filter(|_| !prefix.is_empty()) {
         *number = number.without_prefix(prefix);
     }
 }
 
-/// Empty unless all prefixes are equal.
+/// The international prefix that several trunks share; empty unless all prefixes are equal.
 pub(crate) fn shared_prefix<'a>(mut prefixes: impl Iterator<Item = &'a str>) -> &'a str {
     let first = prefixes.next().unwrap_or_default();
     if prefixes.all(|prefix| prefix == first) {

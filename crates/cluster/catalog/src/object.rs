@@ -1,3 +1,6 @@
+//! One type for all settings that have an id and can be exported, applied from a file and rolled back: the *objects* of
+//! the catalog.
+
 use std::fmt;
 use std::sync::Arc;
 

@@ -1,4 +1,11 @@
-//! Decides many objects at once.
+//! Turns a *draft*, a list of objects to store and to delete, into the events of one revision.
+//!
+//! `plan` works on a copy of the catalog, in four passes. It applies the deletions. It takes out every object that will
+//! change. It validates the new and changed objects one by one, and adds each. Last, it checks the targets of the route
+//! sets.
+//!
+//! The second pass frees the *claims* of the changed objects: the combinations of trunk, numbers and PIN that only one
+//! trunk or rule may match.
 
 use std::cell::LazyCell;
 use std::collections::HashSet;
@@ -78,7 +85,7 @@ pub fn plan(catalog: &Catalog, draft: &Draft, now: Timestamp) -> Result<Plan, Ve
             None => Event::created(object),
         });
     }
-    // A refused trunk is missing in the plan, which the sets that name it must not be blamed for.
+    // A refused trunk is missing from the plan. Checking the route sets then would wrongly report those that name it.
     if problems.is_empty() {
         problems = route_set_problems(&plan.catalog, draft);
     }

@@ -3,6 +3,9 @@
 //! A command may have been sealed just before a rotation, or may restore objects from long ago. Its secrets are sealed
 //! again before the decision, so that they compare with stored ones. Those of its events follow after the decision, so
 //! that nothing is recorded under an earlier key.
+//!
+//! To *seal* a secret is to encrypt it with the cluster's *vault key*, which a *rotation* replaces. A *PIN tag* is a
+//! keyed digest of a PIN, by which PINs are compared without decrypting them. Tags depend on the vault key too.
 
 use std::sync::Arc;
 
@@ -12,7 +15,8 @@ use crate::catalog::secrets::{egress_mut, test_tags_mut};
 use crate::vault::{SecretKind, VaultEvent};
 use crate::{Catalog, Command, Event, Object, Rollback};
 
-/// The keys that this crate lacks. Equal arguments must give equal results, also by way of several rotations.
+/// Access to the vault keys, which this crate does not have. Equal arguments must give equal results, even if several
+/// rotations lie between the old key and the one in use.
 pub trait Resealer {
     /// The secret under the key in use. `None` if it is sealed by that key already, or if no key opens it.
     fn reseal(&self, kind: SecretKind, sealed: &Sealed) -> Option<Sealed>;
@@ -86,7 +90,8 @@ impl<'a> Resealing<'a> {
         });
     }
 
-    /// The catalog with all PIN tags under the key in use. That of a past revision has those of several keys.
+    /// The catalog with all PIN tags under the key in use. The catalog of a past revision may have tags of several
+    /// keys.
     #[must_use]
     pub fn retagged_catalog(&self) -> Catalog {
         let is_outdated = |pin: &SealedPin| self.keys.retag(pin.tag) != pin.tag;
@@ -97,7 +102,8 @@ impl<'a> Resealing<'a> {
         self.catalog.assuming(&events)
     }
 
-    /// Returns whether the event changes anything.
+    /// Replaces the tags or ciphertexts in a step of a rotation, and drops the secrets that need no new one. Returns
+    /// whether the event still changes anything.
     fn rotation_step(&self, event: &mut VaultEvent) -> bool {
         match event {
             VaultEvent::KeyRotated {
@@ -126,7 +132,8 @@ impl<'a> Resealing<'a> {
                 continue;
             }
             *object = self.object(object);
-            // A rotation may not have reached the stored object yet. Its other bytes are no difference.
+            // A rotation may not have reached the stored object yet. If only the ciphertexts differ, the stored ones
+            // are kept, so that the object counts as unchanged.
             if let Some(stored) = stored.filter(|stored| self.object(stored).same_settings(object))
             {
                 *object = stored.with_stamps(object.stamps());

@@ -1,4 +1,8 @@
 //! Restores earlier states of objects, as new events.
+//!
+//! An *object* is a trunk, route set, dispatch rule, country route, webhook or account. A rollback becomes a *draft*, a
+//! list of objects to store and to delete, which is planned like that of `tandem apply`. Further checks then protect
+//! the trunks and numbers that other objects use.
 
 use std::collections::{HashMap, HashSet};
 
@@ -30,8 +34,8 @@ impl Rollback {
     /// Finds the events of the rollback. Restored objects keep their id, their secrets and their time of creation.
     ///
     /// # Errors
-    /// [`Refusal::Conflict`] with the object whose claim, change or trunk would be lost; [`Refusal::Invalid`] for an object
-    /// that this release no longer accepts.
+    /// [`Refusal::Conflict`] with the object that now matches the same calls, has changed again, or uses a trunk that
+    /// would be deleted; [`Refusal::Invalid`] for an object that this release no longer accepts.
     pub fn plan(&self, catalog: &Catalog, now: Timestamp) -> Result<Plan, Refusal> {
         let draft = match self {
             Self::Everything(objects) => complete_draft(catalog, objects),
@@ -79,7 +83,8 @@ impl Rollback {
     }
 }
 
-/// Compares both sorted lists in one pass. Unchanged objects share their memory, so that only pointers are compared.
+/// The draft that leaves exactly the `wanted` objects in the catalog. Both are sorted by id, and are compared in one
+/// pass. Unchanged objects share their memory, so that only pointers are compared.
 fn complete_draft(catalog: &Catalog, wanted: &[Object]) -> Draft {
     let mut draft = Draft::default();
     let mut wanted = wanted.iter().peekable();

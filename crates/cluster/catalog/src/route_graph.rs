@@ -1,4 +1,7 @@
-//! Keeps the references of route sets whole: every target exists, and sets nest to a bounded depth, without loops.
+//! Checks the references of route sets: every target exists, and sets nest to a bounded depth, without loops.
+//!
+//! A *route set* chooses the trunk of an outbound call among its *targets*, which are outbound trunks or other route
+//! sets.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,8 @@
 //! The vault keys of a cluster, as the log knows them: their ids, and each one's predecessor in sealed form.
+//!
+//! The *vault key* encrypts (*seals*) the secrets in the log, such as passwords and PINs. A *rotation* replaces the
+//! key, and then seals the secrets again in batches. Each key can decrypt its predecessor, unless that was lost, so old
+//! revisions stay readable. A *PIN tag* is a keyed digest of a PIN, by which PINs are compared without decrypting them.
 
 use std::sync::Arc;
 

@@ -1,4 +1,8 @@
 //! Fetches the revisions that the journal lacks after a snapshot from another node was installed.
+//!
+//! The journal keeps the envelope (the events) of every revision, but a snapshot has only the resulting catalog. The
+//! revisions that a snapshot has skipped are a *gap* in the journal. This task asks the other members for the first
+//! gap, until none is left.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -55,7 +59,8 @@ async fn fill_from_any(context: &NodeContext, gap: Gap) -> bool {
     false
 }
 
-/// The members of this node's region come first, because the history may be large. Then comes the leader.
+/// The members to ask, in order. Those of this node's region come first, because the history may be large. Then comes
+/// the leader.
 fn peers(context: &NodeContext) -> Vec<Arc<dyn Peer>> {
     let leader = context.leader();
     let membership = context.membership();

@@ -1,4 +1,6 @@
-//! Decisions that share one log entry, from their decision to their answers.
+//! A *batch* is a series of decisions that are written as one log entry. A *decision* is the result of running one
+//! submitted change against the catalog: an envelope of events, no change, or a refusal. The decider collects a
+//! `Batch`, submits it to Raft, and answers the submitters when the `PendingBatch` has its result.
 //!
 //! A decision without events, such as a refusal, rests on the decisions before it. It is answered when those are
 //! committed and a majority has confirmed the leader: by the commit of its batch, or by a round of heartbeats.
@@ -22,7 +24,7 @@ use crate::state_machine::Raft;
 use crate::submit::{Failure, NotApplied, Proposal, Recorded, Unknown};
 use crate::types::{Group, LogId, Record, TypeConfig};
 
-/// A batch may take one more second for this many bytes: the nodes must also write and apply it.
+/// A batch's timeout grows by one second for this many bytes, because the nodes must also write and apply them.
 const CONFIRMED_BYTES_A_SECOND: usize = 1 << 20;
 
 /// The result of a batch: the revision of its last envelope, if it has any.

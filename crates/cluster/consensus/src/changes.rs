@@ -1,4 +1,7 @@
 //! Follows the log: returns each envelope once and in order, from any revision on.
+//!
+//! An envelope has the events of one revision. The newest envelopes come from memory, and older ones from the journal
+//! on disk.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Weak};
@@ -20,7 +23,7 @@ const READ_AHEAD: usize = 256;
 /// Bytes that are read ahead from the journal; the last envelope may exceed the limit.
 const READ_AHEAD_BYTES: usize = 1 << 20;
 
-/// Follows the log without keeping it open.
+/// Follows the log. Its references are weak, so that it does not delay the log's shutdown.
 pub(crate) struct ChangeReader {
     next: Revision,
     ahead: VecDeque<Arc<Envelope>>,

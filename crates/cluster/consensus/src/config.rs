@@ -31,8 +31,8 @@ pub struct ConsensusConfig {
 /// The properties of a node that its log depends on.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub struct Profile {
-    /// Whether the node routes calls. It then applies a change only after it has synced that the change is committed,
-    /// so that a restart without a leader never brings back an older catalog.
+    /// Whether the node routes calls. It then applies a change only after its own disk has the change marked as
+    /// committed, so that a restart without a leader never brings back an older catalog.
     pub routes_calls: bool,
     /// Whether the node is in the region that should lead. A leader elsewhere hands over to such a voter.
     pub prefers_lead: bool,
@@ -44,8 +44,8 @@ pub enum Start {
     /// As the only voter of its own cluster, which the first start creates. Opening the log returns when this node
     /// leads.
     Alone,
-    /// As a member. A new node waits until a cluster is initialized or it is added to one; other nodes continue as
-    /// before.
+    /// As a member. A new node waits until a cluster is initialized or it is added to one. A node that already is a
+    /// member resumes its role.
     Member,
 }
 
@@ -91,8 +91,8 @@ impl Timing {
 pub struct Retention {
     /// Number of entries between checks whether a snapshot is due. Default 100.
     pub check_interval: u64,
-    /// Number of envelopes after which a snapshot is due, unless a quarter of the catalog's objects is more. Default
-    /// 10,000.
+    /// Number of envelopes after which a snapshot is due. If a quarter of the number of objects in the catalog is
+    /// larger, that applies instead. Default 10,000.
     pub snapshot_after: u64,
     /// Entries that are kept after a snapshot, for peers that are slightly behind; at least 1. Default 1,000.
     pub kept: u64,

@@ -37,15 +37,21 @@ pub(crate) struct NodeContext {
     pub(crate) timing: Timing,
     pub(crate) raft: Raft,
     pub(crate) network: Network,
+    /// Gives openraft's tasks this node's `pace` and random numbers.
     pub(crate) scope: Arc<Scope>,
+    /// Stretches timeouts while the voters are in several regions.
     pub(crate) pace: Arc<Pace>,
+    /// The applied catalog and revision.
     pub(crate) published: Arc<Published>,
     pub(crate) journal: Arc<Journal>,
     pub(crate) hashes: Arc<JournalHashes>,
     pub(crate) snapshots: SnapshotDir,
     pub(crate) space: Arc<DiskSpace>,
+    /// How much of the events' schema each other member can read.
     pub(crate) levels: Arc<MemberLevels>,
+    /// How far this node is behind the leader.
     pub(crate) freshness: Freshness,
+    /// The leader's last report about the members.
     pub(crate) findings: Findings,
     pub(crate) own: OwnState,
 }
@@ -60,7 +66,7 @@ impl NodeContext {
         lead::leader(&self.raft.metrics().borrow_watched())
     }
 
-    /// The id of the vault key that this node seals with.
+    /// The id of the vault key with which this node encrypts secrets. Messages between nodes call it the *key check*.
     pub(crate) fn key_check(&self) -> u64 {
         self.observer.vault_key().0
     }
@@ -109,7 +115,7 @@ impl NodeContext {
         Ok(())
     }
 
-    /// Fails while this node knows a reason to record no change, whoever leads.
+    /// Fails while the members' journals differ or this node's disk is full. Both apply whichever node leads.
     pub(crate) fn check_writable(&self) -> Result<(), NotApplied> {
         if let Some(node) = self.findings.differing().first() {
             return Err(NotApplied::JournalsDiffer { node: *node });

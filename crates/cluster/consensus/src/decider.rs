@@ -1,5 +1,8 @@
 //! The task that decides all submissions, in order, against the applied and the pending changes.
 //!
+//! Submissions that wait together are decided as one *batch*, which becomes one log entry. A batch is *pending* until
+//! its result is known.
+//!
 //! To *decide* a submission is to run its closure on the catalog, which gives an envelope of events or a refusal. The
 //! leader does not wait for each commit: it decides against a speculative catalog that includes uncommitted envelopes.
 //! That catalog belongs to one term. After a failed write or in a new term, all pending batches are answered, and it is
@@ -58,7 +61,8 @@ pub(crate) struct Decider {
     /// The catalog with all pending changes applied.
     speculative: Catalog,
     in_flight: VecDeque<PendingBatch>,
-    /// Submissions in the last answered batch, plus those that waited at that moment: the number to expect next.
+    /// How many submissions the next batch is expected to have: those of the last answered batch, plus those that
+    /// waited at that moment.
     expected: usize,
     /// When the last batch was answered.
     answered_at: Instant,
@@ -264,13 +268,14 @@ impl Decider {
         Ok(lead)
     }
 
-    /// Whether Raft has taken all pending batches. It refuses entries while the leader's lease has lapsed, and takes
-    /// later ones of the same term again. These must not rest on a refused one.
+    /// Whether Raft has taken all pending batches. Raft refuses entries while the leader's lease has lapsed, but
+    /// accepts later entries of the same term once it is renewed. Those must not have been decided on top of a refused
+    /// entry.
     async fn is_pending_accepted(&mut self) -> Result<bool, NotApplied> {
         let Some(newest) = self.in_flight.back_mut() else {
             return Ok(true);
         };
-        // Raft takes its messages in order, so it has seen the newest batch when it answers this one.
+        // Raft takes its messages in order, so it has seen the newest batch when it answers this empty request.
         let seen = self.context.raft.with_raft_state(|_| ());
         match timeout(self.context.confirm_timeout(), seen).await {
             Ok(Ok(())) => Ok(!newest.has_failed()),
@@ -279,6 +284,7 @@ impl Decider {
         }
     }
 
+    /// Tells the submitters of the next overdue batch that it is late. The batch stays pending.
     fn give_up(&mut self) {
         let cause = if self.context.space.is_full() {
             Unknown::DiskFull

@@ -1,4 +1,8 @@
 //! A node's description of itself, and the leader's check whether the node may be a member.
+//!
+//! A description has the node's *disk id* (the random id of its data directory), the id of its vault key, and the hash
+//! of its journal. The leader asks each member for it every second, and sends its own report about all members with the
+//! request.
 
 use std::sync::Arc;
 
@@ -41,7 +45,8 @@ pub(crate) fn describe_self(context: &NodeContext, request: DescribeRequest) -> 
     let has_snapshot = !request.snapshot.is_empty();
     let received =
         has_snapshot.then(|| transfer::received_bytes(&context.snapshots, &request.snapshot));
-    // The leader asks every second, and the membership grows with the cluster. It is only read to admit a new disk.
+    // The membership is large, and the leader needs it only to admit a new disk. So it is left out if the leader
+    // already knows this disk.
     let is_admitted = request.known_disk == context.id.disk.0;
     let membership = (!is_admitted).then(|| membership_to_wire(context.membership().membership()));
     Description {
@@ -58,7 +63,8 @@ pub(crate) fn describe_self(context: &NodeContext, request: DescribeRequest) -> 
     }
 }
 
-/// A deposed leader goes on reporting until it hears of the new term.
+/// Stores the leader's report. A report from an earlier term is ignored, because a deposed leader goes on reporting
+/// until it hears of the new term.
 fn accept_report(context: &NodeContext, report: LeaderReport) {
     let term = context.raft.metrics().borrow_watched().current_term;
     if report.term < term || context.leader() == Some(context.id) {
@@ -103,7 +109,8 @@ pub(crate) fn check_admissible(
         .nodes()
         .map(|(id, _)| *id)
         .filter(|id| id.node != node);
-    // Two clusters both begin with term 1, so Raft would take the entries of one for those of the other.
+    // Two clusters both begin with term 1, so Raft would take the entries of one for those of the other. A node that
+    // already has a membership must therefore share another member, with the same disk id, with this cluster.
     let known = description
         .membership
         .as_ref()

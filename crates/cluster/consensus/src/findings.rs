@@ -1,4 +1,7 @@
 //! The leader's last report: written by the supervisor on the leader, and received from it on the other members.
+//!
+//! A *finding* is the report's entry about one member with a fault: its journal differs from the leader's, or it needs
+//! an operator for another reason. No change is recorded while a journal differs.
 
 use tandem_model::Revision;
 use tokio::sync::watch;
@@ -6,7 +9,7 @@ use tokio::sync::watch;
 use crate::generated::raft::{Finding, LeaderReport};
 use crate::types::NodeId;
 
-/// A new leader starts from the report of the former one, so changes stay stopped across an election.
+/// The last report. A new leader starts from the report of the former one, so changes stay stopped across an election.
 #[derive(Default)]
 pub(crate) struct Findings(watch::Sender<Option<LeaderReport>>);
 

@@ -1,4 +1,7 @@
 //! How far a follower is behind its leader.
+//!
+//! The measure is *staleness*: how long ago the leader first announced the oldest commit that this node has not
+//! applied. If no leader was heard for `CONTACT_TIMEOUT`, it is at least the length of that silence.
 
 use std::collections::VecDeque;
 use std::sync::{Mutex, MutexGuard};
@@ -13,7 +16,7 @@ pub const CONTACT_TIMEOUT: Duration = Duration::from_secs(3);
 /// The shortest time between two remembered commits, and so the precision of the staleness.
 const RESOLUTION: Duration = Duration::from_millis(250);
 
-/// The number of remembered commits that the node lacks.
+/// The maximum number of unapplied commits that are remembered.
 const MAX_COMMITS: usize = 4_096;
 
 /// The commits that the leader has announced and this node has not applied.

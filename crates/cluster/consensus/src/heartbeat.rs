@@ -1,4 +1,4 @@
-//! Sends a learner one heartbeat a second, and gives it all the time that it needs.
+//! Sends a learner one heartbeat a second, and does not cancel a heartbeat whose answer is late.
 //!
 //! openraft has one interval for all members, and drops a heartbeat that is not answered within it. Learners are often
 //! far away, and their answers decide nothing. They need a heartbeat only to learn the leader after a restart, and to
@@ -18,7 +18,7 @@ const INTERVAL: Duration = Duration::from_secs(1);
 /// The heartbeats to one learner.
 #[derive(Default)]
 pub(crate) struct LearnerHeartbeats {
-    /// At most one heartbeat, which ends with the entry that it asked about and the answer.
+    /// At most one running heartbeat. Its result is the `prev_log_id` that it has sent, and the learner's answer.
     in_flight: JoinSet<(Option<LogId>, AppendAnswer)>,
     sent_at: Option<Instant>,
 }

@@ -1,4 +1,5 @@
-//! The proof that a node may answer from its own catalog.
+//! `Lead` shows that this node is the leader and that its catalog is up to date, so that it may decide changes and
+//! answer reads from that catalog.
 
 use std::time::Duration;
 
@@ -18,8 +19,9 @@ pub struct Lead {
 }
 
 impl Lead {
-    /// Waits until this node has applied the first entry of its term, and all that is committed now. Followers may apply
-    /// an entry before the leader does. Later in the term, this needs no message.
+    /// Waits until this node has applied the first entry of its term, and all that is committed now. Followers may
+    /// apply an entry before the leader does. Once the term's first entry is applied, this needs no message to other
+    /// nodes.
     pub(crate) async fn establish(raft: &Raft, time_limit: Duration) -> Result<Self, NotApplied> {
         let term = raft
             .as_leader()

@@ -1,4 +1,4 @@
-//! The membership, for those that decide which nodes may connect.
+//! A cheap view of Raft's membership, for the code that decides which nodes may connect.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -1,4 +1,8 @@
 //! Sends openraft's requests to other nodes, through the [`Peer`] trait.
+//!
+//! openraft runs separate tasks for the entries, heartbeats and snapshots of each member, and each gets its own
+//! `Connection`. The *pace* (`Pace`) is the factor by which timeouts grow when the voters are far apart. The round
+//! trips of heartbeats to voters are measured here to choose it.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
@@ -205,7 +209,8 @@ impl RaftNetworkV2<TypeConfig> for Connection {
         option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
         let request = raft_codec::vote_request_to_wire(&rpc, true);
-        // This node supports itself, so that it refuses a simultaneous rival with a higher id.
+        // This node notes its own candidacy, so that it refuses the simultaneous pre-vote of a rival with a higher id;
+        // see `tie_break.rs`.
         self.network.tie_break.support(&request);
         self.ask_vote(request, &option).await
     }
@@ -360,8 +365,8 @@ async fn append(
 ) -> Result<AppendAnswers<'static>, RPCError<TypeConfig>> {
     let pending = PendingRequests::default();
     let sent = pending.clone();
-    // A request without entries, although there are later ones, means that they are purged. openraft would repeat it
-    // for as long as the stream lasts.
+    // If a request has no entries although the leader has committed later ones, the entries that the peer needs are
+    // purged. openraft would repeat that request for as long as the stream lasts, so the stream ends after it.
     let requests = requests.scan(false, |is_over, request| {
         let is_stuck = request.entries.is_empty() && request.prev_log_id < request.leader_commit;
         std::future::ready((!std::mem::replace(is_over, is_stuck)).then_some(request))
@@ -440,6 +445,7 @@ fn answers(
             }
         };
         pending.remove_oldest();
+        // The three results are, from the outside: the transport's, the decoder's, and the follower's own answer.
         match reply.map(raft_codec::append_reply_from_wire) {
             Ok(Ok(Ok(last))) => Some((Ok(Ok(last)), Some((replies, pending)))),
             Ok(Ok(Err(refused))) => Some((Ok(Err::<_, StreamAppendError<_>>(refused)), None)),

@@ -1,3 +1,5 @@
+//! The kinds of catalog objects that the history can be searched for.
+
 /// The kinds of objects. The index stores these numbers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ObjectKind {

@@ -1,4 +1,7 @@
 //! The steps that open a node's log and start Raft on it.
+//!
+//! The *pace* (`Pace`) is the factor for Raft's timeouts: fast in one data centre, and slow while the voters are far
+//! apart. This file also has the background tasks that adjust a running Raft to the pace and to a full disk.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -120,7 +123,9 @@ impl Opening {
             node: config.node_id,
             simulated_disk: self.simulated_disk.clone(),
         };
-        // A single node commits its whole log again at each start.
+        // A member that routes calls applies an entry only when its own disk has it marked as committed, so that a
+        // restart never brings back an older catalog. A single node need not wait, because it commits its whole log
+        // again at each start.
         let must_wait = config.profile.routes_calls && config.start == Start::Member;
         let journal = Arc::clone(&storage.journal);
         StateMachine::new(
@@ -160,7 +165,7 @@ fn raft_config(timing: &Timing, retention: &Retention) -> Result<Arc<Config>, Op
 /// Creates a cluster of one at the first start. Waits until this node leads and has applied the whole log.
 async fn lead(raft: &Raft, id: RaftId) -> Result<(), OpenError> {
     if raft.is_initialized().await.map_err(raft_error)? {
-        // The only voter need not wait for an election timeout.
+        // The only voter need not wait for an election timeout. `false` skips the pre-vote.
         raft.trigger().elect(false).await.map_err(raft_error)?;
     } else {
         let members = BTreeMap::from([(id, Member::default())]);

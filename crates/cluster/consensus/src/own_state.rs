@@ -9,7 +9,8 @@ pub(crate) struct OwnState {
     is_drained: AtomicBool,
     /// Whether the leader's log lacks an entry that this node has applied.
     has_conflict: AtomicBool,
-    /// Whether a repair waits for the next start. Changes that were recorded meanwhile could be lost by it.
+    /// Whether a repair waits for the next start. The repair could lose changes that are recorded until then, so the
+    /// leader must know of it.
     has_repair: AtomicBool,
 }
 

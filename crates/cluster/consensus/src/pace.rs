@@ -1,4 +1,5 @@
-//! Chooses between the timeouts for one data centre and the slower ones for voters in several regions.
+//! Chooses between the timeouts for one data centre and the slower ones for voters in several regions. That choice is
+//! the node's *pace*: fast, or slow with all timeouts multiplied by `SLOW_FACTOR`.
 //!
 //! The leader measures its heartbeats, and sends its choice with each request. A node that has not heard a leader goes
 //! by the regions of the voters.
@@ -32,7 +33,8 @@ const NEAR_ROUND_TRIP: Duration = Duration::from_millis(25);
 /// How long all heartbeats must have been near until the leader speeds up.
 const LEADER_SETTLES: Duration = Duration::from_secs(2);
 
-/// The same until its followers do. They wait longer, because they would miss a heartbeat that is still a slow one.
+/// How long all heartbeats must have been near until the leader tells its followers to speed up. They switch later than
+/// the leader, because with fast timeouts they would take a heartbeat at the slow interval for a lost one.
 const FOLLOWERS_SETTLE: Duration = Duration::from_secs(3);
 
 /// How long a measurement or the leader's choice holds: several slow heartbeats, or several fast elections.
@@ -136,6 +138,7 @@ impl Pace {
         state.near = Some(Series { first, last });
     }
 
+    /// Whether the pace is slow by this node's own knowledge. `settles` is how long heartbeats must have been near.
     fn own_choice(&self, state: &State, settles: Duration) -> bool {
         match self.distance {
             Distance::Local => false,

@@ -1,7 +1,7 @@
 //! The interface between nodes, independent of the transport.
 //!
-//! [`Transport`] is the client side: the `rpc` module implements it over gRPC, and the tests in memory. On the server side,
-//! a node's `Service` returns the same [`Peer`] trait after it has checked the caller's [`Hello`].
+//! [`Transport`] is the client side: the `rpc` module implements it over gRPC, and the tests in memory. On the server
+//! side, a node's `Service` returns the same [`Peer`] trait after it has checked the sender's [`Hello`].
 
 use std::sync::Arc;
 
@@ -26,22 +26,22 @@ pub mod wire {
 /// Only for changes that rule out a mixed cluster. New fields and events raise the [`SchemaLevel`](crate::SchemaLevel).
 pub const SCHEMA: u32 = 1;
 
-/// Identifies the caller and the called node. Part of every call.
+/// Identifies the sender and the receiver. Part of every request between nodes.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Hello {
     /// The name of the cluster.
     pub cluster: Arc<str>,
-    /// The caller.
+    /// The sender.
     pub from: NodeId,
-    /// The node that is called.
+    /// The node that the request is meant for.
     pub to: NodeId,
-    /// The disk that the caller expects the node to have.
+    /// The id of the data directory that the sender expects the receiver to have.
     pub disk: DiskId,
-    /// The schema version that the caller writes.
+    /// The schema version that the sender writes.
     pub schema: u32,
 }
 
-/// Why a call to a peer failed.
+/// Why a request to a peer failed.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum PeerError {
     /// The peer cannot be reached, or did not answer in time.
@@ -57,7 +57,7 @@ pub enum PeerError {
 
 /// Creates connections to the other members.
 pub trait Transport: Send + Sync + 'static {
-    /// The peer that `hello` names. Connections are opened by the first call, and again after a failure.
+    /// The peer that `hello` names. Connections are opened by the first request, and again after a failure.
     fn peer(&self, hello: Hello, member: &Member, purpose: Purpose) -> Arc<dyn Peer>;
 }
 
@@ -67,7 +67,7 @@ pub type Replies<T> = BoxStream<'static, Result<T, PeerError>>;
 /// A pending reply from a peer.
 pub type Reply<T> = BoxFuture<'static, Result<T, PeerError>>;
 
-/// A node, as other nodes call it.
+/// The requests that a node serves for other nodes.
 pub trait Peer: Send + Sync + 'static {
     /// Appends entries. Sends one reply for each request, in order.
     fn append(
@@ -93,10 +93,10 @@ pub trait Peer: Send + Sync + 'static {
     /// Reads envelopes from the journal.
     fn fetch_journal(&self, request: wire::JournalRequest) -> Reply<Replies<wire::JournalChunk>>;
 
-    /// Asks for the node's disk and the hash of its journal. Served whichever disk the caller expects.
+    /// Asks for the node's disk and the hash of its journal. Served whichever disk id the sender expects.
     fn describe(&self, request: wire::DescribeRequest) -> Reply<wire::Description>;
 
-    /// Sets the repair for the node's next start. Served whichever disk the caller expects.
+    /// Sets the repair for the node's next start. Served whichever disk id the sender expects.
     fn repair(&self, request: wire::RepairRequest) -> Reply<wire::RepairReply>;
 }
 

@@ -30,7 +30,8 @@ use crate::types::{Membership, RaftId};
 const NOTE: &str = "repair";
 const BACKUP: &str = "journal.backup";
 
-/// The files that belong to one disk id.
+/// The files and directories that are set aside together. Without them, the node gets a new disk id (the random id of
+/// its data directory).
 const PARTS: [&str; 6] = [
     BACKUP,
     "journal",
@@ -164,7 +165,8 @@ fn set_aside(dir: &Path, aside: &Path) -> io::Result<()> {
     sync_dir(dir)
 }
 
-/// Every member gets a new disk id, so that the former log and the new one never mix.
+/// Founds a new log from the backup, with this node as its only voter. Every member gets a new disk id, so that the
+/// former log and the new one never mix.
 async fn found(config: &ConsensusConfig, backup: &Path, former: &Membership) -> io::Result<()> {
     let renewed = |(id, member): (&RaftId, &Member)| (RaftId::placeholder(id.node), member.clone());
     let members: BTreeMap<_, _> = former.nodes().map(renewed).collect();

@@ -1,4 +1,11 @@
-//! Handles the calls of other nodes.
+//! Serves the Raft requests of other nodes: entries, votes, snapshots and parts of the journal.
+//!
+//! `Service::admit` checks the sender, and returns the object that serves its requests. Each request names a *disk id*,
+//! the random id of the data directory that the sender expects this node to have. An emptied or damaged directory gets
+//! a new id, because it has forgotten the votes and entries that Raft relies on.
+//!
+//! The service and its append streams hold the node's state by `Weak`. A shutdown waits until the last strong reference
+//! is gone and the log's files are closed, and an idle connection must not delay that.
 
 use std::sync::{Arc, Mutex, Weak};
 
@@ -27,7 +34,7 @@ const JOURNAL_CHUNK_BYTES: usize = 128 << 10;
 /// Maximum number of envelopes in one message of the journal.
 const JOURNAL_CHUNK_ENVELOPES: usize = 4_096;
 
-/// Accepts the calls of other nodes, without keeping the log open. After the shutdown, calls are refused.
+/// Accepts the requests of other nodes. It does not delay the log's shutdown, and refuses requests after it.
 #[derive(Clone)]
 pub struct Service(Weak<NodeContext>);
 
@@ -36,16 +43,16 @@ impl Service {
         Self(Arc::downgrade(context))
     }
 
-    /// Checks a caller. Its messages are only read if this succeeds.
+    /// Checks the node that sends a request. Its messages are only read if this succeeds.
     ///
     /// # Errors
-    /// [`PeerError::Refused`] if the caller belongs to another cluster, calls another node, claims to be this node, or
-    /// uses a newer schema. [`PeerError::Unreachable`] when the node has shut down.
+    /// [`PeerError::Refused`] if the sender belongs to another cluster, addresses another node, claims to be this node,
+    /// or uses a newer schema. [`PeerError::Unreachable`] when the node has shut down.
     pub fn admit(&self, caller: &Hello) -> Result<Arc<dyn Peer>, PeerError> {
         let gone = || PeerError::Unreachable("the node has shut down".to_owned());
         let context = self.0.upgrade().ok_or_else(gone)?;
         let refused = |text: String| {
-            // The caller repeats its calls, and reports the refusal once.
+            // Only at debug level, because the sender repeats its requests, and reports the refusal itself.
             tracing::debug!(from = caller.from, reason = %text, "a call from another node was rejected");
             Err(PeerError::Refused(text))
         };
@@ -74,16 +81,16 @@ impl Service {
     }
 }
 
-/// A caller that has passed the check.
+/// Serves the requests of a sender that has passed `Service::admit`.
 struct Admitted {
     context: Weak<NodeContext>,
-    /// The disk that the caller expects.
+    /// The disk id that the sender expects this node to have.
     disk: DiskId,
 }
 
 impl Admitted {
-    /// Runs a call that concerns the log, unless it is meant for another disk. This disk has made none of that one's
-    /// promises, so it must not vote or confirm entries in its name.
+    /// Runs a request that concerns the log, unless it names another disk id. This directory does not know which votes
+    /// the other one has granted and which entries it has confirmed, so it must not answer in its name.
     fn serve<T, F>(&self, call: impl FnOnce(Arc<NodeContext>) -> F + Send + 'static) -> Reply<T>
     where
         F: Future<Output = Result<T, PeerError>> + Send + 'static,
@@ -100,7 +107,7 @@ impl Admitted {
         })
     }
 
-    /// Runs a call, unless the node has shut down.
+    /// Runs a request whichever disk id it names, unless the node has shut down.
     fn serve_any_disk<T, F>(
         &self,
         call: impl FnOnce(Arc<NodeContext>) -> F + Send + 'static,
@@ -196,7 +203,7 @@ fn append(
     // A request that is not accepted ends the stream. The error is sent after the answers to the requests before it.
     let refusal = Arc::new(Mutex::new(None));
     let noted = Arc::clone(&refusal);
-    // An idle stream must not keep the log open.
+    // Weak, so that an idle stream does not delay the log's shutdown.
     let node = Arc::downgrade(context);
     let requests = requests.scan(node.clone(), move |node, request| {
         let accepted = node.upgrade().map(|context| accept(&context, request));
@@ -212,7 +219,8 @@ fn append(
         if let (Ok(matching), Some(context)) = (&answer, node.upgrade())
             && *matching >= progress(&context).1
         {
-            // The leader has every entry that this node has applied.
+            // The entries that match the leader's log reach this node's last applied entry (`progress(..).1`). So a
+            // conflict that `check_leader` has noted is over.
             context.own.set_conflict(false);
         }
         Ok(raft_codec::append_reply_to_wire(&answer))
@@ -224,7 +232,8 @@ fn append(
     answers.chain(end.filter_map(std::future::ready)).boxed()
 }
 
-/// Reads a request, and notes what it tells about the leader.
+/// Decodes an append request and checks its leader. Also stores the leader's choice of timeouts (`Pace`: fast for one
+/// data centre, slow between regions) and its commit index.
 fn accept(
     context: &NodeContext,
     request: wire::AppendRequest,
@@ -242,7 +251,7 @@ fn accept(
         .chain(request.leader_commit);
     check_leader(context, request.vote, ids)?;
     let (term, applied) = progress(context);
-    // A deposed leader must not set the pace, or make this node look up to date.
+    // A deposed leader must not choose this node's timeouts, or make this node look up to date.
     if request.vote.leader_id.term >= term {
         context.pace.follow(is_slow);
         let index = |id: LogId| id.index;
@@ -260,8 +269,11 @@ fn progress(context: &NodeContext) -> (u64, Option<LogId>) {
     (metrics.current_term, metrics.last_applied)
 }
 
-/// Refuses a leader whose log, of which `ids` are a part, lacks an entry that this node has applied. Raft rules that out,
-/// unless voters were restored from older copies. It would then overwrite the entry, or stop.
+/// Refuses a leader whose log lacks an entry that this node has applied, and sets the conflict flag that the node
+/// reports to the leader. `ids` are the ids from the leader's log that its message contains.
+///
+/// Such a leader can only be elected if voters were restored from older copies of their directories. Without this
+/// check, openraft would overwrite the applied entry, or stop.
 fn check_leader(
     context: &NodeContext,
     vote: Vote,
@@ -282,7 +294,8 @@ fn check_leader(
     Err(PeerError::Refused(text.to_owned()))
 }
 
-/// Within one log, an entry of a later term has a higher index.
+/// Whether two entries cannot belong to the same log. Within one log, an entry of a later term has a higher index, so
+/// the two contradict each other if the one of the later term has the same index or a lower one.
 fn are_of_two_logs(one: LogId, other: LogId) -> bool {
     let earlier = one.min(other);
     let later = one.max(other);

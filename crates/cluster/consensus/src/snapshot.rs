@@ -146,7 +146,7 @@ impl SnapshotDir {
         self.dir.join(format!("{name:08x}.{PARTIAL}"))
     }
 
-    /// Removes the parts of all snapshots, except for one file.
+    /// Removes all partly received snapshots except `kept`.
     pub(crate) fn remove_other_partials(&self, kept: &Path) -> io::Result<()> {
         for entry in fs::read_dir(&self.dir)? {
             let path = entry?.path();

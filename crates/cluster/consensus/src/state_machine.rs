@@ -1,4 +1,8 @@
 //! The state machine: applies committed envelopes to the catalog.
+//!
+//! An *envelope* has the events of one revision, and one log entry has a `Group` of them. Each envelope is first
+//! appended to the journal (the permanent history), then applied and published. The state machine also builds and
+//! installs snapshots.
 
 use std::io;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -172,7 +176,7 @@ pub(crate) struct StateMachine {
     journal: Arc<Journal>,
     published: Arc<Published>,
     observer: Arc<dyn Observer>,
-    /// If set, entries are applied only when it has them as committed.
+    /// If set, an entry is applied only after this file on disk has marked it as committed.
     watermark: Option<Arc<Watermark>>,
 }
 
@@ -196,7 +200,8 @@ impl StateMachine {
         }
     }
 
-    /// Applies no change that a restart without a leader would take back.
+    /// With a watermark, each entry is applied only when the disk has it marked as committed. A restart without a
+    /// leader then never goes back to an older catalog.
     pub(crate) fn behind(mut self, watermark: Option<Arc<Watermark>>) -> Self {
         self.watermark = watermark;
         self
@@ -280,7 +285,7 @@ impl StateMachine {
     }
 }
 
-/// The key of the last rotation in these entries. It opens those of the earlier ones.
+/// The new vault key of the last key rotation in these entries. That key also opens the keys of the earlier rotations.
 fn last_rotation<'a>(groups: impl Iterator<Item = &'a Group>) -> Option<VaultKeyId> {
     let records = groups.flat_map(Group::records);
     let events = records.flat_map(|record| &record.envelope.events);

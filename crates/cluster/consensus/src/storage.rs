@@ -1,4 +1,9 @@
 //! Opens the files of a node, and finds damage in them before Raft relies on them.
+//!
+//! The files are Raft's log, the snapshot, the journal (the permanent history of changes), the identity and the
+//! watermark. The *identity* has the node id and the *disk id*, a random id of this directory by which Raft knows the
+//! node. The *watermark* is a small file that repeats the log's last vote and last entry id, so that a log which has
+//! lost its end is noticed.
 
 use std::fs::{self, File};
 use std::io::{self, ErrorKind};
@@ -37,8 +42,8 @@ impl Storage {
     ) -> Result<Self, OpenError> {
         let dir = &config.dir;
         fs::create_dir_all(dir).map_err(disk("the directory"))?;
-        // The files of a running node would look damaged, and must not be moved. Such a node holds the lock of its
-        // database, or of the directory until it has that.
+        // The files of a running node would look damaged, and must not be moved, so both of its locks are awaited: a
+        // node locks the directory while it starts, and the log's database from then on.
         let starting = File::open(dir).map_err(disk("the directory"))?;
         starting.lock().map_err(disk("the directory"))?;
         await_close(&dir.join("log")).map_err(disk("the log"))?;
@@ -142,7 +147,8 @@ fn check_against_journal(
     Ok(())
 }
 
-/// Returns the id of the directory. A directory that has never voted has promised nothing, and gets a new one.
+/// Returns the id of the directory. A directory without a vote and without entries gets a new disk id, because Raft
+/// relies on nothing in it. Also renews the watermark, and writes the identity file if the id is not stored yet.
 fn identify(
     config: &ConsensusConfig,
     log: &Log,
@@ -150,14 +156,16 @@ fn identify(
 ) -> Result<RaftId, OpenError> {
     let identity = Identity::read(&config.dir).map_err(classify("the identity"))?;
     let (id, is_stored) = match (identity, log.vote()) {
-        // The loss of entries could not be noticed. A single node goes on, as no other has a better copy.
+        // Without the watermark, a loss of entries could not be noticed. Only a member fails: a single node goes on, as
+        // no other node has a better copy.
         (Some(_), Some(_)) if config.start == Start::Member && watermark.found().is_none() => {
             return Err(damaged("the watermark", "it is corrupt or missing"));
         }
         (Some(identity), Some(_)) => (check_owner(identity, config)?, true),
         // The first start has ended between the first entry, which names this id, and the first vote.
         (Some(identity), None) if log.has_entries() => (check_owner(identity, config)?, true),
-        // The watermark is synced before the identity is written. It is lost, so the log may have had a vote.
+        // The watermark is synced before the identity is written, so here it has been lost. The empty log may then have
+        // lost a vote too.
         (Some(_), None) if watermark.found().is_none() => {
             return Err(damaged("the log", "it is empty"));
         }

@@ -1,4 +1,8 @@
 //! Submissions to the decider, and their results.
+//!
+//! A *submission* is a closure that turns the present catalog into an envelope of events, or refuses the change. The
+//! *decider* (`decider.rs`) is the leader's task that runs these closures in order, and writes their envelopes to the
+//! log.
 
 use std::fmt;
 use std::sync::Arc;

@@ -30,7 +30,8 @@ impl TieBreak {
         *self.supported() = Some((Candidate::of(request), Instant::now()));
     }
 
-    /// Whether a pre-vote loses to one that was supported within `window`: by a higher id, unless its log is longer.
+    /// Whether a pre-vote must be refused in favour of a rival that this node has supported within `window`. The
+    /// candidate with the higher node id loses, unless its log is more up to date.
     ///
     /// The window must be shorter than the election timeout. A candidate that cannot win would otherwise block the others
     /// for ever.

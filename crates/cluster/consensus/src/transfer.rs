@@ -1,4 +1,7 @@
 //! Sends snapshot files between nodes in chunks, each with a checksum. A broken transfer continues where it ended.
+//!
+//! The first chunk carries the *offer*: the leader's vote, the size and checksum of the file, and the offset at which
+//! this transfer begins.
 
 use std::fs::{self, File, OpenOptions};
 use std::io;

@@ -25,7 +25,7 @@ pub type NodeId = u64;
 pub struct DiskId(pub(crate) u64);
 
 impl DiskId {
-    /// Stands in a call that a node answers whatever its disk is. No directory has this id.
+    /// Sent with requests that a node answers whichever disk id it has. No directory has this id.
     pub(crate) const ANY: Self = Self(0);
 
     pub(crate) fn random() -> Self {

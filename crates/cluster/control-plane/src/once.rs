@@ -15,7 +15,7 @@ use tandem_model::{
 
 use crate::Vault;
 
-/// Octets of the hash in an event id. Collisions become likely only after 2^64 ids.
+/// Bytes of the hash in an event id. Collisions become likely only after 2^64 ids.
 const NAME_OCTETS: usize = 16;
 
 /// Makes an event id from words. Equal lists of words give equal ids.
@@ -23,7 +23,7 @@ const NAME_OCTETS: usize = 16;
 pub fn event_id(words: &[&str]) -> EventId {
     let mut hash = Sha256::new();
     for word in words {
-        // The length goes first, so that different lists never hash the same octets.
+        // The length goes first, so that different lists never hash the same bytes.
         hash.update((word.len() as u64).to_be_bytes());
         hash.update(word);
     }

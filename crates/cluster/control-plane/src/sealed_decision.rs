@@ -1,4 +1,8 @@
 //! Decides a command so that its envelope has only secrets of the vault key in use.
+//!
+//! The vault key encrypts (*seals*) secrets, and a rotation replaces it. A command may have been sealed before a
+//! rotation, or by a node that has not applied it yet. So its secrets are *resealed* with the catalog's key before the
+//! decision, and those of the resulting events after it.
 
 use std::borrow::Cow;
 
@@ -45,7 +49,7 @@ pub(crate) fn decide_sealed(
     Ok(envelope)
 }
 
-/// The command with secrets that compare with those of the catalog.
+/// The command with its secrets resealed by the catalog's key, so that they can be compared with the stored ones.
 pub(crate) fn resealed<'a>(
     vault: &Vault,
     catalog: &Catalog,

@@ -86,7 +86,8 @@ impl SigningKeyStore for StoredKeys {
             .iter()
             .filter(|key| key.state(now) == KeyState::Active)
             .collect();
-        // The holder of a key can forge the requests that it signs, and a viewer should change nothing.
+        // Viewers' keys come last. Whoever has the chosen key can forge the requests that are signed with it, and a
+        // viewer should change nothing.
         active.sort_by_key(|key| (key.spec.role == Role::Viewer, key.stamps.created_at));
         // The secrets of the oldest keys may have been lost with a vault key.
         active.into_iter().find_map(|key| self.open(key))

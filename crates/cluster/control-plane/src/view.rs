@@ -1,4 +1,5 @@
-//! The matcher and the revision of the last applied log entry.
+//! The node's *view* of the log: what it derives from each applied revision. That is the matcher (the index that finds
+//! the trunk and rule of an inbound call), the API keys, and the revision itself.
 
 use std::sync::Arc;
 
@@ -31,7 +32,8 @@ pub(crate) struct View {
     /// The same matcher with its catalog, as one value, so that readers never see two revisions.
     routing: ArcSwap<Routing>,
     revision: watch::Sender<Revision>,
-    /// Separate from `revision`, so that other changes do not wake every connection that waits for the end of its key.
+    /// Separate from `revision`, so that other changes do not wake every connection that waits for the revocation of
+    /// its API key.
     api_keys: watch::Sender<ApiKeys>,
     metrics: Arc<dyn Metrics>,
     calls: CallLog,

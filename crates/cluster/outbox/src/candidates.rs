@@ -1,4 +1,4 @@
-//! The choice of a replica.
+//! The choice of a *replica*: the other member that keeps a copy of this node's data.
 
 use tandem_membership::nodes::{NodeState, Nodes};
 use tandem_model::{Region, Residency};
@@ -28,8 +28,8 @@ pub struct Candidate {
     pub availability: Availability,
 }
 
-/// The other members, in the order in which they become replicas: this node's region first, then those that stay, and then
-/// by the ring of ids, which spreads the copies.
+/// The other members, in the order in which they become replicas: this node's region first, then those that are not
+/// draining or down, and then by ascending id after this node's own, wrapping around, which spreads the copies.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct Candidates(Vec<Candidate>);
 

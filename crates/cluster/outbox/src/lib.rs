@@ -2,7 +2,7 @@
 //! the node leaves, and its last copy is not removed by accident.
 //!
 //! Call records, webhook events and audit entries each implement [`Outbox`], and choose their replica among the
-//! [`Candidates`]. [`Outboxes`] tells the voters where the copies are; read it first.
+//! [`Candidates`]. [`Outboxes`] tells the Raft voters where the copies are; read it first.
 
 mod candidates;
 mod outboxes;
@@ -29,7 +29,7 @@ pub enum Content {
 }
 
 impl Content {
-    /// The words for an operator, which reports have too.
+    /// The words for an operator, which also name the data in the reports between nodes.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -42,7 +42,7 @@ impl Content {
 
 /// Data on this node's disk that must survive the node. Register it with [`Outboxes::add`].
 pub trait Outbox: Send + Sync {
-    /// What it has.
+    /// The kind of data in this outbox.
     fn content(&self) -> Content;
 
     /// Whether some of the data has no copy at another node, and gets none in the next moment.

@@ -1,4 +1,8 @@
 //! The outboxes of one node, and what it knows of those of the others.
+//!
+//! An *outbox* is data on a node's disk, outside the log, that needs a copy at a second node. Each node sends the Raft
+//! voters a *report*: which databases have its other copies, and which kinds of data have none. So the leader can
+//! refuse to remove a member that has the last copy of some data, even while that member is down.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, ErrorKind};
@@ -88,7 +92,7 @@ impl Outboxes {
         outboxes
     }
 
-    /// Puts an outbox under the promise.
+    /// Includes an outbox in this node's reports and hand-overs.
     pub fn add(&self, outbox: Arc<dyn Outbox>) {
         lock(&self.outboxes).push(outbox);
     }
@@ -187,7 +191,7 @@ impl Outboxes {
             .ok()
     }
 
-    /// Its time changes only with its content.
+    /// Updates this node's report from its outboxes, and returns it. Its time changes only with its content.
     fn own_report(&self) -> ReplicaReport {
         let outboxes = lock(&self.outboxes).clone();
         let replicas: BTreeSet<u64> = outboxes
@@ -214,6 +218,7 @@ impl Outboxes {
         own.clone()
     }
 
+    /// Updates the reports for the members that have left or returned, and returns them.
     fn current_reports(&self) -> Reports {
         let mut reports = lock(&self.reports);
         // Without the log, every node would seem to have left.

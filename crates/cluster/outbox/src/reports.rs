@@ -1,4 +1,7 @@
 //! Decides from the nodes' reports whether a removal would lose data, and whether one has. Does no I/O.
+//!
+//! A node's *report* names its `database` (a random id that changes when it loses its disk), the databases that have
+//! the other copy of its call records (`replicas`), and the kinds of data that have no other copy (`last_copies`).
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -92,7 +95,8 @@ impl Reports {
             .max_by_key(|report| report.unix_nanos)
     }
 
-    /// The databases that share records with this one alone. One that has made a new copy no longer names this one.
+    /// The databases that share records with this one alone. Both must name each other, because a database that has
+    /// made a new copy elsewhere no longer names this one.
     fn partners(&self, report: &ReplicaReport) -> impl Iterator<Item = &ReplicaReport> {
         report
             .replicas

@@ -26,7 +26,7 @@ impl outboxes_server::Outboxes for OutboxService {
         request: Request<wire::ReplicaReports>,
     ) -> Result<Response<wire::ReportReply>, Status> {
         let outboxes = upgrade(&self.0)?;
-        // Its report would count as that of a node which has left.
+        // The report of a sender that is no member yet would count as that of a node which has left.
         if !outboxes.is_member(Sender::of(&request)?.node) {
             return Err(Status::failed_precondition("the sender is no member yet"));
         }

@@ -17,7 +17,7 @@ use crate::Sender;
 pub struct PeerChannel {
     channel: Channel,
     sender: Sender,
-    /// That of the first request, for the log and the metrics.
+    /// The URI of the first request, for the log and the metrics.
     method: Arc<OnceLock<Uri>>,
 }
 

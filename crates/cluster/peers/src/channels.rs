@@ -17,7 +17,7 @@ const WINDOW_BYTES: u32 = 4 << 20;
 
 /// Connections to other nodes, opened by the first request and again after a failure. Clones share them.
 ///
-/// Only the log uses this directly, because it also calls nodes that are no members yet. All others use
+/// Only the log uses this directly, because it also sends requests to nodes that are not members yet. All others use
 /// [`Peers`](crate::Peers).
 #[derive(Clone)]
 pub struct Channels {

@@ -5,8 +5,9 @@
 //! Peers::call ─► PeerChannel: adds the Sender ─► TLS ─► PeerServer: checks certificate, cluster and sender ─► service
 //! ```
 //!
-//! Read [`Peers`] first. A service learns its caller from [`Sender::of`], so no message has a field for it. The one error type
-//! is [`tonic::Status`]; [`is_unsent`] and [`is_unanswered`] tell a node's own errors from those of the connection.
+//! Read [`Peers`] first. A service learns the sender from [`Sender::of`], so no message has a field for it. The one
+//! error type is [`tonic::Status`]; [`is_unsent`] and [`is_unanswered`] tell a node's own errors from those of the
+//! connection.
 
 mod channel;
 mod channels;

@@ -1,4 +1,4 @@
-//! Calls the other members by their ids.
+//! Sends gRPC requests to the other members, which are addressed by their node ids.
 
 use std::collections::{BTreeMap, HashSet};
 use std::sync::{Arc, Mutex};
@@ -75,7 +75,7 @@ impl Peers {
         self.channels.trust()
     }
 
-    /// The connections, for the log.
+    /// The connections by address, for the replicated log, which also reaches nodes that are not members yet.
     #[must_use]
     pub fn channels(&self) -> &Channels {
         &self.channels

@@ -1,5 +1,8 @@
 //! The channels to other nodes, and the decision which of them to close.
 //!
+//! The *generation* rises when certificates change so that the open connections must be replaced. All channels are then
+//! opened anew. Only a busy heartbeat channel stays in use until its successor has connected.
+//!
 //! A channel is closed by dropping it. Its connection then ends with its last stream, so closing never breaks a request.
 
 use std::collections::HashMap;
@@ -152,7 +155,8 @@ impl Slot {
     }
 }
 
-/// Makes a channel connect, which it does only for a request. No service has this one's path.
+/// Makes a channel connect, which it does only for a request. The request sent here is empty, and its path belongs to
+/// no service.
 async fn connect(channel: Channel) {
     let request = channel.oneshot(http::Request::new(Body::empty()));
     // After a failure, the next request connects again.

@@ -28,7 +28,8 @@ impl Purpose {
         match self {
             // These requests are repeated anyway.
             Self::Heartbeat | Self::Log | Self::Transfer => Duration::from_secs(1),
-            // A call may be waiting. This outlasts one lost SYN, which TCP repeats after a second (RFC 6298 §2.1).
+            // A phone call may be waiting. This outlasts one lost SYN, which TCP repeats after a second (RFC 6298
+            // §2.1).
             Self::Bulk | Self::WebRtc | Self::Workers => Duration::from_millis(1_500),
             Self::Rooms => Duration::from_secs(2),
         }
@@ -68,7 +69,7 @@ impl Purpose {
             Self::Log | Self::Transfer | Self::Bulk | Self::WebRtc | Self::Workers => {
                 Duration::from_secs(10)
             }
-            // A caller hears the time that a new connection takes.
+            // Longer, because a phone caller would notice the delay of opening a new connection.
             Self::Rooms => Duration::from_secs(30),
         }
     }

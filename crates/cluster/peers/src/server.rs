@@ -34,7 +34,7 @@ const MAX_STREAMS: u32 = 65_536;
 /// A bound port for other nodes. No service on it sees a request from another cluster, or with a false sender.
 pub struct PeerServer(FairListener);
 
-/// Marks the request of a service that nodes call before they are members.
+/// Marks a request to a service that nodes use before they are members.
 #[derive(Clone)]
 struct OpenToStrangers;
 
@@ -98,7 +98,8 @@ fn boxed_body(response: http::Response<ResponseBody<Body>>) -> http::Response<Bo
     response.map(Body::new)
 }
 
-/// An interceptor does not see the path.
+/// Marks requests to the services that are open to non-members. `admit` cannot tell them itself, because a tonic
+/// interceptor does not see the path.
 fn mark_open_service(mut request: http::Request<Body>) -> http::Request<Body> {
     if is_open_to_strangers(request.uri().path()) {
         request.extensions_mut().insert(OpenToStrangers);
@@ -121,7 +122,8 @@ fn admit(cluster: &str, request: Request<()>) -> Result<Request<()>, Status> {
     Ok(request)
 }
 
-/// Protects the connections of nodes from eviction. Without TLS, every client counts as a node.
+/// Marks a connection as a node's, so that the listener does not close it to make room for unknown clients. Without
+/// TLS, every client counts as a node.
 fn protect_connection(request: Request<()>) -> Result<Request<()>, Status> {
     if let Some(connection) = request.extensions().get::<Connection>() {
         connection.verify();

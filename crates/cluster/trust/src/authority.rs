@@ -1,4 +1,7 @@
-//! The private key of an authority, which signs the certificates of nodes and that of its successor.
+//! The private key of a cluster's certificate authority (CA). It signs the certificates of nodes.
+//!
+//! At a rotation it also signs the certificate of the next authority. These links, the new authority's *lineage*, let a
+//! node that knows only an earlier authority verify the new one.
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 

@@ -35,8 +35,9 @@ pub struct Claims {
     pub node: u64,
     /// Whether the node may be a voter.
     pub may_vote: bool,
-    /// The [`MemberList::version`](crate::MemberList::version) in which the signer found the node. By it, a peer that does not
-    /// find the node tells whether the node is new or removed.
+    /// The [`MemberList::version`](crate::MemberList::version) in which the signer found the node. A peer that does not
+    /// have the node among its members compares this with its own version: if this one is higher, the node is new, and
+    /// otherwise it was removed.
     pub membership: u64,
 }
 
@@ -81,7 +82,8 @@ impl Claims {
 }
 
 impl NodeCertificate {
-    /// Reads a certificate in DER without verifying it; `None` if it is not of a managed cluster.
+    /// Reads a certificate in DER without verifying it; `None` unless its subject and issuer have the form that a
+    /// cluster's own authority writes.
     pub(crate) fn parse(der: &[u8]) -> Option<Self> {
         let certificate = parse(der)?;
         let validity = certificate.validity();

@@ -1,4 +1,8 @@
 //! Connections to other nodes. Nothing is sent on them before the server is accepted.
+//!
+//! The TLS handshake accepts any certificate (see `tls.rs`), so each function here verifies the server's chain
+//! afterwards. `Trust::connect` and `Trust::secure` are for ordinary requests, `connect_to_voter` for renewing a
+//! certificate, and `connect_pinned` for a client without a certificate.
 
 use std::io::{self, ErrorKind};
 use std::sync::Arc;
@@ -72,7 +76,8 @@ impl Trust {
         if let PeerStatus::Refused(refusal) = state.peer_status(peer) {
             return Err(refusal);
         }
-        // No member has the address yet while the leader moves one there.
+        // If no member has this address, any member may answer: the leader may be about to change a member's address to
+        // it.
         let expected = state.member_list.members_at(address);
         let is_expected = |node: &u64| {
             expected.is_empty() || expected.contains(node) || state.invited.contains(node)
@@ -95,7 +100,9 @@ impl Trust {
 /// # Errors
 /// [`ConnectError`], also if the server may not vote, or has been removed.
 pub async fn connect_to_voter(trust: &Trust, address: &str) -> Result<Channel, ConnectError> {
-    // The cluster may have replaced the files while this node was away, and nothing links their authority to the new one.
+    // A node that still accepts the certificate files of `[cluster.tls]` asks for the server's file. The cluster may
+    // have changed to its own authority while this node was away, and this node could not verify a certificate of that
+    // one.
     let accepts_files = trust.files().is_some() && trust.state().anchors.accepts_files();
     let name = if accepts_files { FILES_NAME } else { NODE_NAME };
     let stream = handshake(trust.client()?, name, dial(address).await?).await?;

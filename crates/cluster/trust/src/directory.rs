@@ -1,4 +1,8 @@
 //! The files in which a node keeps its keys and certificates.
+//!
+//! They are the node's key with its certificate, the key for its next certificate, the *anchors* (the accepted
+//! certificate authorities), the private keys of authorities, and the *file keys* (which key of `[cluster.tls]` each
+//! member has shown).
 
 use std::fs::{self, DirBuilder, Permissions};
 use std::io::{self, ErrorKind, Write as _};
@@ -84,7 +88,8 @@ impl Directory {
         let key = next.or(present.filter(is_certified));
         let key =
             key.ok_or_else(|| self.invalid(IDENTITY, "the certificate is for another key"))?;
-        // The authorities come first: the old certificate can be renewed with them, but the new one not without them.
+        // The authorities are written first. After a crash in between, the node can still renew its old certificate
+        // with the new authorities, whereas the new certificate would be of no use with the old ones.
         if issued.anchors().epoch() > self.anchors()?.epoch() {
             self.write_anchors(issued.anchors())?;
         }
@@ -142,7 +147,7 @@ impl Directory {
         self.write_json(FILE_KEYS, keys)
     }
 
-    /// All keys, also one that the log names and the anchors do not yet.
+    /// All stored private keys of authorities, including that of a new authority which is not among the anchors yet.
     pub(crate) fn authority_keys(&self) -> io::Result<Vec<AuthorityKey>> {
         let mut keys = Vec::new();
         if !self.0.exists() {

@@ -29,7 +29,7 @@ impl FileKeys {
         self.members.get(&node).map(|seen| Fingerprint(seen.key))
     }
 
-    /// Returns whether the key is news.
+    /// Notes the key that a member has shown. Returns whether it differs from the one that was known.
     pub(crate) fn learn(&mut self, node: u64, key: Fingerprint, membership: u64) -> bool {
         if self.of(node) == Some(key) {
             return false;
@@ -42,7 +42,8 @@ impl FileKeys {
     /// Notes the removals that the membership of this version shows.
     pub(crate) fn follow(&mut self, membership: u64, is_member: impl Fn(u64) -> bool) {
         self.members.retain(|node, seen| {
-            // A node with a new log passes through memberships from before the member's time.
+            // A node that receives the log from its start passes through memberships from before the member joined.
+            // Those are no removal.
             let stays = is_member(*node) || membership < seen.membership;
             if !stays {
                 self.removed.push_front(seen.key);
@@ -52,7 +53,8 @@ impl FileKeys {
         self.removed.truncate(MAX_REMOVED);
     }
 
-    /// Nodes may share a certificate, and a removed node may be added again.
+    /// Whether the key belongs to a removed node and to no present member. Nodes may share a certificate, and a removed
+    /// node may be added again.
     pub(crate) fn is_removed(&self, key: Fingerprint) -> bool {
         self.removed.contains(&key.0) && self.members.values().all(|seen| seen.key != key.0)
     }

@@ -1,4 +1,9 @@
 //! Checks each request on the port between nodes, before its service sees it.
+//!
+//! A request passes if the certificate of its connection belongs to a member. The check is repeated for each frame of
+//! the request's body, so that an open stream ends when its sender is removed. There are three exceptions. Anyone may
+//! use `OPEN_SERVICES`. A *newcomer*, which joined later than this node's log reaches, may use Raft if it may vote. An
+//! *outdated* member, whose connection has a certificate of a replaced authority, keeps its open `CALL_STREAMS`.
 
 use std::pin::Pin;
 use std::sync::Arc;
@@ -30,8 +35,8 @@ const OPEN_SERVICES: [&str; 2] = [
 /// The service by which a node that lags behind learns of new members.
 const RAFT: &str = "/tandem.raft.v1.Raft/";
 
-/// The streams that last as long as a call, a WebRTC client or an agent worker. They survive a rotation; all others are
-/// opened again.
+/// The streams that last as long as a call, a WebRTC client or an agent worker. They survive a rotation of the
+/// certificate authority; all others are opened again.
 const CALL_STREAMS: [&str; 3] = [
     "/tandem.internal.v1.Calls/Place",
     "/tandem.internal.v1.Forward/Signal",
@@ -108,8 +113,9 @@ async fn admit(trust: Trust, request: http::Request<Body>) -> Result<http::Reque
         client.dismissal.notify_one();
         return Err(status);
     }
-    // Strangers can no longer evict the connection.
+    // Marks the connection as a member's, so that the listener does not close it to make room for unknown clients.
     client.connection.verify();
+    // Set only after the first check: an open stream may outlast a rotation, but a new one needs a current certificate.
     pass.admits_outdated = CALL_STREAMS.contains(&path.as_str());
     Ok(request.map(|body| Body::new(CheckedBody { body, pass })))
 }

@@ -18,7 +18,7 @@ use crate::tls;
 pub(crate) struct Identity {
     pub(crate) key: PublicKey,
     pub(crate) expires_at: SystemTime,
-    /// `None` for a file.
+    /// `None` for a certificate file of `[cluster.tls]`, which names no node.
     pub(crate) certificate: Option<NodeCertificate>,
     pub(crate) client: Arc<ClientConfig>,
     pub(crate) server: Arc<ServerConfig>,
@@ -29,7 +29,8 @@ pub(crate) struct Identity {
 pub struct CertificateFiles {
     pub(crate) identity: Arc<Identity>,
     pub(crate) roots: Vec<TrustAnchor<'static>>,
-    /// For a cluster that has only files, and thus no service for strangers.
+    /// Refuses clients without a valid certificate in the handshake. Used while the cluster has no authority of its
+    /// own, because no node then needs to connect without one, to join or to renew its certificate.
     pub(crate) closed_server: Arc<ServerConfig>,
 }
 

@@ -1,4 +1,8 @@
 //! Connections from other nodes.
+//!
+//! The handshake may also succeed for a *stranger*: a client that is not accepted as a member, such as a node that
+//! wants to join or whose certificate has expired. Its connection is closed after a timeout or after its first refused
+//! request, unless it has become a member by then.
 
 use std::io;
 use std::sync::Arc;
@@ -87,6 +91,8 @@ impl Trust {
         Ok(Guarded::new(stream, client, end))
     }
 
+    /// The TLS settings for a client that asks for this server name. With an authority of the cluster's own, the node
+    /// shows its certificate file only to a client that asks for `FILES_NAME`, or while it has no other certificate.
     fn server(&self, name: Option<&str>) -> Option<Arc<ServerConfig>> {
         let is_managed = self.state().anchors.epoch() > 0;
         match self.files() {

@@ -1,4 +1,7 @@
 //! The other end of a connection, as its certificate shows it.
+//!
+//! A peer shows either a certificate file that the operator has configured in `[cluster.tls]`, or a certificate of the
+//! cluster's own authority, which names its node.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -11,7 +14,8 @@ use crate::certificate::{Claims, NODE_NAME, NodeCertificate};
 use crate::key::PublicKey;
 use crate::refusal::Refusal;
 
-/// The result of a handshake. It does not change while the connection lasts, but its consequences do.
+/// The result of a handshake. It does not change while the connection lasts. What the peer may do is derived from it
+/// anew for each request, because members and authorities change.
 #[derive(Clone, Debug)]
 pub(crate) struct Peer {
     /// The key that the peer has proved to hold, whatever its certificate is worth.
@@ -94,6 +98,7 @@ impl Verifier<'_> {
         others: &[CertificateDer<'_>],
         certificate: NodeCertificate,
     ) -> Result<Proof, Refusal> {
+        // Verified at a time at which the certificate is valid. `Peer::at` checks the real time.
         let time = unix_time(certificate.expires_at);
         let signers_up_to = |root: &Root| {
             let anchors = [webpki::anchor_from_trusted_cert(&root.certificate).ok()?];

@@ -1,4 +1,8 @@
-//! What a node knows at one moment, and what follows from it for a peer. This module does no I/O.
+//! What a node knows about members and certificate authorities at one moment, and the `PeerStatus` that follows from it
+//! for the peer of a connection. This module does no I/O.
+//!
+//! *Anchors* are the accepted authorities. A *file* is a certificate that the operator has configured in
+//! `[cluster.tls]`; it names no node.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -28,17 +32,18 @@ pub struct MemberList {
 pub(crate) enum PeerStatus {
     /// It is a member, and may use all services.
     Member,
-    /// It has joined later than this node's log reaches. It may have been removed since, so it may do nothing but bring
-    /// the log.
+    /// It has joined later than this node's log reaches. It may have been removed since, so it may only use Raft's
+    /// service, to bring this node's log up to date.
     Newcomer,
-    /// It is a member whose connection is older than the last rotation. Only the streams that carry calls go on.
+    /// It is a member whose connection is older than the last rotation of the certificate authority. Only the streams
+    /// that carry calls go on.
     Outdated,
     Refused(Refusal),
 }
 
 #[derive(Default)]
 pub(crate) struct State {
-    /// The certificate of the cluster's own authority.
+    /// This node's certificate and key, if the cluster's own authority has issued one.
     pub(crate) identity: Option<Arc<Identity>>,
     pub(crate) anchors: Anchors,
     /// The parsed authorities of `anchors`.

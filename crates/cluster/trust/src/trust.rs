@@ -1,4 +1,8 @@
 //! The handle to a node's certificate, authorities and members.
+//!
+//! A node shows either a *file*, a certificate that the operator has configured in `[cluster.tls]`, or a certificate
+//! that the cluster's own certificate authority has issued. The *anchors* are the authorities that the node accepts;
+//! their *epoch* rises with each change.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -119,7 +123,7 @@ impl Trust {
         self.state().anchors.epoch()
     }
 
-    /// The node's certificate of the cluster's own authority.
+    /// The node's certificate, if the cluster's own authority has issued one.
     #[must_use]
     pub fn certificate(&self) -> Option<NodeCertificate> {
         self.state().identity.as_ref()?.certificate.clone()
@@ -186,7 +190,7 @@ impl Trust {
         });
     }
 
-    /// Accepts a node that is about to be added, so that the leader can ask it for its disk.
+    /// Accepts a node that is about to be added, so that the leader can ask it for the id of its data directory.
     pub fn invite(&self, node: u64) -> Invitation<'_> {
         self.0.state.send_modify(|state| state.invited.push(node));
         Invitation { trust: self, node }
@@ -245,7 +249,8 @@ impl Trust {
         });
         self.0.state.send_modify(|state| {
             state.identity = identity;
-            // Connections outlive the certificates with which they were opened.
+            // A plain renewal keeps the open connections, which may outlive the certificate with which they were
+            // opened. Any other new certificate needs new connections.
             state.generation += u64::from(!is_renewal);
         });
         if issued.anchors().epoch() > self.state().anchors.epoch() {

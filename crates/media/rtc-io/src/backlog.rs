@@ -5,12 +5,12 @@ use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 use crate::PeerId;
 use crate::track::MediaPacket;
 
-/// The octets of all waiting packets. The publishers with more than one packet divide a quarter of them.
+/// The most octets of all waiting packets. The publishers with more than one packet divide a quarter of them.
 const CAPACITY: usize = 8 << 20;
 /// The memory of a waiting packet beside its payload, in octets.
 const PACKET_OVERHEAD: usize = 256;
 
-/// Packets that wait to be copied for their subscribers.
+/// Media packets of publishers that wait on a WebRTC thread to be copied for their subscribers.
 ///
 /// Publishers take turns. If the thread cannot make all copies, the publishers that cause the most of them fall behind and
 /// lose packets, and the others wait for one turn.

@@ -1,3 +1,6 @@
+//! Limits the rate of a client's input. The unit is called octets here, but a budget can count anything, such as SCTP
+//! chunks or retransmissions.
+
 use std::time::{Duration, Instant};
 
 /// A token bucket for the octets that one client may send.

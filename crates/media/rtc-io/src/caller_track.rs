@@ -1,10 +1,14 @@
+//! A *caller* is a participant on the phone. WebRTC clients get its audio in the phone's codec if they can, and
+//! otherwise as an *Opus copy*. The media thread encodes copies only while the WebRTC thread keeps requesting them.
+
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU8, Ordering};
 
 use tandem_model::TrackId;
 use tandem_rtp_io::Codec;
 
-/// The caller's packets for which copies are still made after the last request. It bridges a late thread of the port.
+/// The caller's packets for which copies are still made after the last request. It bridges a time in which the WebRTC
+/// thread is late.
 const COPIES_PER_REQUEST: u8 = 50;
 
 /// A caller's track, and whether its subscribers need Opus copies.

@@ -20,10 +20,10 @@ pub(crate) const LABELS: [(&str, Channel); 2] =
     [("_reliable", Channel::Reliable), ("_lossy", Channel::Lossy)];
 /// The most octets of messages that wait for a slow client.
 pub(crate) const MAX_BUFFERED: usize = 8 << 20;
-/// From this many waiting octets on, their senders are slowed down.
+/// When more octets than this wait for a client, the clients that send to it are slowed down.
 const CONGESTED: usize = 512 << 10;
-/// The octets of a slowed sender count this many times, for this long. It is never stopped, because one receiver must
-/// not block the messages for all others.
+/// The octets of a slowed sender count this many times against its budget, for `SLOW_TIME`. The sender is never
+/// stopped, because one receiver must not block the messages for all others.
 const SLOW_FACTOR: usize = 32;
 const SLOW_TIME: Duration = Duration::from_secs(1);
 /// The most octets of messages that wait for a client to open its channel.
@@ -49,7 +49,8 @@ pub enum Channel {
 pub(crate) struct Channels {
     /// `None` until DTLS is established.
     pub(crate) sctp: Option<Box<Sctp>>,
-    /// The stream of the first channel, until this side has requested the channels.
+    /// The SCTP stream id for the first channel, while this side still has to open the channels. `None` afterwards, and
+    /// if the client opens them.
     to_request: Option<StreamId>,
     /// Channels that wait for the client's acknowledgement.
     requested: Vec<(StreamId, Channel)>,
@@ -61,6 +62,7 @@ pub(crate) struct Channels {
     early_octets: usize,
     budget: Budget,
     slow_until: Instant,
+    /// The client's messages are left unread until then.
     resumes_at: Instant,
 }
 

@@ -1,5 +1,5 @@
-//! Limits the chunks of a client's SCTP packets. The library's receive window counts only payload, but its time and memory
-//! grow with the number of chunks.
+//! Limits the chunks of a client's SCTP packets. The receive window of the SCTP library counts only payload, but its
+//! time and memory grow with the number of chunks.
 
 use std::time::{Duration, Instant};
 
@@ -12,9 +12,9 @@ const CHUNKS_PER_SECOND: u32 = 16_000;
 const BURST: Duration = Duration::from_millis(100);
 /// Unordered data counts as this many chunks, because each one is compared with all that wait.
 const UNORDERED_COST: usize = 8;
-/// The window limits the number of waiting chunks with at least this many octets of payload.
+/// A chunk with less payload than this is *short*. The window itself limits the number of longer chunks well enough.
 const SHORT_PAYLOAD: usize = 64;
-/// The most shorter chunks that wait. The shortest packets of LiveKit's clients fill the window before that.
+/// The most short chunks that wait. The shortest packets of LiveKit's clients fill the window before that.
 const MAX_SHORT_CHUNKS: usize = 16_384;
 
 /// RFC 9260 §3: the octets of the common header, of a chunk's header, and of the fields of DATA.
@@ -28,7 +28,7 @@ const UNORDERED: u8 = 0b100;
 
 pub(crate) struct ChunkLimits {
     budget: Budget,
-    /// At least the number of short chunks that wait in the library.
+    /// An upper bound for the number of short chunks that wait in the library.
     short_chunks: usize,
 }
 

@@ -1,4 +1,5 @@
-//! The library's settings for the client's side of a connection, which `livekit-client` opens to other servers.
+//! The settings of the `rtc` library for the client's side of a connection, which `livekit-client` opens to other
+//! servers.
 
 use std::sync::LazyLock;
 

@@ -1,3 +1,7 @@
+//! A *caller* is a participant on the phone. A WebRTC client gets a caller's G.711 or G.722 unchanged if it accepts
+//! that codec and loses few packets. Otherwise it gets Opus, which costs another encoding but has forward error
+//! correction (FEC).
+
 use std::time::{Duration, Instant};
 
 use crate::encoding::{Encoding, PhoneCodecs};

@@ -1,3 +1,7 @@
+//! The commands of the WebRTC threads. Most variants carry a method of `Rtc`, and are documented there. A *peer* is the
+//! connection of one client, a *caller* is a participant on the phone, and a *link* connects a client's node with the
+//! node of its room.
+
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -35,7 +39,7 @@ pub(crate) enum Command {
     /// The track has ended.
     End(TrackId),
     Close(PeerId),
-    /// The reader has passed datagrams on. This only wakes the thread.
+    /// The thread that reads the sockets has put datagrams into this thread's inbox. This only wakes the thread.
     Read,
     Stop,
 }

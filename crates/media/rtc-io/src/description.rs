@@ -1,3 +1,5 @@
+//! Reads the session description (SDP) of a WebRTC client.
+
 mod section;
 
 use tandem_rtp_proto::Codec;
@@ -62,7 +64,8 @@ impl Description {
         let lines: Vec<&str> = sdp.lines().map(str::trim_ascii_end).collect();
         let mut parts = lines.chunk_by(|_, next| !next.starts_with("m=")).map(Lines);
         let session = parts.next().unwrap_or(Lines(&[]));
-        // Firefox sends paused layers too, and may then omit the largest.
+        // Firefox also sends the simulcast layers that our answer pauses, and may then omit the largest. So it is
+        // answered with the largest layer alone.
         let ignores_pauses = session.values("o=mozilla").next().is_some();
         let mut sections = Vec::<Section>::new();
         let mut bundle = None;

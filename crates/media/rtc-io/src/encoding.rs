@@ -1,4 +1,7 @@
 //! The codecs in which the packets of a caller's track travel.
+//!
+//! A *caller* is a participant on the phone. Its audio may exist twice: in the phone's codec, and as an Opus copy for
+//! the WebRTC clients that do not get that codec. Each subscriber takes one of the two.
 
 use tandem_rtp_proto::Codec;
 

@@ -1,3 +1,11 @@
+//! The loop of a WebRTC thread. Each *round* takes commands, reads datagrams, runs timers, copies the packets of each
+//! track to its subscribers, and sends. A thread with more than a few connections then *rests* until 5 ms have passed,
+//! so that datagrams are handled in batches.
+//!
+//! A *peer* is the connection of one client. A *caller* is a participant on the phone, whose packets come from a media
+//! thread. A *link* exists on both nodes when a client is connected to another node than its room: `links.to_room`
+//! finds it on the client's node, and `links.to_connection` on the room's node.
+
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -32,8 +40,8 @@ const SPEAKER_INTERVAL: Duration = Duration::from_millis(400);
 const QUALITY_INTERVAL: Duration = Duration::from_secs(5);
 /// Commands may take this long before the port is read again, so that many offers at once delay no media.
 const COMMAND_TIME: Duration = Duration::from_millis(10);
-/// Copies for subscribers may take this long before the port is read again. If reading took longer, they get as much, so that an
-/// overloaded thread does not read packets only to drop them.
+/// Copies for subscribers may take this long before the port is read again. If reading took longer, copying gets as
+/// much time as reading did, so that an overloaded thread does not read packets only to drop them.
 const FORWARD_TIME: Duration = Duration::from_millis(3);
 
 /// A WebRTC thread, with the connections and tracks of its rooms.
@@ -96,8 +104,9 @@ impl Engine {
         }
     }
 
-    /// Lets datagrams collect in the sockets. Batches of other threads have already waited for a tick there, so they pass at
-    /// once, without the cost of a round: no socket is polled, and no timer is looked for.
+    /// Lets datagrams collect in the sockets. Packets that other threads pass to this one have already waited on those
+    /// threads, so they are forwarded at once, without the cost of a round: no socket is polled, and no timer is looked
+    /// for.
     fn rest(&mut self, until: Instant) {
         while self.may_rest()
             && let Some(left) = until.checked_duration_since(Instant::now())
@@ -260,7 +269,8 @@ impl Engine {
         self.links.by_peer.insert(id, link);
     }
 
-    /// Applies a command to the tracks, and then to its connection. With a link, both of its nodes do that.
+    /// Applies a command to the tracks, and then to its connection. For a linked client, this runs on the room's node
+    /// and then on the client's node.
     fn command(&mut self, id: PeerId, mut command: PeerCommand, now: Instant) {
         if self.peers.get(id).is_none() && self.links.to_connection(id).is_none() {
             return;
@@ -324,10 +334,12 @@ impl Engine {
         }
     }
 
-    /// Acts on the report of a receiver. Only the room's node does, because it knows all senders and receivers.
+    /// Acts on the report of a receiver. Only the room's node acts, because it knows all senders and receivers; the
+    /// client's node passes the report on.
     fn report(&mut self, id: PeerId, report: ReceiverReport, now: Instant) {
         if let ReceiverReport::Congested(sender) = report {
-            // A report travels on the link of the receiver, and a command on that of the sender.
+            // Only one message about a sender crosses a link in each keep-alive interval. The client's node would send
+            // the report on the receiver's link, and the room's node would send `SlowDown` on the sender's link.
             let carrier = if self.links.to_room(id).is_some() {
                 id
             } else {
@@ -352,7 +364,7 @@ impl Engine {
         }
     }
 
-    /// The track, which begins with the first command that names it.
+    /// The track with this header. It is created by the first command that names it.
     fn track(&mut self, header: &TrackHeader) -> &mut Track {
         let entry = self.tracks.entry(header.id.clone());
         entry.or_insert_with(|| Track::new(header))
@@ -388,6 +400,7 @@ impl Engine {
         here.max(self.links.forward(id, track, packet, is_muted, now))
     }
 
+    /// Gives a packet to the mix, and to the subscribers that are connected to this node.
     fn forward_here(
         &mut self,
         id: &TrackId,

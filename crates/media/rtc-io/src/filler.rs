@@ -15,8 +15,8 @@ const FRAME: Duration = Duration::from_millis(20);
 /// 20 ms of silence in Opus: a CELT frame with the silence flag (RFC 6716 §3.1, §4.3).
 const OPUS_SILENCE: &[u8] = &[0xf8, 0xff, 0xfe];
 
-/// The first packets of a subscription whose track sends none. Some clients, such as LiveKit's Go SDK, report a track only
-/// with its first packet.
+/// Generates packets of silence or padding for a new subscription, until its track sends a real one. Some clients, such
+/// as LiveKit's Go SDK, report a track only with its first packet.
 pub(crate) struct Filler {
     clock_rate: u32,
     /// Empty for packets of padding alone.

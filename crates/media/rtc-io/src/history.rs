@@ -13,7 +13,8 @@ const PACKET_OVERHEAD: usize = 256;
 
 /// The packets that a client may request again (RFC 4585 §6.2.1), for all its tracks.
 ///
-/// The library keeps a fixed number for each track and for ever, so a subscriber of many tracks could hold any memory.
+/// The `rtc` library's own history keeps a fixed number of packets for each track, without expiry, so a subscriber of
+/// many tracks could take unbounded memory.
 #[derive(Default)]
 pub(crate) struct History {
     /// The oldest first.
@@ -40,7 +41,7 @@ impl History {
     /// The requested packets that are still kept, each once.
     pub(crate) fn requested(&self, request: &TransportLayerNack) -> impl Iterator<Item = &Packet> {
         let mut numbers: Vec<u16> = request.nacks.iter().flat_map(|pair| *pair).collect();
-        // The history is searched and not the request, so a number that is named twice is repeated once.
+        // The history is searched and not the request, so a sequence number that is named twice is repeated once.
         numbers.sort_unstable();
         let ssrc = request.media_ssrc;
         let packets = self.sent.iter().map(|(_, packet)| packet);

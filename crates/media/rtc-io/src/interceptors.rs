@@ -1,3 +1,6 @@
+//! An *interceptor* of the `rtc` library watches the RTP and RTCP packets of a connection, and produces RTCP of its
+//! own. A *local* stream goes to the client, and a *remote* stream comes from it.
+
 use std::time::Instant;
 
 use rtc::interceptor::{

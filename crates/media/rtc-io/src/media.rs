@@ -1,3 +1,7 @@
+//! The codecs and options that this node accepts in an audio or video section of a client's SDP. Clients publish Opus
+//! and VP8. A *layer* is one resolution of a simulcast video. *Phone codecs* are G.711 and G.722, in which a client may
+//! receive callers without transcoding.
+
 use rtc::interceptor::{RTCPFeedback, RTPHeaderExtension, StreamInfo};
 use rtc::sdp::extmap::{AUDIO_LEVEL_URI, SDES_MID_URI, SDES_RTP_STREAM_ID_URI, TRANSPORT_CC_URI};
 

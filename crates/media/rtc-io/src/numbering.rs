@@ -5,13 +5,15 @@ use crate::track::MediaPacket;
 const FRAME: Duration = Duration::from_millis(20);
 const FRAMES_PER_SECOND: u32 = 50;
 
-/// Makes one RTP stream of packets that come from several, one after the other. Gaps and the order within each are kept.
+/// Renumbers the packets for one subscription, so that the client sees one RTP stream although their source changes:
+/// from filler packets to the real track, or between a caller's own codec and Opus. Gaps and the order within each
+/// source are kept.
 #[derive(Default)]
 pub(crate) struct Numbering {
     sequence_offset: u16,
     timestamp_offset: u32,
     newest: Option<Newest>,
-    /// Counts the numbers that were left out, because their packets never reached this node. It wraps.
+    /// Counts the sequence numbers that were left out, because their packets never reached this node. It wraps.
     missing: u32,
 }
 

@@ -1,3 +1,10 @@
+//! The WebRTC connection of one client. `Transport` has ICE, DTLS and SRTP, `RtpSession` the RTP streams and their
+//! RTCP, `Channels` the data channels, and `Negotiation` the offers and answers. A *route* is an address of the client
+//! with its transport, and a *caller* is a participant on the phone.
+//!
+//! The thread passes in commands, datagrams and timeouts. It then calls `poll_event` and `transmit`, and sends the
+//! datagrams that wait in the transport.
+
 mod negotiation;
 
 use std::time::{Duration, Instant};

@@ -50,7 +50,8 @@ pub enum PeerCommand {
     },
     /// Reads the client's messages more slowly for a second.
     SlowDown,
-    /// Leaves the client's messages unread for this long, because their copies have exceeded its budget.
+    /// Leaves the client's messages unread for this long, because the copies of its messages for other participants
+    /// have exceeded its budget.
     PauseData(Duration),
     /// Fails the connection unless the client sends anything within [`PROBE_TIMEOUT`](crate::PROBE_TIMEOUT). A message
     /// should go with it, which the client must acknowledge.

@@ -3,7 +3,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use crate::MAX_PEERS;
 
-/// Counts the connections, or the links, of all threads. A clone shares the count.
+/// Counts the WebRTC connections of all threads, or their links: the clients whose connection and room are on different
+/// nodes. A clone shares the count.
 #[derive(Clone, Default)]
 pub(crate) struct PeerCount(Arc<AtomicUsize>);
 

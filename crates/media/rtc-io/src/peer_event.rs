@@ -10,7 +10,7 @@ use crate::channels::Channel;
 use crate::speaker::Speaker;
 use crate::{PeerId, Quality};
 
-/// Receives the events of a connection. Called on the thread of the port; it must not block.
+/// Receives the events of a connection. Called on a WebRTC thread; it must not block.
 pub trait PeerEvents: Send + Sync + 'static {
     /// Called for each event.
     fn peer_event(&self, event: PeerEvent);
@@ -60,7 +60,7 @@ pub struct OfferedTrack {
     pub is_video: bool,
 }
 
-/// An offer to a client that has two connections.
+/// An offer of this node. Only clients that receive on a second connection get one.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Offer {
     /// Counts the offers of the connection, from 1.

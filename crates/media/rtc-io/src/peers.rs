@@ -1,3 +1,7 @@
+//! Finds the connection (*peer*) of each datagram on the port that all clients share. An ICE connectivity *check* names
+//! its connection by our username fragment (*ufrag*). An authentic check assigns its *route*, the client's address and
+//! transport, to that connection, and all other datagrams are found by their route.
+
 use std::collections::{BTreeSet, HashMap};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
@@ -25,7 +29,7 @@ pub(crate) struct Peers {
     id_by_route: HashMap<Route, (PeerId, Instant), RandomState>,
     /// The `wakes_at` of all entries, so that a round takes no time for connections that have nothing to do.
     timers: BTreeSet<(Instant, PeerId)>,
-    /// The same fragments and routes, for the reader of several threads.
+    /// A copy of the ufrags and routes for the thread that reads the sockets, if there are several WebRTC threads.
     listing: Listing,
     /// Connections that may have something to send or report.
     busy: Vec<PeerId>,
@@ -117,7 +121,8 @@ impl Peers {
         entry.guarded(|peer, _| {
             peer.receive(datagram, route, |one| self.received.push((id, one)), now)
         });
-        // RTP causes no event, and a response only on a new route.
+        // The empty change marks the connection for the next flush. RTP needs none, unless it has caused a check of a
+        // new route.
         if !is_media(datagram) || is_rtcp(datagram) || entry.peer.transport.has_output() {
             self.with(id, |_| ());
         }

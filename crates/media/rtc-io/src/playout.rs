@@ -3,7 +3,8 @@ use std::time::Instant;
 
 use tandem_rtp_io::{MAX_PLAYOUT_DELAY, TrackInput};
 
-/// Tracks that have left their mix. Their legs stay open for a moment, because the jitter buffers still have the last word.
+/// The inputs of audio tracks that were removed from the mix that phones hear. Dropping an input closes it, so each is
+/// kept for a moment: its jitter buffer still holds the end of the speech.
 #[derive(Default)]
 pub(crate) struct EndedInputs(VecDeque<(Instant, TrackInput)>);
 
@@ -13,7 +14,7 @@ impl EndedInputs {
             .extend(input.map(|input| (now + MAX_PLAYOUT_DELAY, input)));
     }
 
-    /// Closes the legs that have had their time.
+    /// Closes the inputs whose audio has been played.
     pub(crate) fn handle_timeout(&mut self, now: Instant) {
         while self.poll_timeout().is_some_and(|at| at <= now) {
             self.0.pop_front();

@@ -54,7 +54,8 @@ impl Port {
         }
     }
 
-    /// Whether a thread with this many connections should begin no round for the rest of a [`TICK`].
+    /// Whether a thread with this many connections should let datagrams collect for the rest of a [`TICK`], instead of
+    /// waking for each.
     pub(crate) fn may_rest(&self, connections: usize) -> bool {
         match self {
             Self::Own(sockets) => sockets.may_rest(connections),

@@ -1,3 +1,6 @@
+//! Starts the WebRTC threads, and sends them commands. A *peer* is the connection of one client. A *caller* is a
+//! participant on the phone, and the *mix* is the audio that the callers of a room hear.
+
 use std::io;
 use std::net::{IpAddr, SocketAddr, TcpListener, UdpSocket};
 use std::num::NonZero;

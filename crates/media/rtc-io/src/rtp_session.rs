@@ -24,11 +24,12 @@ const SKIPPED_PER_SECOND: u32 = 1 << 15;
 /// The packets that a client may request again in a second. One datagram can ask for thousands.
 const RETRANSMISSIONS_PER_SECOND: u32 = 1_000;
 
-/// The RTP streams of a connection. The library's interceptors send their reports, and request lost packets.
+/// The RTP streams of a connection. The interceptors of the `rtc` library send the RTCP reports for them, and request
+/// lost packets.
 pub(crate) struct RtpSession {
     interceptors: Interceptors,
     sources: Vec<Source>,
-    /// The highest number of transport-cc.
+    /// The highest transport-wide sequence number (transport-cc), which counts the packets of all sources.
     highest: Option<u16>,
     skipped: Budget,
     retransmissions: Budget,
@@ -39,7 +40,7 @@ pub(crate) struct RtpSession {
     repeats: Vec<rtc::rtp::Packet>,
 }
 
-/// A section in which the client sends.
+/// A media section of the SDP in which the client sends.
 pub(crate) struct Source {
     mid: String,
     pub(crate) media: Media,
@@ -152,7 +153,8 @@ impl RtpSession {
         (packet.header.payload_type == media.payload_type).then_some((packet, media))
     }
 
-    /// Refuses a packet that skips numbers while the client has skipped too many.
+    /// Records a packet's sequence numbers. Returns `false` if it skips some, and the client has used up its budget for
+    /// that.
     fn admit(&mut self, header: &Header, source: Option<usize>, now: Instant) -> bool {
         let extension = self
             .sources()
@@ -183,7 +185,8 @@ impl RtpSession {
         true
     }
 
-    /// Finds the section of a packet (RFC 9143 §9.2).
+    /// Finds the section of a packet (RFC 9143 §9.2). A section without an SSRC learns it from the first packet that
+    /// names the section.
     fn find_source(&mut self, header: &Header) -> Option<usize> {
         if let Some(index) = self
             .sources

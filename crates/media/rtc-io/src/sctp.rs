@@ -1,3 +1,5 @@
+//! SCTP inside DTLS, which carries the data channels of a client. "The library" is the SCTP of the `rtc` crate.
+
 use std::collections::VecDeque;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::Arc;

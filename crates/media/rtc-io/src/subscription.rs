@@ -1,3 +1,7 @@
+//! Sends one track to one client. A subscription first waits for a media section in the SDP, and then has a
+//! `SentTrack`. Until the track's first packet, a `Filler` sends silence or padding. A track from a phone may arrive in
+//! two *encodings*, the phone's codec and an Opus copy; the client gets one of them, as `CodecChoice` decides.
+
 use std::time::Instant;
 
 use bytes::Bytes;
@@ -19,6 +23,7 @@ pub(crate) struct Subscription {
     pub(crate) track: TrackId,
     pub(crate) kind: MediaKind,
     pub(crate) sent: Option<SentTrack>,
+    /// Unsubscribed. The entry stays until a description has told the client.
     pub(crate) is_ended: bool,
     /// The client wants no packets for now, as for a video that it does not show.
     pub(crate) is_paused: bool,
@@ -41,7 +46,7 @@ pub(crate) struct SentTrack {
     mid_extension: Option<(u8, Bytes)>,
     /// `None` from the track's first packet on.
     filler: Option<Filler>,
-    /// The packets that the client gets; `None` before the track's first.
+    /// The encoding that the client gets; `None` before the track's first packet.
     encoding: Option<Encoding>,
     numbering: Numbering,
     /// The report from which the next loss is computed.
@@ -166,7 +171,8 @@ impl Subscription {
             return None;
         }
         if is_muted || self.is_paused {
-            // The first packet of another encoding closes the gap itself. Until then the offset is the filler's, too.
+            // Only a packet of the present encoding would leave a gap. The first packet of a new encoding sets the
+            // offsets anew, and until then they also number the filler's packets.
             if sent.encoding == Some(encoding) {
                 sent.numbering.skip();
             }

@@ -1,4 +1,5 @@
-//! Starts and stops the WebRTC threads.
+//! Starts and stops the WebRTC threads. Each *engine* is a thread with the connections of some rooms. A single engine
+//! reads the sockets itself; several share one more thread for that, the *reader*.
 
 use std::io;
 use std::net::{TcpListener, UdpSocket};

@@ -1,3 +1,7 @@
+//! A track and its packets on a WebRTC thread. The publisher is a client, or a *caller*: a participant on the phone. A
+//! caller's audio may arrive twice, in the phone's codec and as an *Opus copy* for subscribers that need one. The
+//! *meters* measure the speech level and the loss of a track.
+
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
@@ -54,7 +58,7 @@ pub(crate) struct MediaPacket {
     pub(crate) payload: Bytes,
 }
 
-/// The result of offering a packet to subscribers. That of several is the greatest.
+/// The result of offering a packet to subscribers. The results for several subscribers are combined with `max`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum Forwarded {
     Done,
@@ -128,7 +132,8 @@ impl Track {
         }
     }
 
-    /// Whether the meters count a packet: the publisher's own, or copies if this node gets nothing else.
+    /// Whether the meters count a packet: the publisher's own, or copies if this node gets nothing else. A change
+    /// between the two restarts the loss meter.
     fn select_metered(&mut self, encoding: Encoding) -> bool {
         if matches!(encoding, Encoding::OpusCopy(_)) {
             if self.unmetered_copies < MAX_UNMETERED_COPIES {

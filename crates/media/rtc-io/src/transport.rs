@@ -1,3 +1,7 @@
+//! Connects and encrypts one client, without I/O: datagrams to send wait for `poll_datagram`. The client's ICE checks
+//! find a *route*, which is its address and transport. The DTLS handshake then yields the SRTP keys, and DTLS goes on
+//! to carry SCTP. The connection fails when nothing authentic has arrived for 20 s.
+
 use std::collections::VecDeque;
 use std::num::NonZero;
 use std::time::{Duration, Instant};

@@ -1,3 +1,7 @@
+//! A media thread works in *slots* of 5 ms. With little to do, it sleeps through the slots that have no calls (*legs*),
+//! and each command or packet wakes it. When it is *busy*, it wakes for every slot instead, and handles commands and
+//! packets together.
+
 use std::time::{Duration, Instant};
 
 /// After a command or a packet, a busy thread runs every slot for this long.

@@ -1,4 +1,5 @@
-/// A token bucket that the frames of a leg refill, so that it needs no clock.
+/// A token bucket that needs no clock: its owner adds `PER_FRAME` tokens with every audio frame of 20 ms. It holds
+/// `BURST` tokens at most, and begins full.
 pub(crate) struct Allowance<const PER_FRAME: u16, const BURST: u16> {
     left: u16,
 }

@@ -1,9 +1,16 @@
+//! Saves encoding in large rooms. Each phone hears the mix without its own voice, and so normally needs an encoder of
+//! its own. A *listener* is a phone that has been quiet for 2 s: it can be sent the whole mix, so all listeners with
+//! the same format share one encoder.
+//!
+//! For each frame of 20 ms, the mixer calls `add` for every phone, then `encode`, then `payload_for` for every phone. A
+//! phone is represented by its `Transcoder`.
+
 use tandem_audio::{Mix, level_below};
 
 use crate::input::Payload;
 use crate::transcoder::Transcoder;
 
-/// Phones of one format from which a common encoder can save work while one of them speaks.
+/// The fewest phones of one format for which a common encoder saves work: one speaker and two listeners.
 pub(crate) const MIN_PHONES: usize = 3;
 /// A phone that is at least this many dB below full scale cannot hear itself in the mix.
 const QUIET_BELOW: u8 = 55;
@@ -68,7 +75,7 @@ impl Audience {
         }
     }
 
-    /// The encoded frame; `None` if the phone needs its own.
+    /// The encoded frame; `None` if the phone needs its own. A phone that gets the common frame drops its own encoder.
     pub(crate) fn payload_for(&self, phone: &mut Transcoder) -> Option<Payload> {
         let payload = self.groups[self.group_of(phone)?].payload;
         payload

@@ -16,7 +16,7 @@ use crate::rtp_socket::{MAX_PACKET_LEN, RtpSocket};
 /// Packets in a batch at most.
 pub(crate) const BATCH: usize = 128;
 
-/// The unsent packets of a shard. Each of its legs has a clone; the lock is never contended.
+/// The unsent packets of a media thread. Each of its calls has a clone; the lock is never contended.
 #[derive(Clone, Default)]
 pub(crate) struct SendBatch(Arc<Mutex<Unsent>>);
 
@@ -143,7 +143,8 @@ impl ReceiveBatch {
     }
 }
 
-/// The kernel's address for one IP family. One for any family takes as much of the cache as the packet itself.
+/// The kernel's address for one IP family. The type that fits any family, `SockaddrStorage`, would take as much of the
+/// processor's cache as the packet itself.
 trait Address: SockaddrLike + Copy + Into<SocketAddr> {
     /// `None` for the other family.
     fn of(address: SocketAddr) -> Option<Self>;

@@ -1,3 +1,6 @@
+//! The commands of the media threads. A *leg* is the audio of one call, and a *shard* is one thread with its legs. Most
+//! variants carry a method of `Media` with the same or a similar name, and are documented there.
+
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 

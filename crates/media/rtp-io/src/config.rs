@@ -15,7 +15,8 @@ pub struct MediaConfig {
     pub shared_port: Option<u16>,
     /// The DSCP of the packets for peers, 0 to 63. Default: 46, Expedited Forwarding (RFC 4594 §4.1).
     pub dscp: u8,
-    /// The number of media threads. Default: 1; a node sets one for each core. All legs of a mix are on the same thread.
+    /// The number of media threads. Default: 1; a node sets one for each core. All calls of a room are on the same
+    /// thread.
     pub shards: usize,
     /// How long a port is not used again after a call. Default: 2 s. If no other port is free, 200 ms are enough for a
     /// port that has received nothing.
@@ -45,13 +46,14 @@ impl Default for MediaConfig {
     }
 }
 
-/// The initial settings of a leg.
+/// The initial settings of a leg, which is the audio of one call.
 #[derive(Clone, Copy, Debug)]
 pub struct LegConfig {
     /// The negotiated stream. `None` while our offer has no answer yet; [`Media::update`](crate::Media::update) then
     /// sets it.
     pub stream: Option<AudioStream>,
-    /// Evidence from signalling for the peer's address; [`Media::trust`](crate::Media::trust) updates it.
+    /// What SIP has shown about the peer, which decides where media may be sent before the peer's own arrives;
+    /// [`Media::trust`](crate::Media::trust) updates it.
     pub signalling: Signalling,
     /// Replaces [`MediaConfig::media_timeout`].
     pub media_timeout: Option<Duration>,

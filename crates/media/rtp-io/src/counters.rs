@@ -3,7 +3,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use crate::dropped::{DropReason, Dropped};
 use crate::stats::StatsDelta;
 
-/// Counters of the engine since its start.
+/// Counters of the media engine since its start. A *leg* is the audio of one call, bot or WebRTC track.
 #[derive(Default, Debug)]
 pub struct Counters {
     /// RTP packets received.

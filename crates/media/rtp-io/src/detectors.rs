@@ -1,4 +1,4 @@
-//! Detectors for tones in a peer's audio.
+//! Detectors for tones in a peer's audio: DTMF keys, and the beep of an answering machine.
 
 use std::time::{Duration, Instant};
 
@@ -11,7 +11,7 @@ use crate::side_decoder::SideDecoder;
 /// Missing frames that end a key, because some senders leave out the silence between two. Fewer were probably lost.
 const PAUSE_FRAMES: u8 = 3;
 
-/// The detectors of a leg. Most legs have none, so they share one pointer.
+/// The detectors of a call. Most calls have none, so both detectors are behind one pointer.
 #[derive(Default)]
 pub(crate) struct Detectors(Option<Box<Active>>);
 
@@ -154,7 +154,8 @@ impl BeepListener {
         }
     }
 
-    /// After a stall, this takes two frames at a time until it has caught up.
+    /// Examines the next 20 ms, and returns whether a beep has ended. After a stall, this takes two frames at a time
+    /// until it has caught up.
     fn hears_beep(&mut self, now: Instant) -> bool {
         self.examine_frame(now) || (self.jitter.is_behind(now) && self.examine_frame(now))
     }

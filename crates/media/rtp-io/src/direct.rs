@@ -1,7 +1,10 @@
-//! Audio that is sent as it arrives, because no phone of the mix has more than one speaker.
+//! The *direct path*: audio that is sent as it arrives, without the delay of a jitter buffer. A room can use it while
+//! nothing has to be mixed, because no phone hears more than one speaker. A *leg* is the audio of one participant, and
+//! a *mix* is the legs of a room. A *phone* is any leg that hears the mix; a *track* comes from a WebRTC client, and is
+//! only heard.
 //!
-//! Each frame is decoded and encoded as in a mix, with the same state. So a change between the two ways moves the time at
-//! which packets leave, and leaves their audio continuous.
+//! Each frame is decoded and encoded as in a mix, with the same state. So a change between the direct path and mixing
+//! moves the time at which packets leave, and leaves their audio continuous.
 
 #[cfg(test)]
 mod tests;
@@ -26,7 +29,8 @@ impl Ends {
         let takes_part = |leg: &Leg| legs.len() == 2 || leg.hears_mix() || leg.is_speaker(now);
         let mut others = (0..legs.len()).filter(|at| *at != phone && takes_part(legs[*at]));
         let other = others.next();
-        // A signal fills the gaps of its leg's audio, which only a jitter buffer can tell.
+        // A tone for the room, such as ringback, plays in the gaps of its leg's audio. Only a jitter buffer can find
+        // those.
         let has_signal = || legs.iter().any(|leg| leg.transcoder().signals_room());
         (others.next().is_none() && !has_signal()).then_some(Self { phone, other })
     }
@@ -52,7 +56,8 @@ pub(crate) fn run(legs: &mut [&mut Leg], ends: Ends, rate: u32, now: Instant) {
     phone.tick_direct(listener, rate, now);
 }
 
-/// Ends the direct paths of a mix that needs another way. Returns `true` if these 20 ms pass with a wait for that.
+/// Ends the direct paths of a mix that can no longer use them. Returns `true` if a speaker's jitter buffer is still
+/// filling: these 20 ms have then been handled, and must not be mixed.
 ///
 /// A speaker's jitter buffer is empty at first. Mixing before it has filled would leave a hole in the middle of a word.
 pub(crate) fn wind_down(legs: &mut [&mut Leg], now: Instant) -> bool {

@@ -1,5 +1,9 @@
 //! The loop of a media thread. A *leg* is the audio of one call, a *mix* is the legs of one room, and a *shard* is the
 //! legs of one thread. Each frame of 20 ms has four *slots* of 5 ms, and each leg is processed in one of them.
+//!
+//! Each leg has a `Route`, also called its *place*: alone, echo, in a mix, or relayed to the node of its room. `run` is
+//! the loop, `handle` applies a command, and `run_slot` produces the audio. The submodules read the sockets, and pass
+//! on the audio that does not wait for its slot.
 
 mod arrival;
 mod idle;
@@ -69,9 +73,10 @@ pub(crate) struct Engine {
     unsent: SendBatch,
     /// Legs whose tracks, streams or taps may have got audio since the last flush, as indexes into `legs`.
     fed_sinks: Vec<usize>,
-    /// Direct speakers with frames that wait for a missing one, as indexes into `legs`.
+    /// Legs whose audio is sent as it arrives (see `direct.rs`), and has frames waiting behind a missing one, as
+    /// indexes into `legs`.
     gaps: Vec<usize>,
-    /// Boxed, so that an empty slot is small and moving a leg copies only a pointer.
+    /// Boxed, so that an empty entry is small and moving a leg copies only a pointer.
     legs: Vec<Option<Box<Leg>>>,
     /// Indexes of the empty entries of `legs`.
     free: Vec<usize>,
@@ -83,7 +88,7 @@ pub(crate) struct Engine {
     /// The scheduled time of the latest slot.
     slot_due: Instant,
     sweep_at: Instant,
-    /// Set after a pause: received audio is dropped until then.
+    /// Set after a pause of the whole process: received audio is dropped until then.
     backlog_until: Option<Instant>,
     /// Counts not yet added to the shared metrics.
     unreported: StatsDelta,

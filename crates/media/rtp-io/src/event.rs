@@ -1,4 +1,4 @@
-//! The events that the media threads report about a leg.
+//! The events that the media threads report about a leg, which is the audio of one call.
 
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -31,13 +31,13 @@ pub enum MediaEvent {
     Dialled,
     /// The peer was sent speech of its room, after [`Media::await_speech`](crate::Media::await_speech).
     SpeechSent,
-    /// The peer sends a payload type that was not negotiated. Reported once until the number changes.
+    /// The peer sends a payload type that was not negotiated. Reported again only for another payload type.
     OtherPayloadType(u8),
     /// The peer has sent no RTP, RTCP or keep-alive for this long. Repeated while the silence lasts.
     Silent(Duration),
     /// The peer has sent something after [`Self::Silent`].
     Returned,
-    /// RTP of the peer has begun to arrive, or has not for 500 ms.
+    /// `true`: RTP of the peer has begun to arrive. `false`: none has arrived for 500 ms.
     Flowing(bool),
     /// The other node of a relayed leg no longer sends anything. Reported once.
     RelayLost,

@@ -1,3 +1,6 @@
+//! Copies of the audio of a call (*leg*), separately for the received and the sent direction. A *fork* sends its copy
+//! as RTP to an external recorder. A *tap* gives its copy as frames to a program, such as a bot that only listens.
+
 use std::sync::Arc;
 use std::time::Instant;
 

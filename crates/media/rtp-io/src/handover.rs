@@ -1,6 +1,7 @@
-//! Moves legs between shards (media threads). The router sends `Await` to the new shard and `Move` to the old one,
-//! which passes the leg on with `Adopt`. From `Await` until `Adopt`, the new shard keeps the leg's commands, and then
-//! applies them. A *stay* lasts from `Await` until the leg moves on or is closed.
+//! Moves legs (the audio of one call each) between shards (media threads), because all legs of a room must be on one
+//! thread. The router sends `Await` to the new shard and `Move` to the old one, which passes the leg on with `Adopt`.
+//! From `Await` until `Adopt`, the new shard keeps the leg's commands, and then applies them. A *stay* lasts from
+//! `Await` until the leg moves on or is closed.
 
 use std::collections::{HashMap, VecDeque};
 
@@ -25,7 +26,7 @@ pub(crate) struct Handover {
 /// The commands of a leg that is on its way.
 ///
 /// A leg may be sent on, and back, before it has arrived, so there can be several stays on this shard. For each stay,
-/// only commands that affect the final state are kept: a dozen at most, so that none needs to be rejected.
+/// only commands that affect the final state are kept. That bounds their number.
 #[derive(Default)]
 struct KeptCommands {
     commands: Vec<Command>,

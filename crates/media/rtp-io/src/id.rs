@@ -1,4 +1,4 @@
-/// Identifies a leg.
+/// Identifies a leg: the audio of one call, bot or WebRTC track.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct LegId(pub u64);
 

@@ -1,3 +1,5 @@
+//! The forms that a frame of 20 ms takes: as it comes from the jitter buffer, decoded, and encoded for a peer.
+
 use std::ops::Deref;
 use std::sync::Arc;
 use std::time::Instant;
@@ -10,13 +12,14 @@ pub(crate) enum InputFrame {
     Payload([u8; Codec::FRAME_OCTETS]),
     /// Two parts of 10 ms, for Opus.
     Parts(Box<[Part; 2]>),
-    /// The linear audio of a stream, at the rate of its codec.
+    /// The linear audio of a bot's media stream, at the rate of its codec.
     Samples(Box<PcmFrame>),
     Lost,
     /// Lost. The following Opus packet may contain a copy.
     LostBefore(Arc<[u8]>),
     /// Generated comfort noise, while the peer sends no audio.
     Noise(Box<[i16; EDGE_FRAME]>),
+    /// The peer sends no audio, and none is made up.
     Nothing,
 }
 
@@ -26,7 +29,8 @@ impl InputFrame {
         matches!(self, Self::Payload(_) | Self::Parts(_) | Self::Samples(_))
     }
 
-    /// Whether an Opus sender announces a pause with it: such a packet has two octets at most (RFC 6716 §2.1.9, §3.2.1).
+    /// Whether an Opus sender announces a pause with this frame: such a packet has two octets at most (RFC 6716 §2.1.9,
+    /// §3.2.1).
     pub(crate) fn is_dtx(&self) -> bool {
         matches!(self, Self::Parts(parts) if parts[1].octets.len() <= 2)
     }

@@ -1,4 +1,10 @@
 //! The audio of one call. [`Leg`] has the parts, and each module below has one way in which audio passes through them.
+//!
+//! The *peer* is the source and destination of that audio. There are four kinds: a phone or carrier, for which the leg
+//! has `sockets`; a caller on another node, reached through `relay`; the track of a WebRTC participant, which has a
+//! `relay` without another node and is only heard; and a *stream*, a program such as a bot, which has `ends`. A call
+//! whose room is on another node has two legs: one with sockets and a `relay` on the caller's *gateway*, and one on the
+//! room's node.
 
 mod clock;
 mod dialling;
@@ -50,7 +56,7 @@ pub(crate) use self::prefetch::Work;
 /// A placeholder for an unknown address; nothing is sent to it.
 const NOWHERE: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::UNSPECIFIED), 0);
 
-/// The stream of a leg that waits for the answer to its offer.
+/// The negotiated settings of a leg that still waits for the answer to its offer.
 const NOT_AGREED: AudioStream = {
     let types = PayloadTypes {
         audio: 0,
@@ -95,6 +101,7 @@ pub(crate) struct Leg {
     track: Option<Box<TrackOutput>>,
     /// `None` while the peer's frames are taken every 20 ms, and not as they arrive.
     direct: Option<Box<DirectSpeaker>>,
+    /// How far the frames sent on a direct path are ahead of the clock, or behind it.
     lead: Lead,
     forks: Forks,
     stream: AudioStream,
@@ -244,7 +251,7 @@ impl Leg {
         self.place
     }
 
-    /// Returns the former place.
+    /// Sets where the audio goes, and returns the former route. A change ends the leg's direct path.
     pub(crate) fn replace_place(&mut self, place: Route) -> Route {
         if place != self.place {
             self.end_direct();
@@ -329,7 +336,7 @@ impl Leg {
         }
     }
 
-    /// `None` unless the leg is on a shared port.
+    /// The leg's entry in the directory of the port that many calls share; `None` if it has a port of its own.
     fn claim(&self) -> Option<&Claim> {
         self.sockets.as_ref()?.claim()
     }
@@ -379,7 +386,7 @@ impl Leg {
         self.clock.silence(self.stream.direction, config, now)
     }
 
-    /// Whether RTP of the peer arrives, if that has changed since the last call.
+    /// Whether RTP of the peer arrives; `None` if that has not changed since the last poll.
     pub(crate) fn poll_flow(&mut self) -> Option<bool> {
         self.sockets.as_ref()?;
         self.clock.poll_flow()
@@ -390,14 +397,14 @@ impl Leg {
         self.clock.take_return()
     }
 
-    /// The source of the peer's packets, if it has changed since the last call.
+    /// The source of the peer's packets, if it has changed since it was last taken.
     pub(crate) fn take_new_source(&mut self) -> Option<SocketAddr> {
         let source = self.latch.locked()?;
         let reported = &mut self.reception.as_mut()?.reported_source;
         (reported.replace(source) != Some(source)).then_some(source)
     }
 
-    /// Counts since the last call.
+    /// The counts since they were last taken.
     pub(crate) fn take_stats_delta(&mut self) -> StatsDelta {
         let delta = StatsDelta {
             packets_out: self.sending.rtp.packets - self.stats.reported_packets_out,

@@ -1,8 +1,9 @@
 //! The media engine: threads that own the RTP sockets of all calls and mix the audio of rooms.
 //!
-//! A leg is the audio of one call. Legs in the same mix hear each other. A thread wakes every 5 ms, reads the received
-//! packets and processes 20 ms of a quarter of the mixes. `tandem-rooms` decides which call is in which room;
-//! `tandem-rtp-proto` and `tandem-audio` contain the parts without I/O. Read [`Media`] first.
+//! A leg is the audio of one call. Legs in the same mix hear each other. A shard is one thread with its legs. A thread
+//! wakes every 5 ms, reads the received packets and processes 20 ms of a quarter of the mixes. `tandem-rooms` decides
+//! which call is in which room; `tandem-rtp-proto` and `tandem-audio` contain the parts without I/O. Read [`Media`]
+//! first.
 
 mod activity;
 mod allowance;

@@ -1,3 +1,10 @@
+//! Starts the media threads, and sends them commands. A *leg* is the audio of one call, and its *peer* is the phone or
+//! carrier. Legs in the same *mix* hear each other.
+//!
+//! A call first reserves a port (`reserve`), then opens its leg (`open`), starts the audio (`start`), joins the mix of
+//! its room (`join`), and is closed (`close`). The methods for a leg only queue a command; results arrive as
+//! `MediaEvent`s.
+
 mod shared_ports;
 mod stream_leg;
 mod track_input;
@@ -376,6 +383,7 @@ impl Media {
         self.shared.router.send_to_leg(leg, command);
     }
 
+    /// Like `send`, but does not wake the thread: the command only affects the leg's next packet or frame.
     fn send_lazily(&self, leg: LegId, command: Command) {
         self.shared.router.send_lazily(leg, command);
     }

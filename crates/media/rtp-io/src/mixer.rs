@@ -1,3 +1,7 @@
+//! Produces 20 ms of audio for the *legs* (participants) of one *mix* (room). `Mixer::run` chooses the cheapest `Way`
+//! anew for every frame; only the last one really adds samples up. A *phone* is any leg that hears the mix, unlike the
+//! track of a WebRTC participant, which is only heard.
+
 use std::collections::HashMap;
 use std::time::Instant;
 
@@ -26,6 +30,7 @@ enum Way {
     Forward,
     /// No phone has more than one speaker, so frames are sent as they arrive.
     Direct(Ends),
+    /// All legs are decoded and added up, and each phone gets the sum without its own voice.
     Mix,
 }
 

@@ -1,3 +1,6 @@
+//! Audio that a peer hears in place of its room. A *clip* is played once: either a `Prompt`, whose end is reported, or
+//! a `Sound`, whose end is not. Music repeats until it is stopped.
+
 use std::collections::VecDeque;
 
 use tandem_audio::{PcmFrame, Prompt, Sound};
@@ -80,7 +83,7 @@ fn read_frame(samples: &[i16], position: &mut usize, frame: &mut [i16; SOUND_FRA
     is_last
 }
 
-/// The listener of a signal.
+/// The listener of a signal, which is a generated tone such as ringback.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Toward {
     /// The peer, instead of the room's audio.

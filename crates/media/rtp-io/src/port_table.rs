@@ -15,7 +15,8 @@ const IN_FLIGHT: Duration = Duration::from_millis(500);
 /// Late packets are counted until this time after the end of a call.
 const WATCH_TIME: Duration = Duration::from_millis(1500);
 
-/// The ports that a shard polls. An RTP socket stays here after its call, until the pool closes it.
+/// The ports that a media thread (*shard*) polls, and the call (*leg*) on each. An RTP socket stays here after its
+/// call, until the pool of free ports closes it. Packets that still arrive on it are counted as *late*.
 pub(crate) struct PortTable {
     pub(crate) epoll: Epoll,
     shard: usize,

@@ -1,3 +1,7 @@
+//! Assigns the RTP ports of calls. After a call, its port is in *quarantine*: it is not assigned again for a while,
+//! because the former peer may still be sending. Its socket may stay open for a few seconds, so that the next call need
+//! not bind one. `Pool` chooses among the free ports, and this file makes the system calls.
+
 mod pool;
 
 use std::io;
@@ -16,7 +20,7 @@ use self::pool::{FreePort, Pool};
 use crate::rtp_socket::RtpSocket;
 use crate::shared_port::Claim;
 
-/// Skipped ports that one call tries again, oldest first, if no other port is free.
+/// The most ports of other processes that one reservation tries again, oldest first, if no other port is free.
 const MAX_RETRIES: usize = 64;
 
 /// A range of ports. Each even port is used for RTP, and the odd port above it for RTCP.

@@ -1,5 +1,9 @@
 //! The command queue of a media thread. Unlike a channel, it takes memory only for waiting commands, and its receiver
 //! can wait for commands and packets at once.
+//!
+//! The receiver sleeps in two ways. While it *waits* (`wait`, `wait_with`), a command from `send` or `try_send` wakes
+//! it. While it *rests* (`rest`), only `Sender::wake` does. A command that is sent *lazily* does not wake it in either
+//! case. The queue is *congested* when it is half full.
 
 use std::collections::VecDeque;
 use std::io;
@@ -32,6 +36,7 @@ struct Queue<T> {
 
 struct State<T> {
     commands: VecDeque<T>,
+    /// The receiver is in `wait_with`, and the next command must write to `waker`.
     needs_waking: bool,
     is_resting: bool,
     /// [`Sender::wake`] was called for commands that are still in the queue.

@@ -14,7 +14,7 @@ const FRAME: Duration = Duration::from_millis(20);
 /// The most frames of a pause that are left out in 20 ms, because each of them is decoded.
 const MAX_SKIPPED_FRAMES: usize = 10;
 
-/// The receiving side of an RTP stream.
+/// The receiving side of an RTP stream: its statistics, its jitter buffer, its DTMF events and its comfort noise.
 pub(crate) struct Reception {
     codec: Codec,
     pub(crate) stats: ReceiveStats,
@@ -91,7 +91,7 @@ impl Reception {
         }
     }
 
-    /// See [`VoiceClock::place`].
+    /// The evenly spaced time of a decoded frame; `None` if the frame is left out. See [`VoiceClock::place`].
     pub(crate) fn place(
         &mut self,
         input: &InputFrame,

@@ -1,3 +1,7 @@
+//! A call whose room is on another node has a *leg* (its audio) on the caller's gateway and one on the room's node.
+//! Each of the two has a `RelayLink`, which sends packets and keep-alives to the other, and notices when the other
+//! falls silent.
+
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -19,7 +23,8 @@ pub(crate) struct RelayLink {
     is_lost: bool,
     /// Frames of a signal that have been sent in place of the caller's audio.
     signal_frames: u32,
-    /// The caller's packets with keys, which are not relayed, less those that were relayed in two halves. It wraps.
+    /// Subtracted from the caller's sequence numbers, so that the relayed ones have no gap and no duplicate. It grows
+    /// with each DTMF packet, which is not relayed, and falls with each packet that is split in two. It wraps.
     withheld: u16,
 }
 
@@ -82,7 +87,8 @@ impl RelayLink {
         self.send(&frame, payload);
     }
 
-    /// Relays 20 ms of a signal for the room, as a stream of its own that ends before the caller's begins.
+    /// Relays 20 ms of a signal for the room, such as ringback, as a stream of its own that ends before the caller's
+    /// begins.
     pub(crate) fn relay_signal(&mut self, format: MediaFormat, payload: &[u8], now: Instant) {
         self.sent_at = now;
         self.signal_frames += 1;

@@ -1,4 +1,8 @@
 //! The handle to the relay port, which connects the sessions of `relay` to the legs of the media threads.
+//!
+//! A *leg* is the audio of one call. If the call's room is on another node, the caller's gateway calls `attach` and the
+//! room's node calls `open`, with the same `RelaySession` id and keys. The audio then passes between the two legs over
+//! UDP.
 
 use std::io;
 use std::net::SocketAddr;

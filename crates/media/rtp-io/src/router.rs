@@ -8,12 +8,12 @@ use crate::command::Command;
 use crate::id::{LegId, MixId};
 use crate::queue::Sender;
 
-/// Sends commands to the shard that has the leg.
+/// Sends commands to the shard (media thread) that has the leg (the audio of one call).
 ///
-/// All legs of a mix are on one shard, which follows from the id of the mix. When a leg joins a mix on another shard,
-/// it moves there. Its new shard first receives [`Command::Await`] and then keeps the leg's commands in order until it
-/// arrives. One lock covers all sending, so that the commands of a move reach either both shards or none before
-/// [`Command::Stop`].
+/// All legs of a mix (a room) are on one shard, which follows from the id of the mix. When a leg joins a mix on another
+/// shard, it moves there. Its new shard first receives [`Command::Await`] and then keeps the leg's commands in order
+/// until it arrives. One lock covers all sending, so that the commands of a move reach either both shards or none
+/// before [`Command::Stop`].
 pub(crate) struct Router {
     shards: Vec<Sender<Command>>,
     legs: Mutex<Legs>,

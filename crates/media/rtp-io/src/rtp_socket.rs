@@ -28,9 +28,9 @@ pub(crate) struct RtpSocket {
 /// The state that a call leaves to the next one on its socket.
 #[derive(Default)]
 pub(crate) struct LastUse {
-    /// The shard that polls the socket.
+    /// The index of the media thread that polls the socket.
     pub(crate) shard: Option<usize>,
-    /// The call's peer, and the end of the quarantine.
+    /// The call's peer, and the end of the quarantine: the time until which its packets are dropped as late ones.
     pub(crate) peer: Option<(SocketAddr, Instant)>,
 }
 

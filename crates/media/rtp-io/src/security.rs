@@ -3,7 +3,7 @@ use tandem_rtp_proto::srtp::SrtpKeys;
 use crate::srtp_context::SrtpContext;
 use crate::webrtc::WebRtcTransport;
 
-/// The encryption of a leg, by the origin of its keys.
+/// The encryption of a call's media, by the origin of its keys.
 #[expect(
     clippy::large_enum_variant,
     reason = "a leg boxes the enum, and SDES is the common case"

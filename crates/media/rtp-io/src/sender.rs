@@ -1,3 +1,7 @@
+//! Makes the RTP stream for one peer: numbers the packets, regroups frames of 20 ms into the peer's packet time, and
+//! encrypts. Audio comes in two ways: `send` takes the next frame of this node, and `forward` takes a finished packet
+//! from the node of the call's room. *Ticks* are units of the RTP timestamp.
+
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Instant;

@@ -15,7 +15,7 @@ const MAX_ROUND_TRIP_US: u32 = 10_000_000;
 /// The sign bit of the cumulative loss, which duplicates make negative (RFC 3550 §6.4.1).
 const NEGATIVE_LOSS: u32 = 1 << 23;
 
-/// The state of a leg for the audio that it sends.
+/// The peer's last report, and the search for speech in the audio for the peer.
 #[derive(Default)]
 pub(crate) struct SentAudio {
     report: Option<PeerReport>,

@@ -18,7 +18,7 @@ pub(crate) struct SideDecoder {
     /// The end of the last packet, if that did not fill a frame: octets of G.711 or G.722, or a part of Opus.
     octets: Vec<u8>,
     part: Option<Part>,
-    /// Counts the Opus packets, which the decoder tells apart by a number.
+    /// Counts the Opus packets. The count identifies each packet to the decoder, in place of a timestamp.
     packets: i64,
 }
 

@@ -6,9 +6,9 @@ use crate::ports::Reservation;
 use crate::rtp_socket::RtpSocket;
 use crate::shared_port::Claim;
 
-/// The RTP and RTCP ports of a leg.
+/// The RTP and RTCP ports of a leg, which is the audio of one call.
 pub(crate) struct LegSockets {
-    /// The batch of the leg's shard. Without one, packets are sent at once.
+    /// Collects the outgoing packets of the leg's media thread. Without one, packets are sent at once.
     pub(crate) batch: Option<SendBatch>,
     rtcp: Rtcp,
     reservation: Reservation,
@@ -44,7 +44,7 @@ impl LegSockets {
         self.is_shared() || self.rtcp().is_some()
     }
 
-    /// Opens the RTCP port on the first call. Returns whether it was opened.
+    /// Opens the RTCP port, unless that was tried before. Returns whether it was opened.
     pub(crate) fn open_rtcp(&mut self) -> bool {
         match self.rtcp {
             Rtcp::Open(_) | Rtcp::Taken => false,
@@ -81,7 +81,7 @@ impl LegSockets {
         let _ = self.rtp().udp.send_to(octets, peer);
     }
 
-    /// `None` unless the ports are shared.
+    /// The leg's entry in the directory of a port that many calls share; `None` if it has ports of its own.
     pub(crate) fn claim(&self) -> Option<&Claim> {
         self.reservation.claim()
     }

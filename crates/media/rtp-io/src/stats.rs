@@ -3,12 +3,13 @@ use std::time::Duration;
 
 use tandem_rtp_proto::{Codec, mean_opinion_score};
 
-/// The counters of a leg.
+/// The counters of a leg, which is the audio of one call.
 #[derive(Default)]
 pub(crate) struct LegStats {
     pub(crate) packets_in: u64,
     /// Octets of the payloads.
     pub(crate) octets_in: u64,
+    /// Packets from a source that does not belong to the peer.
     pub(crate) foreign: u64,
     /// Packets that failed SRTP authentication, or were replayed.
     pub(crate) refused: u64,

@@ -1,6 +1,7 @@
 use std::time::{Duration, Instant};
 
-/// A quarter of a frame. Mixes are distributed over four slots, so that packets do not leave in one burst.
+/// A media thread works in *slots* of this length, a quarter of a frame of 20 ms. Rooms are distributed over four
+/// slots, so that packets do not leave in one burst.
 pub(crate) const SLOT: Duration = Duration::from_millis(5);
 /// If the thread is later than this, the arrival time of the packets that it finds is unknown.
 const PUNCTUAL: Duration = Duration::from_millis(3);

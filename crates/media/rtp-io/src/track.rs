@@ -1,4 +1,8 @@
 //! The audio of a leg as a single track, for WebRTC participants.
+//!
+//! A *leg* is the audio of one call. Its packets take two ways here. `forward` passes them on as they arrive, in the
+//! caller's codec. `send_voice` gets the same audio decoded, and encodes it if nothing is being forwarded, and as an
+//! *Opus copy* for subscribers that need one.
 
 mod backlog;
 mod encoder;

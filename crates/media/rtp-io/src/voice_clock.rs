@@ -12,7 +12,9 @@ const MAX_LAG_IN_PAUSE: Duration = Duration::from_millis(40);
 /// How far they may be ahead: as much as the jitter buffer keeps of a stall.
 const MAX_LEAD: Duration = Duration::from_millis(2_500);
 
-/// Gives evenly spaced times to frames that are decoded as they arrive, and knows the pauses between them.
+/// Gives a peer's frames times that are exactly 20 ms apart, although they are decoded whenever they arrive. Recordings
+/// and encoded tracks need such times. It also detects the pauses in the peer's speech, in which the times are brought
+/// back to the real clock.
 pub(crate) struct VoiceClock {
     next: Option<Instant>,
     detector: SpeechDetector,

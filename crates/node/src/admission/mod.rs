@@ -1,4 +1,7 @@
 //! Measures the threads that carry audio, and tells the gateway how many more calls they can take.
+//!
+//! `room` is the number of further calls with agents that the measured load allows. `Headroom` turns it into the
+//! `vacancy`, the number that is admitted.
 
 mod threads;
 

@@ -17,7 +17,8 @@ const KINDS: [(&str, f64); 3] = [("rtp-", 0.65), ("rtc-", 0.35), ("rtc-port", 0.
 pub(super) struct AudioThreads {
     threads: Vec<Thread>,
     cores: u32,
-    /// All threads together, for each core. Three threads on two cores can fill these without any of them being full.
+    /// The load of all threads together, divided by the cores. Three threads can fill two cores without any thread
+    /// being fully loaded.
     total: ThreadLoad,
 }
 
@@ -65,7 +66,8 @@ impl AudioThreads {
         instruments::thread_load("all", self.total.get());
     }
 
-    /// The number of calls with agents that would bring the first thread, or all together, to `max_load`.
+    /// The spare capacity: the number of further calls with agents that would bring any one thread, or all together, to
+    /// `max_load`.
     pub(super) fn room(&self, max_load: f64) -> u64 {
         let mut room = (max_load - self.total.get()) * f64::from(self.cores) / CALL_COST;
         for (kind, part) in KINDS {

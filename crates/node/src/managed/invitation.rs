@@ -26,7 +26,8 @@ pub struct Invitation {
     pub url: ClusterUrl,
     /// A member needs none to restart.
     pub token: Option<TokenSource>,
-    /// Whether a member may follow the token to a cluster that is not restored from its own.
+    /// Whether a member may move to the token's cluster even if that was not restored from a backup of its own
+    /// (`--switch-cluster`).
     pub may_switch: bool,
 }
 
@@ -109,7 +110,8 @@ impl Invitation {
             return Ok(false);
         }
         self.url.connect(http, &[authority]).await?;
-        // A node that has missed a rotation does not know the token's CA either, but its own leads to that.
+        // A node that has missed a rotation does not know the token's CA either, but its cluster can still prove itself
+        // by the node's own CAs.
         match self.url.connect(http, own).await {
             Ok(_) => Ok(false),
             Err(JoinError::Untrusted(_)) => Ok(true),
@@ -130,8 +132,8 @@ impl Invitation {
                 outcome => return outcome,
             };
             if cause != reported {
-                // The node's log begins later, because each of its spans has the node's id.
-                // A closed standard error does not stop the node.
+                // Logging starts later, because each span has the node's id, which is not known yet. A closed standard
+                // error does not stop the node.
                 let _ = writeln!(std::io::stderr(), "waiting for the cluster: {cause}");
                 reported = cause;
             }
@@ -154,7 +156,8 @@ fn trust_in(dir: &Path) -> Directory {
     Directory::new(dir.join(TRUST_DIR))
 }
 
-/// A key that the operator provides stays. The leader admits the node only if that is the cluster's.
+/// Stores the cluster's vault key, unless the operator provides one. The leader then admits the node only if the
+/// provided key is the cluster's.
 pub(super) fn store_vault_key(config: &Config, file: &Path, key: &str) -> Result<()> {
     let secrets = &config.secrets;
     if secrets.key_env.is_some() || secrets.key_file.as_ref().is_some_and(|file| file.exists()) {

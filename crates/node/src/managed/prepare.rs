@@ -1,4 +1,7 @@
 //! Turns the file, the options and the data directory into the configuration that a node starts with.
+//!
+//! A node is *managed* if it has founded its cluster with `--init` or joined with `--join`. It then takes its id, its
+//! cluster's name and its certificate from the data directory, and not from the configuration file.
 
 use std::path::Path;
 
@@ -102,7 +105,8 @@ pub fn prepare(
     Ok(Prepared { config, managed })
 }
 
-/// A log that has begun in another way, such as by `tandem cluster init` or from a backup, goes on in that way.
+/// Whether the node is managed. One whose Raft log has begun in another way, such as by `tandem cluster init` or from a
+/// backup, stays unmanaged.
 fn manages_itself(config: &Config, entry: &Entry) -> bool {
     let files = NodeFiles::new(&config.storage.dir);
     let has_log = config.log_dir().join("identity").exists();

@@ -17,7 +17,8 @@ use super::invitation::{Invitation, RETRIES};
 use super::prepare::Managed;
 use crate::config::Config;
 
-/// A learner hears its leader once a second. Nobody tells a node that it was removed, so after this silence it asks.
+/// A Raft learner hears its leader once a second. A node is not told that it was removed, so it announces itself again
+/// after this silence.
 const MAX_SILENCE: Duration = Duration::from_secs(4);
 /// How often a member checks that it still is one.
 const CHECK_INTERVAL: Duration = Duration::from_secs(2);

@@ -19,13 +19,14 @@ use super::invitation::{Invitation, store_vault_key};
 use crate::config::{Config, KEY_FILE, LOG_DIR, TRUST_DIR};
 
 const STAGING_DIR: &str = "next-cluster";
-/// Keeps the former log, which may have changes that the backup lacks.
+/// Keeps the former Raft log, which may have changes that the backup lacks.
 const FORMER_DIR: &str = "former-cluster";
 /// How long a start waits to learn the cluster of an unknown token.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Whether the node has a token for another cluster than its own. If that cannot be found out now, the running node asks
-/// again while it cannot reach its cluster.
+/// Whether the node has a token for another cluster than its own. If that cannot be found out now, the running node
+/// asks again while it cannot reach its cluster. A token of the node's own cluster is noted in the member file, so that
+/// the next start need not ask.
 pub(super) async fn is_invited_elsewhere(
     config: &Config,
     member: &MemberFile,
@@ -132,7 +133,7 @@ fn replace(from: &Path, to: &Path) -> io::Result<()> {
     fs::rename(from, to)
 }
 
-/// The node's log begins later, because each of its spans has the node's id.
+/// Prints to standard error. Logging starts later, because each span has the node's id.
 fn say(text: &str) {
     // A closed standard error does not stop the node.
     let _ = writeln!(io::stderr(), "{text}");

@@ -1,4 +1,5 @@
-//! Carries out an operator's Drain and Undrain.
+//! Carries out an operator's Drain and Undrain. A drained node takes no new calls or rooms, and gives up the Raft
+//! leadership. In the state `HandingOver`, it also moves its rooms and calls to other nodes.
 
 use tandem_consensus::Role as RaftRole;
 use tandem_failover_io::HandOverOwner;
@@ -23,7 +24,8 @@ pub(super) async fn follow_admission(
     admission.mark_changed();
     while admission.changed().await.is_ok() {
         if state.nodes().is_draining() {
-            // Providers send calls here until other gateways have registered.
+            // Waits for other gateways to take over the registrations of trunks, because providers send calls here
+            // until then.
             state.outbound.lines().wait_for_successors().await;
         }
         let is_draining = state.nodes().is_draining();

@@ -65,7 +65,6 @@ impl Signalling {
         tls: Option<Tls>,
         failover: Option<(Failover, &HandOver)>,
     ) -> Result<Self> {
-        // All nodes derive the same key, so a caller can answer one gateway's digest challenge at another.
         let sip_config = sip_config(config, tls, &services.capture, services.refused.clone());
         let resolver_config = resolver_config(config, services.refused.clone());
 

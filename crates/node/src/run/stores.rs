@@ -11,7 +11,7 @@ use tandem_outbox::Outboxes;
 use tandem_sip_trace::Capture;
 use tandem_tasks::TaskGroup;
 
-/// The call records, and the promise of a replica for all outboxes.
+/// The call records, and `Outboxes`, which tracks whether all such data has a copy at another node.
 pub(super) struct Stores {
     pub(super) records: Records,
     pub(super) outboxes: Arc<Outboxes>,

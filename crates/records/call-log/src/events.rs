@@ -1,4 +1,5 @@
-//! Call events for two receivers: the sender of webhooks, and the stream of call events.
+//! Call events for two receivers: the *observer*, which sends webhooks, and the *follower*, which feeds the stream of
+//! call events.
 
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};

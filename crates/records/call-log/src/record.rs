@@ -173,7 +173,7 @@ pub struct Parties {
     pub to: PhoneNumber,
     /// The peer's signalling address.
     pub source: SocketAddr,
-    /// The transport of the signalling: `UDP`, `TCP` or `TLS`.
+    /// The transport of the signalling, such as `UDP`, `TCP` or `TLS`.
     pub transport: &'static str,
 }
 
@@ -228,7 +228,7 @@ fn between(earlier: Timestamp, later: Timestamp) -> Duration {
     Duration::from_nanos(later.unix_nanos.saturating_sub(earlier.unix_nanos))
 }
 
-/// The matcher's verdict on a call.
+/// The decision on a call by the `Matcher` of the crate `dispatch`, which finds its trunk and rule.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct VerdictRecord {
     /// The verdict in one word, such as `enter`, or the code of the refusal.

@@ -1,4 +1,4 @@
-//! The way of records to a database.
+//! The interface through which changed call records reach a database. The crate `call-store` implements it.
 
 use tandem_model::Residency;
 
@@ -18,7 +18,7 @@ pub enum RecordChange {
     Refused,
     /// The call was refused in a flood, or never confirmed in one.
     Flooded,
-    /// The record of an ended call has got a notice.
+    /// The record of an ended call has got a notice: an irregularity that was found after its end.
     Amended,
 }
 

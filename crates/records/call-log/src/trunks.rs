@@ -1,4 +1,6 @@
 //! The state of outbound trunks: their targets and registrations, as this node sees them.
+//!
+//! A *target* is one server address to which a trunk's host name resolves.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;

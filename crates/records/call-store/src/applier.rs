@@ -1,4 +1,8 @@
 //! The thread that applies the outbox to one database, and deletes what has expired there.
+//!
+//! The *outbox* is the queue on disk through which all changes reach the databases, as *entries* (`wire::RecordEntry`).
+//! Each round applies the next entries in one transaction, and then does one step of the *sweep*, which deletes expired
+//! rows. `Local` is the node's own SQLite file, and an *origin* is the random id of such a file.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -15,13 +19,14 @@ use crate::progress::{Progress, Storage};
 use crate::sql::{Server, Sql};
 use crate::{Retention, StoreError};
 
-/// How long entries are collected unless somebody waits for them, and the pause after a failure. Larger transactions
+/// How long entries are collected unless a request waits for them, and the pause after a failure. Larger transactions
 /// write fewer pages for each record.
 const INTERVAL: Duration = Duration::from_secs(1);
 const SWEEP_INTERVAL: Duration = Duration::from_secs(60);
-/// The longest statement that PostgreSQL is given for writing.
+/// The time limit of one writing statement in PostgreSQL.
 const WRITE_TIMEOUT: Duration = Duration::from_secs(30);
-/// The least time between two repairs, each of which leaves a file. A failing disk must not be filled with them.
+/// The least time between two repairs of a damaged SQLite file, each of which leaves that file behind. A failing disk
+/// must not be filled with them.
 const REPAIR_INTERVAL: Duration = Duration::from_secs(3_600);
 /// The niceness of the thread. Entries can wait on disk, and calls cannot.
 const NICENESS: i32 = 10;
@@ -46,6 +51,7 @@ impl Target {
         }
     }
 
+    /// Whether the entry belongs in this database.
     fn takes(&self, entry: &wire::RecordEntry) -> bool {
         match self {
             _ if is_for_all_databases(entry) => true,
@@ -56,7 +62,8 @@ impl Target {
                 is_only_database,
                 ..
             } => {
-                // A node outside a call's regions may refuse the request for it. Only the second node keeps that record.
+                // This node may have written the record of a call that must stay in other regions, because it has
+                // refused the request for that call. Only the replica keeps such a record.
                 let is_allowed = entry.residency.is_empty() || entry.residency.contains(region);
                 is_allowed && (*is_only_database || !entry.is_for_postgres)
             }
@@ -76,7 +83,8 @@ impl Target {
     }
 }
 
-/// The origin's own rows are the original, and may be newer by now.
+/// Whether the entry is a copy of the statistics of `origin`. That database skips it, because its own rows may be newer
+/// by now.
 fn is_stats_of(entry: &wire::RecordEntry, origin: u64) -> bool {
     matches!(entry.change, Some(Change::Stats(_)))
         && entry
@@ -157,6 +165,7 @@ impl Applier {
         Ok(has_entries || has_deletions)
     }
 
+    /// Whether to repair the file now. A `true` consumes the report of damage, and starts `REPAIR_INTERVAL` again.
     fn must_repair(&mut self) -> bool {
         let may_repair =
             self.target.place() == Storage::Local && Instant::now() >= self.next_repair;
@@ -167,7 +176,7 @@ impl Applier {
         must_repair
     }
 
-    /// Returns whether the read has left entries that existed before it.
+    /// Applies the next rows of the outbox. Returns whether more rows wait, because one read is limited in size.
     fn apply(&self, sql: &mut dyn Sql) -> Result<bool, StoreError> {
         let place = self.target.place();
         let state = self.progress.state();

@@ -61,7 +61,7 @@ impl Default for Retention {
 }
 
 impl Retention {
-    /// A trace has the numbers too, so it never outlives its record.
+    /// How long a trace is kept. It contains the phone numbers too, so it never outlives its record.
     pub(crate) fn of_trace(&self, has_failed: bool) -> Duration {
         let wanted = if has_failed {
             self.failed_traces
@@ -83,7 +83,7 @@ impl PostgresConfig {
     /// Reads a connection URL as libpq does. Records that are bound to regions go there only if `location` is among these.
     ///
     /// Without `sslmode`, the connection is not encrypted. `require`, `verify-ca` and `verify-full` all check the
-    /// server's certificate and name against the system's authorities.
+    /// server's certificate and name against the system's CAs.
     ///
     /// # Errors
     /// If the URL is malformed, or has no host or no user. The error does not quote it.

@@ -1,4 +1,8 @@
-//! The outbox as the sender of copies and their replica see it.
+//! The outbox as replication sees it: the sender reads this node's new entries from it, and a replica appends the
+//! entries of other nodes to its own.
+//!
+//! The *outbox* (`outbox.rs`) is the queue on disk of all changes for the databases. Its numbered rows hold *entries*,
+//! and `head` is the last row. An entry that PostgreSQL takes in time needs no copy at a second node.
 
 use std::time::Duration;
 
@@ -12,7 +16,7 @@ use crate::{CallStore, StoreError};
 /// node, the entry is safe within a second.
 const POSTGRES_GRACE: Duration = Duration::from_millis(400);
 
-/// Entries of this node that no other place has yet.
+/// Entries of this node that no replica has yet.
 #[derive(Debug)]
 pub struct Uncopied {
     /// In their order. It may be empty.
@@ -70,7 +74,8 @@ impl Copies {
         Ok(Uncopied { entries, last_row })
     }
 
-    /// The next entries after a row that still wait for PostgreSQL, those of other nodes too; `None` after the last.
+    /// The next entries after the row `after` that still wait for PostgreSQL, including those of other nodes. Advances
+    /// `after` past them; `None` after the last row.
     pub(crate) async fn waiting_for_postgres(
         &self,
         after: &mut u64,
@@ -97,7 +102,7 @@ impl Copies {
         rows.map_err(|error| StoreError::Other(error.to_string()))?
     }
 
-    /// Waits until the sender has sent all entries so far, or waits for a replica itself.
+    /// Waits until the sender has sent all entries so far, or until it is stalled.
     pub(crate) async fn sent(&self) {
         let head = self.store.progress.state().positions.head;
         let is_sent = |state: &State| state.positions.copied >= head || state.is_copying_stalled;
@@ -111,7 +116,7 @@ impl Copies {
             .advance(|positions| positions.copied = uncopied.last_row);
     }
 
-    /// Writes all answered calls again, for a replica that lacks them.
+    /// Asks the writer to write all answered calls again, for a replica that lacks them.
     pub fn reopen_calls(&self) {
         self.store.progress.reopen_calls();
     }
@@ -128,7 +133,8 @@ impl Copies {
     }
 }
 
-/// Signs of life and deletions are also for the entries that the replica has in its own database.
+/// Heartbeats and deletions are copied even if PostgreSQL has them, because they also concern the rows in the replica's
+/// own database.
 fn needs_copy(entry: &wire::RecordEntry, is_in_postgres: bool) -> bool {
     is_for_all_databases(entry) || !(entry.is_for_postgres && is_in_postgres)
 }

@@ -1,4 +1,13 @@
 //! Turns the changes of this process's calls into entries.
+//!
+//! An *entry* (`wire::RecordEntry`) is one change for the databases, such as an ended call, a trace or a peak. The
+//! writer appends entries to the outbox on disk, from which they reach the databases and the replica.
+//!
+//! A call is *open* from its answer to its end. Open calls are stored too, and the process writes heartbeats while it
+//! has any. If it crashes, they get a record with an *estimated end*: the time of the last heartbeat.
+//!
+//! `Change::HandedOver` makes a database forget an open call without storing a record. It is used whenever that is
+//! needed, and not only when a call moves to another process.
 
 use std::collections::HashSet;
 use std::time::{Duration, Instant};
@@ -14,18 +23,20 @@ use crate::peaks::Peaks;
 use crate::waiting_traces::WaitingTraces;
 use crate::{Retention, codec};
 
-/// The time between two signs of life while calls are open. An estimated end is early by at most this.
+/// The time between two heartbeats while calls are open. An estimated end is early by at most this.
 const SIGN_OF_LIFE_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Makes entries in the name of one process.
 #[derive(Clone)]
 pub(crate) struct Author {
     pub(crate) writer: wire::RecordWriter,
-    /// `None` without PostgreSQL, and else the region that it is in, if that is known.
+    /// `None`: the cluster has no PostgreSQL. `Some(None)`: it has, in an unknown region. `Some(Some(region))`: it has,
+    /// in that region.
     pub(crate) postgres: Option<Option<Region>>,
 }
 
 impl Author {
+    /// An entry that only the regions of `residency` may have. Without a change, it is a heartbeat.
     pub(crate) fn entry(
         &self,
         change: Option<Change>,
@@ -47,6 +58,7 @@ impl Author {
 /// The state that entries depend on: the answered calls, and the ended ones whose traces are not stored yet.
 pub(crate) struct Entries {
     author: Author,
+    /// Has the record of every open call, and counts the most calls at once.
     peaks: Peaks,
     traces: WaitingTraces,
     last_sign_of_life: Instant,
@@ -55,11 +67,11 @@ pub(crate) struct Entries {
 /// The state of the writer when it asks for entries.
 #[derive(Clone, Copy)]
 pub(crate) struct Circumstances {
-    /// Every answered call is written again.
+    /// Whether every open call must be written again, because a database or a new replica may lack it.
     pub(crate) must_reopen: bool,
-    /// Refused calls and traces are left out.
+    /// Whether so much waits for the outbox or in it that refused calls and traces are left out.
     pub(crate) is_backlogged: bool,
-    /// No trace waits any longer.
+    /// Whether the node stops, so that traces are stored without their usual delay.
     pub(crate) is_last: bool,
 }
 
@@ -112,6 +124,8 @@ impl Entries {
         entries
     }
 
+    /// Takes a call out of the open ones, and returns the change to store: its record, or `HandedOver` if it was open
+    /// and gets no record here.
     fn close(
         &mut self,
         change: RecordChange,
@@ -131,19 +145,21 @@ impl Entries {
             | RecordChange::Flooded
             | RecordChange::HandedOver
             | RecordChange::Opened => {
+                // No record is stored, but the databases must forget the open call, or it would get an estimated end.
                 was_open.then(|| Change::HandedOver(codec::record::key(record)))
             }
         }
     }
 
-    /// Takes an open call back from the places that it had before its regions narrowed.
+    /// If the regions of an open call have narrowed, the entry that removes it from the databases of its former
+    /// regions.
     fn withdrawal(&self, record: &CallRecord, now: Timestamp) -> Option<wire::RecordEntry> {
         let former = &self.peaks.call(&record.id)?.details.residency;
         let change = || Some(Change::HandedOver(codec::record::key(record)));
         (*former != record.details.residency).then(|| self.author.entry(change(), former, now))
     }
 
-    /// A call that has ended since its answer needs no entry as an open one.
+    /// The `Opened` entries of these calls. A call that has ended meanwhile needs none.
     fn open_calls(
         &self,
         ids: &HashSet<CallId>,
@@ -167,6 +183,7 @@ impl Entries {
         .collect()
     }
 
+    /// The heartbeat, if one is due. Returning it starts the interval again.
     fn sign_of_life(&mut self, now: Timestamp) -> Option<wire::RecordEntry> {
         if self.peaks.calls().len() == 0 || self.last_sign_of_life.elapsed() < SIGN_OF_LIFE_INTERVAL
         {

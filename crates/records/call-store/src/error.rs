@@ -4,7 +4,7 @@ use std::error::Error as _;
 
 use rusqlite::ErrorCode;
 
-/// A failure of a database. Its text has no value of a record.
+/// A failure of a database. Its text never quotes the content of a record.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum StoreError {
     /// A file of SQLite is not what SQLite has written.

@@ -1,4 +1,4 @@
-//! The queue between the SIP threads and the writer.
+//! The queue of changed call records between the SIP threads and the thread that writes them to disk.
 
 use std::sync::{Arc, Mutex, MutexGuard};
 
@@ -67,7 +67,8 @@ impl Queue {
         if is_within_budget {
             return Some(change);
         }
-        // An answered call must still be closed, or it would get an estimated end.
+        // The record is dropped. But an answered call is stored as open, and would later count as lost in a crash.
+        // `HandedOver` makes the databases forget it.
         record.times.answered.map(|_| RecordChange::HandedOver)
     }
 }

@@ -6,7 +6,8 @@ use std::time::Instant;
 use crate::sql::{DamagedFile, Sql as _, Sqlite};
 use crate::{StoreError, database};
 
-/// The memory for pages of the connection that writes. It holds the last block of all indexes.
+/// The memory for pages of the connection that writes. It holds the part of each index that new calls are inserted into
+/// (see `database/blocks.rs`).
 const CACHE_KIB: u32 = 4_096;
 
 /// The file `calls.db`.
@@ -35,14 +36,14 @@ impl LocalFile {
         Sqlite::for_reading(&self.path, Some(deadline))
     }
 
-    /// The origin that the file has; `None` if it is missing or cannot be read.
+    /// The *origin* of the file, which is its random id; `None` if it is missing or cannot be read.
     pub(crate) fn origin(&self) -> Option<u64> {
         let sqlite = Sqlite::for_reading(&self.path, None).ok();
         let mut sqlite = sqlite.or_else(|| DamagedFile::beside(&self.path)?.open())?;
         sqlite.number("SELECT origin FROM identity", &[]).ok()?
     }
 
-    /// Opens the file, or creates it with this origin.
+    /// Opens the file, or creates it with this origin. Also migrates its tables, and finishes a pending repair.
     pub(crate) fn for_writing(&self, origin: u64) -> Result<Sqlite, StoreError> {
         let mut sqlite = Sqlite::for_writing(&self.path)?;
         // Without `secure_delete`, erased numbers would stay in the free space of the file.

@@ -1,4 +1,9 @@
-//! The entries that a database or the second node still lacks. The file survives a crash and an absent database.
+//! The outbox: a queue on disk of the *entries*, or changes, that a database or the replica still lacks. It survives a
+//! crash and an absent database.
+//!
+//! One thread appends numbered rows, each with a batch of entries. Three readers follow at their own positions: the
+//! node's SQLite database (`local`), PostgreSQL (`postgres`) and the sender of copies (`copied`). A row is deleted when
+//! all three have passed it.
 
 use std::path::{Path, PathBuf};
 
@@ -30,7 +35,7 @@ pub(crate) struct Positions {
 }
 
 impl Positions {
-    /// The last row that nobody needs.
+    /// The last row that all readers are done with.
     pub(crate) fn tail(&self) -> u64 {
         self.local.min(self.postgres).min(self.copied)
     }
@@ -46,7 +51,8 @@ pub(crate) struct Pending {
     pub(crate) entries: Vec<wire::RecordEntry>,
 }
 
-/// Whether an entry concerns every database, wherever its writer's records are.
+/// Whether an entry concerns every database, wherever its writer's records are: a heartbeat, which has no change, or a
+/// deletion.
 pub(crate) fn is_for_all_databases(entry: &wire::RecordEntry) -> bool {
     matches!(
         entry.change,

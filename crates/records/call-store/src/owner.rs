@@ -33,7 +33,7 @@ pub struct StoreNode {
     pub id: u64,
     /// The node's region.
     pub region: String,
-    /// Whether somebody sends the entries to a second node, through [`StoreOwner::copies`].
+    /// Whether a task sends the entries to a second node, through [`StoreOwner::copies`].
     pub is_copied: bool,
     /// The source of the records.
     pub calls: CallLog,

@@ -1,4 +1,7 @@
-//! Counts the answered calls of each group, because a peak cannot be summed from records.
+//! Keeps the records of this process's answered calls, and counts their peaks.
+//!
+//! A *peak* is the most answered calls at once within a minute, in one *group* of the statistics, such as one trunk and
+//! direction. It is counted while the calls are live, because it cannot be summed from their records.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -45,7 +48,7 @@ impl Peaks {
         self.calls.insert(record.id.clone(), record);
     }
 
-    /// Returns whether the call was counted.
+    /// Removes a call, and returns whether it was there.
     pub(crate) fn close(&mut self, id: &CallId) -> bool {
         let Some(record) = self.calls.remove(id) else {
             return false;
@@ -64,7 +67,7 @@ impl Peaks {
         self.calls.values()
     }
 
-    /// Begins another minute if this is one. Its peaks begin with the calls that go on.
+    /// If the minute has changed, resets each peak to the calls that go on.
     pub(crate) fn set_minute(&mut self, minute: u64) {
         if std::mem::replace(&mut self.minute, minute) == minute {
             return;

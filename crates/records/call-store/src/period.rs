@@ -9,7 +9,7 @@ pub(crate) const MINUTES_KEPT: u64 = 72 * HOUR;
 /// The most steps of one answer. A day in minutes has 1,440.
 const MAX_STEPS: u64 = 1_500;
 
-/// A period whose limits the stored statistics can meet.
+/// A period that begins and ends at the boundaries of stored minutes or hours.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Period {
     /// The first second.
@@ -81,7 +81,8 @@ impl Period {
         }
     }
 
-    /// The lengths of the stored statistics to read, each with its part of the period. Hours are preferred.
+    /// Splits the period into ranges, each with the kind of stored rows to read for it: `MINUTE` or `HOUR`. Hours are
+    /// preferred.
     pub(crate) fn parts(&self) -> Vec<(u64, Range<u64>)> {
         let hours = self.since.next_multiple_of(HOUR)..round_down(self.until, HOUR);
         if hours.is_empty() || !self.step.is_multiple_of(HOUR) {

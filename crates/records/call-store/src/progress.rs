@@ -1,4 +1,7 @@
 //! The shared state of the store's threads: how far each has come, and which ones fail.
+//!
+//! One thread appends rows to the outbox, the queue on disk. A *position* is the last row that a reader of it is done
+//! with: the node's own database, PostgreSQL, or the sender of copies. `head` is the last row written.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -41,10 +44,11 @@ impl Storage {
 #[derive(Clone, Default)]
 pub(crate) struct State {
     pub(crate) positions: Positions,
-    /// The places whose last write has failed.
+    /// The storages whose last write has failed.
     pub(crate) failures: BTreeMap<Storage, StoreError>,
     /// Whether so much waits in the outbox that only the records of admitted calls are added.
     pub(crate) is_backlogged: bool,
+    /// Whether the sender of copies waits for a replica, or cannot read the outbox.
     pub(crate) is_copying_stalled: bool,
 }
 
@@ -108,7 +112,7 @@ impl Progress {
         });
     }
 
-    /// Readers that do not exist follow the others, so that they hold back no rows.
+    /// Changes the positions. Readers that do not exist follow the others, so that they hold back no rows.
     pub(crate) fn advance(&self, change: impl FnOnce(&mut Positions)) {
         self.state.send_modify(|state| {
             let positions = &mut state.positions;
@@ -134,7 +138,7 @@ impl Progress {
         });
     }
 
-    /// Tells the operator when a place begins to fail, and when it works again.
+    /// Tells the operator when a storage begins to fail, and when it works again.
     pub(crate) fn report(&self, place: Storage, outcome: Result<(), StoreError>) {
         instruments::records_failing(place.name(), outcome.is_err());
         self.state.send_if_modified(|state| match outcome {
@@ -142,7 +146,7 @@ impl Progress {
                 let had_failed = state.failures.remove(&place).is_some();
                 if had_failed {
                     tracing::info!(place = place.name(), "call records are written again");
-                    // Meanwhile another node may have taken this one's silence for its end.
+                    // Meanwhile another node may have taken this one for lost, and closed its answered calls.
                     self.reopen_calls();
                 }
                 had_failed

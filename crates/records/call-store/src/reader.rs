@@ -18,8 +18,8 @@ const MAX_READS: usize = 4;
 /// The longest read, with its wait for the others.
 const READ_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The rows of the outbox that a database may lack before an answer says so. A busy node writes about ten a second, and its
-/// memory has the calls of that time.
+/// The rows of the outbox that a database may lack before an answer reports it as behind. A busy node writes about ten
+/// rows a second, and still has the calls of those seconds in memory.
 const MAX_ROWS_BEHIND: u64 = 50;
 
 /// The databases and connections that all readers of a node share.
@@ -29,7 +29,8 @@ pub(crate) struct Databases {
     progress: Arc<Progress>,
     local: LocalFile,
     postgres: Option<Server>,
-    /// At most [`MAX_READS`]. SQLite needs none, because opening its file is cheap, and a repair replaces it.
+    /// Unused connections, at most [`MAX_READS`]. SQLite needs no pool, because opening its file is cheap, and a repair
+    /// replaces it.
     idle: Mutex<Vec<Postgres>>,
     local_turns: Arc<Semaphore>,
     postgres_turns: Arc<Semaphore>,
@@ -126,7 +127,7 @@ impl<T, F: Fn(&mut dyn Sql) -> Result<T, StoreError> + Clone + Send + 'static> R
 /// Reads for one request. A database that fails gives nothing, and is named in [`Self::problems`].
 pub struct Reader {
     databases: Arc<Databases>,
-    /// A place is removed when it has failed, so that a request waits for it only once.
+    /// The databases to read. One is removed when it has failed, so that a request waits for it only once.
     places: Vec<Storage>,
     problems: Vec<String>,
 }
@@ -162,7 +163,7 @@ impl Reader {
 
     /// One page from each database, so up to twice the limit, in no common order. It includes the copies of other nodes.
     pub async fn search(&mut self, search: Search) -> Vec<StoredCall> {
-        // A sweep comes only once a minute.
+        // Expired records are hidden here, because they are deleted only once a minute.
         let search = search
             .ended_since(tandem_telemetry::now().saturating_sub(self.databases.retention.calls));
         self.gather(move |sql: &mut dyn Sql| search.run(sql)).await
@@ -213,6 +214,7 @@ impl Reader {
             .await
     }
 
+    /// Runs `read` on each database, and joins the results.
     pub(crate) async fn gather<T, I>(&mut self, read: impl Read<I>) -> Vec<T>
     where
         I: IntoIterator<Item = T> + Send + 'static,

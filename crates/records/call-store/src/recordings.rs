@@ -1,4 +1,5 @@
-//! The table `recordings`. The store does not interpret its entries.
+//! The index of the recordings of all nodes, in the table `recordings`. An *entry* describes one recording, in JSON
+//! that only the crate `recorder` interprets.
 
 use tandem_model::Residency;
 use tandem_wire::internal as wire;
@@ -21,7 +22,7 @@ pub struct RecordingIndex {
 pub struct IndexedRecording {
     /// The node that has the recording in its own index.
     pub node_id: u64,
-    /// The database of that node.
+    /// The random id of that node's database.
     pub origin: u64,
     /// The entry in the recorder's form.
     pub json: String,

@@ -1,4 +1,7 @@
 //! The handle through which the API reads and changes the store.
+//!
+//! Every change is an *entry* that is appended to the *outbox*, a queue on disk. The *appliers* are the threads that
+//! apply it to the databases. A read first waits for them, so that it sees the latest calls.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -88,6 +91,7 @@ impl CallStore {
         self.read_local_now(read).await
     }
 
+    /// Reads the node's own database without waiting for the outbox.
     pub(crate) async fn read_local_now<T: Send + 'static>(
         &self,
         read: impl Read<T>,
@@ -130,7 +134,8 @@ impl CallStore {
             .await
     }
 
-    /// Gives the calls in `lost` a record with an estimated end, and forgets those in `known`, which have one or go on.
+    /// Gives the calls in `lost` a record that ends at the last heartbeat of their process. Forgets those in `known`,
+    /// which have a record already or go on at another node.
     ///
     /// # Errors
     /// If the outbox cannot be written. The calls then stay abandoned.
@@ -154,7 +159,7 @@ impl CallStore {
         self.append(entries, false).await.map(drop)
     }
 
-    /// An entry in the name of the call's process. It has no time, because it is no sign of life of that process.
+    /// An entry in the name of the call's process. It has no time, because it is no heartbeat of that process.
     fn entry_for(&self, call: &AbandonedCall, change: Change) -> wire::RecordEntry {
         wire::RecordEntry {
             writer: Some(call.writer.clone()),
@@ -168,7 +173,8 @@ impl CallStore {
             .entry(Some(change), residency, tandem_telemetry::now())
     }
 
-    /// Writes entries after the changes of calls so far, and returns their last row once they are on disk.
+    /// Appends entries to the outbox, and returns their last row once they are on disk. `is_copy` says that they come
+    /// from another node. This node's own entries are written after the queued changes of its calls.
     pub(crate) async fn append(
         &self,
         entries: Vec<wire::RecordEntry>,

@@ -1,4 +1,4 @@
-//! The SIP traces of ended calls, between the end and their entry.
+//! Holds the SIP trace of an ended call for two seconds before it is stored, so that it includes the last messages.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};

@@ -1,4 +1,7 @@
-//! The thread that appends to the outbox.
+//! The thread that appends to the outbox, the queue on disk from which the databases and the replica are fed.
+//!
+//! Five times a second it *flushes*: it takes the changes that the SIP threads have queued in the `Intake`, turns them
+//! into entries, and writes these in one transaction. Between flushes it serves commands.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -45,7 +48,7 @@ pub(crate) struct Writer {
     intake: Intake,
     entries: Entries,
     file: OpenFile,
-    /// The entries that the outbox has refused so far.
+    /// The entries whose write has failed. The next flush tries them again.
     unsaved: Vec<wire::RecordEntry>,
     progress: Arc<Progress>,
     /// Wakes the applier of PostgreSQL, if there is one.
@@ -127,6 +130,7 @@ impl Writer {
         let _ = append.done.send(written.map(|()| head));
     }
 
+    /// `is_last` says that the node stops, so that traces are written before they are due.
     fn flush(&mut self, is_last: bool) {
         let circumstances = Circumstances {
             must_reopen: self.progress.take_reopening(),
@@ -169,7 +173,8 @@ struct OpenFile {
     outbox: Option<Outbox>,
     /// The positions on disk; `None` until the file has been opened once.
     saved: Option<Positions>,
-    /// The row of an erasure. The file is compacted when that row is gone, because its free pages still have the number.
+    /// The row of an erasure. The file is compacted when that row is gone, because its free pages still have the erased
+    /// phone number.
     erasure: Option<u64>,
     progress: Arc<Progress>,
 }

@@ -1,3 +1,9 @@
+//! Creates, ends, uploads, reads and deletes the files of recordings, and keeps their entries in the node's index.
+//!
+//! A file is always written to the node's directory. If its store is an S3 bucket, it is uploaded after its end, and
+//! the local file is removed. An *entry* is the saved `Recording`. It stays *open* until its end has been reported, so
+//! that a start after a crash finds the unfinished work. A task needs the `Claim` of a recording to change it.
+
 use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io;
@@ -102,7 +108,7 @@ impl Archive {
             .ok_or(RecordingError::Unknown)
     }
 
-    /// Saves a change and reports it.
+    /// Saves a change in the node's index, queues it for the index of all nodes, and reports the event.
     pub(crate) async fn publish(&self, event: RecordingEvent, recording: &Recording) {
         tracing::debug!(recording = %recording.id, status = ?recording.status, "the state of a recording has changed");
         let saved = recording.clone();
@@ -117,7 +123,7 @@ impl Archive {
         }
     }
 
-    /// The store for a new recording.
+    /// The store for a new recording. A requested bucket is kept encrypted, because it has credentials.
     pub(crate) fn store(&self, requested: Option<&Bucket>) -> Store {
         match (requested, &self.config.bucket) {
             (Some(bucket), _) => {
@@ -278,7 +284,7 @@ impl Archive {
             }
             Err(error) => {
                 recording.report_fault("upload", &error);
-                // Only the first failure is published, because the upload is repeated with every sweep.
+                // Only the first failure is published, because the upload is repeated periodically.
                 if recording.error.is_none() {
                     recording.error =
                         Some(format!("the upload failed and will be repeated: {error}"));

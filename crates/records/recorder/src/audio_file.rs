@@ -1,3 +1,8 @@
+//! Writes the audio file of one recording: encodes frames, encrypts them if wanted, and appends them.
+//!
+//! The file has the preamble of the encryption, if any, then the header of the format, and then the audio. The header
+//! has a fixed length, and is overwritten by each flush.
+
 use std::fs::File;
 use std::io;
 use std::os::unix::fs::FileExt as _;
@@ -10,7 +15,8 @@ use crate::{Format, SampleRate};
 
 /// Bytes that wait in memory while the disk is full: a minute of stereo WAV at 16 kHz.
 const MAX_PENDING: usize = 4 << 20;
-/// Free space that recordings leave to the replicated log: this many bytes, or a twentieth of a smaller disk.
+/// The free bytes below which nothing more is written; on a small disk, a twentieth of its size. The cluster's Raft log
+/// may be on the same disk, and must still be able to grow.
 const RESERVED_OCTETS: u64 = 128 << 20;
 
 /// A growing audio file, which can be played after every [`Self::flush`].
@@ -18,9 +24,13 @@ pub(crate) struct AudioFile {
     file: Arc<File>,
     encoder: Box<dyn FileEncoder>,
     cipher: Option<Cipher>,
+    /// The offset of the format's header: after the preamble of an encrypted file, and else 0.
     header_position: u64,
+    /// The bytes in the file so far, and so the offset at which `pending` is written.
     written: u64,
+    /// Encoded and encrypted bytes that are not in the file yet.
     pending: Vec<u8>,
+    /// Whether the encoder has ended its stream.
     has_ended: bool,
 }
 
@@ -52,7 +62,7 @@ impl AudioFile {
         self.encoder.add(frame);
     }
 
-    /// Writes the added audio, then the header that states its length. After an error, the next call writes both.
+    /// Writes the added audio, then the header that states its length. After an error, the next flush writes both.
     pub(crate) fn flush(&mut self, is_last: bool) -> io::Result<()> {
         // The last flush may be repeated after an error, but the encoder must end its stream only once.
         if !std::mem::replace(&mut self.has_ended, is_last) {

@@ -1,3 +1,5 @@
+//! Access to S3-compatible object stores, to which finished recordings are uploaded.
+
 use std::io;
 use std::ops::Range;
 

@@ -37,7 +37,8 @@ impl ForeignFiles {
     }
 }
 
-/// The path of a file on another node must never be used on this one.
+/// The entry, marked as another node's. Fails unless its file is in a bucket, because the path of a file on another
+/// node must never be used on this one.
 fn uploaded(recording: &Recording) -> io::Result<Recording> {
     if !recording.is_in_bucket() {
         return Err(io::Error::other("the file is on the disk of another node"));

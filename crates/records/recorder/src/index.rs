@@ -1,6 +1,6 @@
-//! The index of recordings. An entry begins in the folder `open`. Once it is *final* (complete or failed), it is saved
-//! in the folder of its day. *Closing* removes the copy in `open` after the end has been reported, so a crash between
-//! the two steps repeats the report.
+//! The node's index of recordings. An *entry* is the JSON file of one `Recording`. It begins in the folder `open`. Once
+//! it is *final* (complete or failed), it is saved in the folder of its day. *Closing* removes the copy in `open` after
+//! the end has been reported, so a crash between the two steps repeats the report.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -14,7 +14,7 @@ use crate::{Recording, RecordingId};
 
 /// The folder of recordings that are not final. Only this one is read when a node starts.
 const OPEN: &str = "open";
-/// The file with the id of the shared index that has been sent all entries.
+/// The file with the id of the shared index (that of all nodes, see `publisher.rs`) that has been sent all entries.
 const PUBLISHED: &str = "published";
 const DAY_NANOS: u64 = 86_400_000_000_000;
 /// Entries that wait in memory while the disk is full. Beyond that, the oldest is forgotten.
@@ -75,7 +75,8 @@ impl Index {
     pub(crate) fn get(&self, id: RecordingId) -> Option<Recording> {
         let read = |is_final| serde_json::from_slice(&fs::read(self.path(id, is_final)).ok()?).ok();
         let unsaved = self.unsaved().get(&id).cloned();
-        // An entry may become final between the first two reads.
+        // Reads the final entry, then the open one, and then the final one again, because it may have moved between the
+        // first two reads.
         unsaved.or_else(|| [true, false, true].into_iter().find_map(read))
     }
 

@@ -1,3 +1,6 @@
+//! The hidden participant through which a recording hears its room. It puts each *voice*, the audio of one track, into
+//! the channels that the `Layout` chooses, and follows the DTMF keys that pause and resume the recording.
+
 use std::sync::{Mutex, MutexGuard};
 use std::time::Instant;
 
@@ -45,7 +48,7 @@ impl Layout {
         }
     }
 
-    /// `None` unless the layout is one track, and this participant publishes it.
+    /// Whether the recorded track is muted. `None` unless the layout is one track, and this participant publishes it.
     pub(crate) fn is_muted_by(&self, participant: &ParticipantInfo) -> Option<bool> {
         let Self::Track(id) = self else { return None };
         let track = participant.tracks.iter().find(|track| track.id == *id)?;
@@ -78,7 +81,7 @@ pub(crate) struct Participant {
     keys: PauseKeys,
     /// Media threads take this lock, so it is held for one frame at most.
     state: Mutex<State>,
-    /// Wakes the session after a pause, a resumption or the end.
+    /// Wakes the task that writes the recording after a pause, a resumption or the end.
     pub(crate) changed: Notify,
 }
 

@@ -1,4 +1,8 @@
-//! Keeps the shared index in step with the node's own. Recordings never wait for it.
+//! Keeps the *shared index*, which lists the recordings of all nodes, in step with the node's own index. Recordings
+//! never wait for it.
+//!
+//! Normally only changed entries are sent. A start also sends the latest and the unfinished ones again. All entries are
+//! sent after a failure, after an overflow of the queue, and to a shared index with another id.
 
 use std::collections::VecDeque;
 use std::io;

@@ -1,3 +1,9 @@
+//! Starts, pauses, stops and finds the recordings of this node.
+//!
+//! `Recorder` is the handle for requests. `RecorderOwner` runs a *session*, the task that writes the audio, for each
+//! recording, and then its upload. It also runs the periodic *sweeps*, which finish interrupted recordings, repeat
+//! failed uploads and delete expired files.
+
 use std::collections::HashMap;
 use std::io;
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -200,8 +206,8 @@ impl Recorder {
             .await
     }
 
-    /// Ends a recording, and waits until its file is complete. An upload follows later. Also returns the calls of its room,
-    /// whose copies keep it from beginning again.
+    /// Ends a recording, and waits until its file is complete. An upload follows later. Also returns the calls of its
+    /// room. Their copies for failover must have the stop too, or a take-over would begin the recording again.
     ///
     /// # Errors
     /// [`RecordingError::Unknown`] and [`RecordingError::Ended`].
@@ -215,13 +221,14 @@ impl Recorder {
         Ok((recording, calls))
     }
 
+    /// Tells the room that the recording is paused or stopped, or with `None` that it runs again.
     fn set_halt(&self, id: RecordingId, halt: Option<Halt>) -> ChangedCalls {
         let room = self.live().get(&id).map(|live| live.room.clone());
         room.map(|room| self.rooms.set_halt(&room, &id.to_string(), halt))
             .unwrap_or_default()
     }
 
-    /// Pauses or resumes a recording. The list follows when the change is saved.
+    /// Pauses or resumes a recording. `Self::list` shows the new status only once the session has saved it.
     ///
     /// # Errors
     /// As [`Self::stop`].

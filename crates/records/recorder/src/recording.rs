@@ -160,7 +160,8 @@ impl Recording {
         Residency::within(names.filter_map(|name| Region::try_new(name).ok()))
     }
 
-    /// Narrows the regions. They never widen, because the file keeps the audio of a bound call that has left.
+    /// Narrows the regions that may keep the recording. They never widen, because the file still has the audio of a
+    /// restricted call after that call has left the room.
     pub(crate) fn bind_to(&mut self, residency: &Residency) {
         if let Some(common) = self.residency().intersection(residency) {
             self.regions = Some(common.names());

@@ -1,3 +1,6 @@
+//! The task that writes one recording to its file. Twice a second it takes the audio that the recording's participant
+//! has collected in the room, and appends it. Beside that, it syncs the file and publishes changes of the status.
+
 use std::fs::File;
 use std::io;
 use std::sync::Arc;

@@ -96,7 +96,7 @@ impl<'a> SocketSession<'a> {
         }
     }
 
-    /// The room reports only changes.
+    /// Reads whether the track is muted at the start, because the room reports only changes.
     fn read_first_muting(&self) {
         let Some(room) = self.session.rooms.snapshot(&self.session.handle.room) else {
             return;
@@ -110,6 +110,8 @@ impl<'a> SocketSession<'a> {
         state.is_track_muted = state.is_track_muted.or(is_muted);
     }
 
+    /// Narrows the recording's regions to those of the room. Fails if the room is bound to any, because the region of
+    /// the WebSocket's server is unknown.
     fn check_residency(&mut self) -> Result<(), SocketError> {
         let Some(residency) = self.session.rooms.residency(&self.session.handle.room) else {
             return Ok(());

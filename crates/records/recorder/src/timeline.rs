@@ -51,7 +51,8 @@ impl Timeline {
         Some(self.frames.pop_front().unwrap_or_default())
     }
 
-    /// [`Self::pop`] for one track. Its frames arrive in order and nothing is added to them, so only silence waits.
+    /// [`Self::pop`] for one track. Its frames arrive in order and nothing is mixed into them, so a queued frame is
+    /// taken at once. Only silence waits for `until`.
     pub(crate) fn pop_single_voice(&mut self, until: Instant) -> Option<Frame> {
         let Some(frame) = self.frames.pop_front() else {
             return self.pop(until);

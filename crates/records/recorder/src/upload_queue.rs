@@ -1,3 +1,8 @@
+//! The queue of finished recordings that wait for their upload to a bucket.
+//!
+//! Each endpoint has a queue of its own, its `Share`, and the endpoints are served round-robin. Uploads to the buckets
+//! that API clients name also share a budget of memory.
+
 use std::collections::{HashMap, HashSet, VecDeque};
 
 use crate::RecordingId;
@@ -5,7 +10,8 @@ use crate::bucket::PART_OCTETS;
 
 /// The most uploads at a time to one endpoint.
 const MAX_RUNNING: usize = 8;
-/// The most files that wait for one endpoint, and for all. Further ones are added again by a later sweep.
+/// The most files that wait for one endpoint, and for all. Further ones are added again by the periodic search for
+/// unfinished uploads.
 const MAX_WAITING: usize = 4_096;
 const MAX_QUEUED: usize = 65_536;
 /// The memory of all uploads to the endpoints of requests, in bytes.
@@ -50,6 +56,7 @@ pub(crate) struct UploadQueue {
     turns: VecDeque<Endpoint>,
     /// Waiting and running uploads.
     queued: HashSet<RecordingId>,
+    /// The bytes of `BUDGET` that running uploads take.
     used: u64,
 }
 
@@ -60,7 +67,8 @@ struct Share {
 }
 
 impl Share {
-    /// Half of the budget is kept for first attempts at idle endpoints, because slow endpoints fill all that they may.
+    /// Half of the budget is kept for first attempts at idle endpoints, because slow endpoints would otherwise take all
+    /// of it.
     fn may_start(&self, used: u64) -> bool {
         self.waiting.front().is_some_and(|next| {
             let is_preferred = self.running == 0 && !next.is_repeated;

@@ -1,3 +1,5 @@
+//! Mixes the speakers of one channel. A *voice* is 20 ms of one track's audio, at 8, 16 or 48 kHz.
+
 use std::iter::zip;
 
 use tandem_audio::{EDGE_FRAME, Resampler};

@@ -1,3 +1,5 @@
+//! One HTTP request of a *delivery*, which is one webhook event for one receiver.
+
 use std::sync::Arc;
 use std::time::Duration;
 

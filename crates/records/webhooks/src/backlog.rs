@@ -3,7 +3,9 @@ use std::collections::HashMap;
 use crate::group::{Admission, Charge, Group};
 use crate::turns::Turns;
 
-/// Events that wait to become deliveries, with the same order and shares as those. Does no I/O.
+/// A bounded queue of webhook events that wait to become deliveries. As with deliveries, the events of a room or call
+/// keep their order, rooms take turns, and a full queue drops events of the room that takes the most memory. Does no
+/// I/O.
 pub struct Backlog<T> {
     limit: usize,
     waiting: HashMap<u64, Waiting<T>>,
@@ -70,13 +72,13 @@ impl<T> Backlog<T> {
         self.remove(sequence)
     }
 
-    /// Stands for all events that have been added so far.
+    /// The sequence number of the last event that was added, for `Self::has_passed`.
     #[must_use]
     pub fn mark(&self) -> u64 {
         self.last_sequence
     }
 
-    /// Whether all events of a [`Self::mark`] have left.
+    /// Whether all events up to a [`Self::mark`] have left the queue.
     #[must_use]
     pub fn has_passed(&self, mark: u64) -> bool {
         self.group.oldest().is_none_or(|oldest| oldest > mark)

@@ -18,14 +18,14 @@ pub struct WebhooksConfig {
     pub journal: PathBuf,
     /// The number and timing of attempts.
     pub retries: RetryPolicy,
-    /// TLS settings, with the authorities that sign the certificates of receivers.
+    /// TLS settings, with the CAs that sign the certificates of receivers.
     pub(crate) tls: Arc<ClientConfig>,
 }
 
 /// The number and timing of the attempts of a delivery.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct RetryPolicy {
-    /// Attempts before a delivery is set aside. Default: 7, which span about a minute.
+    /// Attempts before a delivery counts as failed. Default: 7, which span about a minute.
     pub attempts: u32,
     /// Timeout of one attempt, from the DNS look-up to the end of the response. Default: 10 s.
     pub timeout: Duration,
@@ -72,8 +72,8 @@ pub enum CaError {
 }
 
 impl WebhooksConfig {
-    /// Allows receivers in these networks. Their certificates are signed by the authorities in the PEM file `ca`, by
-    /// default by the public ones.
+    /// Allows receivers in these networks. Their certificates are signed by the CAs in the PEM file `ca`, by default by
+    /// the public ones.
     ///
     /// # Errors
     /// [`CaError`].

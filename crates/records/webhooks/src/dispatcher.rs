@@ -1,3 +1,9 @@
+//! The task that sends webhooks. A *delivery* is one event for one receiver, and has a sequence number in the outbox.
+//!
+//! Each round adds the new deliveries to the `Schedule` of their receivers, starts the HTTP requests that are due, and
+//! waits for a result, a retry or further deliveries. A delivery is *set aside*, for an operator to resend, when it has
+//! failed for good, or when it is *displaced*: pushed out of a full queue by the event of a smaller room.
+
 use std::collections::HashMap;
 use std::ops::Bound;
 use std::sync::Arc;

@@ -1,3 +1,6 @@
+//! Shares a limit of memory fairly among rooms: when it is reached, the *largest* room, whose events take the most
+//! bytes, loses events first. Events are known here only by their sequence numbers and sizes.
+
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
@@ -16,7 +19,7 @@ struct Usage {
     octets: usize,
 }
 
-/// An event's claim on a [`Group`].
+/// The room and the size with which an event counts in a [`Group`].
 #[derive(Clone, Copy)]
 pub(crate) struct Charge<'a> {
     pub(crate) room: Option<&'a str>,

@@ -1,4 +1,7 @@
 //! The receiving side of copies: the undelivered events of other nodes, each set with a lease.
+//!
+//! The *owner* of the events sends batches of changes, each of which renews its *lease*. Batches that build on each
+//! other form a *series*. When a lease ends, the events are *orphans*, which this node adopts and delivers itself.
 
 use std::collections::HashMap;
 use std::time::Instant;

@@ -55,13 +55,13 @@ impl Mirror {
         }
     }
 
-    /// Waits until the outbox has changed since the last call.
+    /// Waits until the outbox has changed since this method last returned.
     pub async fn changed(&mut self) {
         // Cannot fail, because `shared` keeps the sender.
         let _ = self.released.changed().await;
     }
 
-    /// Whether the other node has copies, and so needs signs of life.
+    /// Whether the other node has copies, and so needs heartbeats to renew their lease.
     #[must_use]
     pub fn has_copies(&self) -> bool {
         !self.copied.is_empty()

@@ -115,7 +115,7 @@ impl Outbox {
         count
     }
 
-    /// The deliveries with these numbers, oldest first.
+    /// The deliveries with these sequence numbers, oldest first.
     pub(crate) fn entries(
         &self,
         range: impl RangeBounds<u64>,
@@ -143,7 +143,8 @@ impl Outbox {
         &mut self.followers
     }
 
-    /// Lets a new follower begin with the deliveries that are pending or set aside.
+    /// Lets a new follower, which copies changes to another node, begin with the deliveries that are pending or set
+    /// aside.
     pub(crate) fn mark_undelivered(&mut self, follower: FollowerId) {
         let undelivered = self
             .entries
@@ -250,7 +251,8 @@ impl Outbox {
         }
     }
 
-    /// Needs no records, because a replay drops the same deliveries.
+    /// Drops delivered and failed deliveries beyond their limits. This is not written to the journal, because a replay
+    /// drops the same ones.
     fn evict(&mut self) {
         while let Some(oldest) = self.delivered.evictable(MAX_DELIVERED) {
             self.remove(oldest);

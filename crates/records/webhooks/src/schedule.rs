@@ -18,7 +18,7 @@ pub(crate) struct Schedule {
 }
 
 impl Schedule {
-    /// Adds a delivery. Its number must be above all earlier ones.
+    /// Adds a delivery. Its sequence number must be above all earlier ones.
     pub(crate) fn add(&mut self, sequence: u64, delivery: &Delivery, now: Instant) {
         self.added_at.insert(sequence, now);
         self.turns
@@ -46,7 +46,7 @@ impl Schedule {
         self.retries.first().map(|(due, _)| *due)
     }
 
-    /// Ends an attempt. The delivery stays first in its queues.
+    /// Ends an attempt. The delivery stays first in the queues of its room and call.
     pub(crate) fn retry(&mut self, sequence: u64, due: Instant) {
         self.in_flight.remove(&sequence);
         self.retries.insert((due, sequence));

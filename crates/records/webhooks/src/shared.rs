@@ -13,8 +13,9 @@ pub(crate) struct Shared {
     outbox: Mutex<Outbox>,
     /// Wakes the writer.
     pub(crate) changed: Notify,
-    /// The last sequence number that the writer has handled. Later deliveries wait: after a crash, their receiver would
-    /// know of a subject that the journal lacks, and never learn of its end.
+    /// The last sequence number that the writer has tried to store in the journal. Later deliveries are not sent yet.
+    /// Otherwise, after a crash, a receiver could know of a room or call that the journal lacks, and never learn of its
+    /// end.
     pub(crate) released: watch::Sender<u64>,
 }
 

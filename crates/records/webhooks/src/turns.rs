@@ -2,13 +2,14 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 /// The order of numbered events: each follows the earlier ones of its room and of its call, and rooms take turns.
 ///
-/// An event waits in the queues of its room and of its call, and is *ready* when it is first in both. All queues are sorted
-/// by sequence number, so they cannot block one another in a cycle. Ready events are served in the order in which they
-/// became ready. By age, the backlogs of a few rooms would come before every new event.
+/// An event waits in the queues of its room and of its call, and is *ready* when it is first in both. All queues are
+/// sorted by sequence number, so they cannot block one another in a cycle. Ready events are served in the order in
+/// which they became ready. If they were served by age, the backlogs of a few rooms would come before every new event.
 #[derive(Default)]
 pub(crate) struct Turns {
     entries: HashMap<u64, Entry>,
     queues: HashMap<OrderingKey, BTreeSet<u64>>,
+    /// The ready events. A *turn* is a place in their line, given when an event becomes ready.
     sequence_by_turn: BTreeMap<u64, u64>,
     last_turn: u64,
 }
@@ -26,7 +27,7 @@ enum OrderingKey {
 }
 
 impl Turns {
-    /// Adds an event. Its number must be above all earlier ones.
+    /// Adds an event. Its sequence number must be above all earlier ones.
     pub(crate) fn add(&mut self, sequence: u64, room: Option<String>, call: Option<String>) {
         let room = room.map(OrderingKey::Room);
         let keys: Vec<_> = room

@@ -1,3 +1,8 @@
+//! The handle through which a node queues webhooks.
+//!
+//! A *delivery* is one event for one receiver. A *subject* is a room, call or other object whose end must be reported
+//! even after a crash. Both are kept in the *outbox* in memory, and in a journal on disk.
+
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
@@ -88,7 +93,7 @@ impl Webhooks {
 
     /// Whether a delivery waits for its receiver.
     pub(crate) fn has_pending(&self) -> bool {
-        // Delivered ones are the oldest.
+        // Searches from the newest, because the oldest are mostly delivered.
         self.shared
             .outbox()
             .entries(..)

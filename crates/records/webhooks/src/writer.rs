@@ -1,3 +1,7 @@
+//! The task that appends the changes of the webhook outbox to a journal on disk, and then *releases* their deliveries
+//! for sending. It syncs once a second, and replaces the journal by a snapshot when that is mostly obsolete or has a
+//! gap.
+
 use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -62,7 +66,7 @@ impl Writer {
     pub(crate) async fn run(mut self, stopping: CancellationToken) {
         let mut ticks = interval(SYNC_INTERVAL);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
-        // Beside the writes, because events that waited for an `fsync` would be lost with the process.
+        // Syncs run beside the writes, because events that waited for an `fsync` would be lost with the process.
         let mut syncs = JoinSet::new();
         loop {
             tokio::select! {

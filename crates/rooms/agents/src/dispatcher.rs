@@ -2,6 +2,10 @@
 //!
 //! A dispatch is a room's request for an agent, and yields jobs. A worker is a process that starts an agent for each
 //! job that it accepts. The adapter is the code that performs the I/O for this state machine.
+//!
+//! A room is only seen through the snapshots that `Dispatcher::update_room` gets. In one *round* of offers, each
+//! suitable worker is asked once. An acceptance is an *assignment*. If its agent does not join or is lost, the job is
+//! offered again. `JobState` lists the states of a job.
 
 use std::collections::BTreeMap;
 use std::time::Instant;
@@ -64,7 +68,8 @@ impl Dispatcher {
         self.pool.site_of(worker).region.as_ref()
     }
 
-    /// Sets the places of the nodes. A worker whose node was unknown may now take pending jobs.
+    /// Sets the region of each node, and the round trip to it. A worker whose node was unknown may now take pending
+    /// jobs.
     pub fn set_sites(&mut self, sites: Sites, now: Instant) {
         self.pool.set_sites(sites);
         self.offer_pending(now);
@@ -182,7 +187,8 @@ impl Dispatcher {
         let Some(job) = self.jobs.get_mut(job) else {
             return;
         };
-        // The same worker may have the successor by now, which must not end with the agent that it replaces.
+        // A report names no assignment, and the same worker may run the successor by now. So the first report after a
+        // restart is taken to be about the replaced agent, and is ignored.
         let former = job.former_worker.take_if(|former| former == worker);
         if former.is_none() && job.is_assigned() && job.is_at(worker) {
             self.pool.remove_agent(job);
@@ -345,7 +351,7 @@ impl Dispatcher {
         }
     }
 
-    /// Notices that a job has placed a call.
+    /// Updates a job's view of its room, and reports it if the job's agent may have placed a phone call.
     fn follow_calls(&mut self, job: &mut Job, room: &RoomSnapshot) {
         let had_dialled = job.has_dialled();
         job.room.clone_from(&room.info);
@@ -404,7 +410,8 @@ impl Dispatcher {
             .find(|gone| gone.identity == *identity);
         let reason = departure.map(|gone| gone.reason);
         let has_failed = matches!(reason, Some(Departure::Lost | Departure::AgentError));
-        // A quick verdict serves only a replacement. Without one, the agent's return is the best that can happen.
+        // Giving up a lost agent at once only helps if another can be started. Otherwise it is better to wait for its
+        // return.
         let may_wait = reason == Some(Departure::Lost) && !job.may_restart();
         if has_failed && !may_wait && !self.pauses.is_recovering(now) {
             self.pool.terminate(job);

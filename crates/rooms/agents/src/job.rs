@@ -1,3 +1,10 @@
+//! The state of one job, and its timeouts.
+//!
+//! A *dispatch* is a room's request for an agent, and yields jobs. A job is *offered* to one *worker* (a process that
+//! runs agents) after another. When a worker accepts, that is an *assignment*, and the worker starts an agent that
+//! joins the room. If the agent fails, the job is offered again, unless the agent has *dialled*: its successor would
+//! place the same phone call again.
+
 use std::fmt;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -46,12 +53,13 @@ pub struct Job {
     pub created_at: Instant,
     /// When the state was entered.
     pub updated_at: Instant,
+    /// How often a worker has accepted the job.
     pub assignments: u32,
     /// The workers that have had their turn in this round.
     pub(crate) asked: Vec<WorkerId>,
     /// The worker that has last accepted the job.
     pub(crate) assignee: Option<WorkerId>,
-    /// The instance of the room in which that has happened.
+    /// The instance of the room in which `assignee` accepted the job.
     pub(crate) assigned_in: Option<RoomSid>,
     /// Whether the job has come from another node, and its agent has not been here yet.
     pub(crate) is_following: bool,
@@ -59,7 +67,7 @@ pub struct Job {
     pub(crate) former_worker: Option<WorkerId>,
     /// Whether the job has placed a call on another node.
     has_dialled_before: bool,
-    /// The place of that worker, which is kept because the agent outlives the worker's connection.
+    /// The region and distance of `assignee`, which are kept because the agent outlives the worker's connection.
     pub(crate) assignee_site: Option<Site>,
     /// The regions that the agent must be in.
     pub(crate) residency: Residency,
@@ -69,8 +77,9 @@ pub struct Job {
     pub(crate) claimant: Option<WorkerId>,
     /// In [`JobState::Left`]: whether the agent's connection has failed, so that its work is not done.
     pub(crate) is_agent_lost: bool,
-    /// The room's count of outbound calls in the last snapshot, and at the first assignment.
+    /// The room's count of outbound calls in the last snapshot.
     pub(crate) room_calls: u64,
+    /// The same count at the first assignment. Any later call may be the agent's.
     pub(crate) calls_before_agent: Option<u64>,
     /// The last phase that has been reported.
     pub(crate) reported_phase: Option<JobPhase>,

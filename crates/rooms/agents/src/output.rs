@@ -3,7 +3,7 @@ use tandem_room::JobRecord;
 
 use crate::{Job, JobError};
 
-/// An action for the adapter.
+/// An action that the `Dispatcher` asks its owner to carry out.
 #[derive(Clone, Debug)]
 pub enum Output {
     /// Ask a worker whether it takes a job.
@@ -22,8 +22,9 @@ pub enum Output {
     Keep(RoomName, Box<JobRecord>),
     /// Delete the record of a job from its room.
     Forget(RoomName, JobId),
-    /// This node reports the end of a job from now on. Another has reported its present phase.
+    /// The job has come here with its room. The former node has reported its present phase to the application, and this
+    /// node must report its end.
     Adopted(Box<Job>),
-    /// Another node reports the end of a job.
+    /// The job has left with its room, so the next node reports its end.
     Released(JobId),
 }

@@ -22,7 +22,7 @@ impl PauseDetector {
 
     /// Whether a pause has ended so recently that missing agents may still return.
     pub(crate) fn is_recovering(&self, now: Instant) -> bool {
-        // The first news after a pause may come before its first tick.
+        // After a pause, a room may report a lost agent before the first tick has run.
         self.has_missed_ticks(now) || self.recovers_at.is_some_and(|at| now < at)
     }
 

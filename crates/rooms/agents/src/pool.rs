@@ -1,4 +1,8 @@
 //! The workers, and the choice among them.
+//!
+//! A *worker* is a process that starts an agent for each job that it accepts. A job is offered to one worker at a time,
+//! and `Job::asked` lists those that have had their turn. A worker's *site* is the region and distance of the node that
+//! it is connected to. The pool also changes the states of jobs, because it has the queue of outputs.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
@@ -32,6 +36,7 @@ impl Pool {
         self.unresponsive.remove(id);
     }
 
+    /// Makes a worker the last choice for the time of `DEMOTION`.
     pub(crate) fn demote(&mut self, id: &WorkerId, now: Instant) {
         if self.workers.contains_key(id) {
             self.demoted_until.insert(id.clone(), now + DEMOTION);
@@ -101,6 +106,8 @@ impl Pool {
         wanted
     }
 
+    /// Whether a job must continue: its dispatch and its participant still exist, and a worker has been asked or its
+    /// kind is still wanted.
     pub(crate) fn is_needed(&self, job: &Job, room: &RoomSnapshot) -> bool {
         let is_present = |own: &ParticipantInfo| {
             let mut people = room.participants.iter().chain(&room.expected);
@@ -145,7 +152,7 @@ impl Pool {
         best.map(|(id, _)| id.clone())
     }
 
-    /// Asks the best worker that has not had its turn.
+    /// Asks the best worker that has not had its turn. If there is none, the job becomes pending.
     pub(crate) fn offer(&mut self, job: &mut Job, now: Instant) {
         if let Some(id) = self.choose(job, now)
             && let Some(worker) = self.workers.get_mut(&id)

@@ -1,4 +1,5 @@
-//! The places of the nodes that workers are connected to.
+//! The *site* of a node: its region, its distance from this node, and whether it answers. Jobs are offered to workers
+//! at near sites first.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -8,7 +9,7 @@ use tandem_model::Region;
 /// A node, as the node of the rooms sees it. A worker counts as being where its node is.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Site {
-    /// `None` is outside the regions of every room that has any.
+    /// A node without a region cannot serve a room that is restricted to certain regions.
     pub region: Option<Region>,
     /// Zero for the node of the rooms itself, and [`Duration::MAX`] until it is measured.
     pub round_trip: Duration,

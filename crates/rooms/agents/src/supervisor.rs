@@ -53,7 +53,8 @@ pub enum Action {
     List,
     /// Send the agent with this identity a message that its SDK acknowledges.
     Probe(Box<str>),
-    /// Delete a dispatch and, if it still existed, create an equal one. So only one of a room's callers does.
+    /// Delete a dispatch and, if it still existed, create an equal one. Every caller in the room has a supervisor, and
+    /// this way only one of them creates the new dispatch.
     Replace(DispatchId, JobError),
     /// Remove the agent with this identity from the room.
     Remove(Box<str>),
@@ -168,7 +169,8 @@ impl Supervisor {
                 watched.has_had_agent = true;
             }
         }
-        // A caller with company needs neither an agent that may have finished, nor one that no rule names.
+        // If the caller is not alone, a dispatch is replaced only if it names an agent and has no job. An agent with a
+        // job may have finished its work, and no rule has asked for the automatic one.
         let is_needed = is_alone || !(has_job || listed.agent.agent_name.is_empty());
         let is_queued = listed.identities.iter().any(|identity| identity.is_empty());
         if watched.has_had_agent || is_queued || !is_needed {

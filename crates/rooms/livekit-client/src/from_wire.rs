@@ -39,7 +39,8 @@ pub(crate) fn candidate(trickle: &TrickleRequest) -> Option<String> {
     Some(candidate["candidate"].as_str()?.to_owned())
 }
 
-/// The server also says "disconnect" when it shuts down, but the call can wait for its return.
+/// Decides whether the server's `Leave` ends the call, or only this session. The server also says "disconnect" when it
+/// shuts down, but the call can wait for its return.
 pub(crate) fn end(leave: &LeaveRequest) -> End {
     let reason = leave.reason();
     if reason == Reason::DuplicateIdentity {

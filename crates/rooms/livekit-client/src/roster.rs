@@ -2,6 +2,9 @@
 //!
 //! An audible participant publishes audio, or is a phone. An attendant publishes audio, and is not a phone that rings
 //! or has a wait policy.
+//!
+//! The *mix* is the sum of the tracks that the caller hears, and each track enters it by a *leg* of the media engine. A
+//! *bridge* is a group of calls that end together.
 
 use std::collections::BTreeMap;
 
@@ -187,7 +190,8 @@ impl Roster {
             .collect()
     }
 
-    /// Counts the requests for tracks without audio as lost.
+    /// After an interruption: marks the tracks that have delivered no audio as not requested, so that they are
+    /// subscribed to again.
     pub(crate) fn forget_requests(&mut self) {
         for track in self.tracks.values_mut() {
             track.is_requested = track.input.is_some();

@@ -1,4 +1,8 @@
 //! The sequence numbers and timestamps of the audio that a caller publishes.
+//!
+//! The track has two sources: the *voice*, which is the caller's own packets, and packets of silence that are made
+//! here. The server must see one unbroken numbering. So offsets are added to the sequence numbers and timestamps of the
+//! voice, and are chosen anew after silence, muting or a change of codec.
 
 use std::time::{Duration, Instant};
 
@@ -33,7 +37,7 @@ pub(crate) struct SentTrack {
 /// Added to the numbers of the voice, which keeps its gaps and its order.
 #[derive(Clone, Copy)]
 struct Offsets {
-    /// The codec of the caller. An Opus copy has other numbers than a caller's own Opus.
+    /// The codec of the caller. Audio that is transcoded to Opus is numbered differently from a caller's own Opus.
     original: Codec,
     sequence: u16,
     timestamp: u32,

@@ -28,7 +28,7 @@ use crate::{LiveKitConfig, to_wire};
 
 /// How long the server may take for the head of a response, and again for its body.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
-/// How long a token is valid, in seconds. Every request has a new one; the rest allows for wrong clocks.
+/// How long a token is valid, in seconds. Every request has a new one; the long validity only allows for wrong clocks.
 const TOKEN_VALIDITY_S: u64 = 60 * 60;
 /// The longest response or signalling message, in bytes.
 const LONGEST_MESSAGE: usize = 8 << 20;

@@ -1,4 +1,5 @@
-//! The WebSocket of a session, with its pings and its resumption after an interruption.
+//! The signalling WebSocket to the LiveKit server for one join of a caller (a *session*), with its pings and its
+//! resumption after an interruption.
 
 use std::convert::Infallible;
 use std::ops::Range;

@@ -1,3 +1,9 @@
+//! The places that a room keeps for participants who are about to join again: after the room has moved to this node, or
+//! after another gateway has taken over a call.
+//!
+//! Such a participant is first *expected*. From its join until its media can flow, it is *connecting*. One that has not
+//! joined within `ARRIVAL_TIMEOUT` is *overdue*, and the room gives up its place.
+
 use std::time::{Duration, Instant};
 
 use tandem_model::{Attributes, ParticipantSid};
@@ -12,7 +18,7 @@ pub const ARRIVAL_TIMEOUT: Duration = Duration::from_secs(10);
 #[derive(Default)]
 pub(crate) struct Arrivals {
     expected: Vec<Expected>,
-    /// Those that have joined, until their media can flow.
+    /// The expected participants that have joined, until their media can flow.
     connecting: Vec<ParticipantSid>,
 }
 
@@ -35,7 +41,8 @@ impl Arrivals {
         self.expected().any(|one| one.sid == *participant)
     }
 
-    /// The expected participant that a joining one is. Callers may share an identity, so theirs must be the same call.
+    /// Finds the expected participant that matches a joining one. Callers may share an identity, so their `sip.callID`
+    /// must match too.
     pub(crate) fn find(
         &self,
         identity: &str,

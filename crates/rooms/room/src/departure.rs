@@ -1,4 +1,5 @@
-/// Why a participant is gone, as the others learn it. Agents end their session or call again by it.
+/// Why a participant is gone, as the others learn it. An agent decides by this reason whether it ends its session or
+/// dials again.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Departure {
     /// The participant has left or hung up.

@@ -1,3 +1,9 @@
+//! The agents that a room has requested.
+//!
+//! A *dispatch* is a room's request for an agent. `tandem-agents` reads a `RoomSnapshot`, derives *jobs* from its
+//! dispatches, and gives them to workers. The room stores a record of each job, so that its next node can continue the
+//! job. An agent that has *dialled* (placed an outbound call) is never started again, because it would dial again.
+
 use std::sync::Arc;
 
 use tandem_model::{
@@ -48,14 +54,15 @@ pub struct AgentDeparture {
     pub reason: Departure,
 }
 
-/// The dispatches of a room, with the past events that decide whether an agent is started again. A snapshot may come too
-/// late to see these events itself.
+/// The dispatches of a room, with the past events that decide whether an agent is started again. The events are
+/// remembered, because the participant in question may have left before the next snapshot.
 #[derive(Default)]
 pub(crate) struct Dispatches {
     all: Vec<Arc<Dispatch>>,
     jobs: Vec<JobRecord>,
     departures: Vec<AgentDeparture>,
     dialled_calls: u64,
+    /// The dispatches whose agents have placed a call.
     dialling_dispatches: Vec<DispatchId>,
 }
 
@@ -81,7 +88,8 @@ impl Dispatches {
         &self.jobs
     }
 
-    /// Returns whether anything has changed.
+    /// Stores the record of a job in place of an earlier one, unless its dispatch is gone. Returns whether anything has
+    /// changed.
     pub(crate) fn keep_job(&mut self, job: JobRecord) -> bool {
         if self.jobs.contains(&job) || self.all.iter().all(|one| one.id != job.dispatch) {
             return false;
@@ -112,7 +120,8 @@ impl Dispatches {
     pub(crate) fn inherit(&mut self, dispatches: &[Arc<Dispatch>], jobs: &[JobRecord]) {
         let mut missing = dispatches.to_vec();
         missing.retain(|one| self.all.iter().all(|own| own.id != one.id));
-        // A newcomer may have opened this room first, and requested the same agents. Those know no conversation.
+        // A newcomer may have opened this room first, and requested the same agents. Its dispatches are dropped,
+        // because only the agents of the lost room know the conversation.
         self.all
             .retain(|own| missing.iter().all(|one| one.agent != own.agent));
         self.forget_orphans();
@@ -120,7 +129,8 @@ impl Dispatches {
             let is_assigned = jobs
                 .iter()
                 .any(|job| job.dispatch == dispatch.id && job.assignment.is_some());
-            // The only assignment of such a job may have been made after the last checkpoint.
+            // A dispatch that must not restart is dropped unless its job has an assignment. The lost node may have
+            // started its one agent after the room was last saved.
             if is_assigned || dispatch.agent.restart_policy != Dispatch::RESTART_NEVER {
                 self.add_with_jobs(dispatch, jobs);
             }
@@ -211,6 +221,8 @@ impl Dispatches {
         }
     }
 
+    /// Notes a participant that is about to join. If an agent has dialled, this also adds `AGENT_DIALLED_ATTRIBUTE` to
+    /// the profile of a phone.
     pub(crate) fn note_join(&mut self, profile: &mut Profile) {
         self.departures
             .retain(|gone| gone.identity != profile.identity);

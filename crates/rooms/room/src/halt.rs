@@ -1,4 +1,8 @@
 //! Automatic recordings that somebody has paused or stopped.
+//!
+//! A *halt* is such a pause or stop. The *subject* of a recording is the thing that it records: the room, a
+//! participant, a track or a call. Halts are saved with the room, so that a recording does not start again when the
+//! room continues on another node as a new instance.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +13,8 @@ pub enum Halt {
     Stopped,
 }
 
-/// The halted recordings of a room, by names of their subjects that stay the same in every instance of the room.
+/// The halted recordings of a room. Each key is a name for the subject that stays the same in every instance of the
+/// room.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct HaltedRecordings(BTreeMap<Box<str>, Halt>);
 

@@ -49,8 +49,8 @@ pub struct ParticipantInfo {
 }
 
 impl ParticipantInfo {
-    /// Whether this participant loses anything if the call with this id takes its identity. A call may follow itself, as after
-    /// the loss of its gateway, and one that is hanging up.
+    /// Whether this participant would be displaced if the call with this `sip.callID` joined under its identity.
+    /// `false` if the participant is that same call, as after the loss of its gateway, or a call that is hanging up.
     #[must_use]
     pub fn is_replaced_by(&self, call: &str) -> bool {
         let is_same_call = self

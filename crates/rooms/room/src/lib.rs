@@ -3,6 +3,10 @@
 //! [`Room`] decides which media is connected and which participants are notified. Its methods are the inputs, and
 //! [`Output`] lists the actions that follow from them. It has no lock, socket or clock: `tandem-rooms` finds rooms by
 //! name and carries out their outputs. Read [`Room`] and [`MediaPath`] first.
+//!
+//! Participants are *callers* (also *phones*: SIP calls, inbound or outbound), WebRTC *clients* including agents,
+//! *streams* (bots behind a WebSocket) and *recorders*. Clients receive single tracks. The others receive the *mix*,
+//! which is the sum of the room's audio.
 
 mod arrivals;
 mod audience;

@@ -1,3 +1,9 @@
+//! The actions that follow from a change of a room. The *adapter*, `tandem-rooms`, carries them out.
+//!
+//! Clients *see the room*: they follow it by signalling, and receive single tracks. Phones only hear the *mix*, the sum
+//! of its audio. A caller with a *wait policy* waits until an agent or a person publishes audio. A *bridge* is a group
+//! of calls that end together.
+
 use std::collections::VecDeque;
 
 use tandem_model::{Attributes, OtherParty, ParticipantSid, TrackId};

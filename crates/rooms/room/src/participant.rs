@@ -1,3 +1,10 @@
+//! The state of one participant in a room.
+//!
+//! A participant is *heard* once the room has something for it to hear: an audio track, or another phone. A caller with
+//! a *wait policy* needs an *attendant* for that: an agent or a person with audio who can talk to it. A *bridge* is a
+//! group of calls that end together: see `room/bridges.rs`. The state of a call, such as its hold or its bridge, is
+//! read from the attributes that its gateway sets.
+
 use std::time::{Duration, Instant};
 
 use tandem_model::{
@@ -19,7 +26,7 @@ pub(crate) struct Participant {
     tracks: Vec<Track>,
     audience: Audience,
     version: u32,
-    /// Whether the participant has had something to hear.
+    /// Whether the room has had something for the participant to hear.
     is_heard: bool,
     /// Whether the caller has a wait policy. Then `is_heard` requires an attendant: an agent or a person with audio.
     needs_attendant: bool,
@@ -97,6 +104,7 @@ impl Participant {
         self.sees_room() || self.is_recorder()
     }
 
+    /// Whether this is an agent, a stream or a recorder. These do not keep a room open.
     pub(crate) fn is_dependent(&self) -> bool {
         self.profile.kind.is_dependent()
     }
@@ -151,12 +159,14 @@ impl Participant {
         }
     }
 
-    /// Only calls form bridges. Clients may set their own attributes, and must not end calls that way.
+    /// The id of the participant's bridge. Only calls form bridges. Clients may set their own attributes, and must not
+    /// end calls that way.
     pub(crate) fn bridge(&self) -> Option<&str> {
         let profile = Some(&self.profile).filter(|profile| profile.kind == ParticipantKind::Sip)?;
         profile.attributes.get(BRIDGE_ATTRIBUTE).map(|id| &**id)
     }
 
+    /// The `sip.callID` of the other party of this call's bridge.
     pub(crate) fn bridged_call(&self) -> Option<&str> {
         self.attribute(BRIDGED_CALL_ATTRIBUTE)
     }
@@ -178,6 +188,7 @@ impl Participant {
         self.version
     }
 
+    /// Whether the call stays in the room when it is the last one of its bridge.
     pub(crate) fn outlasts_bridge(&self) -> bool {
         self.attribute(OUTLASTS_BRIDGE_ATTRIBUTE).is_some()
     }
@@ -191,8 +202,8 @@ impl Participant {
         self.referrer().is_some() && self.referrer() == other.attribute("sip.callID")
     }
 
-    /// Whether a ringing call is answered for this participant. Another phone counts while it rings, or two callers would
-    /// wait for each other.
+    /// Whether this participant gives the others something to hear, so that a ringing call is answered. Another phone
+    /// counts while it rings, or two callers would wait for each other.
     pub(crate) fn is_audible(&self) -> bool {
         let is_phone = self.profile.kind == ParticipantKind::Sip;
         !self.profile.permissions.is_hidden && (is_phone || self.has_audio_track())
@@ -295,14 +306,15 @@ impl Participant {
         self.version += 1;
     }
 
-    /// Returns how long the other party of the bridge has been missing.
+    /// Notes that the other party of the bridge is missing, and returns for how long it has been, including the time in
+    /// earlier rooms.
     pub(crate) fn note_alone(&mut self, now: Instant) -> Duration {
         let saved = self.saved_wait();
         let (since, earlier) = *self.alone_since.get_or_insert((now, saved));
         earlier.saturating_add(now - since)
     }
 
-    /// The wait for the other party that the attributes show.
+    /// How long the call has waited for its other party, as last written to `BRIDGE_WAIT_ATTRIBUTE`.
     pub(crate) fn saved_wait(&self) -> Duration {
         let seconds = self.attribute(BRIDGE_WAIT_ATTRIBUTE);
         let seconds = seconds.and_then(|seconds| seconds.parse().ok());

@@ -42,7 +42,8 @@ pub enum ParticipantKind {
     Agent,
     /// A recorder.
     Egress,
-    /// A bot behind a WebSocket. It has a leg like a phone, and serves callers like an agent. LiveKit's `CONNECTOR`.
+    /// A bot behind a WebSocket. It has a leg (an audio stream in the media engine) like a phone, and serves callers
+    /// like an agent. LiveKit's `CONNECTOR`.
     Stream,
 }
 

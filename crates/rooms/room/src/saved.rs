@@ -1,3 +1,6 @@
+//! The state that survives the loss of a room's node. A caller's gateway keeps it, and brings it along when the caller
+//! joins again. The old node also sends it to the new one in a planned move.
+
 use std::sync::Arc;
 
 use tandem_model::{Residency, RoomConfig, RoomSid, Timestamp};

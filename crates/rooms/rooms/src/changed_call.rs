@@ -1,3 +1,8 @@
+//! Tells the API which phone calls a request has changed.
+//!
+//! Standby gateways keep *copies* of each call. If the call's gateway fails, one of them *takes over* and continues
+//! from its copy, without any change that the copy lacks.
+
 use tandem_model::CallId;
 
 /// A call that the request of an API client has changed. A take-over undoes the change until the call's copies have it, so
@@ -7,7 +12,7 @@ pub struct ChangedCall {
     pub id: CallId,
     /// The node that has the call; `None` for this one.
     pub gateway: Option<u64>,
-    /// The version of the participant that has the change; `None` if it was removed.
+    /// The participant's version after the change; `None` if the participant was removed.
     pub version: Option<u32>,
 }
 

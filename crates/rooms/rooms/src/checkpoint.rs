@@ -3,7 +3,8 @@ use std::sync::Arc;
 use tandem_model::{Residency, RoomName};
 use tandem_room::{ParticipantInfo, Restrictions, Room, SavedParticipant, SavedRoom};
 
-/// A participant and the settings of its room, with all changes by API clients.
+/// The state with which a participant joins again when its room continues on another node: the participant and the
+/// settings of its room, with all changes by API clients.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Checkpoint {
     pub(crate) room: RoomName,

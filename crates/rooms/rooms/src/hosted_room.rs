@@ -1,3 +1,11 @@
+//! One room of this node, with its connections to the outside.
+//!
+//! A change of the state machine `Room` goes through `HostedRoom::update`, which then carries out its outputs. Media
+//! paths go to the `MediaRouter`, and events go to the *sink* of each participant: the callback of its call or session.
+//!
+//! A *leg* is the audio stream of a caller or a stream in the media engine. An *entry node* is another node through
+//! which a participant is connected. The *residency* is the set of regions that the room's audio must not leave.
+
 mod moves;
 mod recording;
 
@@ -34,6 +42,7 @@ pub(crate) struct HostedRoom {
     state: Room,
     router: MediaRouter,
     sink_by_participant: IdMap<ParticipantSid, Arc<dyn ParticipantSink>>,
+    /// Names the trunk that has admitted each caller: see `Replaces::SameOrigin`.
     origin_by_caller: IdMap<ParticipantSid, Box<str>>,
     /// Has no entry for participants that are connected to this node.
     entry_node_by_participant: IdMap<ParticipantSid, EntryNode>,
@@ -41,7 +50,7 @@ pub(crate) struct HostedRoom {
     residency: Residency,
     /// Receivers of messages that are not participants, by the identity that they use.
     listeners: IdMap<Box<str>, Arc<dyn ParticipantSink>>,
-    /// Recent messages of API clients, which may repeat a request.
+    /// The nonces of recent messages of API clients, so that a repeated request is not delivered twice.
     nonces: VecDeque<Box<[u8]>>,
     has_ended: bool,
     /// Rooms whose agents may need to change.
@@ -52,10 +61,10 @@ pub(crate) struct HostedRoom {
     opened_or_ended: Arc<ChangedRooms>,
     /// `None` while there is no recorder.
     recorders: Option<Recorders>,
-    /// `None` until a caller of another node joins.
+    /// Signals each change of the room. `None` until the first `watch`.
     watchers: Option<watch::Sender<()>>,
     recordings: Recordings,
-    /// `None` unless the room has come from another node.
+    /// Counts the callers that have yet to follow. `None` unless the room has come from another node.
     gathering: Option<Gathering>,
 }
 
@@ -199,7 +208,8 @@ impl HostedRoom {
         let sid = self
             .state
             .expected_sid(&join.identity, join.kind, &join.attributes)
-            // Another node has chosen this sid, and the id of a caller's track is longer.
+            // Another node has chosen this sid. It is used only if the id of the caller's track, which is derived from
+            // it and is longer, is still valid.
             .filter(|sid| caller_track(sid, "").is_ok())
             .map_or_else(|| ParticipantSid::from_random(rand::random()), Clone::clone);
         let mut track = caller_track(&sid, &join.identity).expect("the id is short");
@@ -324,7 +334,8 @@ impl HostedRoom {
         self.router.adopt(participant, is_muted);
     }
 
-    /// Ends the room if its timeout has passed. Other rooms do not count as changed.
+    /// Ends the room if its timeout has passed. Also handles overdue arrivals and broken bridges. A room with none of
+    /// these is not updated, so that it does not count as changed.
     pub(crate) fn handle_timeout(&mut self, now: Instant) {
         if self.state.is_over(now) {
             debug!(room = %self.state.sid(), "a room has been empty for its timeout");
@@ -457,7 +468,8 @@ impl HostedRoom {
         sid
     }
 
-    /// Also notifies callers that are recorded from now on.
+    /// Takes the parts of the room that have newly become subjects of a recording. Also notifies callers that are
+    /// recorded from now on.
     pub(crate) fn take_new_subjects(&mut self) -> Vec<Subject> {
         let mut subjects = self.state.take_new_subjects();
         subjects.retain(|subject| self.state.halt_of(subject) != Some(Halt::Stopped));
@@ -638,7 +650,8 @@ impl HostedRoom {
         }
     }
 
-    /// Sends a message of a participant, or of an API client, to others.
+    /// Sends a message of a participant, or of an API client if `from` is `None`. Returns how many participants receive
+    /// it.
     pub(crate) fn send(&self, from: Option<&ParticipantSid>, mut data: Data) -> usize {
         if let Some((sid, identity)) = from.and_then(|sid| Some((sid, self.state.identity(sid)?))) {
             data.from.sid = sid.as_str().into();

@@ -1,6 +1,7 @@
 use tandem_model::{Residency, Timestamp};
 
-/// A room on one node, as far as it matters beside a room of the same name on another.
+/// A summary of a room on one node. If two nodes have a room of the same name, their summaries decide whether the rooms
+/// merge, and which one stays.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct Instance {
     pub(crate) created_at: Timestamp,

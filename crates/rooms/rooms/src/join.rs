@@ -31,7 +31,7 @@ pub struct Join {
     /// Key-value pairs, such as `sip.callStatus`.
     pub attributes: Attributes,
     pub kind: ParticipantKind,
-    /// The leg with the audio of a caller or a stream.
+    /// The audio stream of a caller or a bot in the media engine; `None` for a WebRTC client.
     pub leg: Option<LegId>,
     /// Present if the participant is a WebRTC client, and not a caller.
     pub client: Option<Box<Client>>,
@@ -98,7 +98,7 @@ impl From<&Checkpoint> for ParticipantHandle {
 pub struct Joined {
     /// Unique to this instance of the room.
     pub room_sid: RoomSid,
-    /// Identifies the participant in further calls.
+    /// Identifies the participant to the other methods of `Rooms`.
     pub handle: ParticipantHandle,
     /// Whether the room already has something to hear. If not, [`RoomEvent::Heard`](crate::RoomEvent::Heard) follows.
     pub heard: bool,

@@ -1,3 +1,8 @@
+//! Passes the decoded audio of a room's tracks to its recorders.
+//!
+//! Each audio track has a *leg* in the media engine, and a `Connection` passes the frames of that leg to all recorders.
+//! The *subject* of a recorder is the part of the room that it records. The recording ends when that part is gone.
+
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -40,8 +45,8 @@ pub struct VoiceSource {
 pub(crate) struct Recorders {
     /// Shared with media threads, which must not wait for a lock.
     list: Arc<ArcSwap<Vec<Recorder>>>,
-    /// Legs hold weak references, so a connection ends when it is removed here. A command for that could overtake the
-    /// one of the room that the leg moves to.
+    /// Legs hold weak references, so a connection ends when it is removed here. A command to disconnect would race with
+    /// the command of the leg's next room to connect.
     connections: HashMap<(TrackId, LegId), Arc<Connection>>,
     next_number: usize,
 }
@@ -56,7 +61,8 @@ struct Recorder {
 /// Passes the audio of one leg to all recorders.
 struct Connection {
     source: VoiceSource,
-    /// A waiting caller is left out of the recordings of other calls.
+    /// Whether the publisher is a caller that still waits for an agent or a person. It is then left out of the
+    /// recordings of other calls.
     is_waiting: AtomicBool,
     list: Arc<ArcSwap<Vec<Recorder>>>,
 }

@@ -1,4 +1,7 @@
 //! The recordings of a room, as far as its next node must know them to begin new files.
+//!
+//! When a room moves, its recordings end on the old node. The next node *inherits* the requests with which API clients
+//! have started them, and repeats those requests.
 
 use bytes::Bytes;
 use tandem_model::{CallStatus, ParticipantSid};
@@ -27,7 +30,7 @@ pub(crate) struct SavedRecordings {
 pub(crate) struct Recordings {
     /// With the identities of their recorders.
     running: Vec<(Box<str>, RecordingRequest)>,
-    /// Those of the former node that have not begun here. They may wait for their participant.
+    /// The recordings of the former node that have not begun here. They may wait for their participant.
     inherited: SavedRecordings,
     /// The callers that have heard the announcement of the recording on the former node.
     informed: Vec<ParticipantSid>,
@@ -82,7 +85,8 @@ impl Recordings {
         self.inherited.is_recorded
     }
 
-    /// The recordings that are still to be continued. Once nobody is expected, they are returned for the last time.
+    /// The recordings that are still to be continued. Once no participant is on its way from the former node, they are
+    /// returned for the last time.
     pub(crate) fn poll_inherited(&mut self, room: &Room) -> SavedRecordings {
         if room.is_gathering() {
             self.inherited.clone()

@@ -1,3 +1,9 @@
+//! The rooms of this node, by name.
+//!
+//! A method locks the shard of its room, and works on the `HostedRoom` under that lock. `change` and `change_of` do
+//! this for reads as well as for writes. The submodules add the methods for agents, recordings, RPCs and moves. A *leg*
+//! is the audio stream of a caller in the media engine.
+
 mod checkpoint;
 mod dispatches;
 pub(crate) mod moves;
@@ -40,6 +46,7 @@ struct Shared {
     shards: [Mutex<Shard>; SHARDS],
     hasher: RandomState,
     next_mix: AtomicU64,
+    /// The interface to the media engines. It is unrelated to a bridge of calls.
     bridge: Arc<dyn Bridge>,
     defaults: RoomDefaults,
     /// Rooms whose agents may need to change.
@@ -55,7 +62,7 @@ struct Shard {
     rooms_by_name: HashMap<RoomName, Box<HostedRoom>, RandomState>,
     /// Rooms that another node continues. They carry the audio of their participants until those have followed.
     leaving_by_name: HashMap<RoomName, Box<HostedRoom>, RandomState>,
-    /// The jobs that have gone to another node with their rooms, until the dispatcher has learned that.
+    /// The jobs that have gone to another node with their rooms, until the dispatcher of agent jobs has learned that.
     moved_jobs: HashMap<RoomName, Vec<JobId>, RandomState>,
 }
 
@@ -335,7 +342,7 @@ room.show_to(&handle.participant, &moved)
         receivers.unwrap_or(0)
     }
 
-    /// The calls of a room in their present versions: the one with this identity, or all.
+    /// The phone calls in a room, each with the current version of its participant: the one with this identity, or all.
     pub fn calls(&self, name: &RoomName, identity: Option<&str>) -> ChangedCalls {
         self.change(name, |room| room.calls(identity))
             .unwrap_or_default()

@@ -2,6 +2,9 @@
 //!
 //! A leg is one audio stream in the RTP engine: a call, or a client's track. A mix is a set of legs that hear each
 //! other. A peer is the connection of a WebRTC client.
+//!
+//! A *media path* is one connection that the room has decided on: a track to the mix, the mix to a participant, or a
+//! track to a participant. The trait `Bridge` is the interface to the engines, and is unrelated to a bridge of calls.
 
 use std::collections::HashMap;
 use std::hash::BuildHasherDefault;
@@ -62,7 +65,7 @@ pub struct RoomEngines {
     mix: MixId,
 }
 
-/// An engine for calls alone.
+/// The RTP engine alone, for rooms without WebRTC clients.
 impl Bridge for Media {
     fn join(&self, leg: LegId, mix: MixId) {
         Media::join(self, leg, mix);
@@ -191,7 +194,7 @@ struct RoutedLeg {
     connected_paths: usize,
     /// Clients that receive the caller's audio as a track.
     subscribers: usize,
-    /// Whether there has been one, so that its engine knows the track.
+    /// Whether a client has ever subscribed to it, so that the WebRTC engine must be told when the track ends.
     has_been_track: bool,
     /// Whether it has been muted or deafened, which must end when it moves to another room.
     is_restricted: bool,

@@ -1,4 +1,4 @@
-//! Calls to methods of participants, by messages on their data channels: their errors, and the requests that phones answer.
+//! LiveKit's RPC between participants, which travels in data packets: its errors, and the requests that phones answer.
 
 use prost::Message as _;
 use tandem_wire::livekit_rtc as wire;
@@ -6,7 +6,7 @@ use wire::data_packet::Value;
 
 use crate::Data;
 
-/// The longest payload, in octets.
+/// The longest payload, in bytes.
 pub(crate) const MAX_PAYLOAD_LEN: usize = 15 << 10;
 
 /// Why a method has returned nothing. Codes below 1400 are those of the application.
@@ -38,7 +38,7 @@ impl RpcError {
     }
 }
 
-/// A call to a method of a phone.
+/// An RPC request that is addressed to a phone.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct RpcRequest {
     /// The identity that receives the answer.

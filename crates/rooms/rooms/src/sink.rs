@@ -1,3 +1,8 @@
+//! The events and messages that a room delivers to its participants.
+//!
+//! Each participant gives the room a *sink*, a set of callbacks, when it joins. A `RoomEvent` affects the participant's
+//! call or session. A `RoomUpdate` is a change that a WebRTC client shows, or a data message.
+
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -124,7 +129,8 @@ pub enum RoomEvent {
     Heard,
     /// The agent of a caller with a wait policy has left.
     Unattended,
-    /// The other party has left the bridge of a call that outlasts it.
+    /// The other party has left this call's bridge (calls that end together), but this call is marked to stay in the
+    /// room.
     BridgeEnded,
     /// The state of the other calls has changed. It is [`OtherParty::Normal`] when a call enters a room.
     OtherParty(OtherParty),
@@ -132,7 +138,7 @@ pub enum RoomEvent {
     Recorded,
     /// A fault for the call's record, such as a missing agent worker. May be repeated.
     Fault(ReasonCode),
-    /// The participant was removed. No call to leave the room is needed.
+    /// The participant was removed. It need not leave the room itself.
     Removed(RemovalReason),
     /// Another node has admitted the participant.
     Entered {

@@ -1,4 +1,8 @@
 //! The WebSocket of an agent worker, and its streams to the other nodes.
+//!
+//! A *worker* is a process that starts an agent for each job that it accepts. It connects to one node, but takes the
+//! jobs of all. So that node registers the worker at every other node, over one gRPC stream each, and relays the
+//! messages. `WorkerSocket` is the side with the WebSocket, and `Workers::serve_for_node` is the other end of a stream.
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;

@@ -68,7 +68,7 @@ impl WorkerRelay {
         self.frames.is_closed()
     }
 
-    /// Passes on a message, whose encoding is `bytes`, unless it is a report of load that the node does not need.
+    /// Passes on a message, whose encoding is `octets`, unless it is a report of load that the node does not need.
     pub(crate) fn pass(
         &mut self,
         message: &WorkerMessage,

@@ -1,5 +1,10 @@
 //! Sheds the delay that a stall of the connection leaves in the queue of a bot that sends in real time.
 //!
+//! During a stall the queue runs empty. Then the late audio arrives at once, and from then on everything is played that
+//! much later. So each empty frame is counted as *delay*. After each *window* of one second in which audio arrived in
+//! real time, the part of the delay that the queue never needed is *surplus*. It is shed by leaving out frames in
+//! pauses of the speech.
+//!
 //! A bot that sends faster has a long queue on purpose, and its pauses keep their length.
 
 use std::ops::RangeInclusive;
@@ -9,7 +14,8 @@ use tandem_audio::SpeechDetector;
 
 /// The frames for which the pace of a bot is measured: 1 s.
 const WINDOW: usize = 50;
-/// The frames that a bot in real time sends in a window. Its messages may have 200 ms.
+/// The frames that a bot in real time sends in a window. The range is wide, because one message may hold 200 ms of
+/// audio.
 const REAL_TIME: RangeInclusive<usize> = 40..=60;
 /// A queue that was empty for more frames has not stalled: its bot had nothing to say. 3 s.
 const MAX_STALL: usize = 150;
@@ -49,7 +55,8 @@ impl CatchUp {
         self.window = None;
     }
 
-    /// Notes 20 ms that were played. `arrived` counts from the start of the stream.
+    /// Notes 20 ms that were played. `arrived` counts the frames since the start of the stream, and `queued` those that
+    /// wait.
     pub(crate) fn note_played(&mut self, arrived: usize, queued: usize) {
         self.delay = match std::mem::take(&mut self.gap) {
             gap @ ..=MAX_STALL => MAX_STALL.min(self.delay + gap),

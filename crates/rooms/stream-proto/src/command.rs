@@ -1,4 +1,7 @@
-//! The messages of a bot.
+//! Parses the WebSocket messages that a bot sends, in Twilio's or jambonz's form.
+//!
+//! A *mark* is a name that the bot puts between its audio. It is sent back when the audio before it has been played,
+//! which tells the bot how much the caller has heard.
 
 use std::borrow::Cow;
 

@@ -45,7 +45,7 @@ impl Encoding {
         Duration::from_millis(octets as u64 * 1_000 / self.octets_per_second() as u64)
     }
 
-    /// The octet that fills a frame with silence.
+    /// The byte that fills a frame with silence.
     pub(crate) fn silence(self) -> u8 {
         match self {
             Self::Pcmu => 0xFF,
@@ -72,7 +72,7 @@ impl Encoding {
         level_below(&samples[..pairs.len().min(EDGE_FRAME)])
     }
 
-    /// The length of `audio` up to the end of its last audible sample, in octets.
+    /// The length of `audio` up to the end of its last audible sample, in bytes.
     pub(crate) fn audible_len(self, audio: &[u8]) -> usize {
         let last = match self {
             // The bits of µ-law are inverted, and the first one is the sign (G.711).

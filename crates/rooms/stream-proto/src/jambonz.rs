@@ -1,4 +1,4 @@
-//! The platform's text messages in the form of jambonz's verb `listen`.
+//! The text messages that Tandem sends to a bot, in the form of jambonz's verb `listen`.
 
 use serde_json::json;
 use tandem_model::StreamSides;

@@ -3,6 +3,8 @@
 //! A [`Session`] turns frames and keys into the messages for a bot, and plays the audio of the bot's [`Command`]s. A
 //! [`Watchdog`] notices a bot that does not read, and slows down one that floods. `tandem-streams` has the socket. Read
 //! [`Session`] first.
+//!
+//! A *bot* is the server at the other end of the WebSocket. A *frame* is 20 ms of audio, and a *key* is a DTMF key.
 
 mod catch_up;
 mod command;

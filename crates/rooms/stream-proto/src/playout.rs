@@ -1,4 +1,8 @@
 //! The queue of a bot's audio and marks.
+//!
+//! A bot may send its audio faster than real time, and one *frame* of 20 ms is taken from the queue at a time. A *mark*
+//! is a name that the bot puts between its audio. It is *returned*, that is, sent back to the bot, once the audio
+//! before it has been played or dropped.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -11,24 +15,24 @@ use crate::encoding::Encoding;
 pub const MAX_QUEUED_AUDIO: Duration = Duration::from_secs(300);
 /// The most marks that may wait to be returned: one for each frame of a full queue.
 pub const MAX_MARKS: usize = 15_000;
-/// The longest name of a mark, in octets.
+/// The longest name of a mark, in bytes.
 pub const MAX_MARK_LEN: usize = 512;
 
 /// With this many frames in the queue, playing starts without a wait. Pipecat sends two at a time, and none ahead.
 const FRAMES_TO_START: usize = 3;
-/// Audio is appended to a chunk that is shorter than this, in octets, so that tiny messages do not multiply its memory.
+/// Audio is appended to a chunk that is shorter than this, in bytes, so that tiny messages do not multiply its memory.
 const MIN_CHUNK_LEN: usize = 128;
 /// The search for the last speech ends after this much silence. Pipecat ends with 2 s.
 const MAX_SKIPPED_SILENCE: Duration = Duration::from_secs(10);
 
 /// Plays a bot's audio frame by frame, and returns each mark when the audio before it has been played.
 ///
-/// Positions count the octets since the start of the stream.
+/// Positions count the bytes since the start of the stream.
 pub(crate) struct Playout {
     encoding: Encoding,
     /// Chunks, and not one ring: a media thread waits for this queue, and growing a ring would copy megabytes.
     chunks: VecDeque<Vec<u8>>,
-    /// The octets of the first chunk that have been played.
+    /// The bytes of the first chunk that have been played.
     offset: usize,
     played: u64,
     /// The position after the last whole sample.

@@ -1,3 +1,9 @@
+//! The state of one media stream, without I/O. The *bot* is the server at the other end of the stream's WebSocket.
+//!
+//! The call's audio and DTMF keys go in by `handle_frame` and `handle_key`, and come out of `poll_message` as messages
+//! for the bot. The bot's messages go in by `handle_command`, and its audio comes out of `next_frame`. A *mark* is a
+//! name that the bot puts between its audio, and gets back when the audio before it has been played.
+
 use std::collections::VecDeque;
 use std::time::Duration;
 
@@ -154,7 +160,7 @@ impl Session {
         self.has_overflowed
     }
 
-    /// Ends the stream from the platform's side: drops the bot's audio, and queues the last message.
+    /// Ends the stream from Tandem's side: drops the bot's audio, and queues the last message.
     pub fn stop(&mut self) {
         self.playout.clear();
         let phase = std::mem::replace(&mut self.phase, Phase::Ended);

@@ -1,4 +1,4 @@
-//! The platform's messages in the form of Twilio's Media Streams.
+//! The messages that Tandem sends to a bot, in the form of Twilio's Media Streams.
 //!
 //! Counters and times are strings. OpenAI's transport stops filling gaps if `timestamp` is a number.
 
@@ -10,7 +10,7 @@ use tandem_model::StreamSides;
 use crate::encoding::FRAME_MILLIS;
 use crate::{Message, StreamInfo, Track};
 
-/// Room for a `media` message with one frame, in octets.
+/// Room for a `media` message with one frame, in bytes.
 const MEDIA_CAPACITY: usize = 416;
 
 /// Writes and numbers the messages of one stream.

@@ -2,11 +2,11 @@ use std::time::Duration;
 
 use crate::ProtocolError;
 
-/// The longest message of a bot, in octets: 3 minutes of audio in Twilio's form, and 43 s at 24 kHz.
+/// The longest message of a bot, in bytes: 3 minutes of audio in Twilio's form, and 43 s at 24 kHz.
 pub const MAX_MESSAGE_LEN: usize = 2 << 20;
-/// The octets that are read from a bot in one tick. The rest waits in its socket.
+/// The bytes that are read from a bot in one tick. The rest waits in its socket.
 const OCTETS_PER_TICK: usize = 4 << 20;
-/// The least that a message counts for, in octets. So at most 8,192 are read in one tick.
+/// The least that a message counts for, in bytes. So at most 8,192 are read in one tick.
 const MIN_MESSAGE_COST: usize = 512;
 /// The ticks from one ping to the next, if the bot answers at once.
 const TICKS_PER_PING: u32 = 2;
@@ -60,7 +60,7 @@ impl Watchdog {
         self.awaits_pong = false;
     }
 
-    /// Counts a message of any kind, with its length in octets.
+    /// Counts a message of any kind, with its length in bytes.
     pub fn count_message(&mut self, len: usize) {
         self.octets_in_tick += len.max(MIN_MESSAGE_COST);
     }

@@ -28,8 +28,8 @@ impl Default for StreamLimits {
 }
 
 impl StreamLimits {
-    /// How long the bot's host may take to acknowledge data. It ends before the wait for a pong, so that a host that has
-    /// vanished is told from a program that does not read.
+    /// How long the bot's host may take to acknowledge data. It ends before the wait for a pong, so that a host that
+    /// has vanished can be distinguished from a program that does not read.
     pub(crate) fn ack_timeout(&self) -> Duration {
         self.stall_timeout * 4 / 5
     }

@@ -11,12 +11,12 @@ use tokio_tungstenite::tungstenite::client::IntoClientRequest as _;
 use tokio_tungstenite::tungstenite::protocol::WebSocketConfig;
 use tokio_tungstenite::{WebSocketStream, client_async_with_config, tungstenite};
 
-/// The most octets of one read. The library zeroes this buffer before each attempt, so its default of 128 KiB would cost
+/// The most bytes of one read. The library zeroes this buffer before each attempt, so its default of 128 KiB would cost
 /// more than all else.
 const READ_BUFFER_LEN: usize = 2 << 10;
-/// Messages are collected up to this many octets for one write.
+/// Messages are collected up to this many bytes for one write.
 const WRITE_BUFFER_LEN: usize = 8 << 10;
-/// Bounds the pongs for a server that sends pings and never reads, in octets.
+/// Bounds the pongs for a server that sends pings and never reads, in bytes.
 const MAX_UNWRITTEN_LEN: usize = 1 << 20;
 
 /// An open WebSocket, with or without TLS.

@@ -1,4 +1,7 @@
 //! Moves the messages of a stream between its socket and its session.
+//!
+//! The *bot* is the server at the other end of the WebSocket. The *session* is the state of the protocol, with the
+//! queues for both directions. It is reached through the `Pipe`, because media threads use it too.
 
 use std::future::poll_fn;
 use std::ops::ControlFlow::{self, Break, Continue};

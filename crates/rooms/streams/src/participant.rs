@@ -1,4 +1,7 @@
 //! The participant of a stream in its room.
+//!
+//! A *stream* is the WebSocket to a bot. In a room it is treated like a phone: its audio is a *leg* in the media
+//! engine, and it joins again when the room moves to another node.
 
 use std::sync::Arc;
 

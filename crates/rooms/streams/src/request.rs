@@ -1,4 +1,6 @@
 //! The request for a stream, and its events.
+//!
+//! A *stream* connects a call or a room to a *bot*, a server that exchanges audio over a WebSocket.
 
 use tandem_model::{CallId, ReasonCode, Residency, RoomName, StreamSides, StreamSpec};
 use tandem_rtp_io::LegId;

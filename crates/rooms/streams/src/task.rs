@@ -1,4 +1,7 @@
 //! The course of one stream: connect, attach to the audio, exchange messages, end.
+//!
+//! A *stream* is the WebSocket to a *bot*. It gets its audio as a participant of a room. If it only listens to a call,
+//! it uses *taps* instead, which copy the audio that the call's leg receives or sends.
 
 use std::convert::Infallible;
 use std::future::pending;
@@ -24,7 +27,8 @@ use crate::participant::{Participant, stream_audio};
 use crate::pipe::Pipe;
 use crate::{StreamEvent, StreamRequest};
 
-/// The time that the last word needs through the jitter buffers, so that it precedes the BYE.
+/// The time that the end of the bot's speech needs to pass the jitter buffers. The stream waits this long, so that the
+/// caller hears all of it before the BYE.
 const LAST_WORD_DELAY: Duration = Duration::from_millis(200);
 /// How often a stream checks its API keys. An expiry causes no event that it could wait for.
 const KEY_CHECK_INTERVAL: Duration = Duration::from_millis(250);
@@ -48,7 +52,7 @@ enum Attachment {
     Taps { _sinks: Vec<Arc<dyn FrameSink>> },
 }
 
-/// The two orders that end a stream without an event.
+/// The two causes that end a stream without an event: its handle is dropped, or the node shuts down.
 pub(crate) struct Stop {
     handle_dropped: oneshot::Receiver<Infallible>,
     stopping: CancellationToken,

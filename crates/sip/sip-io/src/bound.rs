@@ -1,3 +1,5 @@
+//! Opens and binds the sockets on which SIP is received.
+
 use std::io;
 use std::net::{SocketAddr, TcpListener, UdpSocket};
 use std::os::fd::{AsRawFd as _, OwnedFd};

@@ -1,3 +1,6 @@
+//! The handle by which other threads reach the SIP threads. Each SIP thread has one `TransactionUser`, the application
+//! above its transactions. A *command* is a message for that user, and waits in the thread's *inbox*.
+
 use std::sync::Arc;
 
 use tandem_sip_proto::{Failure, Flow, Message, Transmit};
@@ -49,8 +52,9 @@ impl<M> CommandSender<M> {
             .map_err(QueueFull)
     }
 
-    /// Queues something that a call waits for, and that nobody could send again: the outcome of a look-up or a callback, or an
-    /// event of its room. It has a much higher bound than [`Self::post`]. Ignored once the thread has ended.
+    /// Queues a command that a call waits for, and that nobody could send again: the outcome of a look-up or a
+    /// callback, or an event of the call's room. The queue takes far more of these than of [`Self::post`]. Ignored once
+    /// the thread has ended.
     pub fn reply(&self, command: M) {
         let inbox = self.inbox();
         let is_queued = inbox

@@ -8,11 +8,13 @@ use tandem_sip_trace::Capture;
 
 use crate::{Advertised, Tls};
 
-/// 100 ms, well before a caller retransmits. A build without optimisation is some twenty times slower, and gets 2 s.
+/// The default of `Config::max_queue_delay`: 100 ms, well before a caller retransmits. A build without optimisation is
+/// some twenty times slower, and gets 2 s.
 pub const MAX_QUEUE_DELAY: Duration =
     Duration::from_millis(if cfg!(debug_assertions) { 2000 } else { 100 });
 
-/// 1,000 a second, about 2 % of a thread.
+/// The default of `Config::requests_per_stranger`: 1,000 a second, about 2 % of a thread. A *stranger* is a source that
+/// `TransactionUser::knows` does not know.
 pub const REQUESTS_PER_STRANGER: u32 = 1000;
 
 /// The listeners and limits of the SIP threads.

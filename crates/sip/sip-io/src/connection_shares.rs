@@ -1,3 +1,9 @@
+//! Keeps one peer from using up the TCP connections of the node.
+//!
+//! A peer is *known* if `TransactionUser::knows` says so, and a *stranger* otherwise. When there are too many
+//! connections, the stranger with the most loses one: its oldest, or the new one if that is its own. If no stranger can
+//! give way, the known source with the most connections does, unless it has no more than the newcomer.
+
 use std::net::IpAddr;
 
 use ahash::HashMap;
@@ -8,7 +14,8 @@ use crate::Config;
 
 /// Strangers may use a quarter of the process's file descriptors. Calls, the API and the log need the rest.
 const STRANGERS_PART: u64 = 4;
-/// Strangers keep an eighth of a table that one known source fills. One call to an open trunk makes a source known.
+/// If one known source fills the table, an eighth of it is still kept for strangers. Being known proves little: one
+/// call to a trunk that admits everybody is enough.
 const RESERVED_PART: usize = 8;
 
 /// Counts the connections of each source, and chooses one to close when there are too many.
@@ -78,6 +85,8 @@ impl ConnectionShares {
         None
     }
 
+    /// Whether a known source must give way first: it has more connections than a stranger may, and the strangers are
+    /// within their reserved part.
     fn spares_strangers(&self) -> bool {
         self.stranger_count <= (self.max / RESERVED_PART).min(self.max_of_strangers)
             && self

@@ -19,11 +19,11 @@ const BUFFER_OCTETS: usize = (64 << 10) + 1088;
 /// Reads datagrams in batches.
 #[derive(Default)]
 pub(crate) struct DatagramReader {
-    /// The datagrams since the owner has last reset this.
+    /// How many datagrams were read since the event loop has last reset this count.
     pub(crate) count: usize,
     buffers: Vec<u8>,
-    /// The kernel shortens the space for addresses and control messages to the size that it has used. That size is the
-    /// same for all datagrams of one socket only.
+    /// The headers for `recvmmsg`. The kernel shortens their space for addresses and control messages to the size that
+    /// it has used. That size differs between sockets, so each socket has its own headers.
     headers_by_socket: HashMap<SocketAddr, MultiHeaders<SockaddrStorage>>,
 }
 
@@ -65,6 +65,8 @@ impl DatagramReader {
         ) else {
             return;
         };
+        // The kernel stamps datagrams with the wall clock. Both clocks are read, to turn these stamps into an
+        // `Instant`.
         let wall = ClockId::CLOCK_REALTIME
             .now()
             .map_or(Duration::ZERO, Duration::from);

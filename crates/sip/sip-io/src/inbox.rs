@@ -1,3 +1,7 @@
+//! The *inbox* of a SIP thread: the bounded queue through which other threads send it commands, received messages and
+//! events of sockets. The first SIP thread reads all sockets and owns all connections. The *user* is the thread's
+//! `TransactionUser`.
+
 use std::collections::VecDeque;
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -11,7 +15,8 @@ use crate::waker::Waker;
 
 /// The most inputs that may wait for one SIP thread.
 pub const MAX_QUEUED_COMMANDS: usize = 65_536;
-/// The same for replies. A call waits for only a few at a time, so they fit also when commands have filled their part.
+/// The higher limit for commands that must not be lost (`CommandSender::reply`). A call waits for only a few at a time,
+/// so they still fit when other commands have filled the queue.
 pub(crate) const MAX_QUEUED_REPLIES: usize = 16 * MAX_QUEUED_COMMANDS;
 /// Datagrams and events of sockets are dropped while this many inputs wait, so that a flood leaves room for commands.
 const MAX_QUEUED_MESSAGES: usize = 16_384;

@@ -1,3 +1,6 @@
+//! Chooses the local address for a request that this node sends. The result is a `Flow`: the transport with the local
+//! and the remote address.
+
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 
 use tandem_sip_proto::locate::Abilities;
@@ -113,7 +116,8 @@ impl Locals {
         })
     }
 
-    /// The host name that [`Self::flow`] has given this number; `None` for other flows.
+    /// The host name behind the `name` of a TLS flow from [`Self::flow`], which is only an integer; `None` for other
+    /// flows.
     #[must_use]
     pub fn tls_name(&self, name: PeerName) -> Option<String> {
         let names = self.names.as_ref().filter(|_| name != PeerName::NONE)?;

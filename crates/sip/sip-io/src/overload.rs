@@ -1,3 +1,9 @@
+//! Sheds new requests when a SIP thread falls behind.
+//!
+//! A request is *late* if it has waited longer than `max_delay` for its thread, and a late request begins an
+//! *overload*. During an overload, the requests of *heavy* sources, which exceed the rate `LIGHT`, are refused already
+//! after a fifth of that wait.
+
 use std::time::{Duration, Instant};
 
 use tandem_limits::{Rate, RecentMap, Source, TokenBucket};

@@ -70,7 +70,8 @@ impl Routing {
     }
 
     fn of_new_call(&self, call_id: &[u8]) -> usize {
-        // Each thread can do 100 parts of work.
+        // Each thread can do 100 parts of work. The first spends `READING_PERCENT` of them on reading for each thread,
+        // and gets new calls only for the rest.
         let of_first = 100_usize.saturating_sub(READING_PERCENT * self.threads);
         let part = self.hasher.hash_one(call_id) as usize % (of_first + 100 * (self.threads - 1));
         part.checked_sub(of_first).map_or(0, |part| 1 + part / 100)

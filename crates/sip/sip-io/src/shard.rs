@@ -1,5 +1,10 @@
 //! The event loop of a SIP thread. A *shard* is the state that this thread owns: a transaction layer and its user. The
 //! first shard also reads the sockets and owns the connections.
+//!
+//! The *user* is the application, a `TransactionUser`. A *stranger* is a peer that the user does not know; its input
+//! waits until the known peers have been served (`shard/strangers.rs`). The first thread parses each message, and adds
+//! it to the *batch* of the thread that has its call. Batches and commands reach the other threads through their
+//! *inboxes*.
 
 mod keep_alive;
 mod receive;
@@ -31,8 +36,8 @@ use crate::tcp::Connections;
 use crate::trace::TraceSink;
 use crate::{CommandSender, Snapshot};
 
-/// The nice value of the media threads. With a lower priority, busy media would keep the ACKs and BYEs waiting that end
-/// an overload.
+/// The nice value of the SIP threads, the same as that of the media threads. With a lower priority, busy media threads
+/// would delay the ACKs and BYEs that end an overload.
 const NICE: i32 = -15;
 /// The most inputs of other threads that are handled before the sockets have their turn.
 const INBOX_BUDGET: usize = 128;
@@ -78,7 +83,8 @@ pub trait TransactionUser: Send + 'static {
     fn knows(&self, _peer: IpAddr) -> bool {
         false
     }
-    /// Whether the operator has named a known peer. Other known peers take turns with the strangers while they flood.
+    /// Whether the operator has listed the address of a known peer. A known peer that is not listed has to queue with
+    /// the strangers while it exceeds their rate.
     fn lists(&self, _peer: IpAddr) -> bool {
         false
     }
@@ -173,6 +179,7 @@ impl<T: TransactionUser> Shard<T> {
         let mut events = [EpollEvent::empty(); MAX_READY];
         let mut reader = DatagramReader::default();
         let mut coalescing = Coalescing::new(Instant::now());
+        // Whether the last wait has reported a TCP connection. The thread then makes no pause to let datagrams collect.
         let mut has_streams = false;
         while !self.shared.stop.load(Ordering::Acquire) {
             let now = Instant::now();

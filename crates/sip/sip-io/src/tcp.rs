@@ -1,3 +1,6 @@
+//! The connections of SIP over TCP, TLS and WebSocket: opening them, splitting their input into messages, buffering
+//! their output, and their time limits. All sockets are non-blocking, and belong to the first SIP thread.
+
 mod upgraded;
 
 use std::collections::HashMap;

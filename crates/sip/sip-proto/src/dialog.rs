@@ -1,3 +1,9 @@
+//! The state of a dialog (RFC 3261 §12), and the requests that this side sends in it.
+//!
+//! A `Flow` is the transport, the addresses and the connection that a message uses. A flow is *relayed* if another node
+//! of the cluster has the connection to the peer, and passes our messages on. *Refused networks* are those that a peer
+//! must not be able to direct our requests into (`RefusedNetworks`).
+
 mod names;
 mod saved;
 
@@ -149,8 +155,12 @@ impl Dialog {
         Self { refused, ..self }
     }
 
-    /// Sends requests only to the peer's own host, whatever its Contact and Record-Route say. In a refused network they
-    /// also go only to the peer's own port. For peers that must not make this node send to a provider or a local service.
+    /// Sends all further requests to the IP address that the peer's messages come from, whatever its Contact and
+    /// Record-Route say. These headers may still choose the port, unless the address is in a refused network or the
+    /// port is one of this node's own: requests then go to the peer's source port.
+    ///
+    /// This is for the phones of accounts, which could otherwise make this node send requests to a provider or to a
+    /// local service.
     pub fn pin_to_peer(&mut self) {
         self.is_pinned = true;
     }
@@ -277,8 +287,9 @@ impl Dialog {
         hosts
     }
 
-    /// Sends further requests to the address that the peer's re-INVITE or UPDATE came from, unless there are proxies
-    /// between. Returns whether the peer's host has changed.
+    /// Follows a peer that has changed its IP address. `flow` is where its re-INVITE or UPDATE came from. It replaces
+    /// the dialog's flow if the IP address differs and the route set is empty; with a route set, the source is only a
+    /// proxy. Returns whether the flow was replaced.
     pub fn move_to(&mut self, flow: Flow) -> bool {
         let has_moved = self.route_set.is_empty() && flow.peer.ip() != self.flow.peer.ip();
         if has_moved {
@@ -309,9 +320,11 @@ impl Dialog {
         self.route_set.is_empty()
     }
 
-    /// Sends further requests over this flow, which the caller knows to lead to the peer.
+    /// Sends further requests over this flow. Nothing is checked here, so pass only a flow that is known to lead to the
+    /// peer.
     pub fn set_flow(&mut self, mut flow: Flow) {
-        // Contact must name the node that has the dialog. The one that only has the peer's connection may be about to stop.
+        // A relayed flow advertises the address of the relaying node. Our Contact must keep naming this node, which has
+        // the dialog, because the relaying node may be about to stop.
         if flow.relay().is_some() && flow.transport == self.flow.transport {
             flow.advertised = self.flow.advertised;
         }
@@ -384,7 +397,8 @@ impl Dialog {
     /// The flow for a request to this URI: to its IP address if that is usable, otherwise to the source of the peer's
     /// messages. On TCP and TLS, the dialog's connection is used while it is open.
     fn flow_to(&self, uri: &[u8]) -> Flow {
-        // The other node finds the connection by its source port, and opens no new one.
+        // A relayed flow must keep the peer's source address and port. The relaying node finds the peer's connection by
+        // them, and opens no new one.
         if self.flow.relay().is_some() {
             return self.flow;
         }

@@ -1,3 +1,6 @@
+//! A pool of memory for captured SIP messages. It is divided into *blocks* of 512 bytes. A message takes a chain of
+//! blocks, in which each block has a *link*: the index of the next one.
+
 /// Octets of a block, including its link. A call of seven messages takes eight or nine blocks. Each block is a cache
 /// miss, so smaller ones would cost more time than they save memory.
 const BLOCK: usize = 512;

@@ -1,3 +1,6 @@
+//! The trace of one `Call-ID`. A *fact* is a media event, such as the agreed codec. A *flow* is the transport and the
+//! two addresses of a message. The *arena* is the pool of memory that holds the messages of all traces.
+
 use std::sync::Arc;
 
 use tandem_sip_proto::Flow;

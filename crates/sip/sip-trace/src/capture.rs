@@ -122,8 +122,9 @@ impl Capture {
         }
     }
 
-    /// Drops the records of a `Call-ID` that this node must not keep, and records no later message of it, such as the ACK
-    /// of a refusal. Homer gets none of them either. Does nothing for a live call: any peer can send an INVITE with its `Call-ID`.
+    /// Drops the trace of a `Call-ID` that this node must not keep, and records no later message of it, such as the ACK
+    /// of a refusal. Homer gets none of them either. Does nothing for a live call: any peer can send an INVITE with its
+    /// `Call-ID`.
     pub fn withhold(&self, sip_call_id: &[u8]) {
         let mut store = self.store();
         if store.is_live(sip_call_id) {

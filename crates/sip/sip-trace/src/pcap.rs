@@ -2,7 +2,8 @@
 //!
 //! The format is classic pcap with nanoseconds and one IP packet in each record, without a link layer (`LINKTYPE_RAW`).
 //! The IP, UDP and TCP headers are generated, with the real addresses and ports. TCP messages become a stream of
-//! segments. TLS messages are written as UDP, because readers would treat a TCP port of TLS as ciphertext.
+//! segments. TLS and WebSocket messages are written as UDP. For TLS that is because readers would treat a TCP port of
+//! TLS as ciphertext.
 
 use std::collections::HashMap;
 use std::net::{IpAddr, SocketAddr};

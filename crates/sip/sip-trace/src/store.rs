@@ -237,7 +237,7 @@ impl Store {
         self.get(call_id).is_some_and(|(trace, _)| trace.is_live)
     }
 
-    /// Empties a trace for good.
+    /// Empties a trace, and keeps later messages out of it unless `begin_call` follows.
     pub(crate) fn withhold(&mut self, call_id: &[u8]) {
         self.write(call_id, 0, CallTrace::withhold);
     }
@@ -331,8 +331,8 @@ impl Store {
             || index > octets / SHARE_OF_INDEX / SHARE_OF_OTHERS
     }
 
-    /// Takes the oldest valid reference from a queue. Others refer to traces that were reused, or that have become
-    /// calls.
+    /// Takes the oldest valid reference from a queue. Invalid ones refer to traces that were reused, or that have
+    /// become calls.
     fn pop_oldest(&mut self, is_call: bool) -> Option<TraceRef> {
         let queue = if is_call {
             &mut self.calls

@@ -1,5 +1,9 @@
-//! Splits recorded messages into fields for display. Addresses, Via and CSeq are parsed twice: our parser decides
-//! whether a value is valid, and the `rsip` crate supplies most of its parts.
+//! Splits recorded messages into header fields and their parts, for display.
+//!
+//! Addresses, Via and `CSeq` are parsed twice. The `rsip` crate supplies most parts of a value, such as its port and
+//! all its parameters. But it rejects some valid values and misreads others. So our own parser, the one that calls use,
+//! decides whether a value is malformed, and checks the result of `rsip`. A value on which the two disagree is marked
+//! `NotParsed`.
 
 use std::collections::BTreeMap;
 
@@ -157,12 +161,15 @@ impl FieldView {
     }
 }
 
-/// The parts of a field; `None` if `rsip` does not support the value. `rsip` misreads some valid values without an
-/// error, such as header fields of a URI, so its result must have the host that our parser finds, and the same text.
+/// The outcome of parsing a value: `Err` if our parser finds it malformed, and `Ok(None)` if it is valid but `rsip`
+/// fails.
+///
+/// `rsip` misreads some valid values without an error, such as a URI with header fields. So its result counts only if
+/// it prints as the text that was parsed, and, where it has a host, has the one that our parser finds.
 type Parsed = Result<Option<FieldParts>, HeaderError>;
 
 fn address(value: &[u8]) -> Parsed {
-    // Removes all registrations (RFC 3261 §10.2.2).
+    // `Contact: *` is no address: it removes all registrations (RFC 3261 §10.2.2).
     if value == b"*" {
         return Ok(Some(FieldParts::Text));
     }
@@ -171,6 +178,7 @@ fn address(value: &[u8]) -> Parsed {
     // `rsip` does not find a user with a dot. The escaped form is equivalent (RFC 3261 §19.1.4).
     let plain = format!(":{user}");
     let escaped = format!(":{}", user.replace('.', "%2E"));
+    // All fields in `ADDRESSES` have the same grammar, so each is parsed as a Contact, whatever its real name.
     let name = b"Contact";
     let parsed = strict(HeaderField { name, value }).and_then(|strict| {
         let strict = strict.replacen(&plain, &escaped, 1);

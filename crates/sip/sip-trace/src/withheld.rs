@@ -6,7 +6,8 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use ahash::RandomState;
 use tandem_tasks::lock;
 
-/// The most `Call-ID`s; the oldest is forgotten first. Each has a message, so none is forgotten while that is in the queue.
+/// The most `Call-ID`s; the oldest is forgotten first. The queue to Homer holds as many messages, and each `Call-ID`
+/// has at least one, so none is forgotten while its message waits.
 const MAX_CALL_IDS: usize = 65_536;
 
 /// Clones share the set. The traces cannot serve for this, because the capture may be off while Homer is on.

@@ -1,4 +1,8 @@
 //! A reader's position in the events of each node, and the decision whether it has missed any.
+//!
+//! A *reader* is a client of `WatchCalls`. Each node numbers its call events consecutively, and marks them with a
+//! random *process* id that changes at a restart. The positions for all nodes are the client's resume token. A *gap*
+//! tells the client that it may have missed events of one node, and why.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -53,7 +57,8 @@ impl Cursor {
         Some(CallEventPosition { process, number })
     }
 
-    /// Moves behind `count` events from `start`, and returns the gap before them.
+    /// Moves the node's position past the `count` events that begin at `start`. Returns a gap if events before them
+    /// were missed.
     pub(super) fn advance(
         &mut self,
         node: u64,

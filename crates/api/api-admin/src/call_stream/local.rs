@@ -1,4 +1,7 @@
 //! Collects the call events of this node, and gives them to readers here and at other nodes.
+//!
+//! A *reader* is a client of `WatchCalls`. The latest events are kept in a ring buffer with consecutive numbers, and a
+//! reader asks for those from its position on (long polling).
 
 use std::collections::HashSet;
 use std::sync::{Arc, OnceLock};
@@ -73,8 +76,8 @@ impl LocalEvents {
         Ok(self.batch(start))
     }
 
-    /// Strips the events of the ended calls from or to a whole number without its leading `+`. They keep their places,
-    /// because readers count them.
+    /// Removes all but the call's id from the events of the ended calls from or to a phone number. `number` is
+    /// complete, without its leading `+`. The events stay in the ring, because positions count them.
     pub(super) fn erase(&self, number: &str) {
         let Some(ring) = self.ring.get() else { return };
         let mut ids = HashSet::new();

@@ -1,4 +1,8 @@
 //! Reads the events of all nodes for one reader, with one open request for each node.
+//!
+//! A *reader* is a client of `WatchCalls`. Each member is asked for the events from the reader's position on, and is
+//! asked again as soon as it answers (long polling). A member that fails is asked again every second. The response then
+//! has a *gap*, which tells the client that events of that node may be missing.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::pin::pin;

@@ -74,7 +74,8 @@ impl CallStreams {
         Ok(responses.boxed())
     }
 
-    /// Removes all but the ids from this node's events of the ended calls of a whole number without its leading `+`.
+    /// Removes all but the ids from this node's events of the ended calls of a phone number. `number` is complete,
+    /// without its leading `+`.
     pub(crate) fn erase(&self, number: &str) {
         self.local.erase(number);
     }

@@ -1,4 +1,7 @@
-//! The last events of one process, with consecutive numbers.
+//! A ring buffer of the latest call events of this node, which `WatchCalls` reads.
+//!
+//! The events have consecutive numbers. A *position* is such a number together with `process`, an id of this ring. So a
+//! reader can tell that the node has restarted, and that the numbers have begun anew.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};

@@ -37,7 +37,7 @@ impl Recorded {
             CallEvent::HandedOver => ("handed_over", ""),
             CallEvent::Resumed => ("resumed", ""),
             CallEvent::Ended => ("ended", ""),
-            // Keys may be a card's number, which the grant to list calls does not cover.
+            // DTMF digits may be the number of a credit card, which the grant to list calls does not cover.
             CallEvent::Dtmf(_) => return None,
         };
         Some(Self {

@@ -19,7 +19,7 @@ impl CallLogService {
     ) -> Outcome<HangUpCallResponse> {
         context.caller.check(Grant::CallAdmin)?;
         let id = CallId::try_new(&request.call_id).map_err(|_| unknown())?;
-        // The id does not say which node has the call, so the other nodes are asked in turn.
+        // The id does not say which node has the call, so all other nodes are asked if this one lacks it.
         let Some(record) = self.plane.calls().get(&id) else {
             let asked = Call::protobuf(context, &request);
             let reply =

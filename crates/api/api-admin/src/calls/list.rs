@@ -1,4 +1,10 @@
 //! Lists the calls of all nodes, with filters and pages.
+//!
+//! Each node searches its memory and its databases for the latest calls before the page token's position. The node that
+//! the client has asked merges these lists, drops the copies of one call, and cuts the page.
+//!
+//! Calls that were refused at once are kept in a table of their own (`Table::Refused`), because anybody can cause many
+//! of them.
 
 use std::cmp::Reverse;
 use std::ops::RangeInclusive;
@@ -172,8 +178,9 @@ impl Cursor {
 
     /// Reduces the calls of all nodes to one page. Returns the token of the next page, which is empty after the last.
     fn cut_page(mut self, calls: &mut Vec<wire::Call>, limit: usize) -> String {
-        // A second node has a copy, and after a partition a record of its own. A node that has not lost the call knows more,
-        // and one outside the call's regions has no parties.
+        // A call may be listed twice: a second node has a copy, and after a partition a record of its own. The best
+        // record sorts first, and so survives `dedup_by`. A record is worse if its node has lost the call, if its
+        // reason is only inferred, or if it has no parties, as outside the call's regions.
         let is_lost = |call: &wire::Call| call.reason == ReasonCode::NodeLost.code();
         let is_inferred = |call: &wire::Call| {
             ReasonCode::of_code(&call.reason).is_some_and(ReasonCode::is_inferred)

@@ -1,4 +1,8 @@
 //! SIP traces of calls on any node.
+//!
+//! A *trace* has the SIP messages of a call, and the steps of its media (`MediaFact`). The request names the call by
+//! its id, its Call-ID or its participant. This node answers alone if the call is live here, or if it has the complete
+//! call with that id. Otherwise all nodes are asked, and the best answer is returned.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -88,7 +92,7 @@ impl CallLogService {
         trace
     }
 
-    /// For example, the peer may have given up after a 407.
+    /// The trace of a call that has no record, for example because the peer gave up after a 407.
     fn trace_without_record(
         &self,
         context: &Context,

@@ -1,4 +1,5 @@
-//! The authority that signs the certificates of nodes.
+//! The certificate authority (CA) that signs the certificates of nodes: its status, and its replacement, which is
+//! called a *rotation*.
 
 use std::sync::Arc;
 

@@ -1,4 +1,8 @@
 //! Explains failures outside routing, with the values of the call's record and trace.
+//!
+//! Each reason code has a general cause and remedy. A *diagnosis* adds the values of this call, such as the codecs that
+//! the peer offered, and names the trunk or rule to change. `amend` is the entry point, and `of_reason` selects the
+//! function for the call's reason.
 
 use tandem_call_log::{CallRecord, Direction};
 use tandem_catalog::Catalog;

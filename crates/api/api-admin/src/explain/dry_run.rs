@@ -1,4 +1,8 @@
 //! Explains an inbound call that has not been made.
+//!
+//! Such a *dry run* sends the request's numbers and source through the matcher of live calls. It may use a past
+//! revision, and a *draft*: changes of trunks and rules that are not stored. A request with a `call_id` is about a real
+//! call, and goes to `recorded.rs`.
 
 use tandem_api_base::auth::Grant;
 use tandem_api_base::blocking::on_blocking_thread;

@@ -1,4 +1,7 @@
 //! Parses the calls of dry runs and policy tests.
+//!
+//! A *dry run* routes a call that is not made. A *policy test* is such a call together with the routing that it must
+//! get.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 

@@ -1,4 +1,5 @@
-//! The parties of an INVITE that is not sent.
+//! `ExplainInvite`: shows the Request-URI, From, To and related header fields that an outbound trunk would send for a
+//! call, without sending anything.
 
 use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
@@ -50,7 +51,8 @@ fn replace_route_set(
         return Ok(());
     };
     let called = called_number(catalog, set, &PhoneNumber::new(&request.to));
-    // A fixed turn, so that the same request gets the same response.
+    // The last argument counts calls, to share them among trunks by weight. It is fixed here, so that the same request
+    // gets the same response.
     let trunks = trunks_of(catalog, set, &called, 0);
     let trunk = trunks.first().ok_or_else(|| {
         let id = &set.id;

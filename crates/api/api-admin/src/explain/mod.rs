@@ -1,7 +1,11 @@
 //! Explanations of calls, what-if and policy tests.
 //!
-//! A live call only records its facts and the revision that decided. Everything here is computed on request, from that
-//! record, the catalog of that revision and the call's trace.
+//! A live call only records the inputs of its routing, such as numbers and source, and the revision that decided.
+//! Everything here is computed on request, from that record, the catalog of that revision and the call's trace.
+//!
+//! A `Routing` is a catalog with the matcher that finds the trunk and rule of a call. *What-if* routes recorded calls
+//! again with a *draft*: changes that are not stored. A *policy test* is an imaginary call with the routing that it
+//! must get.
 
 mod diagnosis;
 mod dry_run;

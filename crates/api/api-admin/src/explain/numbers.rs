@@ -16,7 +16,7 @@ pub(super) fn recorded_request(record: &CallRecord) -> String {
     requested_user(record.details.to_uri.as_deref().unwrap_or_default())
 }
 
-/// Sentences on the numbers that differ from From and To, each with a blank behind it.
+/// Sentences on the numbers that differ from From and To, each followed by a space.
 pub(super) fn reading_text(written: &Attempt<'_>, read: &CallNumbers<'_>) -> String {
     let mut text = String::new();
     let to = quoted(written.called);

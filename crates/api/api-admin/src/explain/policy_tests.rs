@@ -1,4 +1,7 @@
 //! Runs policy tests, and stores those that every change must pass.
+//!
+//! A *policy test* is an imaginary inbound call together with the routing that it must get, such as its trunk, rule or
+//! room.
 
 use tandem_api_base::auth::Grant;
 use tandem_api_base::blocking::on_blocking_thread;
@@ -20,7 +23,7 @@ impl ExplainService {
         context: &Context,
         request: wire::RunPolicyTestsRequest,
     ) -> Outcome<wire::RunPolicyTestsResponse> {
-        // Not for readers, because tests can guess PINs.
+        // The grant to read is not enough, because tests could be used to guess PINs.
         context.caller.check(Grant::SipAdmin)?;
         on_blocking_thread(self, move |this| this.run_tests(request)).await?
     }

@@ -67,7 +67,8 @@ impl PoorAudio {
     }
 
     fn check_one_way(&mut self, record: &CallRecord, media: &MediaReport) {
-        // The failure of a call explains its missing audio better, and so does the diagnosis of the notice.
+        // Missing audio is not reported here if the call has failed, or if a live call has the notice `NoMedia`: both
+        // have a better explanation already.
         let is_explained = record.reason.map_or_else(
             || record.notices.contains(&ReasonCode::NoMedia),
             |reason| !reason.remedy().starts_with(NO_REMEDY),
@@ -93,6 +94,7 @@ impl PoorAudio {
         }
     }
 
+    /// Adds a cause and a remedy for the loss, the jitter or the low score of one direction.
     fn check(&mut self, stream: &Stream) {
         if stream.expected < MIN_PACKETS {
             return;

@@ -1,4 +1,8 @@
 //! Explains a call that a node has seen.
+//!
+//! The explanation begins with the general cause and remedy of the record's reason code. The routing of an inbound call
+//! is then repeated with the catalog of the revision that decided it, and a `Diagnosis` adds values from the SIP trace.
+//! If this node lacks the complete call, all nodes are asked, and the best answer is returned.
 
 use tandem_api_base::ApiError;
 use tandem_api_base::auth::Caller;
@@ -214,7 +218,7 @@ fn callback_text(route: &RouteRecord) -> String {
     }
 }
 
-/// The facts of the record, with the catalogue's texts for its reason.
+/// The fields of the record, with the general cause and remedy of its reason code.
 fn general_explanation(record: &CallRecord) -> wire::ExplainResponse {
     let call = call_to_wire(record);
     wire::ExplainResponse {

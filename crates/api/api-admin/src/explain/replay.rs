@@ -1,4 +1,5 @@
-//! Routes a recorded call with two catalogs.
+//! Routes a recorded call again with the settings before and after a change, to show whether the change would affect
+//! it. A `Routing` is one such state of the catalog, with its matcher.
 
 use tandem_call_log::{CallRecord, Direction};
 use tandem_control_plane::Vault;
@@ -11,7 +12,7 @@ use super::numbers::recorded_request;
 use super::offer::Offer;
 use super::{ExplainService, to_wire};
 
-/// The facts of an inbound call.
+/// The matcher's input for a recorded inbound call.
 pub(super) fn attempt<'a>(record: &'a CallRecord, vault: &Vault) -> Attempt<'a> {
     let verdict = record.verdict.as_ref();
     let pin = match verdict.map_or(PinInput::NotAsked, |verdict| verdict.pin) {

@@ -1,4 +1,8 @@
 //! Replays the recorded calls of all nodes against a draft.
+//!
+//! A *draft* has changes of trunks and rules that are not stored. To *replay* a call is to route it again, once without
+//! and once with the draft. Each node replays its own calls, and the node that the client has asked merges the calls
+//! whose routing differs.
 
 use std::cmp::Reverse;
 

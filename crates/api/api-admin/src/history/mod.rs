@@ -19,7 +19,8 @@ use tandem_wire::admin as wire;
 use crate::objects::to_wire::object;
 use from_wire::{filter, invalid_token, limit, point, start};
 
-/// The changes of an entry that are listed by default. One revision may change a hundred thousand objects.
+/// How many changes of an *entry*, the history of one revision, are listed by default. One revision may change a
+/// hundred thousand objects.
 const LISTED_CHANGES: usize = 100;
 /// A page ends with the item that reaches this size, well below the 4 MiB that gRPC clients accept.
 const PAGE_BYTES: usize = 256 << 10;

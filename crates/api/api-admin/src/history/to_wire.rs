@@ -1,4 +1,5 @@
-//! Converts entries of the history to messages, without secrets.
+//! Converts entries of the history to messages, without secrets. An *entry* is one revision: its requester, its time
+//! and its changes.
 
 use serde_json::Value;
 use tandem_api_base::messages::to_wire::timestamp;
@@ -40,7 +41,8 @@ pub(super) fn change(vault: &Vault, change: &Change) -> Option<wire::ObjectChang
     objects::change::change(vault, change.before.as_ref(), change.after.as_ref())
 }
 
-/// A write of the same settings. Such a write is recorded if it has a password.
+/// An update without changed fields. Such a write is recorded if it has a password, because encrypting the same
+/// password again gives other bytes.
 fn rewritten(change: &Change) -> wire::ObjectChange {
     wire::ObjectChange {
         id: change.id.as_str().to_owned(),

@@ -1,4 +1,8 @@
 //! Tokens with which nodes join the cluster.
+//!
+//! A token has an id, a secret and the fingerprint of the cluster's certificate authority. Only the response that
+//! creates it has the secret; the log stores a hash. A token is *superseded*, and admits no node, once another
+//! authority signs.
 
 pub(crate) mod to_wire;
 

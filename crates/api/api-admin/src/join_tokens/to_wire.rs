@@ -7,6 +7,7 @@ use tandem_catalog::joining::{Enrolment, JoinEvent, JoinToken, TokenState};
 use tandem_model::Timestamp;
 use tandem_wire::admin as wire;
 
+/// `is_superseded` means that the token names another certificate authority than the one that signs now.
 pub(super) fn info(token: &JoinToken, now: Timestamp, is_superseded: bool) -> wire::JoinTokenInfo {
     let state = match token.state(now) {
         TokenState::Revoked => "revoked",

@@ -25,6 +25,7 @@ pub(super) fn spec(request: wire::CreateKeyRequest) -> Result<ApiKeySpec, ApiErr
 }
 
 pub(super) fn update(request: wire::UpdateKeyRequest) -> Result<KeyUpdate, ApiError> {
+    // `None` keeps the expiry, and `Some(None)` removes it.
     let expires_at = match request.expires_at {
         Some(_) if request.never_expires => {
             return Err(invalid(

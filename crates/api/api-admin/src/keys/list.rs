@@ -1,4 +1,7 @@
 //! Lists the API keys, with the parts that each node knows only of itself.
+//!
+//! All nodes share the keys of the replicated log. But only a node itself knows the keys in its configuration, when a
+//! key was last used there, and which key signs its callbacks. So all nodes are asked, and their answers are merged.
 
 use std::collections::BTreeMap;
 

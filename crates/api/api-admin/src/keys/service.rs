@@ -1,4 +1,5 @@
-//! Creates, changes and revokes the API keys of the log.
+//! Creates, changes and revokes the API keys that are stored in the replicated log. The keys in a node's configuration
+//! cannot be changed here.
 
 use std::sync::Arc;
 
@@ -47,7 +48,8 @@ impl KeyService {
         // An earlier attempt may have been recorded, whose answer was lost between two nodes.
         let recorded = self.plane.stored_keys().open(&key);
         let recorded = recorded.ok_or_else(|| secret_not_shown(&key.id))?;
-        // A client that repeats its request may have the secret already. So may anybody who has learned that request.
+        // A client that repeats its request may have the secret already. It is not shown again, because anybody who has
+        // learned the request could repeat it too.
         if context.has_idempotency_key && recorded.secret() != drawn {
             return Err(secret_not_shown(&key.id));
         }
@@ -134,7 +136,8 @@ impl KeyService {
         from_wire::id(text)
     }
 
-    /// A person does not count, because the identity provider may be away or may remove them.
+    /// Whether a key in a configuration still gives admin access, so that the last admin key of the log may end. A
+    /// person who has signed in does not count, because the identity provider may be away or may remove them.
     fn operator_key(&self, caller: &Caller) -> OperatorKey {
         let stored = self.plane.stored_keys();
         let is_operators =

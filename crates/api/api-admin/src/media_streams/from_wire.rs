@@ -1,3 +1,5 @@
+//! Reads the request `AddStream`. A *media stream* connects the audio of a call or a room to a bot over a WebSocket.
+
 use tandem_api_base::ApiError;
 use tandem_model::{SocketUrl, StreamFormat, StreamSides, StreamSpec, WebhookUrl};
 use tandem_wire::admin::AddStreamRequest;

@@ -1,7 +1,8 @@
-//! Adds, lists and removes media streams.
+//! Adds, lists and removes media streams. A *media stream* connects the audio of a call or a room to a bot over a
+//! WebSocket.
 //!
-//! The stream of a call is part of its script, at its gateway. A room without a call has its streams at its own node. A
-//! request is forwarded to that place with its `call_id` and `name` filled in.
+//! The stream of a call is part of the call's TwiML script, which runs at its gateway. A room without a call has its
+//! streams at its own node. A request is forwarded to that place with its `call_id` and `name` filled in.
 
 mod from_wire;
 mod of_calls;

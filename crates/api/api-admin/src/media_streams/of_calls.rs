@@ -1,4 +1,7 @@
-//! The streams of calls.
+//! The media streams of calls. A *media stream* connects the audio of a call or a room to a bot over a WebSocket.
+//!
+//! The streams of a call belong to its *script*, the TwiML that the gateway runs for it. So they are added and removed
+//! by changing that script.
 
 use std::sync::Arc;
 
@@ -101,6 +104,8 @@ impl CallScripts {
         Ok(ids.map(ToString::to_string).collect())
     }
 
+    /// Applies `change`, if there is one, to the script of a live call, and waits until the call's copies for failover
+    /// have it. Returns the call's streams.
     async fn ask(
         &self,
         room: &RoomName,

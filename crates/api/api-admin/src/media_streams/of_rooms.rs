@@ -1,4 +1,6 @@
 //! The streams that belong to a room, and not to a call. They end with this process.
+//!
+//! A *media stream* connects the audio of a call or a room to a bot over a WebSocket.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -30,7 +32,7 @@ pub(super) struct RoomStreams {
 struct Table(Mutex<HashMap<RoomName, Vec<Running>>>);
 
 struct Running {
-    /// Tells it from a later stream with its name.
+    /// A random id, which tells this stream from a later one with the same name.
     number: u64,
     spec: StreamSpec,
     _handle: StreamHandle,
@@ -157,6 +159,7 @@ fn check_without_call(spec: &StreamSpec) -> Result<(), ApiError> {
     Ok(())
 }
 
+/// Checks that the name is free, and that the room may have another stream.
 fn check_place(running: &[Running], name: &str) -> Result<(), ApiError> {
     if running.iter().any(|one| *one.spec.name == *name) {
         let text = format!(

@@ -1,3 +1,6 @@
+//! Converts the settings of a media stream to its message. A *media stream* connects the audio of a call or a room to a
+//! bot over a WebSocket.
+
 use tandem_model::{StreamFormat, StreamSides, StreamSpec};
 use tandem_wire::admin::MediaStream;
 

@@ -1,4 +1,11 @@
 //! Reads a draft: finds the ids of its objects, resolves their references to trunks, and plans the result.
+//!
+//! A *draft* lists objects, such as trunks and rules, in the state that they should have. With `prune`, all other
+//! objects are deleted. An object may have only a name, and may refer to trunks by name.
+//!
+//! The steps are: give each object an id; collect the names of the trunks that will exist; replace names by ids, and
+//! convert each object; let the catalog *plan* the draft, which validates it and finds its events. Problems are
+//! collected along the way, so that one response reports many.
 
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
@@ -148,7 +155,8 @@ impl<'a> DraftReader<'a> {
                 Ok(object) => draft.put.push(object),
                 Err(error) => {
                     self.problems.push(problem(self.positions[&id], &error));
-                    // The draft fails anyway. The old claims of this object must not add false conflicts.
+                    // The draft fails anyway. Its stored version is taken out of the plan, so that the calls which that
+                    // version matches cause no false conflicts.
                     draft.delete.push(id);
                 }
             }

@@ -1,4 +1,7 @@
 //! Finds the ids of objects that a draft knows only by name.
+//!
+//! A *draft* lists objects, such as trunks and rules, in the state that they should have. A `Section` stands for one
+//! kind of object, and for its list in a file of settings.
 
 use std::cell::Cell;
 use std::collections::{BTreeSet, HashMap};

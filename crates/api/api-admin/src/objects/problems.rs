@@ -1,4 +1,7 @@
 //! The mistakes of a draft, collected so that one request reports many.
+//!
+//! A *draft* lists objects, such as trunks and rules, in the state that they should have. A *problem* names the
+//! position of one of these objects, its wrong field and the remedy.
 
 use std::fmt::Display;
 

@@ -1,4 +1,7 @@
 //! Replaces the secrets of an object by placeholders, and placeholders by the stored secrets.
+//!
+//! An export has the placeholder `STORED` in place of each password, PIN and secret of a bucket. Applying that export
+//! then keeps the stored secrets.
 
 use std::collections::HashMap;
 use std::mem;

@@ -1,4 +1,8 @@
 //! Erases the calls of one person at all nodes.
+//!
+//! The person is given by a phone number. The node that the client has asked finds the calls at all nodes, records an
+//! audit entry, erases the recordings, and only then has every node erase its records and traces. If a recording cannot
+//! be erased, the records stay, so that the request can be repeated.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -128,7 +132,8 @@ impl ErasureService {
 
     async fn erase_here(&self, number: String) -> wire::EraseCallsResponse {
         let mut answer = wire::EraseCallsResponse::default();
-        // Memory comes first, because a trace is stored from there some seconds after its call.
+        // Memory is erased first, because a trace is written from memory to the database some seconds after its call
+        // has ended.
         for record in self.plane.calls().erase(&number) {
             for id in record.sip_call_ids() {
                 self.records.capture().withhold(id.as_bytes());

@@ -1,4 +1,8 @@
 //! The records of calls as one node has them: the latest in memory, and all in its databases.
+//!
+//! A node has the records of its own calls, and *copies* of records of other nodes. The *origin* of a record is the id
+//! of the database in whose statistics the call counts. The *asking node* is the one that has received the client's
+//! request. *What-if* routes recorded calls again, to try a change of the settings.
 
 mod erasure;
 mod recordings;
@@ -84,7 +88,7 @@ impl Records {
         self.store.reader(scope).await
     }
 
-    /// The call that the first fitting name means.
+    /// Finds a call by the first of `names` that matches, in memory and then in the databases.
     ///
     /// # Errors
     /// `unavailable` if none is found while a database fails, because that one may have the call.
@@ -212,7 +216,7 @@ impl Records {
         (calls, problems)
     }
 
-    /// Several nodes may have a copy of a record. The one with the lowest id replays it.
+    /// Several nodes may have a copy of a record. Only the node with the lowest id replays it.
     async fn drop_shared_copies(&self, calls: &mut Vec<StoredCall>) {
         let is_copy = |call: &StoredCall| call.origin != self.store.origin();
         let key = |call: &StoredCall| RecordKey {

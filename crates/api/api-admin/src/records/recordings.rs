@@ -24,7 +24,8 @@ impl RecordingErasure {
         }
     }
 
-    /// Erases the recordings of the ended calls of a whole number without its leading `+`, at all nodes.
+    /// Erases the recordings of the ended calls of a phone number, at all nodes. `number` is complete, without its
+    /// leading `+`.
     pub(super) async fn erase(&self, context: &Context, number: &str) -> ErasedRecordings {
         let request = wire::EraseCallsRequest {
             number: number.to_owned(),

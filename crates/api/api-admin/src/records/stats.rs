@@ -1,4 +1,7 @@
-//! The statistics of all nodes.
+//! `GetCallStats`: the statistics of the calls of all nodes.
+//!
+//! The response has a total and, if the request names a *dimension* such as trunk or country, one *group* for each of
+//! its values. Both may be divided into *steps* of time. A *peak* is the most calls at once.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -42,7 +45,8 @@ impl StatsService {
         context.caller.check(Grant::SipRead)?;
         let by = dimension(&request)?;
         let period = period(&request)?;
-        // The total is not kept for each trunk.
+        // The rows of `Dimension::All` cannot be filtered by trunk, so the total of one trunk is read from those of
+        // `Dimension::Trunk`.
         let whole = if request.trunk_id.is_empty() {
             Dimension::All
         } else {

@@ -1,4 +1,7 @@
 //! The hypothetical call of `ExplainPlacement`.
+//!
+//! To *place* a call here is to choose its gateway. Its *residency* is the set of regions that no part of the call may
+//! leave.
 
 use std::fmt::Display;
 
@@ -15,7 +18,7 @@ use tandem_model::{
 use tandem_outbound::Outbound;
 use tandem_wire::admin as wire;
 
-/// A call that is not placed.
+/// A call that is only described, and never made.
 pub(super) struct ExplainedCall {
     id: CallId,
     is_inbound: bool,

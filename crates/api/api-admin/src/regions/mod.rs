@@ -1,4 +1,7 @@
 //! Country routes, which name the regions that calls to a country leave from, and the resulting placement.
+//!
+//! The *placement* of a call is the choice of its gateway. Its *residency* is the set of regions that no part of the
+//! call may leave.
 
 mod explained_call;
 mod surveyor;

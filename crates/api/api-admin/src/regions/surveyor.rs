@@ -1,4 +1,7 @@
 //! Gathers this node's knowledge of the servers that a call could use.
+//!
+//! The result is a `Survey`, from which `ExplainPlacement` tells in which regions the parts of a call, such as its room
+//! and its agent, would be.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -1,4 +1,7 @@
 //! Lists the targets that a route set offers for a number.
+//!
+//! A *route set* has one route for each prefix of called numbers. The *targets* of a route are outbound trunks or other
+//! sets, each with a priority and a weight.
 
 use std::collections::HashSet;
 
@@ -84,6 +87,7 @@ impl<'a> Walk<'a> {
         }
     }
 
+    /// Why a call to the number cannot use this target; `None` if it can.
     fn obstacle(&self, id: &TrunkId) -> Option<String> {
         match self.catalog.route_set(id) {
             Some(set) if self.route_in(set).is_none() => {
@@ -104,6 +108,7 @@ impl<'a> Walk<'a> {
     }
 }
 
+/// The target's share of the calls, from 0 to 1, among the targets with its priority.
 fn share(route: &PrefixRoute, target: &RouteTarget) -> f64 {
     let equals = route
         .targets

@@ -6,7 +6,8 @@ use tandem_settings::{FieldError, read_route_set};
 use tandem_wire::admin as wire;
 use tandem_wire::document::child;
 
-/// Reads the set in the `field` of a request. It may repeat `own_id`, as a client that writes back its reading does.
+/// Reads the set in the `field` of a request. Its id must be empty or `own_id`, so that a client can send back a set
+/// that it has read.
 pub(super) fn requested(
     field: &str,
     message: Option<wire::RouteSet>,

@@ -1,4 +1,7 @@
-//! Gives the requests of one playback the same event id on every node, so that the log records them once.
+//! Chooses the event id of an *audit entry*, the record of a download or an erasure. The log records each id only once.
+//!
+//! Playing one recording takes many requests, which may reach different nodes. So the id is a hash of the action, the
+//! recording, the requester and the current period of five minutes, and these requests make one entry.
 
 use std::time::Duration;
 
@@ -31,7 +34,8 @@ impl EventIds {
         };
         // Address and user agent are left out: the holder of a link could vary them, and so fill the log.
         let identity = actor.origin.as_ref().map_or("", Origin::identity);
-        // Five words, so that no idempotency key of a client, which gives three, can take such an id.
+        // The id is a hash of five texts. That of a client's idempotency key is a hash of three, so a client cannot
+        // take this id.
         let id_in = |period: u64| {
             once::event_id(&[kind, recording, &actor.key, identity, &period.to_string()])
         };

@@ -81,7 +81,7 @@ impl Audit {
         Arc::new(self.clone())
     }
 
-    /// Queues the entries of another node.
+    /// Queues the entries of another node, as its replica. They count as copied, because that node has them too.
     async fn keep(&self, envelopes: Vec<Envelope>) -> Result<(), ApiError> {
         let bound = MAX_WAITING + OPERATOR_RESERVE;
         let add = move |queue: &Arc<AuditQueue>| {

@@ -1,4 +1,7 @@
 //! The audit entries that the log does not have yet: a folder with one encoded envelope in each file.
+//!
+//! An *audit entry* records a download or an erasure in the history. Its *envelope* is the form in which the replicated
+//! log stores it. An entry waits here until the leader has recorded it, which needs a quorum.
 
 use std::collections::{HashSet, VecDeque};
 use std::path::{Path, PathBuf};
@@ -15,7 +18,7 @@ use tokio::sync::Notify;
 /// The waiting entries. Its methods block on the disk, unless they are `async`.
 pub struct AuditQueue {
     dir: PathBuf,
-    /// The oldest first. It stays locked while a file changes, so that both agree.
+    /// The oldest first. It stays locked while a file changes, so that the list and the folder agree.
     waiting: Mutex<VecDeque<Envelope>>,
     /// The waiting entries that another node has too.
     copied: Mutex<HashSet<EventId>>,

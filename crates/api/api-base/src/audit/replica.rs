@@ -1,4 +1,5 @@
-//! Copies waiting entries to a second node, which then tries to record them too.
+//! Copies the audit entries that the cluster could not record yet to a second node, which then tries to record them
+//! too. So the entries survive the loss of this node. An *audit entry* records a download or an erasure in the history.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -35,7 +36,7 @@ impl Replica {
         }
     }
 
-    /// Copies the entries that no other node has. Those that no member takes wait for the next call.
+    /// Copies the entries that no other node has. Those that no member takes wait until this function runs again.
     pub(super) async fn update(&self) {
         for batch in self.queue.uncopied().chunks(MAX_BATCH) {
             if !self.copy(batch).await {
@@ -45,7 +46,8 @@ impl Replica {
         }
     }
 
-    /// Any region will do, because the log takes the entries to all of them.
+    /// Offers the batch to one running member after another, and returns whether one took it. Any region will do,
+    /// because the log takes the entries to all regions anyway.
     async fn copy(&self, batch: &[Envelope]) -> bool {
         let request = CopyAuditRequest {
             envelopes: batch.iter().map(encode_envelope).collect(),

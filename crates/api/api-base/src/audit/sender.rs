@@ -1,4 +1,8 @@
-//! The task that moves entries from the queue to the log.
+//! The task that moves audit entries from the queue on this node's disk to the replicated log. An *audit entry* records
+//! a download or an erasure in the history.
+//!
+//! It sends the oldest entries to the leader, and removes each from the queue once it is recorded. After a failure it
+//! copies the waiting entries to a second node, pauses and tries again.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -83,7 +87,7 @@ impl Sender {
         }
     }
 
-    /// Removes the entries that were recorded, and returns the error of another one.
+    /// Removes the entries that were recorded, and returns an error if any other entry has failed.
     async fn send_all(&self, envelopes: Vec<Envelope>) -> Result<(), ApiError> {
         let attempts = envelopes.iter().map(|envelope| async {
             let attempt = timeout(ATTEMPT_TIMEOUT, self.send(envelope)).await;

@@ -1,4 +1,7 @@
 //! Takes the audit entries of other nodes: as the leader, and as a replica.
+//!
+//! An *audit entry* records a download or an erasure in the history. `RecordAudit` asks the leader to write one to the
+//! log. `CopyAudit` asks any node to queue entries that could not be written yet.
 
 use tandem_catalog::{Command, Envelope};
 use tandem_control_plane::{ControlPlane, Request, decode_envelope};

@@ -1,4 +1,7 @@
 //! The sender of a request, and what it may do.
+//!
+//! A *caller* here is a client of the API, not a party of a phone call. Its token claims *grants*, such as `sip.admin`,
+//! and its API key has a *role*. A request needs both the grant and a role that allows it.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -143,8 +146,8 @@ impl Caller {
         self.person().is_some()
     }
 
-    /// The time until the token ends; `None` if that is unknown. A token that only the tolerance for clocks has let in
-    /// keeps the rest of that tolerance.
+    /// The time until the token ends; `None` if that is unknown. An expired token that was accepted within `LEEWAY_S`
+    /// keeps the rest of that leeway.
     pub fn time_left(&self) -> Option<Duration> {
         let now = get_current_timestamp();
         let expires = self.expires?;

@@ -1,4 +1,7 @@
 //! The grants that methods require and tokens claim, and the roles that bound them.
+//!
+//! A *grant* is a permission in a token. The holder of an API key signs its own tokens and can claim any grant, so the
+//! key's *role* (viewer, application, editor or admin) limits which grants count.
 
 use serde::Deserialize;
 use tandem_model::Role;

@@ -38,7 +38,7 @@ impl Keys {
         }
     }
 
-    /// Adds the keys of the log.
+    /// Adds the keys that were created through the API, and are stored in the replicated log.
     #[must_use]
     pub fn with_store(self, stored: StoredKeys) -> Self {
         Self {
@@ -98,7 +98,7 @@ impl Keys {
         self.ring.role(key).ok()
     }
 
-    /// The claims of a token, which comes as for [`Self::caller`]; `None` without one.
+    /// The claims of a token, which is passed as to [`Self::caller`]; `None` without one.
     ///
     /// # Errors
     /// The text of the 401 response.
@@ -116,14 +116,15 @@ impl Keys {
         verified(token, &self.ring.decoding_key(&issuer.iss)?).map(Some)
     }
 
-    /// The API key that a token names, which comes as for [`Self::caller`] and may be forged.
+    /// The API key that a token names. The token is passed as to [`Self::caller`], and is not verified.
     #[must_use]
     pub fn named_by(authorization: &str, access_token: &str) -> Option<String> {
         let token = token(authorization, access_token).ok()?;
         unverified(token).ok().map(|issuer: Issuer| issuer.iss)
     }
 
-    /// Whether one of the keys has signed a token, which comes as for [`Self::caller`] and may still be invalid.
+    /// Whether one of the keys has signed a token. The token is passed as to [`Self::caller`], and may still be
+    /// invalid.
     pub fn has_signed(&self, authorization: &str, access_token: &str) -> bool {
         let token = token(authorization, access_token).unwrap_or_default();
         let issuer = unverified::<Issuer>(token);
@@ -148,7 +149,8 @@ impl Keys {
     fn cached(&self, token: &str) -> Option<Caller> {
         let caller = self.lock().get(token)?.clone();
         let is_valid = get_current_timestamp() <= caller.expires?.saturating_add(LEEWAY_S);
-        // Asked at each hit. Clearing the cache at a change would race with verifications that are under way.
+        // The role is looked up at each hit. Clearing the cache when a key changes would race with verifications that
+        // are under way.
         (is_valid && self.role(caller.key()) == Some(caller.role())).then_some(caller)
     }
 

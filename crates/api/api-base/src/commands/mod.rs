@@ -117,15 +117,16 @@ impl Commands {
     /// answer is only given when a majority has confirmed that the catalog is the cluster's.
     ///
     /// # Errors
-    /// The errors of `write` and of `check_can_decide`; an undecided one if the answer cannot be confirmed.
+    /// The errors of `write` and of `check_can_decide`; an *undecided* error, after which the request is tried again,
+    /// if the answer cannot be confirmed.
     pub async fn decide_here(
         &self,
         context: &Context,
         write: impl Future<Output = Result<Reply, ApiError>>,
     ) -> Result<Reply, ApiError> {
         self.check_can_decide(context).await?;
-        // Taken before the method reads the catalog, so that the confirmation covers that read. Its error counts only
-        // if a confirmation is needed.
+        // The leadership term is noted before the method reads the catalog, so that the confirmation covers that read.
+        // An error here counts only if a confirmation is needed.
         let lead = self.plane.lead().await;
         let served = write.await;
         let is_from_catalog = match &served {
@@ -151,7 +152,8 @@ impl Commands {
             .event_id
             .as_ref()
             .is_some_and(|id| self.plane.has_recorded(id));
-        // A repeat of an applied write is answered without a leader, and a trial is meant to run on a follower.
+        // A repeat of an applied write is answered without a leader, and a trial (see `Context::is_trial`) is meant to
+        // run on a follower.
         if is_repeat || context.is_trial || !matches!(self.plane.leader(), Leader::At { .. }) {
             return Ok(());
         }

@@ -1,4 +1,7 @@
-//! Events, and the bodies of their requests.
+//! Webhook events, and the JSON bodies in which they are sent.
+//!
+//! A *final event* reports the end of a room, call or other subject. It is stored in advance, so that it can still be
+//! sent after the node has stopped or was killed.
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

@@ -1,4 +1,7 @@
 //! Orders waiting events, so that no room can delay the others.
+//!
+//! The *notifier* is the task that converts events to webhook requests. An *input* is an event that it has not
+//! converted yet. A *flush* is a request to be told when all earlier inputs have left the intake.
 
 use std::collections::VecDeque;
 
@@ -19,7 +22,7 @@ const FIXED_OCTETS: usize = 1 << 10;
 /// the largest backlog loses inputs.
 pub struct Intake {
     backlog: Backlog<(Input, Timestamp)>,
-    /// With the backlog's mark at the time of each request.
+    /// The waiting flushes, each with the backlog's position (its *mark*) at the time of the request.
     flushes: VecDeque<(u64, oneshot::Sender<Webhooks>)>,
     dropped: u64,
 }
@@ -67,7 +70,7 @@ impl Intake {
         }
     }
 
-    /// The number of inputs that were dropped since the last call.
+    /// The number of inputs that were dropped since this function last ran.
     pub fn take_dropped(&mut self) -> u64 {
         std::mem::take(&mut self.dropped)
     }

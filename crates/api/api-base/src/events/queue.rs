@@ -1,4 +1,5 @@
-//! The queue that rooms, calls and services send their events to.
+//! The queue that rooms, calls and services send their webhook events to. Its reader is the *notifier*, the task that
+//! converts them to requests and stores those in the outbox for delivery.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -79,7 +80,7 @@ impl EventQueue {
         }
     }
 
-    /// The number of events that were dropped since the last call.
+    /// The number of events that were dropped since this function last ran.
     pub fn take_dropped(&self) -> u64 {
         self.dropped.swap(0, Ordering::Relaxed)
     }

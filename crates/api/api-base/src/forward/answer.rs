@@ -1,4 +1,6 @@
 //! Serves one request of another node.
+//!
+//! A *call* here is a remote procedure call, not a phone call.
 
 use std::sync::Weak;
 

@@ -1,4 +1,7 @@
 //! Requests and answers as the nodes exchange them.
+//!
+//! A *call* here is a remote procedure call, not a phone call. The sending node has verified the client's token, and
+//! passes on only its claims. The request's metadata travels as headers.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

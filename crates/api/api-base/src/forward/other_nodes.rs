@@ -3,6 +3,8 @@
 //! Rooms and recordings are found in the same way as calls: a node that lacks one answers with `unknown_call`, and the
 //! answer of another node counts. Nodes that are known to be down are not asked, and every node without an answer is noted
 //! in [`Context::missing_nodes`].
+//!
+//! The type `Call` is an API request. Everywhere else in this file, a *call* is a phone call.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -115,7 +117,7 @@ impl Forwarder {
         replies.into_iter().flatten().collect()
     }
 
-    /// Has an item for each other node.
+    /// Asks all running nodes at once. The result has an item for each other node, which is `None` without a reply.
     async fn gather(
         &self,
         method: MethodName<'_>,

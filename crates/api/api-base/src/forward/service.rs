@@ -1,4 +1,8 @@
 //! The gRPC service `Forward`, which only other nodes can reach.
+//!
+//! `call` serves one forwarded API request, and `calls` a stream of batches of them. `signal` relays the signalling of
+//! a WebRTC client or an agent worker that is connected to the other node. `peer` serves a WebRTC connection of this
+//! node for the node that has its room.
 
 use std::sync::Weak;
 

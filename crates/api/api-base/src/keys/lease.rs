@@ -1,4 +1,8 @@
 //! Ends streams and WebSockets when their API key ends.
+//!
+//! A token is verified only when a stream begins. So each stream holds a *lease*, which watches the key, and ends when
+//! the key is revoked, expires or loses the needed role. Only the keys that are stored in the replicated log can end;
+//! those of the configuration cannot.
 
 use std::io;
 use std::sync::Arc;

@@ -1,4 +1,7 @@
 //! Finds the limits of an API key.
+//!
+//! A key *of the log*, or *stored* key, is created through the API and replicated to all nodes. A *configured* key is
+//! in the configuration file of one node.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

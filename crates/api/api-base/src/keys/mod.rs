@@ -2,6 +2,9 @@
 //!
 //! No type here copies a key of the log. Each question reads the last applied revision, so a change holds as soon as the
 //! node has it.
+//!
+//! A key *of the log*, or *stored* key, is created through the API and replicated to all nodes. A *configured* key is
+//! in the configuration file of one node.
 
 mod lease;
 mod limits;

@@ -1,4 +1,7 @@
 //! Finds the secret and the role of an API key.
+//!
+//! A key *of the log*, or *stored* key, is created through the API and replicated to all nodes. A *configured* key is
+//! in the configuration file of one node.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -92,7 +95,7 @@ impl KeyRing {
         self.configured.contains_key(name)
     }
 
-    /// The role of a key. The keys of the configuration are the operator's.
+    /// The role of a key. The keys of the configuration are the operator's, and have the role admin.
     ///
     /// # Errors
     /// The key is unknown, expired or revoked.
@@ -123,8 +126,8 @@ impl KeyRing {
         DecodingKey::from_secret(key.secret().as_bytes()).map_err(|_| KeyUseError::Unknown)
     }
 
-    /// Whether a token that names this key is no guess at its secret. A revoked key has no secret left to guess, and its
-    /// users must not bring a lock-out on their address.
+    /// Whether a token that names this key should not count as a guess at its secret: its signature is right, or the
+    /// key is revoked. A revoked key has no secret left to guess, and its users must not get their address locked out.
     pub fn may_have_signed(
         &self,
         name: &str,
@@ -136,6 +139,7 @@ impl KeyRing {
         }
     }
 
+    /// The key with its secret in clear text, even if it has expired.
     pub(crate) fn open(&self, name: &str) -> Result<SigningKey, KeyUseError> {
         let opened = match self.stored_key(name) {
             Some(key) if key.is_revoked() => return Err(KeyUseError::Revoked),

@@ -49,6 +49,7 @@ impl KeyUses {
         }
     }
 
+    /// Sets the time of the last use to now, and maps the count of open streams with `open_streams`.
     fn change(&self, key: &str, open_streams: fn(usize) -> usize) {
         let now = tandem_telemetry::now();
         let mut uses = self.lock();

@@ -48,7 +48,6 @@ async fn serve(
         while connections.try_join_next().is_some() {}
         let stream = tokio::select! {
             accepted = listener.accept() => accepted,
-            // A dropped sender stops the server as well.
             () = stopping.cancelled() => break,
         };
         let app = AddExtension::new(app.clone(), stream.connection().clone());

@@ -58,7 +58,6 @@ pub(crate) async fn accept_all(
         };
         let next = tokio::select! {
             next = when_server_is_ready => next,
-            // A dropped sender stops the server as well.
             () = stopping.cancelled() => return,
         };
         let tls = tls.clone();

@@ -21,7 +21,7 @@ use tandem_wire::well_known::Timestamp as WireTimestamp;
 
 use super::egress_secrets::without_secrets;
 
-/// Converts objects, and opens the secrets that may be shown.
+/// Converts objects, and decrypts (*opens*) the secrets that may be shown.
 pub struct Writer<'a> {
     pub vault: &'a Vault,
     pub shows: ShownSecrets,

@@ -1,4 +1,8 @@
 //! Finds the method of a request, and the node that serves it.
+//!
+//! A *call* here is a remote procedure call, not a phone call. Each crate with services provides one part of the table
+//! of methods. A request is first tried on this node. A write that only the leader can decide fails there as undecided,
+//! and the `Forwarder` then sends it to the leader.
 
 use serde_json::Value;
 use tandem_rooms::Cluster;
@@ -93,8 +97,8 @@ impl Dispatcher {
             check_own_rooms(&self.rooms)?;
         }
         let is_write = row.method.served_by == ServedBy::Leader;
-        // Also before a write is forwarded, because each node has the limits of keys in its own configuration. Methods with a
-        // dry run are checked when they record.
+        // This is checked before a write is forwarded too, because each node has the limits of keys in its own
+        // configuration. Methods with a dry run are checked when they record.
         if is_write && !matches!(method, "Apply" | "Rollback") {
             self.commands.check_key_may_change(&call.context.caller)?;
         }

@@ -1,4 +1,5 @@
-//! The sentences of an explanation that concern accounts.
+//! The sentences of an explanation that concern accounts, the logins of SIP phones. `Search` has the explained call
+//! with its decision.
 
 use tandem_model::{ACCOUNTS_TRUNK, Account, RingStrategy, TrunkId};
 
@@ -15,7 +16,7 @@ fn name(account: &Account) -> String {
     label(account.id.as_str(), &account.spec.user)
 }
 
-/// The beginning of the cause, for a call from an account.
+/// The first words of the explanation's `cause`, if the call comes from an account.
 pub(super) fn admission(search: &Search<'_>) -> Option<String> {
     Some(format!(
         "The call comes from account {}",

@@ -1,3 +1,5 @@
+//! The trunks and rules that an explanation lists, each with the result of its comparison with the call.
+
 use tandem_model::{DispatchRule, NumberBlock};
 
 use super::predicate::{Comparison, FailedPredicate};

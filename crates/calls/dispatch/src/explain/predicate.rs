@@ -1,4 +1,8 @@
 //! Compares a call with one trunk or rule.
+//!
+//! The trunk or rule is the *subject* of the comparison, and each of its conditions is a *predicate*. The predicates
+//! that the call fails are its *mismatches*. Their weights add up to a *distance*, by which an explanation finds the
+//! subject that was most likely meant for the call.
 
 use std::net::IpAddr;
 use std::rc::Rc;
@@ -42,7 +46,8 @@ pub(super) enum Mismatch {
     Number,
     Source,
     Caller,
-    /// The list of callers has the called number. Users often take `inbound_numbers` for their own numbers.
+    /// The list of allowed callers contains the called number. Operators often mistake `inbound_numbers` for the list
+    /// of their own numbers.
     CalledAmongCallers,
     CallerPattern,
     Pin,
@@ -144,7 +149,8 @@ impl<'a> Comparison<'a> {
             Mismatch::Source,
             rejection(peer, subject.sources(), &[]).is_some(),
         );
-        // A list that also has foreign numbers restricts callers on purpose, and the remedy must not empty it.
+        // A list of callers only counts as that mistake if all its numbers are the operator's own. Any other list
+        // restricts callers on purpose, and the remedy must not empty it.
         let is_own = |number: &PhoneNumber| {
             number.normalized() == *called
                 || values
@@ -181,7 +187,8 @@ impl<'a> Comparison<'a> {
     /// The [`Self::distance`] of an object that only has unrelated numbers.
     pub(super) const OTHER_NUMBER: u32 = 6;
 
-    /// How unlikely the object was meant for the call. Typical slips count least.
+    /// How unlikely it is that the subject was meant for the call; 0 is the nearest. Typical slips of an operator count
+    /// least.
     pub(super) fn distance(&self) -> u32 {
         let weight = |mismatch: &Mismatch| match mismatch {
             Mismatch::NoTrunk => 0,

@@ -20,7 +20,7 @@ use crate::{Attempt, PinInput, Refusal, Routed, Routing, Verdict};
 /// The maximum number of trunks, and of rules, whose change is tried.
 const MAX_TRIED: usize = 8;
 
-/// A change that was tried, with its result.
+/// A change that was tried: its steps in words, the catalog and matcher after it, and their decision on the call.
 struct Trial {
     steps: Vec<String>,
     routing: Routing,
@@ -35,6 +35,7 @@ pub(super) fn remedy(search: &Search<'_>) -> String {
     if search.routed.decision.verdict != Verdict::Challenge {
         return sentences(&rule_steps(search));
     }
+    // `|_| true` lets the caller pass the challenge, to find the steps that it needs after that.
     let routed = search.routing.route(&search.call, |_| true);
     sentences(&steps_after_trunk(&Search::new(
         search.routing,
@@ -43,6 +44,7 @@ pub(super) fn remedy(search: &Search<'_>) -> String {
     )))
 }
 
+/// The remedy for a call that no trunk admits: change one of the nearest trunks, or else create a new one.
 fn trunk_remedy(search: &Search<'_>) -> String {
     let changed = try_nearest(search, &search.trunks, |routed| routed.trunk().is_some());
     let is_changed = changed.is_some();
@@ -72,6 +74,7 @@ fn trunk_remedy(search: &Search<'_>) -> String {
     text + " If you do not know the peer, change nothing."
 }
 
+/// The steps that remain once a trunk admits the call: its credentials, if it has any, and then a rule.
 fn steps_after_trunk(search: &Search<'_>) -> Vec<String> {
     let protected = search
         .routed
@@ -186,6 +189,7 @@ fn try_object(search: &Search<'_>, object: Object, steps: Vec<String>) -> Option
         pin: PinInput::NotAsked,
         ..search.call
     };
+    // `|_| true` assumes that the caller knows the trunk's password. `steps_after_trunk` makes that a step of its own.
     let routed = routing.route(&call, |_| true);
     Some(Trial {
         steps,

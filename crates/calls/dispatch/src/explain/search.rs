@@ -1,4 +1,8 @@
 //! Finds the trunks and rules that are nearest to a call.
+//!
+//! *Near* means that the call fails few of their conditions, or only by typical slips: see `Comparison::distance`. The
+//! *indexed* candidates are those that the index has under the call's numbers. A bounded scan of the catalog adds
+//! others.
 
 use std::collections::HashSet;
 use std::rc::Rc;

@@ -1,4 +1,15 @@
-//! Decides calls from accounts, and calls to the numbers of accounts.
+//! Decides calls from accounts, and calls to the numbers of accounts. An *account* is a login with which SIP phones
+//! register and call.
+//!
+//! A call from a disabled account, or from an address that the account does not allow, is refused. Otherwise the first
+//! of these cases that applies decides:
+//!
+//! 1. The phone has dialled an emergency number: the built-in emergency rule takes the call.
+//! 2. The best stored rule lists the called number, or the caller has been asked for a PIN: the stored rules decide.
+//! 3. The phone has dialled the user name or the number of an account: that account rings.
+//! 4. The phone has dialled an outside number (see `dials_out`) that no inbound trunk lists: the call leaves over the
+//!    account's outbound trunk.
+//! 5. A stored rule that lists no called numbers takes the call. Without such a rule, the call is refused.
 
 use std::sync::Arc;
 
@@ -12,7 +23,8 @@ use crate::rule_set::best_admitting;
 use crate::trunk_entry::TrunkMatch;
 use crate::{Attempt, BuiltInRule, Decision, Match, PinInput, Refusal, Verdict, emergency};
 
-/// Shorter numbers are taken for extensions, which a rule for all numbers may take.
+/// The fewest digits of an outside number, if a rule without called numbers would also take the call. Shorter numbers
+/// count as extensions, and go to that rule.
 const MIN_OUTSIDE_DIGITS: usize = 7;
 
 impl Matcher {
@@ -27,8 +39,8 @@ impl Matcher {
         self.catalog.accounts()
     }
 
-    /// Decides the call of an account. Its credentials admit it, so it needs no trunk. They do not replace the
-    /// credentials of a trunk.
+    /// Decides a call from an account, in the order that the top of this file lists. The account's password admits the
+    /// call, so it needs no inbound trunk.
     pub(super) fn decide_for_account<R: Recorder>(
         &self,
         account: &AccountId,
@@ -45,7 +57,8 @@ impl Matcher {
         let Some(account) = account.filter(|account| !account.spec.options().is_disabled) else {
             return decision(Verdict::Refuse(Refusal::CallerNotAllowed), None);
         };
-        // Only the gateway knows its region, and checks it with the credentials.
+        // An account may be bound to a region. The matcher does not know the gateway's region, so it passes the
+        // account's own, which always fits. The gateway has checked the region when it authenticated the phone.
         if !account.admits(attempt.source, account.spec.options().region.as_ref()) {
             return decision(Verdict::Refuse(Refusal::SourceNotAllowed), None);
         }
@@ -76,7 +89,9 @@ impl Matcher {
         }
     }
 
-    /// The best rule for an account's call: one for [`ACCOUNTS_TRUNK`], else as for other calls.
+    /// The verdict of the stored rules on an account's call, and the inbound trunk if one was used. Rules that list
+    /// [`ACCOUNTS_TRUNK`], the trunk id that stands for all accounts, come first. Then trunk and rule are searched as
+    /// for a call from outside.
     fn stored_rule<R: Recorder>(
         &self,
         attempt: &Attempt<'_>,
@@ -87,19 +102,23 @@ impl Matcher {
         let pin = attempt.pin;
         let of_accounts = self.rules.of_call(self.hasher.id(ACCOUNTS_TRUNK), call);
         if let Some(found) = best_admitting(of_accounts, call, caller, pin, &mut None) {
+            // `true` is `has_trunk`, here and below. The account stands in for a trunk, so a call without a rule is
+            // refused with `NoRule` and not with `NoTrunk`.
             return (verdict(Ok(Some(found)), true, pin), None);
         }
         let trunk = self
             .find_trunk(call, &numbers.called, caller, recorder)
             .ok()
             .flatten();
+        // The account's password does not replace that of a trunk, so a trunk with a password is ignored.
         let trunk = trunk.filter(|trunk| !trunk.needs_credentials(None));
         let rule = self.find_rule(trunk, call, caller, pin, recorder);
         (verdict(rule, true, pin), trunk)
     }
 
-    /// Rings the account with the called number, if a trunk admits the call and no rule takes it. Users cannot be
-    /// dialled this way, or outside callers could try out names.
+    /// Direct inward dialling: rings the account with the called number, if a trunk admits the call and no rule takes
+    /// it. Only the numbers of accounts count here and not their user names, or outside callers could find out which
+    /// names exist.
     pub(super) fn or_direct_inward<'m>(
         &self,
         verdict: Verdict<&'m Arc<DispatchRule>>,
@@ -114,9 +133,12 @@ impl Matcher {
     }
 }
 
-/// Whether a call leaves over the account's outbound trunk. `has_rule` if a rule for all numbers would take it.
+/// Whether a call leaves over the account's outbound trunk: the account has such a trunk, and `called` consists of
+/// enough digits. `has_rule` says that a rule without called numbers would take the call otherwise.
 fn dials_out(account: &Account, called: &str, has_rule: bool) -> bool {
     let number = normalize(called);
+    // `normalize` puts `+` before every number. User names and short codes with `*` or `#` get none, and so have no
+    // digits here.
     let digits = number.strip_prefix('+').unwrap_or_default();
     account.spec.options().outbound_trunk.is_some()
         && digits.bytes().all(|octet| octet.is_ascii_digit())

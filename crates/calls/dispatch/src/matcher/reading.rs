@@ -33,7 +33,8 @@ impl CallNumbers<'_> {
     }
 }
 
-/// How far a called number brings a call, from least to most.
+/// How far the matching of a call gets with one called number, from worst to best. The Request-URI replaces To only if
+/// it gets further.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Progress {
     Unknown,
@@ -89,6 +90,7 @@ impl Matcher {
         })
     }
 
+    /// Whether `requested`, the user of the Request-URI, routes the call further than the user of To does.
     fn prefers(&self, requested: &str, call: &Attempt<'_>) -> bool {
         // Nearly all calls end here, without a look-up.
         if requested.is_empty() || requested == call.called {
@@ -119,7 +121,8 @@ impl Matcher {
         }
     }
 
-    /// A trunk that has only an international prefix keeps the numbers as written, as its applications expect.
+    /// Rewrites both numbers in E.164, if the call's trunk has a country. A trunk that has only an international prefix
+    /// keeps the numbers as written, as its applications expect.
     fn write_in_e164(&self, numbers: &mut CallNumbers<'_>, call: &Attempt<'_>) {
         let written = numbers.clone();
         let compared = self.compared_numbers(&written.of(call));
@@ -160,6 +163,8 @@ impl Matcher {
                 Err(_) => refused = Some(read),
             }
         }
+        // No reading has led to a trunk that lists the called number. The plain reading wins if it does; otherwise a
+        // reading that leads to a trunk without numbers comes next.
         if for_any_number.is_none() && refused.is_none() {
             return plain;
         }

@@ -1,4 +1,8 @@
 //! Decides which number the callee sees, and which one is asserted to the carrier.
+//!
+//! A call is *forwarded* if it continues an earlier call. The trunk's `ForwardingStyle` says how the INVITE shows the
+//! original caller. That caller is *passed on* if its number replaces the trunk's own calling number. A number is
+//! *withheld* if the callee must not see it.
 
 use std::ops::RangeInclusive;
 
@@ -19,7 +23,7 @@ const PUBLIC_LENGTHS: RangeInclusive<usize> = 7..=20;
 pub(super) struct Caller<'a> {
     call: OutboundCall<'a>,
     profile: &'a TrunkProfile,
-    /// The user in From, if that is not a number.
+    /// The login at the provider, if the trunk writes that as the user in From in place of a number.
     account: Option<&'a str>,
     style: ForwardingStyle,
     /// Whether the trunk's own number is withheld.
@@ -42,7 +46,7 @@ impl<'a> Caller<'a> {
         }
     }
 
-    /// The call that is passed on, if the INVITE may tell of it.
+    /// The earlier call that this one forwards, if the INVITE may reveal it.
     pub(super) fn forwarded(&self) -> Option<&'a Forwarded> {
         if self.withholds_own || self.call.is_emergency || self.style == ForwardingStyle::Off {
             return None;
@@ -95,6 +99,7 @@ impl<'a> Caller<'a> {
         }
         let caller = self.forwarded().and_then(|call| call.caller.as_ref());
         let number = uris.calling_number(caller.unwrap_or(self.call.calling));
+        // In this style From has the trunk's own number, so only the display name can show the original caller's.
         let is_only_place = caller.is_some() && self.style == ForwardingStyle::DisplayName;
         // The name of a forwarded call is that of its first caller.
         if self.style == ForwardingStyle::Off && self.call.origin.forwarded.is_some() {
@@ -111,6 +116,8 @@ impl<'a> Caller<'a> {
 
     /// P-Asserted-Identity or P-Preferred-Identity (RFC 3325 §9).
     pub(super) fn identity_field(&self, uris: &Uris<'_>) -> Option<(&'static str, String)> {
+        // In this style From has the original caller, and no Diversion is added. This field is then needed to show the
+        // carrier a number of its own customer.
         let is_only_proof = self.passed_on().is_some() && self.style == ForwardingStyle::From;
         let is_needed = self.account.is_some() || self.is_withheld() || is_only_proof;
         let name = match self.profile.identity_header.unwrap_or_default() {

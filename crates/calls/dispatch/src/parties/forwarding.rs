@@ -1,4 +1,6 @@
-//! The fields of a call that is forwarded with its caller: its signature, and the chain of its forwardings.
+//! The header fields of an outbound INVITE that forwards a call and shows its original caller: the chain of forwardings
+//! (Diversion, History-Info), and the caller's signature (Identity). The *evidence* has these fields as they arrived in
+//! the original INVITE.
 
 use tandem_model::{Evidence, Forwarded, ForwardingReason, ForwardingStyle, normalize};
 use tandem_sip_proto::{NameAddr, Uri};
@@ -13,7 +15,8 @@ pub(super) struct Forwarding<'a> {
 }
 
 impl Forwarding<'_> {
-    /// A chain that the call has arrived with is continued in every style, so that it never ends with an earlier forwarding.
+    /// The fields to add. If the call has arrived with Diversion or History-Info, that field is extended whatever
+    /// `style` says. Otherwise the chain would end with an earlier forwarding, and not with ours.
     pub(super) fn fields(&self, style: ForwardingStyle) -> Vec<(&'static str, String)> {
         let has = |name| self.evidence.values(name).next().is_some();
         let mut fields = Vec::new();

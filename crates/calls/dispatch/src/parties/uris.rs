@@ -17,6 +17,7 @@ pub(super) struct Uris<'a> {
     trunk: &'a OutboundTrunkSpec,
     profile: &'a TrunkProfile,
     own_host: Cow<'a, str>,
+    /// The country of the stored trunk, by which national numbers are read and written.
     home: Option<CountryCode>,
     caller_country: Option<CountryCode>,
 }
@@ -67,7 +68,8 @@ impl<'a> Uris<'a> {
         self.uri(user, &self.own_host)
     }
 
-    /// The URI of the trunk's account. Providers compare that of a line with its address-of-record, which has no transport.
+    /// The URI of the trunk's login at its provider. For a *line*, a trunk that registers, providers compare this URI
+    /// with the address-of-record, so it has no `transport` parameter.
     pub(super) fn of_account(&self, user: &str) -> String {
         if self.trunk.is_line() {
             return format!("sip:{}@{}", escaped(user), self.own_host);

@@ -1,4 +1,8 @@
 //! Decides which call is offered to which gateway, and what becomes of the calls that stay. It has no clock and no I/O.
+//!
+//! A node that drains or stops *offers* each call to another gateway, which sends the peer a re-INVITE. `Plan::due`
+//! selects the calls to offer, `assign` chooses a gateway for each, and `record` notes the outcome. The node's
+//! *standby* is the gateway that would take the remaining calls over from their copies after the node has stopped.
 
 use std::cmp::Reverse;
 use std::collections::{HashMap, HashSet};
@@ -11,12 +15,13 @@ use super::{LocalCall, Mobility, OfferOutcome};
 
 /// The pause before a call is considered again, if its peer was busy or no gateway had room.
 const RETRY_PAUSE: Duration = Duration::from_secs(1);
-/// The pause after an offer without a reply. By then the re-INVITE is over, and a survey has found its outcome.
+/// The pause after an offer without a reply. By then the re-INVITE is over, and this node has asked the gateway for its
+/// outcome.
 const UNKNOWN_PAUSE: Duration = Duration::from_secs(45);
-/// Gateways from which a peer gets a re-INVITE in vain. A second one is worth a try, because a firewall or a carrier may
-/// know only some of them.
+/// The most gateways whose re-INVITEs for one call may fail. A second one is worth a try, because a firewall or a
+/// carrier may know only some of them.
 const MAX_FAILED_GATEWAYS: usize = 2;
-/// Re-INVITEs that a peer may put off.
+/// How often a peer may ask for the re-INVITE to be sent later.
 const MAX_POSTPONEMENTS: u8 = 8;
 /// How long a stopping node waits for the answer to a call that no other gateway may take. It refuses new calls meanwhile,
 /// so the wait is short.

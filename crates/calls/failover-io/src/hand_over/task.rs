@@ -1,4 +1,8 @@
 //! The task that offers this node's calls to other gateways.
+//!
+//! In each round it asks the gateways for their *vacancy*, the number of calls that they still take, and lets the
+//! `Plan` choose a *successor* for each call. It then *freezes* the call's signalling, and sends the successor a copy.
+//! The successor sends the peer a re-INVITE. If the peer accepts, the call is dropped here; otherwise it goes on.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

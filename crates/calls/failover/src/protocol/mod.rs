@@ -1,4 +1,8 @@
 //! The state of failover in one process.
+//!
+//! The *owner* of a call carries it, and sends copies to its *standbys*. A standby that misses the owner sends a
+//! *survey* to *witnesses*, nodes that try to reach the owner too, and then takes the calls over by re-INVITE. Each
+//! take-over increases the call's *epoch*. The *adapter* is `tandem-failover-io`, which does the I/O.
 
 mod take_over;
 
@@ -438,8 +442,8 @@ impl Protocol {
         }
     }
 
-    /// Whether the standbys have all changes up to the barrier of a call, so that no take-over undoes them. `is_closed` if
-    /// the peer has answered the call's BYE.
+    /// Whether the standbys have all changes up to the barrier of a call, so that no take-over undoes them. `is_closed`
+    /// says that the peer has answered the call's BYE.
     #[must_use]
     pub fn has_passed(&self, id: &CallId, barrier: Barrier, is_closed: bool, now: Instant) -> bool {
         // Such a peer would refuse a take-over, so a region that is cut off can end its calls.

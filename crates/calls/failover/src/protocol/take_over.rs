@@ -1,4 +1,9 @@
 //! The steps of a take-over, at the new owner and at the former one.
+//!
+//! A standby takes over a call of a failed owner by sending the peer a re-INVITE, in a new *epoch*. Until the peer
+//! accepts, the call is an *orphan*, and the take-over an *attempt*. The attempt is *contested* while another process
+//! may still carry the call: if it fails then, the call is given back and not ended. The outcome is kept as a
+//! *tombstone*, and sent as a *notice* to the call's *parties*, the nodes that may still have the call or a copy.
 
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,7 +22,7 @@ use crate::{
     Report,
 };
 
-/// Whether the end of a call is news.
+/// Whether this process must report the end of a call.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum End {
     /// This process reports the end.
@@ -199,6 +204,7 @@ impl Protocol {
         }
     }
 
+    /// Takes a node's answer in the probe round `number`, and drops the copies that it shows to be obsolete.
     pub(super) fn handle_testimony(
         &mut self,
         number: u64,
@@ -270,6 +276,7 @@ impl Protocol {
             .push_back(Output::Advise(id.clone(), Advice::Withdraw));
     }
 
+    /// Decides on each call of a failed owner, and carries the verdicts out.
     fn replace_owner(&mut self, owner: Process, failure: &Failure, now: Instant) {
         let is_removed = self.is_removed(owner.node);
         let Some(replica) = self.held.get_mut(owner) else {

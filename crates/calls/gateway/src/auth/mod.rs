@@ -195,7 +195,8 @@ impl Authenticator {
         }
     }
 
-    /// Those of trunks follow a rotation of the vault key.
+    /// Locks the nonces of trunks or of accounts. The key for those of trunks is derived from the vault key, and is
+    /// updated here in case that was rotated.
     fn nonces(&self, principal: Principal, unix_s: u64) -> MutexGuard<'_, NonceKeeper> {
         let mut nonces = self.shared.nonces(principal);
         if matches!(principal, Principal::Trunk) {
@@ -238,7 +239,8 @@ fn is_accepted(algorithm: Algorithm, offered: &[Algorithm]) -> bool {
     algorithm == Algorithm::Sha256 || offered.contains(&algorithm)
 }
 
-/// Keeps only the first challenge if a stranger could otherwise get 1.5 times the octets of its request.
+/// Limits amplification: keeps only the first challenge if the response would otherwise have 1.5 times the size of the
+/// request. This only applies to a *stranger*, an unknown peer whose address may be forged.
 pub(crate) fn limit_challenges(
     mut challenges: Vec<String>,
     request: &Message,

@@ -1,7 +1,11 @@
 //! Decides who may send requests for a call, and who may replace or transfer it (RFC 3891 §8, RFC 3515 §5.2).
 //!
-//! The last two hand the call to somebody else, so an address that the dialog merely knows is not enough: it may be that
-//! of a NAT or of a proxy with many users. Senders without the authority of a [`Claimant`] need the call's password.
+//! An INVITE with Replaces and a REFER hand the call to somebody else. For these, an address that the dialog merely
+//! knows is not enough: it may be that of a NAT or of a proxy with many users. Senders without the authority of a
+//! [`Claimant`] need the call's password.
+//!
+//! Our tag in a dialog is the call's id, a dot, and a *secret*. Rooms, records and webhooks show the id, but only the
+//! peer learns the secret.
 
 use std::net::IpAddr;
 use std::sync::Arc;

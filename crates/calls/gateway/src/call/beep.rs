@@ -17,7 +17,8 @@ const ATTRIBUTE: &str = "sip.beep";
 /// The time after the answer in which a beep counts. A greeting with the carrier's instructions may take a minute.
 const WINDOW: Duration = Duration::from_secs(90);
 
-/// Lets the media leg of an answered call listen for the rest of the window, unless an earlier process has heard the beep.
+/// Lets the media leg of an answered call listen for the rest of `WINDOW`, unless the call's record has a beep already,
+/// as it may after a take-over. By default, only outbound calls over a trunk listen.
 pub(super) fn listen(call: CallProfile<'_>, media: &CallMedia, services: &Services) {
     let is_over_trunk = matches!(call.side, Side::Outbound(_)) && call.facts.account.is_none();
     if !call.media_options().beep_detection.unwrap_or(is_over_trunk) {

@@ -1,4 +1,6 @@
-//! Writes the details of a record that arise during its call.
+//! Adds to a call's record the details that arise during the call: times, agent, audio quality and last attributes.
+//!
+//! One of them is the *first word*: the time from the answer until the peer is first sent the speech of an agent.
 
 use std::time::{Duration, Instant};
 
@@ -16,7 +18,8 @@ use crate::services::Services;
 #[derive(Default)]
 pub(super) struct DetailsWriter {
     has_rung: bool,
-    /// The answer, or the take-over, by both clocks. The end is measured from it, because the wall clock may be set meanwhile.
+    /// The time of the answer or of the take-over, by the monotonic clock and by the wall clock. The end is measured
+    /// from it, because the wall clock may be set meanwhile.
     anchor: Option<(Instant, Timestamp)>,
     /// The time of the peer's BYE, or else of the release.
     ended: Option<Timestamp>,
@@ -48,8 +51,9 @@ impl DetailsWriter {
         }
     }
 
-    /// Returns the time of the call's end, which is that of the first use. The record may be completed seconds later,
-    /// because a hand-over or a lease holds the call back, and nobody must be billed for these.
+    /// Notes that the call ends now, unless its end is noted already, and returns the time of the end. The record may
+    /// be completed seconds later, because failover may hold the call back, and nobody must be billed for these
+    /// seconds.
     pub(super) fn note_end(&mut self) -> Timestamp {
         *self.ended.get_or_insert_with(|| match self.anchor {
             Some((instant, at)) => {
@@ -66,7 +70,7 @@ impl DetailsWriter {
         self.ended = Some(ended);
     }
 
-    /// Returns the time of the answer, which is now.
+    /// Notes that the call is answered now, and returns that time.
     pub(super) fn note_answer(&mut self) -> Timestamp {
         let (_, answered) = *self
             .anchor
@@ -155,7 +159,8 @@ fn note_first_word(record: &mut CallRecord) {
     record.details.first_word = since_answer(record, tandem_telemetry::now());
 }
 
-/// Keeps the report that a former gateway has received until this one has its own.
+/// Records the quality that the peer has reported for our audio. Without such a report, the record keeps the one that a
+/// former gateway of the call has received.
 fn note_peer_report(record: &mut CallRecord, report: &LegReport) {
     if let Some(peer) = report.peer {
         record.details.sent_quality = Some(sent_quality(peer));

@@ -1,4 +1,12 @@
 //! Passes inputs to a call's state machine, and carries out its outputs.
+//!
+//! The state machine is `tandem_call::Call`. The *parts* of a call are the other fields of `LiveCall`, such as its
+//! media and its session timer. A handler passes an event to a part or to the state machine, and then calls `drive`.
+//! That takes the state machine's outputs first, then the responses of a callee, then the actions of the call's script,
+//! until nothing is left. It does nothing while failover holds the call back.
+//!
+//! A call ends in two steps. `release` frees its resources and closes its media leg. `finish` completes its record when
+//! the leg has reported its statistics.
 
 use std::time::Instant;
 
@@ -111,7 +119,8 @@ impl LiveCall {
 
     /// Carries out the outputs of the call until there are none, then sets its timer.
     pub(super) fn drive(&mut self, cx: &mut CallContext<'_>) {
-        // Without a lease, another node may have taken the call over. The outputs stay queued until that is known.
+        // A lease is the time for which this node knows that its calls are still its own. Without one, another node may
+        // have taken the call over. The outputs stay queued until that is known.
         if self.is_finished
             || self
                 .failover
@@ -119,6 +128,7 @@ impl LiveCall {
         {
             return;
         }
+        // The call is being handed to another process, and only one process may act in its dialog.
         if self.failover.is_frozen() {
             return;
         }
@@ -149,7 +159,7 @@ impl LiveCall {
                 .find_addresses(self.side.dialog(), self.slot, cx.node());
             self.peer
                 .identify_phone(self.side.dialog(), &self.facts, None, cx.services);
-            // A standby would end the call by its last copy.
+            // The saved copy still shows the call as ringing, so a node that took over now would end it.
             if self.failover.is_saved_as_ringing() {
                 save::save_now(self, cx);
             }

@@ -1,7 +1,8 @@
 //! Calls on hold, and the music that a peer hears in place of its room.
 //!
-//! An application's hold is not signalled to the peer. After a re-INVITE with `sendonly`, many carriers would play their own
-//! music in place of ours, or nothing.
+//! Either the peer holds a call, by its SDP, or an application does, by an attribute of the call's participant. An
+//! application's hold is not signalled to the peer. After a re-INVITE with `sendonly`, many carriers would play their
+//! own music in place of ours, or nothing.
 
 use tandem_audio::Sound;
 use tandem_call_log::CallEvent;
@@ -21,6 +22,7 @@ pub(crate) struct CallHold {
     music: Option<Box<str>>,
     /// The hold that record and webhooks have last reported.
     reported: Option<Hold>,
+    /// Whether the peer waits for an agent or a person, and so hears the sounds of its wait policy.
     is_waiting: bool,
     playing: Playing,
 }
@@ -149,8 +151,8 @@ impl CallHold {
         }
     }
 
-    /// The audio that must replace the room from now on, if it has changed. `is_held_by_other` if the other party holds the call
-    /// in silence.
+    /// The audio that must replace the room from now on, if it has changed. `is_held_by_other` if the call that this
+    /// one is connected to is on hold by its own peer, which sends no music.
     pub(super) fn poll_music(&mut self, is_held_by_other: bool) -> Option<Playing> {
         let wanted = self.wanted(is_held_by_other);
         if wanted == self.playing {

@@ -1,7 +1,9 @@
 //! Music for a call whose other party has put it on hold, and sends no music of its own.
 //!
-//! The SDP does not tell the two apart: a carrier with music and a desk phone without both offer `sendonly`. So the audio that
-//! the held peer is sent decides.
+//! The *other party* is the peer of the call that this one is connected to in its room. Its SDP does not show whether
+//! it sends music: a carrier with music and a desk phone without both offer `sendonly`. So the audio that the held peer
+//! is sent decides. After the hold begins, the call lets the last words pass (`Draining`), listens for sound
+//! (`Listening`), and plays music if there was none (`Playing`).
 
 use std::time::{Duration, Instant};
 
@@ -27,7 +29,7 @@ pub(super) enum HoldMusic {
 }
 
 impl HoldMusic {
-    /// Takes the room's word on whether the other party holds the call.
+    /// Notes whether the other party holds the call, as the room reports it.
     pub(super) fn set_held(&mut self, is_held: bool, now: Instant) {
         if !is_held {
             *self = Self::NotHeld;

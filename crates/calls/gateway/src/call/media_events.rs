@@ -1,4 +1,6 @@
 //! Passes the events of a media leg, and the keys that come by INFO, to their call.
+//!
+//! A *media leg* is the call's RTP stream on a media thread. A *key* is a DTMF digit.
 
 use tandem_audio::Prompt;
 use tandem_call::{Input, PinPrompt};
@@ -73,8 +75,9 @@ pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContex
         }
         MediaEvent::Beep => beep::report(&call.id, &mut call.participant, cx.services),
         MediaEvent::Dialled => call.feed(Input::DtmfSent, cx),
-        // The task of the participant watches the same audio, and looks for the room again. Only it can give the room up:
-        // on a busy node, or during a slow move of the room, this event comes before it has taken the leg off the old path.
+        // The participant's task watches the same audio, and looks for the room again. Only that task may give the room
+        // up: on a busy node, or during a slow move of the room, this event comes before the task has taken the leg off
+        // the old path.
         MediaEvent::RelayLost => {
             tracing::debug!(call = %call.id, "no audio arrives from the node of the room");
         }

@@ -303,7 +303,7 @@ pub(crate) struct CallContext<'a> {
 }
 
 impl<'a> CallContext<'a> {
-    /// The piece that the parts of a call are given.
+    /// The settings and services of this context, for the parts of a call.
     fn node(&self) -> LocalNode<'a> {
         LocalNode {
             config: self.config,
@@ -367,7 +367,8 @@ impl<'a> CallContext<'a> {
         self.shared.calls() >= self.config.max_calls
     }
 
-    /// Why this gateway has no room for a new call. The load does not count for a call that it takes over, which would be lost.
+    /// Why this gateway has no capacity for a new call. A call that it takes over is only checked by `is_full`, because
+    /// a refusal for load would lose that call.
     fn overload(&self) -> Option<ReasonCode> {
         if self.is_full() {
             return Some(ReasonCode::Overloaded);
@@ -391,7 +392,7 @@ impl<'a> CallContext<'a> {
         if self.is_draining {
             return Some(ReasonCode::Draining);
         }
-        // Without a log the catalog is empty, and the matcher would refuse every call for good.
+        // Without the replicated log the catalog is empty, and the matcher would refuse every call for good.
         (!self.services.plane.has_log()).then_some(ReasonCode::NotReady)
     }
 }

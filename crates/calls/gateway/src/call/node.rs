@@ -1,4 +1,4 @@
-//! The piece of a call's context that its parts are given.
+//! `LocalNode`: the settings and services in a `CallContext`, for code that needs no more of that context.
 
 use tandem_model::CallId;
 use tandem_rooms::Cluster;

@@ -36,7 +36,7 @@ pub(super) struct CallProfile<'a> {
 }
 
 impl<'a> CallProfile<'a> {
-    /// The input of the matcher for this call.
+    /// The input of the matcher, which finds the trunk and the rule of an inbound call.
     pub(super) fn attempt(&self, inbound: &'a Inbound, pin: PinInput) -> Attempt<'a> {
         Attempt {
             called: &self.facts.called,
@@ -57,7 +57,8 @@ impl<'a> CallProfile<'a> {
         }
     }
 
-    /// The `Call-ID` of the first call of this call's conversation.
+    /// The `Call-ID` of the first call in the chain that has led to this one, as by ringing or a transfer; else its
+    /// own. Traces are linked by it.
     pub(super) fn correlation_id(&self) -> Box<str> {
         let of_request = match self.side {
             Side::Inbound(_) => None,
@@ -160,8 +161,9 @@ impl<'a> CallProfile<'a> {
         }
     }
 
-    /// The owner of calls that the peer requests by REFER, which inherit the limits of this call. Otherwise the holder
-    /// of a limited key could call an accomplice, who refers the call anywhere.
+    /// The owner of calls that the peer requests by REFER: the API key or account whose limits apply to them. They
+    /// inherit the limits of this call. Otherwise the holder of a limited key could call an accomplice, who refers the
+    /// call anywhere.
     pub(super) fn call_owner(&self) -> CallOwner {
         match self.side {
             Side::Outbound(outbound) => outbound.request().owner.clone(),

@@ -1,4 +1,8 @@
-//! The caller of a call that this gateway places for another call.
+//! The origin of a call that this gateway places on behalf of another call.
+//!
+//! A `CallOrigin` tells the callee where the call comes from: whether the caller's number is withheld, who has
+//! forwarded the call and why, and the `Evidence`, which is header fields about the caller that are passed on from the
+//! first INVITE.
 
 use tandem_model::{CallOrigin, Evidence, Forwarded, ForwardingReason, PhoneNumber};
 use tandem_outbound::Dial;
@@ -19,8 +23,8 @@ pub(super) fn dialled_by(call: CallProfile<'_>) -> CallOrigin {
     }
 }
 
-/// The evidence of a carrier's call, also if that has reached `call`, the phone of an account. A phone's own fields prove
-/// nothing.
+/// The evidence that a carrier has sent. `call` is the carrier's inbound call, or the call that has rung the phone of
+/// an account for it. The fields of a phone's own INVITE prove nothing, and are not passed on.
 pub(super) fn evidence_of(call: CallProfile<'_>) -> Evidence {
     match (call.side, &call.facts.account) {
         (Side::Inbound(_), None) => {
@@ -48,7 +52,8 @@ pub(super) fn forwarded(call: CallProfile<'_>, reason: ForwardingReason) -> Call
     }
 }
 
-/// The call that a phone passes on. `to_phone` has rung the phone, and `own` is the number of the phone's calls.
+/// Describes a call that a phone forwards or transfers. `to_phone` is the call that has rung the phone, and `own` is
+/// the number that the phone's calls show.
 pub(super) fn deflected(to_phone: &Dial, own: &PhoneNumber) -> Forwarded {
     Forwarded {
         caller: known(to_phone.from_number.as_str()),

@@ -1,6 +1,9 @@
 //! Where the peer of a call is: the flow that reaches it, and the addresses that it may send from.
 //!
 //! The dialog with the phone of an account stays on the flow over which the phone has last registered (RFC 5626 §7).
+//!
+//! A *flow* is a transport with its local and remote address. It may lead through another node, the *relay*, if that
+//! node has the peer's connection.
 
 use std::net::IpAddr;
 

@@ -1,4 +1,6 @@
 //! Decides whether the SIPREC recorder gets a call.
+//!
+//! The *regions* of a call are those that its data must not leave. A recorder outside them does not get the call.
 
 use tandem_model::{RECORDING_ATTRIBUTE, ReasonCode};
 use tandem_rtp_io::LegId;
@@ -22,8 +24,8 @@ pub(super) fn begin(call: CallProfile<'_>, node: LocalNode<'_>, sessions: &mut R
     sessions.begin(call.id, config, node.resolver);
 }
 
-/// Whether the recorder is outside the regions of a call. One without a region is in that of this gateway, which the call
-/// allows.
+/// Whether the recorder is outside the regions of a call. A recorder without a region counts as being in the region of
+/// this gateway, which the call allows.
 pub(super) fn is_outside(call: CallProfile<'_>, node: LocalNode<'_>) -> bool {
     let recorder = node.config.siprec.as_ref();
     let region = recorder.and_then(|recorder| recorder.region.as_ref());

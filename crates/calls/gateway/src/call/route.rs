@@ -1,5 +1,8 @@
-//! Passes events to their calls. These are the events that concern one part of a call, and those that need a response
-//! or a clean-up even if their call is gone.
+//! Finds the call of an event on this SIP thread, and passes the event to it.
+//!
+//! Events name their call by its id or by its `Slot`, the key in the thread's table of calls. The events here concern
+//! one part of a call, or need a response or a clean-up even if their call is gone. An *order* is the request of an API
+//! client, with the channel for its reply.
 
 use std::net::{IpAddr, SocketAddr};
 

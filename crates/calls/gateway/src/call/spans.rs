@@ -6,7 +6,8 @@ use tandem_rtp_io::LegReport;
 use tandem_telemetry::spans;
 use tracing::Span;
 
-/// The spans of a call, which last as long as its parts. All are disabled without an exporter.
+/// The tracing spans of a call: one for the whole call, one until its answer, and one from then on. All are disabled
+/// without an exporter.
 pub(crate) struct CallSpans {
     call: Span,
     /// Disabled after the answer.

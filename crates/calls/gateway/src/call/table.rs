@@ -1,4 +1,8 @@
 //! The calls of one SIP thread, and the keys by which events find them.
+//!
+//! A `Slot` is the key of a call in the table, and never refers to a later call. While a call handles an event it is
+//! *lent* out of the table, so that it can reach other calls. An ended call is first *released*, after which its id no
+//! longer finds it, and later *removed*.
 
 use std::collections::{HashMap, VecDeque};
 use std::time::Instant;

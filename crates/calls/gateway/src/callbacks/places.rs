@@ -1,4 +1,5 @@
-//! Bounds the requests that are under way.
+//! Limits how many HTTP callbacks are under way, in all and to each server. Each request takes one *place*, which it
+//! holds as a `RequestPermit`.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard};

@@ -1,4 +1,8 @@
 //! The messages that other threads send to a SIP thread.
+//!
+//! A *slot* is the key of a call in the table of its SIP thread. A *ring* calls several callees for one answer, and
+//! each of these calls is a *branch*. A *bridge* is a set of calls that end together. A *copy* is the saved state from
+//! which another process can continue a call.
 
 pub(crate) mod orders;
 
@@ -151,7 +155,8 @@ impl ReferOutcome {
         }
     }
 
-    /// Sends the outcome as a command of its own, because the referrer may be lent out now.
+    /// Sends the outcome to the call that has received the REFER. It goes through the queue even on the same thread,
+    /// because that call may be handling an event now, and is out of the call table meanwhile.
     pub(crate) fn post(self, referrer: Slot, sender: &CommandSender<GatewayCommand>) {
         sender.reply(GatewayCommand::ReferFinished(referrer.number(), self));
     }
@@ -189,7 +194,7 @@ pub(crate) enum Order {
     /// Save a call now, for a request that waits until its copies have a change.
     Save(CallId, CallChange, oneshot::Sender<SaveOutcome>),
     Advise(CallId, Advice),
-    /// Calls to drop, and the end of the new lease.
+    /// The calls that another node now continues, which this one must drop, and the end of its new lease.
     Fence(Vec<CallId>, Instant),
     /// End a call that was ringing when its process failed.
     EndRinging(Box<RingingCall>),
@@ -221,7 +226,7 @@ pub(crate) enum HandOverOrder {
     LetGo(CallId, oneshot::Sender<Option<ReasonCode>>),
 }
 
-/// Instructions for one trunk.
+/// Tells the trunk monitor whether to probe and to register one outbound trunk, and at which addresses.
 #[derive(Clone, Debug)]
 pub struct TrunkPlan {
     /// The trunk.

@@ -1,4 +1,5 @@
-//! Requests for calls, transfers and moves, with the way back to their requesters.
+//! *Orders*: requests that another thread sends to a SIP thread, to place, transfer or move a call. Most carry a
+//! channel for the reply to their *requester*, the task that waits for the outcome.
 
 use tandem_call_log::DialAttempt;
 use tandem_model::{
@@ -172,7 +173,8 @@ impl ReferTarget {
     }
 }
 
-/// The place of a call in a bridge, for the time when the call has no participant through which it could leave.
+/// The membership of a call in a *bridge*, a set of calls of which the last is hung up when all others have left. A
+/// call usually leaves its bridge through its participant. This value lets it leave when it has none.
 #[derive(Debug)]
 pub struct RoomBridge {
     room: RoomName,

@@ -1,4 +1,18 @@
 //! Shares the capacity of a node among the sources of inbound calls.
+//!
+//! A call is *unconfirmed* from its INVITE to its ACK. A *stranger* is a source that has not yet proved its address, so
+//! its INVITEs may be forged. A *share* is how many unconfirmed calls a source may have; it shrinks as the node fills.
+//! A stranger's call is *wasted* if it ends unconfirmed, and *overdue* once it has been unconfirmed for long enough to
+//! be replaced.
+//!
+//! `CallShares::decide` checks a new call in this order:
+//!
+//! 1. A source without a password or a listed address is refused if it has too many calls in all.
+//! 2. A source that is no stranger is admitted within its share, and refused beyond it.
+//! 3. A stranger that has wasted too many calls is refused.
+//! 4. A stranger that has used up its share can only replace an overdue call of its own.
+//! 5. Any other stranger is admitted while all strangers together are within their limits. Beyond these, only a few
+//!    *exceptions* get in each second.
 
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
@@ -17,11 +31,11 @@ const MIN_SHARE: usize = 32;
 const RESERVED_FOR_OTHERS: usize = 256;
 /// A ringing call of a stranger may be replaced after this time.
 const MIN_RING: Duration = Duration::from_secs(10);
-/// Calls of one stranger that end unconfirmed. Without this limit, CANCEL would free its share at once.
+/// The allowed rate of wasted calls of one stranger. Without this limit, CANCEL would free its share at once.
 const WASTED_BY_SOURCE: Rate = Rate::per_second(50, 1200);
 /// The same for all strangers together.
 const WASTED_BY_ALL: Rate = Rate::per_second(100, 3000);
-/// Calls that are admitted beyond a share, so that forged INVITEs have no effect once they stop.
+/// The rate of calls that are admitted beyond a share, so that forged INVITEs have no effect once they stop.
 const EXCEPTIONS: Rate = Rate::per_second(10, 20);
 /// The same for INVITEs that were retransmitted or came over a connection.
 const PERSISTENT_EXCEPTIONS: Rate = Rate::per_second(100, 100);
@@ -62,7 +76,8 @@ impl Load {
         count * self.of_node / self.of_thread.max(1)
     }
 
-    /// The most unconfirmed calls of one holder: `ratio` times the free capacity, so that it shrinks as the node fills.
+    /// The most unconfirmed calls of one source, or of all strangers together: `ratio` times the free capacity, so that
+    /// it shrinks as the node fills.
     fn share(self, ratio: usize) -> usize {
         let free = self.capacity.saturating_sub(self.of_node);
         (ratio * free).max(self.capacity / 4).max(MIN_SHARE)
@@ -94,6 +109,7 @@ pub(crate) struct CallShares {
     exceptions_of_all: TokenBucket,
     persistent_exceptions: TokenBucket,
     hasher: RandomState,
+    /// Hashes of the source and Call-ID of INVITEs that needed an exception, by which a retransmission is recognised.
     ignored: RecentMap<u64, ()>,
 }
 
@@ -202,6 +218,7 @@ impl CallShares {
         // A forger cannot open a connection, and a flood rarely retransmits. Callers that do either get a larger
         // budget.
         let is_persistent = call.has_connection || self.ignored.get(&key).is_some();
+        // `entry` inserts the key.
         self.ignored.entry(key);
         let exception = exception.filter(|_| {
             if is_persistent {
@@ -257,7 +274,7 @@ impl CallShares {
         self.calls.get(slot).is_some_and(|share| share.is_flood)
     }
 
-    /// Returns whether the call had been taken for part of a flood.
+    /// Notes the ACK of a call. Returns whether the call had been taken for part of a flood.
     pub(crate) fn confirm(&mut self, slot: Slot) -> bool {
         self.end_wait(slot);
         self.calls
@@ -276,7 +293,8 @@ impl CallShares {
             .then_some(share.source)
     }
 
-    /// Returns whether the call was part of a flood.
+    /// Removes a call that has ended, and counts it as wasted if it is an unconfirmed call of a stranger. Returns
+    /// whether the call was part of a flood.
     pub(crate) fn remove(&mut self, slot: Slot, now: Instant) -> bool {
         if let Some(stranger) = self.end_wait(slot) {
             self.wasted_by_source

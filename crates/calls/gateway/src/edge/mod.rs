@@ -23,7 +23,7 @@ use crate::config::EdgeConfig;
 const MAX_VERIFIED: usize = 220_000;
 /// The other threads learn of a verified source at most this often.
 const ANNOUNCE_INTERVAL: Duration = Duration::from_secs(60);
-/// Refusals that keep their transaction. Each takes 700 octets and up to ten retransmissions for 32 s.
+/// The rate of refusals that keep their transaction. Each takes 700 octets and up to ten retransmissions for 32 s.
 const KEPT: Rate = Rate::per_second(100, 1000);
 /// Refusals with a log line and webhooks, for each known source and for all strangers together.
 const REPORTED: Rate = Rate::per_second(10, 500);
@@ -44,7 +44,7 @@ pub(crate) struct Edge {
     config: EdgeConfig,
     plane: ControlPlane,
     command_sender: CommandSender<GatewayCommand>,
-    /// With the time of the last announcement.
+    /// The verified sources, each with the time at which it was last announced among the SIP threads.
     verified: RecentMap<Source, Option<Instant>>,
     calls: CallShares,
     kept_refusals: TokenBucket,
@@ -114,8 +114,8 @@ impl Edge {
             || self.is_known(flow.peer.ip())
     }
 
-    /// Whether a peer gets the uniform refusal in place of this reason. Having reached an open trunk does not entitle a
-    /// peer to the reason.
+    /// Whether a refusal must hide this reason, because it shows which numbers and users exist. Only a peer with a
+    /// listed address or with the trunk's password learns such a reason, unless `has_detailed_refusals` is set.
     pub(crate) fn hides_reason(
         &self,
         reason: ReasonCode,

@@ -10,7 +10,8 @@ const MAX_WAITING: usize = 256;
 /// Every call may wait this long: enough for the ACK of the first retransmission of its 200.
 pub(crate) const MIN_WAIT: Duration = Duration::from_millis(800);
 
-/// Answered calls of known peers without an ACK. After a burst whose callers have given up, they would keep all ports for 32 s.
+/// Answered calls of known peers without an ACK. While there are more than `MAX_WAITING`, the oldest are ended early.
+/// Otherwise a burst of calls whose callers have given up would keep all RTP ports for 32 s.
 #[derive(Default)]
 pub(crate) struct Unconfirmed {
     /// The earliest end of each wait. Older INVITEs have lower numbers.

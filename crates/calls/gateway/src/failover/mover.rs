@@ -1,4 +1,8 @@
 //! Lets `tandem-failover-io` hand the calls of this gateway to others, and pass theirs to this one.
+//!
+//! In a *hand-over*, a running gateway gives its live calls to other gateways, as at shutdown. `freeze` prepares a call
+//! for that. `let_go` follows if another gateway has taken the call, and `keep` if none has. `receive` is the other
+//! side: it rebuilds an offered call from its saved state.
 
 use futures::FutureExt as _;
 use futures::future::{BoxFuture, try_join_all};
@@ -10,7 +14,8 @@ use tokio::sync::oneshot;
 use crate::command::{FailoverOrder, GatewayCommand, HandOverOrder, Order, Restoration};
 use crate::saved_call::from_wire;
 
-/// Passes the steps of a hand-over to the SIP threads. It must not hold the `HandOver`, which holds it.
+/// Passes the steps of a hand-over to the SIP threads. The `HandOver` of `tandem-failover-io` owns this value, so a
+/// reference back to it would be a cycle.
 pub struct Mover {
     command_sender: CommandSender<GatewayCommand>,
     locals: Locals,

@@ -1,4 +1,9 @@
 //! Receives the calls of failed processes from `tandem-failover-io`.
+//!
+//! An *orphan* is such a call, and its *facts* are the bytes that its process has saved last (see `saved_call`). An
+//! answered call is rebuilt on its SIP thread and goes on. A call that was still ringing is ended. A call that no
+//! process can continue is recorded as *lost*. `take_overs` counts the attempts to continue the call since it was
+//! saved; each may have sent requests, so CSeq skips ahead.
 
 use std::time::{Duration, Instant};
 
@@ -177,7 +182,7 @@ pub(crate) fn abandon(
     outage: Duration,
 ) {
     instruments::failover_call("failed");
-    // The former owner of a contested call may still carry it, so that call is given back and not recorded as lost.
+    // If the former owner may still be carrying the call, `end` gives the call back to it, and no loss is recorded.
     if services.replication.copies().end(id) == End::Report
         && let Some(record) = record
     {

@@ -1,4 +1,8 @@
 //! Requests for outbound calls. The requester waits in its own task, the call runs on the SIP thread.
+//!
+//! `Originator::originate` checks and reserves the quotas, looks up the addresses of the trunk or of the registered
+//! phones, and sends a `CallOrder` to the SIP thread. It returns when the INVITE has left, with a future for the
+//! answer. The other methods mostly pass a request on to the SIP thread that has its call.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -30,7 +34,8 @@ use crate::outbound::trunk_search::{FoundTrunk, TrunkSearch, look_up_targets, re
 use crate::services::Services;
 use crate::toll;
 
-/// How long a call waits for the node of its room to name the conversation. Without an answer it only lacks its link in Homer.
+/// How long a call waits for the node of its room to name the room's first call, by which Homer links the calls of one
+/// conversation. After a timeout the call goes on without that link.
 const CORRELATION_TIMEOUT: Duration = Duration::from_millis(300);
 
 /// Places calls through this node's gateway.
@@ -199,7 +204,7 @@ impl Originator {
         }
         let begun = if request.dial.route.is_some() {
             let mut unresolved = Vec::new();
-            // The turn ends when the INVITE has left.
+            // `_turn` is the permit to send one INVITE within the trunk's rate. It is held until the INVITE has left.
             let FoundTrunk {
                 request,
                 targets,

@@ -1,4 +1,8 @@
 //! Finds the trunk and the addresses for an attempt of a call over a route set.
+//!
+//! A *route set* is an ordered choice of outbound trunks, and an *attempt* is the try of one of them. The request
+//! carries the trunks that are still untried. A trunk whose address cannot be looked up counts as a failed attempt, and
+//! the search goes on with the next.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -37,7 +41,7 @@ pub(crate) struct TrunkSearch {
 pub struct FoundTrunk {
     pub(crate) request: OutboundRequest,
     pub(crate) targets: Vec<Flow>,
-    /// Held until the INVITE has left.
+    /// The permit to send one INVITE within the trunk's rate. Held until the INVITE has left.
     pub(crate) turn: Option<Permit>,
 }
 
@@ -57,8 +61,8 @@ impl TrunkSearch {
         }
     }
 
-    /// Finds the first trunk of a call, and counts the call at all nodes. A refusal is recorded. Trunks without an address are
-    /// added to `unresolved`.
+    /// Finds the first trunk of a call, and counts the call against its quotas in the whole cluster. A refusal is
+    /// recorded. Trunks without an address are added to `unresolved`.
     pub(crate) async fn first(
         &self,
         mut request: OutboundRequest,
@@ -68,7 +72,8 @@ impl TrunkSearch {
             let found = self
                 .find(request, ChoiceStage::FirstAttempt, unresolved)
                 .await?;
-            // Another call may have taken the last place since the choice. The next choice then skips the trunk.
+            // Another call may have used up a quota of the trunk since it was chosen. The next choice then skips the
+            // trunk.
             let Err(denied) = toll::reserve_attempt(&self.plane, &self.usage, &found.request).await
             else {
                 return Ok(found);
@@ -127,7 +132,8 @@ impl TrunkSearch {
         self.plane.catalog().outbound_trunk(id).cloned()
     }
 
-    /// Each round removes one trunk from the untried ones.
+    /// Chooses trunks until one has an address. The loop ends, because each round removes one trunk from the untried
+    /// ones.
     async fn find(
         &self,
         mut request: OutboundRequest,

@@ -10,7 +10,8 @@ use super::Phones;
 /// The pause between checks while no phone has ever registered.
 const IDLE_PAUSE: Duration = Duration::from_secs(1);
 
-/// Visits one shard of the bindings at a time, so that the OPTIONS spread evenly over their interval.
+/// The progress of the keep-alives. The registrations are kept in `SHARDS` parts, and each step visits one, so that the
+/// OPTIONS spread evenly over their interval.
 pub(crate) struct KeepAliveRound {
     shard: usize,
     pub(super) due_at: Instant,
@@ -38,6 +39,7 @@ impl Phones {
             for binding in locations.behind_nat(round.shard, tandem_telemetry::now()) {
                 endpoint.request_once(&binding.keep_alive(rand::random()), binding.flow.to_flow());
             }
+            // The cursor counts the changes of the registry, so 0 means that no phone has ever registered.
             locations.cursor().since == 0
         });
         let step = self.config.registrar.keep_alive / SHARDS as u32;

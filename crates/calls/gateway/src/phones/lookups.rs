@@ -1,4 +1,7 @@
 //! Requests that wait until this node has the current state of an account.
+//!
+//! The phones of an account may be registered at other nodes. A *look-up* asks other nodes for the account's
+//! registrations and calls. The SIP thread cannot block, so it keeps the request here and polls for the result.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -11,7 +14,7 @@ use crate::sip::request::IncomingRequest;
 
 /// The most requests of one thread that wait. Further ones go on with the state that this node has.
 const MAX_WAITING: usize = 1024;
-/// How often waiting requests are examined. The answer comes from this region.
+/// How often waiting requests are examined. The interval is short, because the look-up is answered within this region.
 const POLL_INTERVAL: Duration = Duration::from_millis(1);
 
 /// The waiting requests of one SIP thread.

@@ -114,6 +114,7 @@ impl Phones {
         let (bindings, change) = registry.with_locations(|locations| {
             let is_refresh = locations.is_refresh(&account.id, &request, now);
             let bindings = locations.register(account, revision, &request, &refused, now)?;
+            // The 200 waits until the change with this sequence number is on disk. 0 sends it at once.
             let change = if is_refresh {
                 0
             } else {

@@ -18,8 +18,8 @@ use crate::sip::request::IncomingRequest;
 /// How often a thread with subscriptions looks for changes and expiries. This also limits the rate of NOTIFYs.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
-/// How long other nodes send the changes of an account after it was last examined for a subscriber. That happens with each
-/// refresh, and so at least every ten minutes.
+/// How long other nodes keep sending us the changes of a watched account, the *resource* of a subscription. Each
+/// refresh of the subscription renews this lease, and so at least every ten minutes.
 const RESOURCE_LEASE: Duration = Duration::from_secs(630);
 
 /// The subscriptions of one SIP thread.
@@ -57,7 +57,8 @@ impl Phones {
         } else if !self.services.plane.has_log() {
             Err(Refusal::UNAVAILABLE)
         } else if let Some(account) = auth.authenticate_account(incoming, edge, endpoint, now) {
-            // The first NOTIFY must not switch a lamp off that should be on.
+            // The request waits for the state of the watched account from other nodes. Otherwise the first NOTIFY could
+            // switch off a busy lamp that should be on.
             let next = NextStep::Subscribe(Arc::clone(&account));
             let resource = self.account_in_to(request);
             if !resource.is_some_and(|resource| lookups.defer(incoming, &resource.id, next, now)) {
@@ -83,6 +84,7 @@ impl Phones {
         self.conclude(tx, outcome, endpoint, now);
     }
 
+    /// Sends the NOTIFYs that an accepted SUBSCRIBE has made due, or else the refusal.
     fn conclude(
         &mut self,
         tx: ServerTx,

@@ -1,4 +1,5 @@
-//! Responses to REGISTER that wait for the disk, so that a crash loses no registration that a phone relies on.
+//! Holds back the 200 to a REGISTER until its binding is written to disk, so that a crash loses no registration that a
+//! phone relies on. After `STORE_TIMEOUT` the response is sent anyway.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
@@ -16,7 +17,8 @@ const POLL_INTERVAL: Duration = Duration::from_millis(1);
 /// The 200 to a REGISTER.
 pub(super) struct Registered {
     pub(super) headers: Vec<(&'static str, String)>,
-    /// The change that must be on disk first; 0 for a refresh, whose binding is there already.
+    /// The sequence number of the registry's change that must be on disk first; 0 for a refresh, whose binding is there
+    /// already.
     pub(super) change: u64,
 }
 

@@ -24,7 +24,8 @@ const REPEATED: [&str; 14] = [
     Hold::PEER_ATTRIBUTE,
     Hold::APPLICATION_ATTRIBUTE,
 ];
-/// The beginnings of the times of a call, and of the settings that its rule has already.
+/// Prefixes of attributes that are left out too: the times of a call, which the record has, and settings that its rule
+/// has.
 const REPEATED_PREFIXES: [&str; 3] = ["lk.sip.", "tandem.ring.", "tandem.wait."];
 
 /// Parts of names that announce a secret. Records are kept for years, and more people read them than are in a room.

@@ -61,7 +61,8 @@ pub(crate) fn rule_of(decision: &Decision) -> Option<&DispatchRule> {
     }
 }
 
-/// Fills in what a rule decides. A number that an earlier rule has hidden stays hidden.
+/// Copies a rule's agent and its `hide_phone_number` into a record. A number that an earlier rule has hidden stays
+/// hidden.
 pub(crate) fn follow_rule(details: &mut CallDetails, rule: &DispatchRule) {
     details.is_number_hidden |= rule.spec.hide_phone_number;
     let config = rule.spec.room.config.as_ref();

@@ -1,4 +1,7 @@
 //! The quality of a call over time, from the reports of its media leg.
+//!
+//! A *sample* has the loss and the jitter of both directions during one *step* of time, at first 5 s. When a record has
+//! 60 samples, neighbours are merged in pairs and the step doubles. So a call of any length fits into its record.
 
 use std::time::Duration;
 
@@ -7,7 +10,8 @@ use tandem_rtp_io::{LegReport, PeerReport};
 
 /// The length of the samples of a call's first five minutes. It doubles whenever the call has outgrown its samples.
 const FIRST_STEP: Duration = Duration::from_secs(5);
-/// A shorter rest of a call is no sample, because one lost packet would look like a burst.
+/// The shortest time between the last sample and the end of a call that still gets a sample. In a shorter one, a single
+/// lost packet would look like a burst.
 const MIN_REST: Duration = Duration::from_secs(1);
 /// The most samples of a call.
 const MAX_SAMPLES: usize = 60;

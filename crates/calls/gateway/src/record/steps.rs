@@ -1,4 +1,5 @@
-//! The attempts and the transfers in a record.
+//! The attempts and the transfers in the record of a call. An *attempt* is the try of an outbound call at one *target*,
+//! which is one address of a trunk.
 
 use std::time::Instant;
 

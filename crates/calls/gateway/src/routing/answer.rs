@@ -1,4 +1,5 @@
-//! Reads the answer of a routing callback.
+//! Reads the answer of a *routing callback*: an HTTP request by which a dispatch rule asks an application how to route
+//! one call. The *answer* is the JSON body of the response.
 //!
 //! The JSON is read by hand, because the errors of a derived reader quote values. These errors go into records, and a value
 //! may be a PIN or a token.
@@ -7,7 +8,7 @@ use serde_json::{Map, Value};
 use tandem_call::MAX_PIN_DIGITS;
 use tandem_model::{AgentDispatch, Attributes, Pin, RECORDING_ATTRIBUTE, RoomName, RoutingPolicy};
 
-/// The most octets of an answer. The copies of its call have it too.
+/// The most octets of an answer. It is kept small, because it is saved in each copy of its call for failover.
 pub(crate) const MAX_ANSWER_LEN: usize = 32 << 10;
 pub(super) const FORWARD: &str = "tandem.route.forward";
 

@@ -1,4 +1,6 @@
-//! Makes the rule of one call, so that all later steps need to know nothing of callbacks and weights.
+//! Makes a changed copy of a dispatch rule for one call. The changes come from the *answer* of the rule's routing
+//! callback, an HTTP request to an application, and from the choice among the rule's weighted agents. Later steps only
+//! see the copy, and need to know of neither.
 //!
 //! The copy keeps the id, the regions, the media settings and `hide_phone_number` of its rule.
 
@@ -127,7 +129,8 @@ fn attributes(of_rule: &Attributes, answer: &Answer) -> RuleAttributes {
     attributes.into()
 }
 
-/// Whether the answer names the caller's other party. The rule's choice is only the fallback, and must not talk as well.
+/// Whether the answer says whom the caller talks to: an agent, a bot, accounts, a forwarding or a TwiML script. The
+/// party that the rule names is then removed, or both would talk to the caller.
 fn names_party(answer: &Answer) -> bool {
     let attributes = &answer.attributes;
     let talks = has(attributes, STREAM_URL) && !has(attributes, STREAM_LISTEN);
@@ -135,7 +138,8 @@ fn names_party(answer: &Answer) -> bool {
     answer.agent.is_some() || talks || others.iter().any(|name| has(attributes, name))
 }
 
-/// A stream that only listens stays. So do the other settings of ringing, if the answer rings accounts.
+/// Removes the rule's own choice of whom the caller talks to. A stream that only listens stays. So do the settings
+/// `tandem.ring.*`, if the answer rings accounts.
 fn remove_parties(attributes: &mut Attributes, rings_accounts: bool) {
     let talks = !has(attributes, STREAM_LISTEN);
     attributes.retain(|name, _| {

@@ -1,4 +1,5 @@
-//! An answer as the call's record keeps it: without its PIN, and without anything that may be a token.
+//! The answer of a routing callback as the call's record keeps it: without its PIN, and without anything that may be a
+//! token.
 
 use tandem_model::{SocketUrl, WebhookUrl, is_private_attribute};
 

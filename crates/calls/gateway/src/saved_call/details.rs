@@ -1,4 +1,5 @@
-//! The details of a record in the copy of its call. The copy has the residency and the attributes elsewhere.
+//! Converts the `CallDetails` of a record to and from their form in a *copy*, the saved state from which another
+//! process continues a call. Residency and attributes are left out, because the copy has them in other fields.
 
 use tandem_call_log::CallDetails;
 use tandem_call_store::stored_details;

@@ -1,4 +1,6 @@
-//! Reads saved calls. Each function returns `None` for a value that this release does not know.
+//! Decodes saved calls, from which this process continues the calls of another one. `facts` is the protobuf message
+//! that `to_wire.rs` has written. Each function returns `None` for a value that is damaged, or that this release does
+//! not know.
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
@@ -32,7 +34,7 @@ use crate::record;
 use crate::sip::headers;
 use crate::sip::remote_headers::RemoteHeaders;
 
-/// The verdicts of answered calls, besides the refusal of a PIN.
+/// The verdicts that a saved call can have. Any other is read as the first.
 const VERDICTS: [&str; 3] = ["enter", "ask-pin", "place"];
 
 pub(crate) fn call(id: &CallId, facts: Bytes) -> Option<SavedCall> {
@@ -140,7 +142,7 @@ fn invite(invite: wire::SavedInvite, locals: &Locals) -> Option<PendingInvite> {
     })
 }
 
-/// The record of a call that is not answered.
+/// The part of the record that ringing and answered calls share. Its state is that of a ringing call.
 fn call_record(
     id: &CallId,
     call: &wire::SavedCall,
@@ -285,7 +287,8 @@ fn entry(participant: wire::SavedParticipant) -> Option<Entry> {
     })
 }
 
-/// Reads a field that may be absent.
+/// Reads a field that may be absent. Returns `Some(None)` if it is absent, and `None` if it is present but cannot be
+/// read.
 fn optional<T, U>(field: Option<T>, read: fn(T) -> Option<U>) -> Option<Option<U>> {
     field.map_or(Some(None), |value| read(value).map(Some))
 }

@@ -1,4 +1,7 @@
 //! The copy of a call that lets another process continue it, and its wire format.
+//!
+//! The *owner* of a call is the process that carries it. The owner sends copies to *standbys*, other gateways that
+//! *take over* the call if the owner fails.
 
 mod details;
 pub(crate) mod from_wire;
@@ -38,7 +41,7 @@ pub(crate) struct SavedCall {
     pub(crate) dialog: SavedDialog,
     pub(crate) session: SavedSession,
     pub(crate) trust: Trust,
-    /// `None` while the caller dials a PIN.
+    /// The call's room and participant; `None` while the caller dials a PIN.
     pub(crate) entry: Option<Entry>,
     /// Whether a caller without an entry has dialled the right PIN.
     pub(crate) has_passed_pin: bool,
@@ -48,7 +51,7 @@ pub(crate) struct SavedCall {
     pub(crate) has_moved: bool,
     /// `None` for an inbound call.
     pub(crate) request: Option<OutboundRequest>,
-    /// From the start in the record.
+    /// The longest duration of the call, counted from the start time in its record.
     pub(crate) max_duration: Duration,
     /// The value of `Session-Expires` in our next request.
     pub(crate) session_expires: Option<String>,
@@ -90,8 +93,8 @@ impl SavedCall {
     }
 }
 
-/// When a process has last carried a call whose owner has been gone for `outage`. A call that is lost has ended then: nobody
-/// must be billed for the time in which standbys have tried it.
+/// The time at which a call was last known to be live, if its owner has been gone for `outage`. A lost call is recorded
+/// as having ended then, so that nobody is billed for the time in which standbys have tried to continue it.
 pub(crate) fn last_carried(record: &CallRecord, outage: Duration) -> Timestamp {
     let outage = u64::try_from(outage.as_nanos()).unwrap_or(u64::MAX);
     let unix_nanos = tandem_telemetry::now().unix_nanos.saturating_sub(outage);

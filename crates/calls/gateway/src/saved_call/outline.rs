@@ -1,4 +1,8 @@
-//! The outline of a restricted call: all that a node outside its residency keeps, so that it can report the call's end.
+//! The *outline* of a call: its Call-ID without the host, its direction, and the times of its start and answer.
+//!
+//! A call may be restricted to some regions, its *residency*. A node outside these must not keep the call's *facts*,
+//! the full saved state with its phone numbers. It keeps only the outline, which is enough to report the end of the
+//! call if its gateway fails.
 
 use std::net::Ipv4Addr;
 

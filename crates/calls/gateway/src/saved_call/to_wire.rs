@@ -1,4 +1,5 @@
-//! Writes saved calls.
+//! Encodes saved calls in protobuf: the *copies* from which another process continues a call. `from_wire.rs` reads
+//! them.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +20,7 @@ use crate::facts::Facts;
 /// its dispatches. A larger room starts again from its rule.
 const MAX_ROOM_STATE_LEN: usize = 128 << 10;
 
-/// Equal calls have equal octets.
+/// Encodes an answered call. Equal calls give equal bytes.
 pub(crate) fn call(call: SavedCall) -> Bytes {
     let SavedCall {
         record,
@@ -57,7 +58,7 @@ pub(crate) fn call(call: SavedCall) -> Bytes {
         account: _,
         // An attribute of the participant.
         bridge: _,
-        // Local: the callees of a resumed call have rung.
+        // Not saved: these are only needed to call the callees, which have already rung when a call is resumed.
         instance: _,
         hops_left: _,
     } = facts;
@@ -105,7 +106,8 @@ pub(crate) fn call(call: SavedCall) -> Bytes {
     message.encode_to_vec().into()
 }
 
-/// `tls_name` gives the host name in the certificate of a flow's peer.
+/// Encodes a call that still rings, with just enough for another process to end it. `tls_name` gives the host name in
+/// the certificate of a flow's peer.
 pub(crate) fn ringing(call: RingingCall, tls_name: impl Fn(Flow) -> Option<String>) -> Bytes {
     let invites = call.invites.into_iter().map(|invite| wire::SavedInvite {
         head: invite.head,

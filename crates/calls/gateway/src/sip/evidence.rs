@@ -1,4 +1,6 @@
-//! Reads the parts of a caller's INVITE that the next carrier needs, and writes those of an emergency call.
+//! Reads the *evidence* in a caller's INVITE: the parts with which the next carrier verifies, traces or locates the
+//! call. These are its signature and earlier forwardings, or the service and location of an emergency call. Also writes
+//! the evidence of an emergency call into the outbound INVITE.
 
 use tandem_dispatch::HiddenParty;
 use tandem_model::{Evidence, LocationObject};

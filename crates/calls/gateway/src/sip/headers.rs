@@ -17,7 +17,8 @@ pub(crate) fn time_attribute(name: &str) -> (Box<str>, Box<str>) {
     (name.into(), milliseconds.to_string().into())
 }
 
-/// Custom header fields of a trunk. A field made from an attribute replaces a literal one of the same name.
+/// The custom header fields of a trunk: those made from attributes, and with `literal` also those with a fixed value. A
+/// field made from an attribute replaces a fixed one of the same name.
 pub(crate) fn fields(
     rules: &HeaderRules,
     literal: bool,

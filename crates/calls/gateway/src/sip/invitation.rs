@@ -10,7 +10,8 @@ use tandem_outbound::OutboundRequest;
 use tandem_sip_proto::session_timer::{MIN_SE_S, Refresher, SessionExpires};
 use tandem_sip_proto::{HostName, Invitation};
 
-/// The INVITE of a request. `name` is this node's host name as seen by the callee.
+/// The INVITE of a request. `name` is this node's host name as seen by the callee, and `session` the interval of the
+/// session timer to ask for. Addresses that the request spells out itself (`dial.own`) replace those of `parties`.
 pub(crate) fn invitation(
     request: &OutboundRequest,
     name: HostName,

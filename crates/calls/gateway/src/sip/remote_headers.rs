@@ -77,7 +77,7 @@ impl RemoteHeaders {
     }
 }
 
-/// The name of a field in its long form; `None` for plumbing and for credentials.
+/// The name of a field in its long form; `None` for credentials, and for fields that only concern the SIP stack.
 fn shown_name(written: &[u8]) -> Option<&[u8]> {
     let known = HeaderName::of(written);
     match known {

@@ -1,7 +1,7 @@
 //! Sends the audio of calls to an external recorder, as a session recording client (RFC 7866).
 //!
-//! A recording session never passes an input to its call, so a failing recorder cannot harm the call. Each session has
-//! its own packed [`Owner`], by which it is found.
+//! A recording session never passes an input to its call, so a failing recorder cannot harm the call. Each session is
+//! found by its *owner*: an [`Owner`] packed into a `u64`, which the SIP stack returns with each response.
 
 mod metadata;
 pub(crate) mod session;
@@ -102,7 +102,7 @@ impl RecordingSessions {
     ) {
         let targets: Vec<_> = found.into_iter().flatten().take(MAX_TARGETS).collect();
         let owner = self.owner_by_call.get(id).copied();
-        // The call was withheld during the look-up.
+        // `withhold` has ended the session during the look-up.
         if call.is_some() && owner.is_none() {
             return;
         }

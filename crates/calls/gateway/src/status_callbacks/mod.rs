@@ -64,8 +64,8 @@ impl StatusCallbacks {
     }
 }
 
-/// Reports the end of a call that no process could continue. `request` is `None` for an inbound call, and for
-/// one of which this node only has the outline.
+/// Reports the end of a call that no process could continue. `request` is `None` for an inbound call, and for a call
+/// whose data this node may not keep because it is outside the call's regions.
 pub(crate) fn report_loss(
     ended: &CallRecord,
     request: Option<&OutboundRequest>,

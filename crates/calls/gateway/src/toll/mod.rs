@@ -2,6 +2,11 @@
 //!
 //! Every outbound INVITE to a provider passes [`admit_outbound`] or [`admit_attempt`]. Redirections and transfers make a peer call a number,
 //! and have their own checks.
+//!
+//! A call is checked against the limits of its trunk and of its *owner*, the API key or account that it is placed for.
+//! A *budget* is one of their quotas. The `check_` functions count nothing. The `reserve` functions count the call in
+//! the whole cluster, and must be awaited. The `admit_` functions count it without waiting, so a SIP thread can call
+//! them. An *attempt* is the try of one trunk of a route set.
 
 pub(crate) mod policy;
 

@@ -1,4 +1,5 @@
-//! The destinations and quotas that apply to one call.
+//! The allowed destinations and the quotas that apply to one call. They come from its trunk, and from its *owner*: the
+//! API key or account that the call is placed for.
 
 use std::sync::Arc;
 
@@ -25,7 +26,7 @@ pub(crate) struct TollPolicy<'a> {
     pub(super) home: Option<CountryCode>,
     /// The country of the calling number. Some providers read national numbers by it.
     pub(super) caller_country: Option<CountryCode>,
-    /// No list and no quota applies.
+    /// An emergency call is exempt from all lists of destinations and all quotas.
     pub(super) is_emergency: bool,
 }
 
@@ -115,6 +116,8 @@ impl<'a> TollPolicy<'a> {
         let of_trunk = self
             .options
             .map_or(&default, |options| &options.limits.destinations);
+        // Each row has a name for the error, a list, and whether the list applies even if it is empty. An empty list
+        // that applies still refuses premium-rate numbers.
         let lists = [
             // Without a stored trunk, only the key can allow premium-rate numbers.
             ("trunk", of_trunk, self.trunk.is_some()),

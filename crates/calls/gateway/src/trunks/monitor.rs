@@ -1,6 +1,11 @@
 //! Monitors the providers of outbound trunks by OPTIONS, and registers trunks with their registrars.
 //!
-//! Each probe and registration has its own packed [`Owner`], by which it is found.
+//! A *probe* sends OPTIONS to one address of a trunk at intervals, and a *registrant* keeps the trunk registered. Both
+//! are *tasks*, found by their *owner*: an [`Owner`] packed into a `u64`, which the SIP stack returns with each
+//! response. `planner.rs` sends the *plans* that say which tasks this gateway has.
+//!
+//! A trunk that registers is a *line*. Only one gateway registers a line at a time. A *term* begins when a gateway
+//! takes the line over, and replaces the Contacts of the earlier gateways.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::net::IpAddr;
@@ -48,12 +53,13 @@ pub(crate) struct TrunkMonitor {
 /// State of one trunk.
 #[derive(Default)]
 struct MonitoredTrunk {
+    /// The error of a failed look-up of the trunk's addresses.
     fault: Option<Box<str>>,
     registrar: Box<str>,
     /// The owners of its probes, in the order of its targets.
     probes: Vec<u64>,
     registrant: Option<u64>,
-    /// The number of the take-over that the registrant has begun.
+    /// The number of the term that the registrant has begun.
     term: Option<u64>,
     /// The trunk is no longer monitored, and its registration is being removed.
     is_leaving: bool,

@@ -1,5 +1,10 @@
 //! Follows the catalog: selects the outbound trunks that this gateway monitors or registers, and looks up their
 //! providers.
+//!
+//! The result is a *plan* for each trunk, which goes to `monitor.rs` on the first SIP thread whenever it changes. A
+//! plan has the addresses to probe with OPTIONS, and this gateway's *duty*: whether it is the one that registers the
+//! trunk. A trunk is *silent* if calls to it keep failing only after a wait; it is then probed even without a
+//! `health_interval`.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -289,7 +294,8 @@ fn are_same(one: Option<&LookupResult>, other: Option<&LookupResult>) -> bool {
     }
 }
 
-/// Every gateway that may call over a trunk probes it, because one may reach what another cannot.
+/// Whether the gateway `own` sends OPTIONS to a trunk. Every gateway that may call over the trunk does, because one may
+/// reach a provider that another cannot.
 fn probes(catalog: &Catalog, trunk: &OutboundTrunk, gateways: &[GatewayView], own: u64) -> bool {
     let spec = &trunk.spec;
     let has_interval = spec

@@ -1,4 +1,8 @@
 //! The claims of all nodes to one line, and the decisions that follow from them. No I/O.
+//!
+//! A *line* is an outbound trunk that one gateway registers at its provider. A *claim* says that a node registers it,
+//! or has done so, and with which Contact. In a *take-over*, a node makes a claim with a higher *term*, and its
+//! REGISTER removes the Contacts of the earlier claims.
 
 use std::collections::BTreeMap;
 
@@ -94,8 +98,8 @@ impl Claims {
             .any(|(node, claim)| node != own && replaced.of(node) != Some(claim))
     }
 
-    /// Whether the take-over by `own` has failed, and the holder among the claims `replaced` has given the line up since,
-    /// or a further Contact has become known. Either may have been the cause.
+    /// Whether the take-over by `own` has failed, and the holder among the claims `replaced` has given the line up
+    /// since, or a further Contact has become known. Either may have caused the failure, so another try is worthwhile.
     pub(super) fn is_unblocked(&self, own: NodeId, replaced: &Self) -> bool {
         let has_failed = self
             .of(own)

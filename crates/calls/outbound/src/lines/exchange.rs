@@ -1,4 +1,7 @@
 //! Sends this node's claims to the members that lack them, and receives theirs.
+//!
+//! A *line* is an outbound trunk that one gateway registers at its provider, and a *claim* says that a node does so. A
+//! node's *report* has all its claims. Request and reply each carry one.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Weak};

@@ -1,4 +1,7 @@
-//! Keeps the Contacts of all nodes on disk. After a power failure of the whole cluster, a registrar still has the last one.
+//! Keeps on disk the Contacts with which the nodes have registered trunks at their providers.
+//!
+//! After a power failure of the whole cluster, a provider's registrar still has the last Contact, and the next REGISTER
+//! must remove it.
 
 use std::collections::BTreeMap;
 use std::io::{self, ErrorKind};

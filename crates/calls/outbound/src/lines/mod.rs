@@ -70,7 +70,7 @@ pub struct Lines {
     table: watch::Sender<Table>,
     /// Whether this gateway has seen a line in its catalog, and so needs the claims of the others.
     is_wanted: AtomicBool,
-    /// Those of the last catalog that was asked for.
+    /// A cache, computed for the catalog revision that was last used.
     groups: Mutex<LineGroups>,
 }
 

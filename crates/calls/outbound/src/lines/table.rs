@@ -1,4 +1,8 @@
 //! The claims to all lines, and this node's take-overs. No I/O.
+//!
+//! A *line* is an outbound trunk that one gateway registers at its provider. A *claim* says that a node does so, and
+//! with which Contact. In a *take-over*, this node announces a claim with a higher *term*, and then sends a REGISTER
+//! that removes the earlier Contacts. The former gateway keeps the line until that has succeeded.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -29,7 +33,7 @@ pub enum LineDuty {
 /// One take-over of a line.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LineTerm {
-    /// A new number calls for a new REGISTER.
+    /// The term. When it changes, the gateway must send a new REGISTER.
     pub number: u64,
     /// The Contacts to remove with it; `None` if no other process can have registered the line.
     pub former: Option<Vec<String>>,
@@ -125,6 +129,7 @@ impl Table {
         held.map(|(line, _)| line)
     }
 
+    /// Returns this node's duty for a line. Begins a take-over or releases the line first, if `choice` requires that.
     pub(super) fn decide(&mut self, line: &TrunkId, choice: Choice, now: Instant) -> LineDuty {
         let claims = self.lines.get(line).cloned().unwrap_or_default();
         let own = claims.of(self.node);

@@ -1,4 +1,7 @@
 //! Reports and the saved claims as protobuf. Malformed claims are left out.
+//!
+//! A *claim* says that a node registers a *line*, an outbound trunk, at its provider. A *report* has all claims of one
+//! node.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,5 @@
-//! Chooses the node that has the queue of a trunk.
+//! Chooses the *coordinator* of a trunk: the one gateway that queues the calls of the whole cluster for the trunk's
+//! limit of calls per second. It grants each call a *turn*, the permit to send one INVITE.
 
 use std::time::{Duration, Instant};
 
@@ -16,7 +17,7 @@ const TAKE_OVER_PAUSE: Duration = Duration::from_millis(1_300);
 #[derive(Default)]
 pub(super) struct Coordinators {
     ready: Vec<GatewayView>,
-    /// Each with the time of its end, latest last.
+    /// Earlier values of `ready`, each with the time at which it was replaced, latest last.
     earlier: Vec<(Vec<GatewayView>, Instant)>,
 }
 

@@ -1,4 +1,5 @@
-//! Lets the calls above a trunk's rate wait for their turn.
+//! Lets the calls above a trunk's rate wait for their *turn*: the `Permit` to send one INVITE. The *rate* is the
+//! trunk's limit of calls per second.
 //!
 //! One gateway, the trunk's *coordinator*, has the queue for the whole cluster. A call waits at the node that was asked for
 //! it, with one open request to the coordinator. If the coordinator changes, the call asks the new one, and keeps its place.
@@ -41,7 +42,7 @@ const MAX_ENDS: usize = 4_096;
 /// How long such a report may take.
 const END_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Gets turns for the calls that this node is asked for.
+/// Gets turns for the calls that are requested at this node.
 pub struct Pacer {
     nodes: Arc<Nodes>,
     queues: Arc<Queues>,

@@ -1,4 +1,7 @@
 //! The calls that wait for one trunk, and the times of their turns. No I/O and no clock.
+//!
+//! A *turn* is the permit to send one INVITE. It is *open* from `Queue::grant` until `Queue::end` reports whether the
+//! INVITE was sent. The *rate* is the trunk's limit of calls per second.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
@@ -14,10 +17,10 @@ const WINDOW: Duration = Duration::from_millis(1_010);
 const TURN_TIMEOUT: Duration = Duration::from_secs(3);
 /// A late timer is made up for by this much, so that high rates are reached.
 const CATCH_UP: Duration = Duration::from_millis(10);
-/// The calls of a node that must have been measured before its turns are given early.
+/// How many calls of a node must have been measured before their shortest delay is used to grant its turns early.
 const MIN_SAMPLES: u32 = 16;
 
-/// A call that waits. `T` is the way to its requester.
+/// A call that waits. `T` is the channel for the reply to its requester.
 pub(super) struct Waiter<T> {
     pub(super) call: CallId,
     pub(super) node: NodeId,
@@ -149,6 +152,7 @@ impl<T> Queue<T> {
             return None;
         }
         let places = usize::try_from(self.rate).unwrap_or(usize::MAX);
+        // While a place is free, only the spacing counts. Otherwise `surplus + 1` places must become free first.
         let Some(surplus) = (self.open.len() + self.used.len()).checked_sub(places) else {
             return Some(self.next_turn);
         };

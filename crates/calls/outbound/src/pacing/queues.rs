@@ -1,4 +1,7 @@
 //! The coordinator's side: the queues of this node, and the task that grants their turns.
+//!
+//! A trunk with a limit of calls per second has one queue in the whole cluster, at the gateway that is its
+//! *coordinator*. A *turn* is the permit to send one INVITE.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, Weak};
@@ -23,9 +26,10 @@ use super::queue::{Queue, Waiter};
 /// The sleep of the task while no queue exists. A new call wakes it.
 const IDLE_SLEEP: Duration = Duration::from_secs(3_600);
 
-/// The way to a waiting requester. Dropping it says that another node has the queue.
+/// The channel to a waiting requester. Dropping it says that another node has the queue.
 struct Reply {
     sender: oneshot::Sender<TurnOutcome>,
+    /// The requester has been declined too often, so its call stays even if this node is not the coordinator.
     is_forced: bool,
 }
 
@@ -105,6 +109,7 @@ impl Queues {
         }
     }
 
+    /// Queues a call, or answers that the queue is full. The result means nothing: it only allows `?`.
     fn enqueue(
         &self,
         node: u64,

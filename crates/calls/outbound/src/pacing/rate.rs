@@ -1,3 +1,5 @@
+//! A trunk's limit of calls per second. A call above it waits in a queue for its *turn*, the permit to send one INVITE.
+
 use std::time::Duration;
 
 use tandem_model::{OutboundTrunkSpec, TrunkId};
@@ -34,7 +36,8 @@ impl Rate {
     /// The rate in the copy of a trunk whose call has had its turn. Unlike with 0, the gateway still counts the call.
     pub(crate) const LIFTED: u32 = u32::MAX;
 
-    /// Keeps the gateway from refusing a call that has had its turn. Its counts are less exact than the queue.
+    /// Keeps the gateway from refusing a call that has had its turn. The gateway's counts are less exact than the
+    /// queue.
     pub fn lift(spec: &mut OutboundTrunkSpec) {
         if let Some(options) = &mut spec.options {
             options.limits.quota.calls_per_second = Self::LIFTED;

@@ -1,4 +1,5 @@
-//! Entries that this release cannot read are skipped.
+//! Reads the records of accounts from protobuf, as other nodes send them and the disk stores them. Entries that cannot
+//! be read are skipped.
 
 use tandem_model::{AccountId, Revision, Timestamp};
 use tandem_registrar::{

@@ -1,4 +1,6 @@
 //! Keeps this node's records on disk, so that its phones stay reachable after a restart. Unrelated to the log's journal.
+//!
+//! A *record* has the bindings, calls and waiting messages of one account. Its calls are not stored.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -46,7 +48,7 @@ impl PhoneFile {
     /// Writes all changes so far, and returns the number of the last one.
     ///
     /// # Errors
-    /// The next call then writes a new file.
+    /// The next write then begins a new file.
     pub(super) fn write(&mut self, registry: &PhoneRegistry) -> io::Result<u64> {
         if self.journal.needs_snapshot(COMPACTION_SLACK) {
             self.cursor = Cursor::default();

@@ -1,4 +1,7 @@
 //! Carries the batches of the exchange to the other nodes, and sweeps this node's records.
+//!
+//! A *record* has the bindings, calls and waiting messages of one account. The `Exchange` of `tandem-registrar` decides
+//! which records go to which node. A *sweep* drops the expired entries of one *shard*, a fixed part of all accounts.
 
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -89,7 +92,7 @@ impl PhoneRegistry {
                 yield_now().await;
             }
             instruments::phone_bindings(self.with_locations(|locations| locations.own_bindings()));
-            // The sweep may have ended wants.
+            // The sweep may have ended subscriptions to records, which other nodes must be told.
             self.asked.notify_one();
         }
     }

@@ -1,7 +1,7 @@
 //! The bindings, calls and waiting messages of accounts, outside the log.
 //!
-//! The [`Exchange`] of `tandem-registrar` decides which nodes have which records. `links.rs` carries its batches, and
-//! `journal.rs` keeps this node's records on disk.
+//! A *record* has these for one account. The [`Exchange`] of `tandem-registrar` decides which nodes have which records.
+//! `links.rs` carries its batches, and `journal.rs` keeps this node's records on disk.
 
 mod from_wire;
 mod journal;

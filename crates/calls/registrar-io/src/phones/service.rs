@@ -1,4 +1,4 @@
-//! Receives the batches of other nodes.
+//! Receives the batches in which other nodes send the state of phones, and ask for it.
 
 use std::sync::{Arc, Weak};
 
@@ -46,7 +46,7 @@ impl Phones for PhonesService {
                 exchange.handle_batch(batch, locations, &directory, now())
             })
             .map_err(|UnknownSender| Status::failed_precondition("the sender is no member yet"))?;
-        // A restarted sender needs its records even if this batch had no news.
+        // A restarted sender needs its records even if this batch has changed nothing.
         registry.asked.notify_one();
         Ok(Response::new(to_wire::reply(&reply, now())))
     }

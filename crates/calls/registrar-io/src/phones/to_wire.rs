@@ -1,3 +1,6 @@
+//! Converts the records of accounts to protobuf, for other nodes and the disk. Expiries are written as the time that is
+//! left, so that they do not depend on the receiver's clock.
+
 use tandem_model::{AccountId, Timestamp};
 use tandem_registrar::{AccountDialog, Batch, BatchReply, Binding, DialogRole, Record};
 use tandem_wire::internal as wire;

@@ -1,4 +1,5 @@
-//! Queues with a task each, so that the messages of one call keep their order, and a slow node delays no other call.
+//! A *lane* is a queue with a task of its own. Relayed SIP messages have one for each call or connection, so that they
+//! keep their order, and a slow node delays no other call.
 
 use std::collections::HashMap;
 use std::hash::Hash;

@@ -7,6 +7,9 @@
 //!
 //! Messages pass unchanged, and with their true source. So the call's node runs the transactions and checks the sender,
 //! as if the phone had connected there. Audio does not pass through here.
+//!
+//! Messages wait in *lanes*, queues with a task each: one for each call towards the call's node, and one for each
+//! connection towards the phone.
 
 mod lanes;
 mod service;
@@ -76,15 +79,16 @@ impl SipRelay {
         }
     }
 
-    /// Connects the relay with this node's gateway. Only the first call has an effect.
+    /// Connects the relay with this node's gateway. Only the first use has an effect.
     pub fn attach(&self, threads: Box<dyn SipThreads>) {
         self.ends.threads.get_or_init(|| threads);
     }
 
     /// Passes a message to the node that has its call. If none has, it returns through [`SipThreads::receive`]. Returns
-    /// `false` if the message stays here: it follows no relayed one although it would have to, or too many are on their way.
+    /// `false` if the message stays here: it is a response, ACK or CANCEL of a call for which nothing has been relayed
+    /// lately, or too many messages are on their way.
     ///
-    /// This may ask all gateways, so the caller must have checked that the cluster has made the message's tag.
+    /// This may ask all gateways, so check first that the cluster has made the message's tag.
     #[must_use]
     pub fn pass_to_call(&self, call: &CallId, message: Message, flow: Flow) -> bool {
         let begins_transaction =

@@ -1,4 +1,7 @@
 //! Finds the node of a call, and passes the messages of its phone there.
+//!
+//! Each call has a *lane*: a queue of its messages, and a task that sends them in order. The task tries the node that
+//! had the call last, and otherwise asks all gateways.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -25,7 +28,7 @@ const MISS_LIFETIME: Duration = Duration::from_secs(2);
 /// The input of a call's lane.
 pub(super) enum Item {
     Message(Box<Message>, Flow),
-    /// This node has sent a message of the call. It gets the response even if the call has ended.
+    /// The named node has sent the phone a message of the call. That node gets the response even if the call has ended.
     Owner(NodeId),
 }
 

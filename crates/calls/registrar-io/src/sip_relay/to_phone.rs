@@ -1,4 +1,6 @@
 //! Passes the messages of this node's calls to the node that has their phone's connection.
+//!
+//! Each connection has a *lane*: a queue of its messages, and a task that sends them in order.
 
 use std::sync::Arc;
 

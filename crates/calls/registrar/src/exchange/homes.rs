@@ -1,4 +1,7 @@
-//! Chooses the nodes that keep each shard of the records.
+//! Chooses the *homes* of each shard: the nodes, two in each region, that keep its records.
+//!
+//! A *record* has the registrations and calls of one account. A *shard* is a fixed part of all accounts, by a hash of
+//! their ids.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;

@@ -1,4 +1,8 @@
 //! This node's side of the exchange with one other node.
+//!
+//! Nodes send each other batches of *records*, each with the registrations and calls of one account. A batch also has
+//! *interests*: the accounts whose changes its sender has begun or ceased to want. A *shard* is a fixed part of all
+//! accounts. At most one batch is on its way to the other node.
 
 use std::collections::BTreeSet;
 

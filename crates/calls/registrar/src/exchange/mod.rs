@@ -1,8 +1,10 @@
 //! Shares the records of accounts with a bounded number of nodes.
 //!
-//! Each record has two *homes* in each region. A node sends its own changes to all homes. A node that needs a record
-//! *wants* it from the homes of its region, which answer with their copy and then pass on each change. So no look-up
-//! leaves its region, and nodes without changes send nothing.
+//! A *record* has the bindings, calls and waiting messages of one account, and belongs to a *shard*, a fixed part of
+//! all accounts. Each shard has two *homes* in each region: the nodes that keep its records. A node sends its own
+//! changes to all homes. A node that needs a record *wants* it (a `Subscription`, unrelated to SIP's) from the homes of
+//! its region, which answer with their copy and then pass on each change. So no look-up leaves its region, and nodes
+//! without changes send nothing.
 //!
 //! ```text
 //! REGISTER ─► gateway ─┬─► homes in its region ─► nodes that want the record
@@ -241,7 +243,7 @@ impl Exchange {
             self.unrepaired = 0..SHARDS;
         }
         for id in link.finish_batch() {
-            // If an interest is queued again, the reply was to the end of an earlier want.
+            // If an interest is queued again, the reply was to the end of an earlier subscription.
             if !link.has_unsent_interest(&id)
                 && let Some(want) = self.shards[shard_of(&id)].wants.get_mut(&id)
             {
@@ -258,7 +260,7 @@ impl Exchange {
         }
     }
 
-    /// Merges records of another node, and passes their news on within this region.
+    /// Merges records of another node, and passes their changes on within this region.
     fn handle_records(
         &mut self,
         sender: u64,
@@ -274,8 +276,8 @@ impl Exchange {
         }
     }
 
-    /// Ends the wants of a shard that are over, and drops the records that this node no longer needs. Call it after each
-    /// [`LocationService::sweep`].
+    /// Ends the subscriptions of a shard that are over, and drops the records that this node no longer needs. Call it
+    /// after each [`LocationService::sweep`].
     pub fn sweep(&mut self, shard: usize, locations: &mut LocationService, now: Timestamp) {
         let Shard { wants, changed_at } = &mut self.shards[shard];
         changed_at.retain(|_, at| now < after(*at, RECENT));
@@ -312,7 +314,7 @@ impl Exchange {
         let records = locations.records(shard);
         let unneeded = records.filter(|(id, record)| !is_needed(id, record));
         for id in unneeded.map(|(id, _)| id.clone()).collect::<Vec<_>>() {
-            // A restart has kept the binding of this phone, but not the want.
+            // A restart has kept the binding of this phone, but not the subscription.
             if locations.serves(&id) {
                 self.look_up(&id, SERVED_CHECK, now);
             } else {
@@ -341,7 +343,8 @@ impl Exchange {
             .record(id)
             .is_some_and(|record| self.is_for_region(shard, record));
         for (node, link) in &mut self.links {
-            // News of others are passed on to the homes of this region, in case the writer has chosen other ones.
+            // Changes by other nodes are passed on to the homes of this region, in case the writer has chosen other
+            // ones.
             let is_home =
                 self.homes.includes(shard, *node) && (sender.is_none() || link.is_regional());
             let is_concerned = is_home || link.watches(id) || (is_for_region && link.is_regional());
@@ -425,7 +428,7 @@ impl Exchange {
         self.homes.includes(shard, self.node) && self.is_stranded(record)
     }
 
-    /// Whether the account has a phone behind NAT whose gateway is away.
+    /// Whether the account has a *stranded* phone: one behind NAT whose gateway is away.
     fn is_stranded(&self, record: &Record) -> bool {
         record.bindings.iter().any(|binding| {
             !binding.is_removed

@@ -1,4 +1,8 @@
-//! This node's interest in the record of one account.
+//! This node's subscription to the *record* of one account: its registrations and calls. It is between nodes, and
+//! unrelated to SIP's SUBSCRIBE.
+//!
+//! The record's *homes* are the nodes, two in each region, that keep it. A *look-up* begins the subscription, and waits
+//! for their copies.
 
 use std::time::Duration;
 
@@ -57,7 +61,7 @@ impl Subscription {
         self.answered.contains(&node)
     }
 
-    /// `expects_more` if a home that can be reached has not answered. `is_home` if this node is one itself.
+    /// `expects_more` says that a reachable home has not answered yet, and `is_home` that this node is a home itself.
     pub(super) fn progress(&self, expects_more: bool, is_home: bool, now: Timestamp) -> Lookup {
         let (timeout, outcome) = if is_home || !self.answered.is_empty() {
             (SECOND_ANSWER_TIMEOUT, Lookup::Done)

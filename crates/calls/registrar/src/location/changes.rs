@@ -1,5 +1,5 @@
-//! Changes, for the disk and for subscribers. Each record has the number of its last change, so there is no log that a
-//! slow reader could overflow.
+//! Lets the disk and subscribers read which records of accounts have changed. Changes are numbered, and each record has
+//! the number of its last one, so there is no log that a slow reader could overflow.
 
 use tandem_model::AccountId;
 

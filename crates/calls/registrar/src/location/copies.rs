@@ -1,4 +1,6 @@
 //! Copies of records, from and for other nodes and the disk.
+//!
+//! A *record* has the bindings, calls and waiting messages of one account.
 
 use tandem_model::{AccountId, Revision};
 
@@ -18,7 +20,8 @@ impl LocationService {
         });
     }
 
-    /// Merges another node's copy of a record, whose flows must have no connection. Returns whether it had news.
+    /// Merges another node's copy of a record, whose flows must have no connection. Returns whether that has changed
+    /// the record here.
     pub(crate) fn merge(
         &mut self,
         id: &AccountId,

@@ -1,4 +1,6 @@
 //! The flows of bindings: lost connections, lost gateways and keep-alives.
+//!
+//! A *flow* is the transport and the addresses between a phone and the gateway at which it has registered (RFC 5626).
 
 use std::collections::{HashMap, HashSet};
 use std::net::SocketAddr;

@@ -1,3 +1,8 @@
+//! This node's table of *records*, each with the bindings, calls and waiting messages of one account.
+//!
+//! The table is split into *shards* by a hash of the account's id. Each change gets a number, by which the disk and
+//! subscribers find it. A change that this node has made itself is also noted for the exchange with other nodes.
+
 mod changes;
 mod copies;
 mod flows;

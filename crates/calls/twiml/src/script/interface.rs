@@ -1,4 +1,5 @@
-//! Inputs and outputs of a script.
+//! Inputs and outputs of a `Script`, which runs the TwiML verbs of one call. A *stream* carries the call's audio over a
+//! WebSocket to a *bot*.
 
 use tandem_model::{ReasonCode, StreamSpec};
 
@@ -26,7 +27,7 @@ pub enum Action {
         id: StreamId,
         /// The bot.
         stream: Box<StreamSpec>,
-        /// Whether a former gateway of the call has had this stream.
+        /// Whether the stream already ran at another gateway, from which this one has taken the call over.
         is_continued: bool,
     },
     /// Close a stream.

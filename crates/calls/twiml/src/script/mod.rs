@@ -1,4 +1,12 @@
 //! Runs the verbs of a call, one after the other.
+//!
+//! A *verb* is one instruction of a TwiML *document*, which is fetched from an application or given directly. A
+//! `Script` does no I/O: the gateway reports events through the `handle_` methods, and carries out the actions that
+//! `poll_action` returns.
+//!
+//! A *party* is the bot of a `<Connect>` or the callee of a `<Dial>`. If a party fails, the script goes on with its
+//! next verb. If it then reaches its end without having connected another party, it returns `Action::Fail`, and the
+//! call turns to the fallback of its dispatch rule.
 
 mod interface;
 mod streams;
@@ -14,7 +22,7 @@ pub use self::interface::{Action, DialOutcome, ScriptChange, ScriptError, Stream
 use self::streams::Streams;
 use crate::{Dial, Target, Verb};
 
-/// The most documents that are fetched without a conversation between them.
+/// The most documents that are fetched without a conversation between them. This ends loops of redirects.
 const MAX_FETCHES: u8 = 10;
 /// A stream or a dialled call that lasts this long counts as a conversation.
 const MIN_CONVERSATION: Duration = Duration::from_secs(5);
@@ -33,8 +41,9 @@ pub struct Script {
     verbs: VecDeque<Verb>,
     streams: Streams,
     actions: VecDeque<Action>,
-    /// Documents since the last conversation.
+    /// How many documents were fetched since the last conversation.
     fetches: u8,
+    /// Whether the call is answered, and its audio flows.
     is_active: bool,
     /// Why the last party of the caller has failed, until the next one is connected.
     failure: Option<ReasonCode>,
@@ -137,7 +146,8 @@ impl Script {
         self.is_active = true;
     }
 
-    /// The call has moved to another room, or to its fallback. Its verbs and its bots end, and listeners stay.
+    /// The call has moved to another room, or to its fallback. Its verbs end, and so do the streams whose bots can
+    /// speak. Streams that only listen stay.
     pub fn handle_move(&mut self) {
         // The second party goes on in the old room, as after a warm transfer.
         if matches!(self.step, Step::Dialling { answered_at, .. } if answered_at.is_some()) {
@@ -169,6 +179,7 @@ impl Script {
         }
         if !self.is_connected_to(id) {
             match (end, &mut self.step) {
+                // The last bot that could speak has failed. The rest of the pause would be silence, so it ends now.
                 (StreamEnd::Failed(reason), Step::PausingUntil(until)) if was_last_talker => {
                     *until = now;
                     self.note_failure(reason);
@@ -183,7 +194,8 @@ impl Script {
         };
         let has_successor = action.is_some() || self.verbs.iter().any(Verb::can_connect);
         match end {
-            // The remover has plans for the caller, such as another agent.
+            // An API client that removes the bot has other plans for the caller, such as another agent. So the call
+            // stays in its room.
             StreamEnd::Removed => return self.verbs.clear(),
             StreamEnd::Failed(reason) if !has_successor => return self.fail(reason),
             StreamEnd::Failed(reason) => self.note_failure(reason),
@@ -267,7 +279,7 @@ impl Script {
             }
             Verb::Start(stream) => {
                 self.actions.push_back(Action::Answer);
-                // A stream with this name that runs already is no fault: a document may be fetched again.
+                // `NameTaken` is ignored: a document may be fetched again while its stream is still running.
                 if self.streams.add_side(stream, is_continued) == Err(ScriptError::TooManyStreams) {
                     self.actions
                         .push_back(Action::Notice(ReasonCode::TooManyStreams));
@@ -293,6 +305,7 @@ impl Script {
         }
     }
 
+    /// Replaces the remaining verbs. A call ends after the last verb of a document, so a `<Hangup>` is added.
     fn load(&mut self, verbs: Vec<Verb>) {
         self.verbs = verbs.into();
         self.verbs.push_back(Verb::Hangup);
@@ -350,6 +363,7 @@ impl Script {
         matches!(self.step, Step::Connected { stream, .. } if stream == id)
     }
 
+    /// Resets the count of fetched documents, if the party that has just left has stayed long enough.
     fn note_conversation(&mut self, since: Instant, now: Instant) {
         if now >= since + MIN_CONVERSATION {
             self.fetches = 0;

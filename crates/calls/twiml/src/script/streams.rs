@@ -1,4 +1,8 @@
-//! The streams of a call.
+//! The media streams of a call. A *stream* carries the call's audio over a WebSocket to a bot.
+//!
+//! A *talker* is a stream whose bot can also speak to the caller (`spec.listen` is `None`). A *listener* only receives
+//! audio. The stream of a `<Connect>` is a talker, and the next verb waits for its end. A *side stream* comes from a
+//! `<Start>` or from the API, runs beside the verbs, and may be of either kind.
 
 use std::collections::VecDeque;
 
@@ -6,7 +10,7 @@ use tandem_model::StreamSpec;
 
 use super::{Action, ScriptError, StreamId};
 
-/// The most streams of a call beside that of a `<Connect>`. Twilio allows four tracks.
+/// The most side streams of a call. Twilio has a similar limit of four, but counts each direction of audio separately.
 const MAX_SIDE_STREAMS: usize = 4;
 
 #[derive(Default)]
@@ -20,7 +24,10 @@ struct Stream {
     spec: StreamSpec,
     /// Whether it runs beside the verbs, and not for a `<Connect>`.
     is_side: bool,
+    /// Whether the stream already ran at another gateway, from which this one has taken the call over. The bot is told
+    /// so.
     is_continued: bool,
+    /// Whether `Action::StartStream` has been returned for it.
     is_started: bool,
 }
 
@@ -44,7 +51,8 @@ impl Streams {
         Ok(())
     }
 
-    /// The action for the next stream that is due. A listener waits for the answer, because a call may ring for minutes.
+    /// Marks the next stream that is due as started, and returns the action that starts it. A talker is due at once. A
+    /// listener is only due when the call is answered (`is_active`), because a call may ring for minutes.
     pub(super) fn start_next(&mut self, is_active: bool) -> Option<Action> {
         let is_due =
             |one: &&mut Stream| !one.is_started && (is_active || one.spec.listen.is_none());
@@ -57,7 +65,7 @@ impl Streams {
         })
     }
 
-    /// Returns whether the stream was still there.
+    /// Removes a stream, and queues the action that closes it if it was started. Returns whether the stream existed.
     pub(super) fn stop(&mut self, id: StreamId, actions: &mut VecDeque<Action>) -> bool {
         let Some(position) = self.list.iter().position(|one| one.id == id) else {
             return false;
@@ -77,6 +85,7 @@ impl Streams {
         Some(&self.list.iter().find(|one| one.id == id)?.spec)
     }
 
+    /// The streams whose bots can speak to the caller.
     pub(super) fn talkers(&self) -> Vec<StreamId> {
         let talkers = self.list.iter().filter(|one| one.spec.listen.is_none());
         talkers.map(|one| one.id).collect()

@@ -1,3 +1,8 @@
+//! The commands that create, change and revoke API keys.
+//!
+//! These keys are stored in the replicated log. A node's configuration file may have further keys, which no command
+//! changes.
+
 use tandem_model::{AllowedDestinations, ApiKeyId, ApiKeySpec, KeyLimits, Role, Sealed, Timestamp};
 
 use crate::merge::set;
@@ -18,7 +23,7 @@ pub enum KeyCommand {
 pub enum OperatorKey {
     /// The operator keeps access, whatever becomes of the keys of the log.
     Exists,
-    /// The log must keep an admin.
+    /// No such key is known, so the log must keep a key with the role admin.
     Unknown {
         /// The keys that do not count, because their secrets were lost with a vault key.
         lost: Vec<ApiKeyId>,

@@ -1,4 +1,5 @@
-//! The API keys of the log: their state, events and commands.
+//! The API keys that are stored in the replicated log, unlike those in a node's configuration: their state, events and
+//! commands.
 
 mod command;
 

@@ -1,4 +1,7 @@
 //! Finds the sealed secrets in events and in the catalog.
+//!
+//! A *sealed* secret is encrypted with the cluster's vault key. Its *owner* is the trunk, account, rule, webhook or key
+//! that contains it. A *PIN tag* is a keyed digest of a PIN, by which PINs are compared without decrypting them.
 
 use std::sync::Arc;
 
@@ -124,7 +127,8 @@ impl Catalog {
         })
     }
 
-    /// The event that would store the owner of a secret as it is.
+    /// The owner of a secret, wrapped in an event that would store it unchanged. An event is used because it can hold
+    /// every kind of owner.
     pub(crate) fn owner_of(&self, secret: &SecretId) -> Option<Event> {
         let owner = &*secret.owner;
         Some(match secret.kind {
@@ -154,7 +158,8 @@ impl Catalog {
         })
     }
 
-    /// Replaces the tags and sealed bytes that an event of the vault has, and nothing else of their owners.
+    /// Stores the new PIN tags or ciphertexts from a rotation of the vault key. The other fields of their owners stay
+    /// as they are.
     pub(crate) fn replace_secrets(&mut self, event: &VaultEvent) {
         match event {
             VaultEvent::KeyRotated {

@@ -1,3 +1,9 @@
+//! Lists the calls that an inbound trunk or a dispatch rule matches, so that conflicts can be found.
+//!
+//! A *claim* is one combination of PIN, trunk, caller and called number. An object's *scope* is the set of its claims.
+//! Two trunks, or two rules, conflict if they share a claim. An *idle* trunk or rule has lost its last number, and
+//! claims nothing.
+
 use std::borrow::Cow;
 use std::convert::Infallible;
 use std::hash::{DefaultHasher, Hash, Hasher};

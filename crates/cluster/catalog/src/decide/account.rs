@@ -1,3 +1,6 @@
+//! Decides the commands for SIP accounts: each function returns the events to record, or a refusal. There are no events
+//! if nothing changes.
+
 use std::sync::Arc;
 
 use tandem_model::{Account, AccountId, AccountSpec, Timestamp, TrunkId};

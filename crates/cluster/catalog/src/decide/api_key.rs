@@ -1,3 +1,8 @@
+//! Decides the commands for the API keys that are stored in the log.
+//!
+//! Two checks protect access to the cluster: the requester's key must still be an admin key, and no change may lock out
+//! the last admin. The second check is skipped if a node's configuration has an admin key (`OperatorKey::Exists`).
+
 use std::sync::Arc;
 
 use tandem_model::{ApiKey, ApiKeyId, ApiKeySpec, KeyState, Role, Sealed, Timestamp};
@@ -128,7 +133,7 @@ fn check_admin_remains(
 ) -> Result<(), Refusal> {
     let mut after = keys.clone();
     after.fold(event);
-    // An admin key that has expired keeps nobody in.
+    // If all admin keys have expired already, there is no access left to protect.
     let before = end_of_last_admin(keys, lost).filter(|end| *end > now);
     if end_of_last_admin(&after, lost) >= before {
         return Ok(());
@@ -141,7 +146,8 @@ fn check_admin_remains(
     Err(refused("last-admin", text))
 }
 
-/// `None` if no key may manage keys.
+/// The latest expiry of any admin key; `None` if no key may manage keys. The `lost` keys do not count, because their
+/// secrets can no longer be decrypted.
 fn end_of_last_admin(keys: &ApiKeys, lost: &[ApiKeyId]) -> Option<Timestamp> {
     let admins = keys
         .iter()

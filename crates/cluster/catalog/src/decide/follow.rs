@@ -1,4 +1,6 @@
 //! Updates routing rules when a trunk gets one of their numbers: the rule then also names that trunk.
+//!
+//! A *routing rule* is a dispatch rule that is given by its phone numbers, and names every trunk that has one of them.
 
 use std::collections::HashSet;
 

@@ -1,3 +1,9 @@
+//! Decides the commands for inbound trunks: each function returns the events to record, or a refusal.
+//!
+//! Each command builds the trunk's complete settings, normalizes their numbers and validates them. It then checks the
+//! trunk's *claims*: no other trunk may accept the same pair of called and calling number. An *idle* trunk has lost its
+//! last number and matches no call.
+
 use std::sync::Arc;
 
 use tandem_model::{InboundTrunk, InboundTrunkSpec, ReceivedFormat, Timestamp, TrunkId};
@@ -57,7 +63,8 @@ pub(super) fn update(
     decide_update(catalog, stored, spec, now)
 }
 
-/// Writes the trunk's numbers in E.164 if they have its international prefix or its national form, as calls are compared.
+/// Writes the trunk's numbers in E.164 if they have its international prefix or its national form, because the numbers
+/// of calls are compared in that form.
 fn with_e164_numbers(mut spec: InboundTrunkSpec) -> InboundTrunkSpec {
     let format = ReceivedFormat::of(spec.options.as_deref());
     format.rewrite(&mut spec.numbers);

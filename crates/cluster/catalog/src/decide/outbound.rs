@@ -1,3 +1,8 @@
+//! Decides the commands for outbound trunks: each function returns the events to record, or a refusal.
+//!
+//! Each command builds the trunk's complete settings, normalizes their numbers and validates them. An *idle* trunk has
+//! lost its last number; `clear_idle` ends that state when it gets one again.
+
 use std::sync::Arc;
 
 use tandem_model::{OutboundTrunk, OutboundTrunkSpec, Timestamp, TrunkId, international_prefix};
@@ -58,7 +63,8 @@ pub(super) fn update(
     decide_update(stored, spec, now)
 }
 
-/// Writes the trunk's numbers with `+` in place of its international prefix, as calls are compared.
+/// Writes the trunk's numbers with `+` in place of its international prefix, because the numbers of calls are compared
+/// in that form.
 fn with_replaced_prefix(mut spec: OutboundTrunkSpec) -> OutboundTrunkSpec {
     replace_prefix(
         &mut spec.numbers,

@@ -1,3 +1,5 @@
+//! Decides the commands for country routes. A *country route* names the regions from which calls to one country leave.
+
 use std::sync::Arc;
 
 use tandem_model::{CountryRoute, CountryRouteSpec, Destination, Timestamp};

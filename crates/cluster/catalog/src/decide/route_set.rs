@@ -1,3 +1,6 @@
+//! Decides the commands for route sets. A *route set* chooses among outbound trunks and other route sets by the prefix
+//! of the called number. Sets and trunks share one space of ids.
+
 use std::slice;
 use std::sync::Arc;
 
@@ -53,7 +56,8 @@ pub(super) fn delete(catalog: &Catalog, id: &TrunkId) -> Result<Vec<Event>, Refu
     }
 }
 
-/// Returns the event that stores `set`, if the references are whole after it.
+/// Returns the event that stores `set`, if all its targets exist afterwards, and the sets neither form a loop nor nest
+/// too deeply.
 fn checked(catalog: &Catalog, set: &RouteSet, event: Event) -> Result<Vec<Event>, Refusal> {
     let after = catalog.assuming(slice::from_ref(&event));
     RouteGraph::of(&after).check(set)?;

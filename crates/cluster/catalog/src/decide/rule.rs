@@ -134,7 +134,8 @@ fn clear_idle(spec: &mut DispatchRuleSpec) {
     }
 }
 
-/// Writes the rule's numbers with `+` in place of its trunks' international prefix, as calls are compared.
+/// Writes the rule's numbers with `+` in place of its trunks' international prefix, because the numbers of calls are
+/// compared in that form.
 fn replace_scope_prefix(catalog: &Catalog, scope: &mut RuleScope) {
     let prefix = shared_prefix(scope.trunk_ids.iter().map(|id| catalog.trunk_prefix(id)));
     replace_prefix(&mut scope.numbers, prefix);

@@ -1,4 +1,10 @@
-//! Decides the steps of a rotation. The events have the present tags and secrets, until [`crate::Resealing`] replaces them.
+//! Decides the steps of a rotation of the *vault key*, which encrypts (*seals*) the secrets in the log.
+//!
+//! The first step switches the key, replaces all PIN tags (keyed digests of PINs) and seals a first batch of secrets
+//! again. Each further step seals another batch.
+//!
+//! This crate has no keys. So the events made here still carry the old tags and ciphertexts, and [`crate::Resealing`]
+//! replaces them before they are recorded.
 
 use tandem_model::PinInput;
 
@@ -21,7 +27,8 @@ pub(super) fn events(catalog: &Catalog, command: &VaultCommand) -> Result<Vec<Ev
 }
 
 fn rotate(catalog: &Catalog, rotation: &Rotation) -> Result<Vec<Event>, Refusal> {
-    // The new key must open the one that it replaces, or history would lose a key.
+    // The rotation carries its former key, encrypted with the new one. If that is not the key in use, the secrets in
+    // the history that the key in use has sealed could no longer be decrypted.
     if let Some(key) = catalog
         .rotations()
         .key()

@@ -1,4 +1,8 @@
 //! The commands for tokens and enrolments, and their decisions.
+//!
+//! A *join token* lets new nodes join the cluster. An *enrolment* is the record of a node to which the cluster has
+//! given an id. Its *stage* says how far the node has come; an *absent* node was removed because it stayed away, and
+//! may return.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,7 +19,8 @@ use crate::Refusal;
 const MAX_TOKENS: usize = 1_000;
 /// How long an expired token stays in the list, so that a node which shows it learns the cause.
 const KEEP_EXPIRED: Duration = Duration::from_hours(30 * 24);
-/// The most absent nodes that can return. Gateways that scale by themselves never do, and must not fill the catalog.
+/// The most absent nodes that can return. Gateways that an autoscaler has stopped never return, and must not fill the
+/// catalog.
 const MAX_ABSENT: usize = 1_000;
 
 /// A request to change tokens or enrolments.
@@ -29,7 +34,8 @@ pub enum JoinCommand {
     Enrol(Box<Application>),
     /// Records the first node, which needs no token. After a restore, it replaces the lost node with the same id.
     Found(Box<Enrolment>),
-    /// Moves a node on. Changes nothing unless it is at `from`, so that a late command undoes no newer one.
+    /// Sets the stage of a node. Changes nothing unless the node is at `from`, so that a late command undoes no newer
+    /// one.
     Advance {
         /// The node.
         node: u64,
@@ -117,7 +123,8 @@ fn create_token(
         return Err(Refusal::invalid("token", text));
     }
     let token = JoinToken {
-        // The id has 70 random bits, so it meets none of a thousand others.
+        // The id has 70 random bits, so a collision with one of the other tokens, at most a thousand, is not checked
+        // for.
         id: JoinTokenId::from_random(random),
         spec: spec.clone(),
         created_at: now,

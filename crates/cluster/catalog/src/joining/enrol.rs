@@ -1,4 +1,8 @@
 //! Decides whether a token admits a node, and under which id.
+//!
+//! An *enrolment* is the record of a node to which the cluster has given an id. The cluster recognises a node by a
+//! secret in its data directory. So a node that repeats its request, or returns after it was removed for its absence,
+//! gets the same id.
 
 use std::sync::Arc;
 
@@ -24,7 +28,7 @@ pub struct Application {
     pub is_returning: bool,
     /// Whether its configuration has the role `voter`.
     pub needs_vote: bool,
-    /// The number of stored fields that its release can read.
+    /// The node's `SchemaLevel`: how much of the log's format its release can read.
     pub schema_level: u32,
     /// The highest id in the cluster's membership, which the catalog does not have.
     pub last_member: u64,
@@ -116,7 +120,7 @@ impl Joining {
             },
             secret: application.node_secret,
             token: Some(token.id.clone()),
-            // A member that only needs a new certificate stays what it is.
+            // A member that only needs a new certificate keeps its role and its stage.
             role: present.map_or(token.spec.role, |present| present.role),
             stage: present.map_or(JoinStage::Admitted, |present| present.stage),
             schema_level: application.schema_level,

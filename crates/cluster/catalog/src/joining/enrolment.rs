@@ -17,7 +17,8 @@ pub struct Enrolment {
     pub role: JoinRole,
     /// How far the node has come.
     pub stage: JoinStage,
-    /// The number of stored fields that the node's release can read. It counts until the node reports its own.
+    /// The node's `SchemaLevel` when it enrolled: how much of the log's format its release can read. This value is used
+    /// until the running node reports one.
     pub schema_level: u32,
 }
 

@@ -1,7 +1,7 @@
 //! Join tokens, and the nodes that have joined with them.
 //!
-//! These are part of the catalog, but no objects: drafts, exports and rollbacks leave them alone. The log has only hashes
-//! of their secrets. The members themselves are in Raft's membership.
+//! These are part of the catalog, but unlike trunks and rules they are not objects: drafts, exports and rollbacks leave
+//! them alone. The log has only hashes of their secrets. The members themselves are in Raft's membership.
 
 mod command;
 mod enrol;

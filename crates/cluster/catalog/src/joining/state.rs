@@ -1,4 +1,7 @@
 //! The tokens and enrolments at one revision, and the events that change them.
+//!
+//! A *join token* lets new nodes join the cluster. An *enrolment* is the record of a node to which the cluster has
+//! given an id.
 
 use std::sync::Arc;
 
@@ -21,7 +24,7 @@ pub enum JoinEvent {
     EnrolmentSet(Arc<Enrolment>),
     /// A node can no longer return.
     EnrolmentDeleted(u64),
-    /// Members have had ids up to this one without a token.
+    /// Ids up to this one are never assigned, because members that joined without a token have had them.
     NodeIdsTaken(u64),
 }
 

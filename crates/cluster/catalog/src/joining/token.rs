@@ -1,4 +1,4 @@
-//! A join token, as the log has it.
+//! A join token, which lets new nodes join the cluster. The log stores its settings and only a hash of its secret.
 
 use std::fmt;
 use std::ops::RangeInclusive;
@@ -56,7 +56,8 @@ pub struct TokenSpec {
     pub description: Box<str>,
     /// The hash of its secret.
     pub secret: SecretHash,
-    /// The fingerprint of the authority that it pins.
+    /// The fingerprint of the cluster's certificate authority (CA). The token carries it, so that a joining node can
+    /// authenticate the cluster.
     pub authority: [u8; 32],
 }
 

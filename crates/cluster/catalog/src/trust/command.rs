@@ -1,3 +1,9 @@
+//! The commands that replace the cluster's certificate authority (CA), and that record the keys of nodes.
+//!
+//! A *rotation* replaces the authority in three steps. After `Announce`, nodes also accept the next authority. After
+//! `Activate`, that one signs. After `Finish`, the former one is no longer accepted. A *pin* records the public key
+//! with which a node may ask for certificates.
+
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -5,8 +11,8 @@ use super::{Authorities, Authority, Fingerprint, Pin, Rotation, TrustEvent, Trus
 
 /// A requested change of the [`TrustState`].
 ///
-/// A command that the state has overtaken changes nothing. So a leader can repeat each step of a rotation, and its
-/// caller reads the result from the state.
+/// A command that no longer fits the state changes nothing, and is not refused. So a leader can repeat each step of a
+/// rotation, and must read the result from the state.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum TrustCommand {
     /// Starts anew, with one authority and one voter: in a new cluster, and after a restore.

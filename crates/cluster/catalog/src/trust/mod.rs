@@ -1,6 +1,7 @@
-//! The authorities that sign the certificates of nodes, and the key that each node has.
+//! The certificate authorities (CAs) that sign the certificates of nodes, and the key that each node has.
 //!
-//! Only public keys are recorded. They are no objects: exports, drafts and rollbacks leave them alone.
+//! Only public keys are recorded. Unlike trunks and rules they are not objects: exports, drafts and rollbacks leave
+//! them alone.
 
 mod command;
 mod fingerprint;

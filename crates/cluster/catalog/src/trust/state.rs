@@ -1,3 +1,9 @@
+//! The certificate authorities (CAs) and the node keys that the cluster trusts for TLS between nodes.
+//!
+//! A *rotation* replaces the authority: the next one is announced, then it signs, and then the former one is dropped. A
+//! *pin* records a node's public key. Until a cluster has an authority of its own, its nodes use the certificate files
+//! in `[cluster.tls]` of their configuration.
+
 use std::sync::Arc;
 
 use imbl::OrdMap;

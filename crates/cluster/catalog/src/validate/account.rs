@@ -1,3 +1,5 @@
+//! Validates SIP accounts. The *user* of an account is the user part of its SIP address.
+
 use std::sync::Arc;
 
 use tandem_model::{Account, AccountSpec, PhoneNumber};

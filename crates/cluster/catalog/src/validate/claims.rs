@@ -1,3 +1,8 @@
+//! Refuses an inbound trunk or a dispatch rule that would match the same calls as another one.
+//!
+//! A *claim* is one combination of PIN, trunk, caller and called number that an inbound trunk or a dispatch rule
+//! matches. An object's *scope* is the set of its claims, and no two trunks, or two rules, may share one.
+
 use tandem_model::{DispatchRuleId, DispatchRuleSpec, InboundTrunkSpec, PhoneNumber, TrunkId};
 
 use crate::claims::{Claim, Scope};

@@ -1,3 +1,6 @@
+//! Validates the SIP headers of trunks, rules and calls: *literal* headers, which have fixed values, and *mappings*
+//! between headers and the attributes of a participant.
+
 use tandem_model::{HeaderRules, Headers};
 
 use crate::Refusal;

@@ -33,7 +33,8 @@ pub(crate) fn check_with_blocks(
     Ok(())
 }
 
-/// Checks the numbers of a rule or an outbound trunk. A block there would match no call, or be sent as the caller.
+/// Checks the numbers of a rule or an outbound trunk. A *block*, which is a prefix or a range of numbers, would match
+/// no call in a rule, and an outbound trunk would send it as the caller's number.
 pub(crate) fn check_without_blocks(
     field: &'static str,
     entries: &[PhoneNumber],

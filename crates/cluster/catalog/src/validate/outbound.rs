@@ -1,3 +1,5 @@
+//! Validates the fields that only outbound trunks have: addresses, health checks, the queue and the registration.
+
 use std::net::Ipv6Addr;
 use std::time::Duration;
 
@@ -7,7 +9,7 @@ use crate::Refusal;
 
 /// The shortest and the longest interval between health checks of a target.
 const HEALTH_INTERVAL: [Duration; 2] = [Duration::from_secs(1), Duration::from_secs(3600)];
-/// The shortest and the longest time that a call waits for its turn.
+/// The shortest and the longest time that a call may wait in the trunk's queue.
 const QUEUE_TIME: [Duration; 2] = [Duration::ZERO, Duration::from_secs(300)];
 /// The longest host name, in characters (RFC 1035 §2.3.4).
 const MAX_HOST: usize = 253;

@@ -1,4 +1,8 @@
 //! Checks the policies in the attributes of a rule, such as `tandem.wait.*`.
+//!
+//! A *policy* is a group of attributes with one prefix that says how the rule's calls are handled: `tandem.wait.*`,
+//! `tandem.ring.*`, `tandem.route.*` or `tandem.voice.*`. Each may name an outbound trunk over which it calls phone
+//! numbers.
 
 use tandem_model::{DispatchRuleSpec, Fallback, RuleAttributes, RuleDirection, TrunkId};
 use tandem_twiml::check_inline;
@@ -32,7 +36,7 @@ pub(crate) fn check_syntax(attributes: &RuleAttributes) -> Result<(), Refusal> {
     }
 }
 
-/// Checks that only a rule for inbound calls decides about them.
+/// Refuses a routing policy (`tandem.route.*`) in a rule for outbound calls.
 pub(super) fn check_direction(spec: &DispatchRuleSpec) -> Result<(), Refusal> {
     let options = spec.options.as_ref();
     let is_outbound = options.is_some_and(|options| options.direction == RuleDirection::Outbound);

@@ -1,4 +1,5 @@
-//! Refuses a profile that would give an invalid URI, with an example of their result.
+//! Validates the *profile* of an outbound trunk: the conventions of its carrier, such as a prefix to dial and the
+//! format of numbers. A refusal shows the invalid URI that the profile would give.
 
 use std::net::Ipv6Addr;
 

@@ -1,3 +1,6 @@
+//! Validates country routes. A *country route* is an entry of the routing table: it names the regions from which calls
+//! to one country leave.
+
 use tandem_model::{CountryRouteSpec, Destination, Region, RoutePolicy};
 
 use crate::Refusal;

@@ -1,4 +1,7 @@
 //! Checks the fields of a route set. `crate::route_graph` checks its references.
+//!
+//! A *route set* chooses the trunk of an outbound call. Each of its *routes* has a prefix of called numbers, and
+//! *targets*: outbound trunks or other sets.
 
 use std::collections::HashSet;
 use std::ops::RangeInclusive;

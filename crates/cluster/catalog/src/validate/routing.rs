@@ -1,3 +1,6 @@
+//! Checks for *routing rules*: dispatch rules that are given by their phone numbers, and name the trunks that have
+//! these numbers.
+
 use tandem_model::{DispatchRule, DispatchRuleId, PhoneNumber, RuleDirection};
 
 use crate::numbers::contains_number;

@@ -180,7 +180,8 @@ pub(crate) async fn populate_dir(
     members: BTreeMap<RaftId, Member>,
 ) -> Result<Summary, Failure> {
     let (summary, catalog, event_ids) = write_journal(file, dir)?;
-    // The log of a new cluster begins with its membership and the first leader's blank entry.
+    // The log of a new cluster begins with its membership (index 0) and the first leader's blank entry (index 1). With
+    // one entry for each revision after them, the last index is the revision plus 1.
     let last = log_id(TERM, summary.revision.0 + 1);
     let membership = Membership::new(vec![BTreeSet::from([voter])], members);
     let meta = SnapshotMeta {

@@ -1,4 +1,5 @@
-//! Writes backups.
+//! Writes backups. A backup is one file with every envelope (the events of one revision) from revision 1 on, copied
+//! from the journal. `backup/mod.rs` shows the format: a head, the envelopes, and a checksum.
 
 use std::io::{self, Write};
 use std::sync::{Arc, Weak};
@@ -10,9 +11,10 @@ use tandem_model::{Revision, VaultKeyId};
 use super::{FORMAT, MAGIC, PART_BYTES, PART_ENVELOPES};
 use crate::store::{Cursor, Journal};
 
-/// A backup of one revision. Parts are read on demand, while the node continues to write.
+/// A backup of all revisions up to a fixed one. Its parts are read on demand, while the node records later changes.
 ///
-/// Buffers about 1 MiB, and does not keep the log open.
+/// Buffers about 1 MiB. It holds the journal by a weak reference, so a slow download does not delay the node's
+/// shutdown; the next part fails instead.
 pub struct Backup {
     revision: Revision,
     journal: Weak<Journal>,
@@ -110,9 +112,12 @@ impl Backup {
     }
 }
 
+/// Encodes the start of the file. Its name field has the cluster's name and, on a second line, the id of the vault key
+/// that opens the backup's secrets.
 fn head(revision: Revision, cluster: &str, key: Option<VaultKeyId>) -> Vec<u8> {
     let lines = key.map_or_else(|| cluster.to_owned(), |key| format!("{cluster}\n{key}"));
-    // The configuration limits the name to far fewer bytes.
+    // The length must fit into a `u16`. Nothing is cut off in practice, because the configuration allows only much
+    // shorter cluster names.
     let mut name = lines.as_bytes();
     name = &name[..name.len().min(usize::from(u16::MAX))];
     let length = name.len() as u16;

@@ -1,4 +1,6 @@
 //! Encodes and decodes join tokens and enrolments.
+//!
+//! An enrolment is the catalog's record of a node that joins the cluster: its role, and the stage that it has reached.
 
 use std::sync::Arc;
 use std::time::Duration;

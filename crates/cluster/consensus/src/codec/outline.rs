@@ -1,4 +1,6 @@
-//! Finds the events of an encoded envelope and their objects, without decoding them.
+//! Finds the events of an encoded envelope and their objects, without decoding them. The result, an *outline*, has the
+//! position of each event and the kind and id of the object that it changes. That is all that the index of the history
+//! needs.
 //!
 //! The field numbers are those of `tandem.events.v1`, which never change.
 

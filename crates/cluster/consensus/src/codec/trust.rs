@@ -1,4 +1,5 @@
-//! Encodes and decodes the changes of authorities and pinned keys.
+//! Encodes and decodes the changes of the cluster's certificate authorities, and of the public key that is pinned for
+//! each node.
 
 use std::sync::Arc;
 

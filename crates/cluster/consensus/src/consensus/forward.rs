@@ -1,6 +1,8 @@
 //! Takes a write to the node that can decide it, and its result back to this node.
 //!
-//! The caller sends the write, so this module knows no protocol. Every try must carry the same event id.
+//! Only the leader decides writes. The user of this module supplies the closures that send a write, so the module knows
+//! no protocol. Every try must carry the same event id, by which the leader recognises a repeat and records it only
+//! once.
 
 use std::time::Duration;
 

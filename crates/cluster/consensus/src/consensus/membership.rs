@@ -1,4 +1,7 @@
 //! Membership changes: one at a time, each a single log entry.
+//!
+//! Raft knows a member by its node id together with its *disk id*, the random id of its data directory (`RaftId`). A
+//! node with an emptied directory has forgotten its votes and entries, so it is removed and added again as a learner.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -142,10 +145,11 @@ impl Consensus {
     /// Adds a node that follows the log without a vote. For an existing member, updates its data, such as its address. A
     /// member with a new disk loses its vote.
     ///
-    /// A node that cannot be reached is added too. The leader admits its disk when it answers.
+    /// A node that cannot be reached is added too. The leader learns and admits its disk id when the node first
+    /// answers.
     ///
     /// # Errors
-    /// [`MembershipError`]. Only the leader accepts this call.
+    /// [`MembershipError`]. Only the leader accepts this request.
     pub async fn add_learner(&self, node: NodeId, member: Member) -> Result<(), MembershipError> {
         self.check_is_leader()?;
         let id = self.identify(node, &member).await?;
@@ -182,8 +186,9 @@ impl Consensus {
         id: RaftId,
         member: Member,
     ) -> Result<(), MembershipError> {
-        // A membership applies before it is committed. Without a majority, the change would only keep the former disk
-        // from helping if it came back.
+        // First confirms that a majority answers. A membership takes effect before it is committed. Without a majority
+        // the change could not be committed, and would still exclude the former disk, which might come back and restore
+        // the majority.
         let lead = self
             .context()
             .lead()
@@ -202,7 +207,7 @@ impl Consensus {
         .await
     }
 
-    /// Asks a node for its disk, and checks that it may be a member with it.
+    /// Asks a node for its disk id, and checks that the node may be a member with that disk.
     async fn identify(&self, node: NodeId, member: &Member) -> Result<RaftId, MembershipError> {
         let context = self.context();
         if node == context.id.node {
@@ -223,7 +228,8 @@ impl Consensus {
             // A member that is away keeps the disk that it is known with.
             (Err(_), Some(known)) => Ok(known),
             (Err(PeerError::Refused(text)), None) => Err(not_admitted(NotAdmitted::Refuses(text))),
-            // The placeholder's disk id is random. In the scope, it follows the seed of a simulation.
+            // An unknown node that is away gets a random disk id for now. It is drawn within `scope`, so that a seeded
+            // simulation is repeatable.
             (Err(_), None) => Ok(context.scope.run(async { RaftId::placeholder(node) }).await),
         }
     }
@@ -231,7 +237,7 @@ impl Consensus {
     /// Gives a learner a vote.
     ///
     /// # Errors
-    /// [`MembershipError`]. Only the leader accepts this call. [`MembershipError::Behind`] until the node has nearly
+    /// [`MembershipError`]. Only the leader accepts this request. [`MembershipError::Behind`] until the node has nearly
     /// all entries.
     pub async fn promote(&self, node: NodeId) -> Result<(), MembershipError> {
         self.check_is_leader()?;
@@ -259,7 +265,7 @@ impl Consensus {
     /// leadership.
     ///
     /// # Errors
-    /// [`MembershipError`]. Only the leader accepts this call.
+    /// [`MembershipError`]. Only the leader accepts this request.
     pub async fn demote(&self, node: NodeId) -> Result<(), MembershipError> {
         self.change(|members| members.demote(node)).await
     }
@@ -268,7 +274,7 @@ impl Consensus {
     /// leadership.
     ///
     /// # Errors
-    /// [`MembershipError`]. Only the leader accepts this call.
+    /// [`MembershipError`]. Only the leader accepts this request.
     pub async fn remove(&self, node: NodeId) -> Result<(), MembershipError> {
         self.change(|members| members.remove(node)).await
     }
@@ -276,8 +282,8 @@ impl Consensus {
     /// Transfers the leadership to another voter, and returns when that node leads.
     ///
     /// # Errors
-    /// [`MembershipError`]. Only the leader accepts this call. [`MembershipError::Unknown`] if the other node does not
-    /// take over in time; this node may then continue to lead.
+    /// [`MembershipError`]. Only the leader accepts this request. [`MembershipError::Unknown`] if the other node does
+    /// not take over in time; this node may then continue to lead.
     pub async fn transfer_leader(&self, node: NodeId) -> Result<(), MembershipError> {
         self.check_is_leader()?;
         let voter = self

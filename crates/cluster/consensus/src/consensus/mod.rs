@@ -140,7 +140,8 @@ impl Consensus {
                 return Err(error);
             }
         };
-        // Only now: a full disk must fail the start, not make it hang.
+        // From now on, writes wait for room on a full disk. Earlier, that would have made the start hang instead of
+        // fail.
         context.space.allow_waiting(true);
         let (submissions, receiver) = mpsc::channel(SUBMISSION_QUEUE);
         let consensus = Self {
@@ -374,13 +375,13 @@ impl Consensus {
         self.context.pace.is_slow()
     }
 
-    /// Keeps the lead from coming to this node for its region while it is drained.
+    /// While this node is drained, it does not ask for the leadership, even if it is in the region that should lead.
     pub fn decline_lead(&self, is_drained: bool) {
         self.context.own.set_drained(is_drained);
     }
 
-    /// Orders the repair of journals that differ, so that the one of `keep` remains. Each node makes its part at its
-    /// next start, and saves its former journal.
+    /// Orders a repair after the members' journals were found to differ: the journal of the node `keep` remains. Each
+    /// node that must change does so at its next start, and saves its former journal.
     ///
     /// # Errors
     /// [`MembershipError::NoMember`], [`MembershipError::NothingToRepair`], [`MembershipError::CannotKeep`].
@@ -388,8 +389,9 @@ impl Consensus {
         repair_plan::order(&self.context, keep).await
     }
 
-    /// Notes the level that another member reports. As leader, this node records no change that a member cannot read;
-    /// a member without a report counts as [`SchemaLevel::FIRST`].
+    /// Notes the schema level that another member reports: how much of the events' schema its release can read. As
+    /// leader, this node records no change that a member cannot read; a member without a report counts as
+    /// [`SchemaLevel::FIRST`].
     pub fn set_schema_level(&self, node: NodeId, level: SchemaLevel) {
         self.context.levels.set(node, level);
     }
@@ -476,7 +478,8 @@ impl Consensus {
         let NodeContext {
             journal, cluster, ..
         } = &*self.context;
-        // Before the catalog, so that a rotation between the two reads cannot name its key for an earlier revision.
+        // The node's key is read before the catalog. In the other order, a key rotation between the two reads would put
+        // the new key's id into the backup of an earlier revision.
         let own_key = self.context.observer.vault_key();
         let catalog = self.published.catalog.load();
         let revision = catalog.revision();

@@ -1,4 +1,8 @@
-//! Decides which nodes must change so that one of several journals remains, and tells them.
+//! Plans the repair of a cluster whose members have different journals (histories of changes), and sends each node its
+//! order.
+//!
+//! The operator names the node whose journal is kept. An order is either `Repair::Discard` (start with an empty log) or
+//! `Repair::Found` (start a new log from the node's own journal). A node carries it out at its next start.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -59,8 +63,10 @@ pub(crate) async fn order(
     Ok(ordered)
 }
 
-/// The present log goes on if it has the journal to keep, and a majority without the other nodes. Otherwise the node with
-/// that journal founds a new log, and all others give up theirs.
+/// The order for one node; `None` if it need not change. `differing` are the nodes whose journal is not the leader's.
+///
+/// If `keep` has the leader's journal, and so has a majority of the voters, the present log goes on and only the
+/// differing nodes discard theirs. Otherwise `keep` founds a new log, and all other nodes discard theirs.
 fn repair_of(
     node: NodeId,
     keep: NodeId,

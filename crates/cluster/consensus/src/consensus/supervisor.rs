@@ -1,5 +1,9 @@
 //! The leader supervises the members: it compares their journals with its own, admits those with a new disk as
 //! learners, and hands over to the region that should lead.
+//!
+//! In each *round*, the leader sends every member its last report and receives the member's description of itself
+//! (`describe.rs`). From the answers it makes the *findings* of the next report: whose journal differs, and who needs
+//! an operator. A member has a *new disk* if the random id of its data directory is not the one in the membership.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -159,7 +163,9 @@ impl Supervisor {
         }
     }
 
-    /// A leader that is in the preferred region itself stays, so that different settings cannot make the lead circle.
+    /// Transfers the leadership to a voter that has asked for it in `STEADY_ROUNDS` rounds in a row. A leader that is
+    /// itself configured as preferred stays, so that nodes with different settings do not pass the leadership back and
+    /// forth.
     async fn hand_over(&mut self, answers: &[Answer]) {
         let status = self.consensus.status();
         if self.context().profile.prefers_lead || status.state != Role::Leader {

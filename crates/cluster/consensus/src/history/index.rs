@@ -1,4 +1,8 @@
 //! Keeps a segment for each file of the journal, and builds them in the background.
+//!
+//! A *segment* is the index of one file: two sorted tables that locate its revisions and the versions of its objects. A
+//! file is *finished* when the journal has begun the next one. The tables of finished files are stored on disk; those
+//! of the last file are built in memory when a query needs them.
 
 use std::io;
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -59,7 +63,7 @@ impl Index {
         journal: &Journal,
         catalog: Arc<Catalog>,
     ) -> Result<History, JournalError> {
-        // First, because it may finish a file.
+        // The flush comes first, because it may finish a file.
         journal.flush()?;
         let mut segments = self.segments();
         segments.add_finished(journal, usize::MAX)?;

@@ -1,4 +1,7 @@
 //! A k-way merge of the segments' tables, for queries over many objects.
+//!
+//! A *segment* is the index of one journal file. A *version* is the event that changed one object in one revision. Each
+//! segment lists its versions sorted by object, then by revision.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;

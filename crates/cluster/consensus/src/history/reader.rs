@@ -1,4 +1,8 @@
 //! Queries of the history: revisions, objects at a past revision, and the changes between two revisions.
+//!
+//! Each file of the journal has an index, a `Segment`, which locates its revisions and versions. A *version* is the
+//! event that changed one object in one revision, and contains the whole object. So the state of an object at a
+//! revision is its last version up to that revision.
 
 use std::collections::{BTreeSet, HashSet};
 use std::io;
@@ -71,7 +75,7 @@ impl History {
         self.catalog.revision()
     }
 
-    /// The revision before the first one that was recorded after this time.
+    /// The revision that was current at this time: the one before the first revision that was recorded later.
     pub fn revision_at(&self, time: Timestamp) -> Result<Revision> {
         let later = time.unix_nanos.saturating_add(1);
         let tables = self.segments.iter().map(|segment| &segment.revisions);

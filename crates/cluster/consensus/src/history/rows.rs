@@ -1,11 +1,12 @@
-//! The rows of the index. A change of their form needs a new `MAGIC` in `table.rs`.
+//! The rows of the journal's index. Each journal file (a *segment*) has one table of `RevisionRow` and one of
+//! `Version`. A change of their form needs a new `MAGIC` in `table.rs`.
 
 use bytes::{Buf as _, BufMut as _};
 
 use super::ObjectKey;
 use super::table::Row;
 
-/// One envelope.
+/// The position and time of one revision's envelope.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct RevisionRow {
     pub(super) revision: u64,

@@ -1,4 +1,7 @@
 //! Builds, stores and opens the two tables of one journal file.
+//!
+//! `revisions` has a row for each envelope. `versions` has a row for each object that an envelope changes, sorted by
+//! object and then by revision. Both point to bytes in the journal file.
 
 use std::fs::File;
 use std::io;

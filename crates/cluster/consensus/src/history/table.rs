@@ -1,5 +1,8 @@
 //! Sorted rows of a fixed size, in memory or in a file that never changes.
 //!
+//! Rows are read in *pages* of 128. The first row of each page stays in memory, so a search reads only the pages that
+//! can contain its keys.
+//!
 //! ```text
 //! file  = "TNDMIDX1", number of rows (u32), a block with the first row of each page, a block for each page
 //! block = rows, their CRC-32; big-endian

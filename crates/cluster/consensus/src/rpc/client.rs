@@ -1,4 +1,4 @@
-//! Calls other nodes over gRPC.
+//! Sends Raft's requests to other nodes over gRPC.
 
 use std::pin::Pin;
 use std::sync::Arc;
@@ -36,7 +36,7 @@ fn client(channel: PeerChannel) -> Client {
         .max_encoding_message_size(MAX_MESSAGE_BYTES)
 }
 
-/// A node that is called over gRPC.
+/// Another node, reached over gRPC.
 struct RemotePeer {
     client: Result<Client, PeerError>,
     hello: Hello,

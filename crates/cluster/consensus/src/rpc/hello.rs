@@ -1,4 +1,5 @@
-//! Encodes the caller's [`Hello`] as gRPC metadata. The channel itself adds the cluster and the caller.
+//! Encodes a [`Hello`], which names the sender and the receiver of a request, as gRPC metadata. The channel itself adds
+//! the cluster's name and the sender's id.
 
 use std::fmt::Display;
 use std::str::FromStr;

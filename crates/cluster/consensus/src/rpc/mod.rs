@@ -1,4 +1,4 @@
-//! Calls between nodes over gRPC: `tandem.raft.v1.Raft`.
+//! Requests between nodes over gRPC: `tandem.raft.v1.Raft`.
 //!
 //! The channels of `tandem-peers` are the client, and [`server`] is the service for the port between nodes. Requests carry
 //! [`Hello`](crate::peers::Hello) as metadata.

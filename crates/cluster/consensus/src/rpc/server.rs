@@ -16,7 +16,7 @@ use crate::service::Service;
 /// The tonic service for the listener between nodes.
 pub type RaftServer = raft_server::RaftServer<Endpoint>;
 
-/// Serves a node's log to its peers, without keeping the log open.
+/// Serves a node's log to its peers. The server holds the log by a weak reference, and does not delay its shutdown.
 #[must_use]
 pub fn server(consensus: &Consensus) -> RaftServer {
     let endpoint = Endpoint {
@@ -51,7 +51,7 @@ fn answers<T: Send + 'static>(replies: Replies<T>) -> Response<Answers<T>> {
     Response::new(replies.map(|reply| reply.map_err(hello::to_status)).boxed())
 }
 
-/// The caller's requests until the stream ends or breaks. Incomplete transfers are detected later.
+/// The sender's requests until the stream ends or breaks. Incomplete transfers are detected later.
 fn incoming<T: Send + 'static>(requests: Streaming<T>) -> BoxStream<'static, T> {
     let requests = requests.take_while(|request| std::future::ready(request.is_ok()));
     requests
@@ -113,7 +113,7 @@ impl raft_server::Raft for Endpoint {
         request: Request<wire::DescribeRequest>,
     ) -> Result<Response<wire::Description>, Status> {
         if request.get_ref().report.is_some() {
-            // The called node takes the report for the leader's.
+            // This node treats a report as the leader's, so only a voter may send one.
             check_voter(&request)?;
         }
         let peer = self.admit(&request)?;

@@ -1,5 +1,9 @@
 //! Reads `ledger.txt`, and checks whether an encoded message uses only the fields of a schema level.
 //!
+//! The *ledger* lists every field and enumerated value of the stored events, one on each line, in the order in which
+//! they were added. The *level* of a field is its line number. A release of level N can read the fields of the first N
+//! lines.
+//!
 //! ```text
 //! line = type, key, name, content
 //! key = the number of a field, or the number or text of an enumerated value

@@ -1,4 +1,7 @@
 //! The schema levels of the other members, which decide what the leader may record.
+//!
+//! A *schema level* is the number of fields and values of the stored events that a release knows; see `schema/mod.rs`.
+//! During a rolling upgrade, the leader refuses a change that the member with the lowest level could not read.
 
 use std::collections::BTreeMap;
 use std::fs;

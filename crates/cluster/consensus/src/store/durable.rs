@@ -25,7 +25,7 @@ pub(super) struct Durable {
     _open: OpenGuard,
 }
 
-/// Changes of single keys, in order.
+/// Changes of single keys, in order. A value of `None` removes its key.
 #[derive(Default)]
 pub(super) struct Changes(Vec<(IVec, Option<IVec>)>);
 

@@ -1,5 +1,8 @@
 //! The journal: all envelopes by revision, never deleted. Used for history and audits.
 //!
+//! An *envelope* has the events of one revision. A *gap* is a range of revisions that a snapshot from another node has
+//! skipped; they are fetched later, and stored by `Journal::fill`.
+//!
 //! ```text
 //! <first revision, 20 digits>.journal = record…
 //! record = length of the envelope (u32), CRC-32 of the rest (u32), revision (u64), envelope; little-endian
@@ -243,8 +246,8 @@ impl Journal {
         gaps.write(&self.dir)?;
         let emptied = mem::replace(&mut *current, CurrentFile::open(&self.dir, revision.0 + 1)?);
         if emptied.bytes == 0 {
-            // The file is empty because no envelope was recorded since the last snapshot from another node. Readers do
-            // not need it: `last` is still lower.
+            // The former file is empty if no envelope was recorded since the last snapshot from another node. No reader
+            // needs it, because `self.last` is still below its first revision.
             fs::remove_file(path_of(&self.dir, first))?;
         }
         // Only now, because the fetched envelopes go into a file with the name of the removed one.

@@ -1,4 +1,9 @@
 //! The Raft log and the vote, as openraft's storage traits.
+//!
+//! Entries are stored in sled. A write is queued as an `Op` for the writer thread (`log/writer.rs`), which syncs many
+//! at once. The *tail* keeps the newest entries in memory, so that they can be read before they are on disk. The
+//! *watermark* is a file outside sled with the last vote, the last entry id and the committed id; it shows at a start
+//! whether sled has lost data.
 
 mod writer;
 
@@ -254,7 +259,8 @@ fn read_tail(durable: &Durable) -> io::Result<Tail> {
     Ok(Tail::new(purged, last, vote))
 }
 
-/// Reads all entries after the purged ones, and returns the last id. Damage in an old segment of sled leaves a hole.
+/// Reads all entries after the purged ones, and returns the last id. Fails if one is missing: damage in an old segment
+/// of sled leaves a hole.
 fn last_of_unbroken(durable: &Durable, purged: Option<LogId>) -> io::Result<Option<LogId>> {
     let mut last = purged;
     for value in ENTRIES.range(durable.tree(), purged.next_index(), u64::MAX) {
@@ -316,8 +322,9 @@ impl RaftLogReader<TypeConfig> for LogReader {
             let step = next..end.min(next + ENTRIES_A_STEP);
             next = step.end;
             let entries = self.try_get_log_entries(step).await;
-            // openraft purges under a stream that it has given up, as for a follower that came back with fewer entries.
-            // The entries after the hole would be sent as if they followed the follower's.
+            // openraft may purge entries that a replication stream still reads, for example that of a follower which
+            // came back with fewer entries. Nothing is returned then, because the entries after the purged ones would
+            // be sent as if they directly followed the follower's last entry.
             if self.shared.tail().first_index() > start {
                 return Ok(Vec::new());
             }

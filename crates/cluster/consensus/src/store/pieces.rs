@@ -1,4 +1,5 @@
-//! Numbered values in a sled tree, split into pieces.
+//! Stores numbered values in a sled tree, each split into pieces with their own keys. The values are log entries, and
+//! their numbers are the log indexes.
 //!
 //! sled stores a page that exceeds a quarter of a segment (128 KiB) in a separate file, which it never syncs: a power
 //! cut would lose the page. A page holds at most 17 entries before it splits. With pieces of 4 KiB it stays below 80

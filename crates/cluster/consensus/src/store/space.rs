@@ -1,4 +1,5 @@
-//! Waits for room on a full disk. To Raft, such a disk is only slow.
+//! Repeats writes that fail on a full disk until there is room. Raft never sees the error, which would stop it; it only
+//! sees a slow disk.
 
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Write as _};
@@ -73,7 +74,8 @@ impl DiskSpace {
 
     fn must_wait<T>(&self, result: &io::Result<T>) -> bool {
         let Err(error) = result else { return false };
-        // A panic of sled hides the cause.
+        // A panic of sled arrives as `ErrorKind::Other` without its cause, so a probe must show whether the disk is
+        // full.
         let is_hidden = || {
             error.kind() == ErrorKind::Other && self.probe().is_err_and(|error| lacks_room(&error))
         };

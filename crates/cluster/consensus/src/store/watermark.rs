@@ -1,12 +1,13 @@
-//! How far the log has come, in a file outside sled. sled drops everything after a damaged record without an error, and
-//! only this file shows the loss.
+//! The *watermark* is a small file outside sled that records how far the log has come. Its content, the *mark*, is the
+//! last vote, the id of the last entry, and the id of the last committed one. sled drops everything after a damaged
+//! record without an error, and only this file shows the loss.
 //!
 //! ```text
 //! watermark = CRC-32 of the rest (u32, little-endian), tandem.raft.v1.Watermark with its length, zeros up to 128 bytes
 //! ```
 //!
-//! The mark rises only after the log is synced, and falls before the log is truncated. So it is never ahead of a whole
-//! log, and a power cut does not look like damage.
+//! The mark rises only after the log is synced, and falls before the log is truncated. So it is never ahead of an
+//! undamaged log, and a power cut does not look like damage.
 
 use std::fs::{File, OpenOptions};
 use std::io;

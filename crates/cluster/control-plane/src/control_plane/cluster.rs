@@ -175,7 +175,7 @@ impl ControlPlane {
         self.consensus().transfer_leader(node).await
     }
 
-    /// Orders the repair of journals that differ, so that the one of `keep` remains.
+    /// Orders the repair of journals that differ, so that the journal of the node `keep` remains.
     ///
     /// # Errors
     /// [`MembershipError`]

@@ -156,10 +156,11 @@ impl ControlPlane {
         })
     }
 
-    /// A rotation may lie between a request and its repeat, so both are first brought to the key in use.
+    /// Whether the command may be the one that made the recorded envelope. The vault key may have been rotated between
+    /// a request and its repeat, so the secrets of both are first sealed with the key in use.
     fn may_have_led_to(&self, command: &Command, recorded: &Envelope) -> bool {
         let vault = self.vault();
-        // Without objects, so that each side keeps its own.
+        // A catalog without objects, so that resealing does not replace the secrets of either side by stored ones.
         let catalog = self.catalog().only_rotations();
         let mut recorded = recorded.clone();
         vault.resealing(&catalog, |resealing| resealing.events(&mut recorded.events));

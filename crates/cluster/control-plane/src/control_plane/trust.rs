@@ -1,4 +1,7 @@
-//! What the log says about the nodes that may connect.
+//! Passes the log's members to `Peers` and `Trust`, which decide which nodes may connect, and reads the cluster's
+//! certificate authorities from the catalog.
+//!
+//! A node's *pin* is the catalog's record of its public key, and of whether it may vote.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -1,4 +1,8 @@
-//! Changes the key ring of a node, and tells others about it.
+//! Holds a node's key ring, stores it on disk, and notifies the node's tasks when it changes.
+//!
+//! The *ring* has all vault keys that the node knows. The *configured* key is the one in its key file or environment.
+//! The key *in use* seals (encrypts) new secrets, and a *rotation* in the log replaces it. The new key is not in the
+//! log: a node that lacks it shows it as `wanted`, and gets it from another member.
 
 use std::io;
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -24,7 +28,7 @@ pub struct KeyHolder {
     ring: ArcSwap<KeyRing>,
     /// Held while the disk is written. `None` keeps the keys in memory.
     store: Mutex<Option<KeyStore>>,
-    /// Has the key of a rotation that waits to be applied. Also notifies of each change of the ring.
+    /// Has the id of the missing key while a rotation waits for it. Also notifies of each change of the ring.
     changes: watch::Sender<Option<VaultKeyId>>,
 }
 
@@ -71,7 +75,8 @@ impl KeyHolder {
         Ok(())
     }
 
-    /// Stores the keys that the log has given, and puts the key in use into the node's own key file. Blocks.
+    /// Stores the ring, including the former keys that were taken from the log, and puts the key in use into the node's
+    /// own key file. Blocks.
     ///
     /// # Errors
     /// The disk has failed. The node still starts with the files as they are.
@@ -81,7 +86,8 @@ impl KeyHolder {
         let Some(store) = store.as_ref().filter(|_| ring.rotations().key().is_some()) else {
             return Ok(());
         };
-        // First, so that the new key opens the others if the node stops between these steps.
+        // The ring is saved before the key file is replaced, so that the new key opens the others if the node stops
+        // between these steps.
         store.save(&ring)?;
         let key = ring.in_use().newest();
         if key.id() != ring.configured().id() && store.replace_own_key(key)? {
@@ -108,7 +114,7 @@ impl KeyHolder {
         stored.unwrap_or_else(|| self.ring().configured().id())
     }
 
-    /// The key that this node needs from another.
+    /// The key that this node lacks, and must get from another member.
     #[must_use]
     pub fn wanted(&self) -> Option<VaultKeyId> {
         let ring = self.ring();

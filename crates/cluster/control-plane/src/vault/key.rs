@@ -1,4 +1,8 @@
 //! One vault key, and the keys that are derived from it.
+//!
+//! A *vault key* is the secret from which all nodes derive the keys that *seal* (encrypt and authenticate) passwords
+//! and other secrets. A *PIN tag* is a keyed hash of a PIN, by which PINs are compared without opening them. A rotation
+//! replaces the vault key, and derives each new tag from the former tag.
 
 use std::fmt;
 use std::str::FromStr;
@@ -12,12 +16,13 @@ use tandem_catalog::SecretKind;
 use tandem_dispatch::PseudonymKey;
 use tandem_model::{IdSuffix, PinTag, Sealed, VaultKeyId};
 
-/// The version of the layout, in the first octet of each ciphertext.
+/// The version of the layout, in the first byte of each ciphertext.
 const LAYOUT: u8 = 1;
 
 const NONCE_BYTES: usize = 12;
 
-/// The first octets of a PIN tag after a rotation, which name its key. The matcher's index reads the last eight.
+/// After a rotation, this many bytes at the start of a PIN tag name the key that made it. The matcher's index reads
+/// only the last eight bytes.
 const TAG_MARK_BYTES: usize = 4;
 
 /// The kind of a plaintext. It is authenticated, so that one kind cannot be opened as another.
@@ -171,7 +176,8 @@ impl VaultKey {
         PinTag(prefix(&digest(&self.0.tagging, pin.as_bytes())))
     }
 
-    /// The tag that follows from the one of the former key. Policy tests and call records keep tags without their PINs.
+    /// Converts a tag of the former key to this key. The PIN itself is not used, because policy tests and call records
+    /// keep tags without their PINs.
     pub(super) fn next_tag(&self, former: PinTag) -> PinTag {
         let mut tag: [u8; 16] = prefix(&digest(&self.0.tagging, &former.0));
         tag[..TAG_MARK_BYTES].copy_from_slice(&self.tag_mark());
@@ -191,7 +197,8 @@ impl VaultKey {
         self.seal_with(rand::random(), purpose, secret)
     }
 
-    /// Seals the plaintext of another key's ciphertext. It keeps the nonce, so that equal ciphertexts stay equal.
+    /// Opens a secret with the `former` key, and seals it with this one. It keeps the nonce, so that equal ciphertexts
+    /// stay equal.
     pub(super) fn reseal(
         &self,
         former: &Self,
@@ -247,7 +254,7 @@ impl fmt::Debug for VaultKey {
     }
 }
 
-/// The nonce of a ciphertext, and the octets after it.
+/// The nonce of a ciphertext, and the bytes after it.
 fn split(sealed: &Sealed) -> Option<(&[u8; NONCE_BYTES], &[u8])> {
     sealed
         .ciphertext()

@@ -1,4 +1,8 @@
-//! The file with the configured key: 64 hexadecimal digits that only its owner can read.
+//! Reads and writes files with secret keys, which only their owner may read.
+//!
+//! A *key file* has one vault key (the key that encrypts the cluster's secrets) as 64 hexadecimal digits. A node reads
+//! it at its start, and creates it with a random key if it is missing. `replace` takes any text: it writes key files,
+//! and also the file of the key ring (`store.rs`).
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read as _, Write as _};
@@ -46,7 +50,8 @@ fn create(path: &Path) -> io::Result<VaultKey> {
     }
 }
 
-/// Writes to another file first, so that a crash never leaves a partial key.
+/// Writes and syncs a temporary file beside `path`, and returns its path. It gets the final name only when it is
+/// complete, so that a crash never leaves a partial key.
 fn write_beside(path: &Path, text: &str) -> io::Result<PathBuf> {
     let next = path.with_extension(format!("{:08x}.new", rand::random::<u32>()));
     let mut options = OpenOptions::new();

@@ -1,4 +1,7 @@
-//! A key with its predecessors.
+//! A *lineage* is a vault key with the keys that it has replaced by rotations.
+//!
+//! The newest key seals (encrypts) secrets, and the earlier ones still open old ones. A *PIN tag* is a keyed hash by
+//! which PINs are compared: the first key hashes the PIN, and each later key hashes the tag of the key before it.
 
 use tandem_catalog::{Resealer, SecretKind};
 use tandem_model::{PinTag, Sealed};
@@ -60,7 +63,8 @@ impl Resealer for Lineage {
     }
 
     fn retag(&self, tag: PinTag) -> PinTag {
-        // The first key does not mark its tags, so an unmarked tag passes through all others.
+        // Finds the keys that are newer than the one that made the tag. Each key but the first marks its tags with its
+        // id, so a tag without a mark is the first key's, and passes through all later keys.
         let later: Vec<_> = self
             .keys()
             .take(self.earlier.len())

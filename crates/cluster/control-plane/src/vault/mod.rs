@@ -1,4 +1,7 @@
 //! Encrypts secrets before they enter the log, and decrypts them.
+//!
+//! To *seal* is to encrypt and authenticate, and to *open* is to decrypt. All nodes of a cluster share the *vault key*.
+//! After a rotation, the new key is the one *in use*, and the former keys still open older secrets.
 
 mod holder;
 mod key;
@@ -91,7 +94,7 @@ impl Vault {
         &self.holder
     }
 
-    /// The node's keys as they are now. Hold the guard for one call, not longer.
+    /// The node's keys as they are now. Hold the guard only briefly.
     #[must_use]
     pub fn ring(&self) -> Guard<Arc<KeyRing>> {
         self.holder.ring()
@@ -115,7 +118,7 @@ impl Vault {
         self.key().pseudonym_key().clone()
     }
 
-    /// The keys of recordings: the one that encrypts, and then all others.
+    /// The keys of recordings: first the one that encrypts new recordings, and then all others.
     #[must_use]
     pub fn recording_keys(&self) -> Vec<[u8; 32]> {
         self.ring().keys().map(VaultKey::recording_key).collect()

@@ -1,4 +1,8 @@
-//! The keys that a node has, and the one that it seals with.
+//! The *key ring*: all vault keys that a node has, and the choice of the one that seals (encrypts) new secrets.
+//!
+//! A *rotation* in the log names a new key by its id, and normally carries the former key, sealed by the new one. So
+//! the newest key opens its predecessors, and forms a `Lineage` with them. The node uses the newest key of the log
+//! whose whole lineage it has.
 
 use std::collections::BTreeMap;
 
@@ -92,11 +96,13 @@ impl KeyRing {
         }
     }
 
-    /// Adds a key from another node, or for a rotation of this one.
+    /// Adds a key that another node has sent, or that this node has made for a rotation. Drops the oldest unused keys
+    /// beyond `MAX_UNUSED_KEYS`.
     pub(super) fn stage(&mut self, key: VaultKey) {
         let is_new = self.get(key.id()).is_none();
         if is_new && !self.rotations.keys().any(|used| used == key.id()) {
-            // With only the new key in its configuration, the node still opens its log from before the rotation.
+            // The predecessor is stored sealed by the new key. A node that restarts with only the new key in its
+            // configuration can then still open its secrets from before the rotation.
             self.predecessors
                 .insert(key.id(), self.in_use.newest().id());
         }
@@ -109,7 +115,8 @@ impl KeyRing {
         }
     }
 
-    /// Adds the key that `successor` has sealed, if this node has that one.
+    /// Opens a former key that is sealed by the key `successor`, and adds it. Does nothing if this node lacks
+    /// `successor`.
     pub(super) fn open_former(&mut self, successor: VaultKeyId, sealed: &Sealed) {
         if let Some(former) = self.get(successor).and_then(|key| key.open_key(sealed)) {
             self.predecessors.insert(successor, former.id());

@@ -1,4 +1,5 @@
-//! Keeps a node's keys on its disk. Without a key, the file opens nothing.
+//! Keeps a node's vault keys in the file of its key ring. Each key in it is sealed (encrypted) by another key, so the
+//! file alone reveals none. The *configured* key is the one in the node's key file or environment.
 //!
 //! ```text
 //! line = ("key" | "former") SP id of a key SP another key, sealed by that one, in hexadecimal

@@ -1,4 +1,5 @@
-//! Passes the authorities from the log to the node's TLS.
+//! Passes the cluster's certificate authorities from the log to the node's TLS, and learns the keys of members that use
+//! *certificate files*: certificates that an operator has configured in `[cluster.tls]`, which name no node.
 
 use std::time::Duration;
 

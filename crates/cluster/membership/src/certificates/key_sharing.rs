@@ -1,4 +1,4 @@
-//! Gives the private key of the newest authority to the voters that lack it.
+//! Gives the private key of the newest certificate authority (CA) to the voters that lack it.
 //!
 //! The key is sent to a voter's address, and never returned to a caller. So a thief of a voter's certificate cannot ask
 //! for the key of the authority that is to shut the thief out.

@@ -1,4 +1,5 @@
-//! Keeps a node's certificate and authorities current, and replaces the cluster's authority.
+//! Keeps a node's certificate current, and replaces the cluster's certificate authority (CA) in a *rotation*. The log
+//! *pins* the public key of each node, and only a pinned key gets a certificate.
 //!
 //! | Module | Runs on | Task |
 //! |---|---|---|

@@ -1,4 +1,8 @@
-//! Gets this node's next certificate: from itself if it is a voter, otherwise from one.
+//! Gets this node's next certificate: a voter signs its own, and any other node asks a voter.
+//!
+//! The *authority* is the cluster's CA, and its *epoch* counts the changes of the accepted CAs. The log *pins* one
+//! public key for each node. When the CA is replaced, the node must offer a new key, its *next key*, which the leader
+//! pins.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
@@ -122,6 +126,8 @@ impl Renewal {
         self.signer.trust()
     }
 
+    /// Whether the node needs a new certificate: the present one is old, is not for the active authority and the pinned
+    /// key, or dates from before the node became a member.
     fn is_due(&self) -> bool {
         let certificate = self.trust().certificate();
         let authorities = self.signer.authorities();
@@ -147,7 +153,7 @@ impl Renewal {
     }
 
     /// A voter extends its certificate without any other node, so that a cluster that was switched off can elect a
-    /// leader. It keeps its authority in that: a certificate of a new one needs a new key, and thus a leader.
+    /// leader. The same authority signs again, because a certificate of a new one needs a new key, and thus a leader.
     async fn sign_own(&self) -> Result<(), Failure> {
         let node = self.signer.plane().node_id();
         let membership = self.signer.plane().membership_with(node);

@@ -1,6 +1,9 @@
-//! The leader's part: it founds the authority, and takes a rotation through its steps.
+//! The leader's part in certificates: it creates the cluster's first certificate authority (CA), and replaces the CA in
+//! a *rotation*.
 //!
-//! Each step is in the log, so that any later leader continues it.
+//! A rotation has two steps. While it is `Announcing`, all nodes learn to accept the new CA, and the voters get its
+//! key. While it is `Reissuing`, the new CA signs, and each node gets a certificate from it. Heartbeats show how far
+//! each node has come. Each step is in the log, so that any later leader continues it.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -25,7 +28,7 @@ type Members = BTreeMap<NodeId, MemberStatus>;
 pub(super) struct Rotator {
     signer: Arc<Signer>,
     nodes: Arc<Nodes>,
-    /// The epoch of the authorities.
+    /// The number of changes of the accepted CAs, as last seen.
     epoch: u64,
     /// Since when this node leads in that epoch.
     since: Instant,

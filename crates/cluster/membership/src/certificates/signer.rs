@@ -1,4 +1,7 @@
 //! Decides which key gets a certificate, and signs it.
+//!
+//! The log has a *pin* for each node: the one public key that may be certified for it. The *authority* is the cluster's
+//! CA. When that is replaced, each node must name a new key, which the leader pins.
 
 use std::sync::Arc;
 

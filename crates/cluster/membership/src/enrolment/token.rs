@@ -16,7 +16,8 @@ use tandem_trust::Fingerprint;
 use crate::enrolment::secret::Secret;
 
 const PREFIX: &str = "tdm1.";
-/// The checksum protects nothing. It tells a token that was copied wrongly from a server with another authority.
+/// The checksum protects nothing. Without it, a token that was copied wrongly would look like a server with another
+/// certificate authority.
 const CHECKSUM_LEN: usize = 4;
 
 /// A token with its secret.

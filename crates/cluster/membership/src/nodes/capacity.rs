@@ -1,7 +1,10 @@
+//! Counts new calls with an agent against what the media threads can still carry, so that a burst of calls cannot
+//! overload the node between two measurements of its load.
+
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
-/// The room for new calls on a node's media threads. The node's measurement sets it, and the SIP threads use it up between
-/// two measurements. Without a measurement it has no end.
+/// The capacity of a node's media threads for new calls. Each measurement of the load sets a limit, and the SIP threads
+/// count calls against it. Before the first measurement there is no limit.
 #[derive(Debug)]
 pub struct Capacity {
     agent_calls: AtomicU64,

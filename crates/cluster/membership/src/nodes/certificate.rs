@@ -6,14 +6,14 @@ use tandem_control_plane::ControlPlane;
 use tandem_trust::Fingerprint;
 use tandem_wire::internal as wire;
 
-/// A node's certificate, and how far the node has come in a rotation of the authority.
+/// A node's certificate, and how far the node has come in a rotation of the cluster's certificate authority.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct CertificateReport {
     /// The authority that has signed the certificate; `None` for a file of `[cluster.tls]`.
     pub authority: Option<Fingerprint>,
     /// The end of its validity.
     pub expires_at: SystemTime,
-    /// The epoch of the authorities that the node accepts.
+    /// The version of the set of authorities that the node accepts. It increases with each change of that set.
     pub epoch: u64,
     /// Whether the node has the private key of the newest of them.
     pub has_newest_key: bool,

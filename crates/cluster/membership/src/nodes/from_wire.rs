@@ -1,3 +1,5 @@
+//! Reads heartbeat requests and their answers from protobuf.
+
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -10,7 +12,7 @@ use tandem_wire::internal as wire;
 use super::report::{Answer, Cursor, Report, Request};
 use super::{CertificateReport, DiskUsage, HEARTBEAT_EXPIRY, Heartbeat, Incarnation, NodeInfo};
 
-/// The hold is limited to [`HEARTBEAT_EXPIRY`].
+/// The time for which the sender may ask this node to delay its answer is limited to [`HEARTBEAT_EXPIRY`].
 pub(super) fn request(from: NodeId, request: &wire::HeartbeatRequest) -> Request {
     Request {
         from,

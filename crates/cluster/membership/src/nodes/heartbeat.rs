@@ -1,4 +1,7 @@
-//! The content of a heartbeat, which the code calls a *heartbeat*. These are not Raft's heartbeats.
+//! The content of a heartbeat: the state that a node reports to the members that probe it.
+//!
+//! The failure detector asks for heartbeats, and the choice of a gateway for a call reads them. They are separate from
+//! the messages with which a Raft leader keeps its lead, and need no leader.
 
 use std::time::Duration;
 
@@ -8,7 +11,8 @@ use tandem_model::{CountryCode, Region, Revision};
 
 use super::{CertificateReport, Incarnation};
 
-/// The time between two heartbeats of a member in a small cluster.
+/// The time between two heartbeats of a member in a cluster of up to nine members, where all probe each other. In a
+/// larger one, each node probes only a few others, and less often.
 pub const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(250);
 /// The time after a node's last heartbeat until the node gets no more calls.
 pub const HEARTBEAT_EXPIRY: Duration = Duration::from_secs(3);
@@ -45,7 +49,8 @@ pub struct Heartbeat {
     pub version: String,
     /// Shows other nodes that the process has restarted.
     pub incarnation: Incarnation,
-    /// The stored settings that the node can read.
+    /// How much of the format of the log's events the node's release can read. A later release has the same level or a
+    /// higher one.
     pub schema_level: SchemaLevel,
     /// The time since the start of the process.
     pub uptime: Duration,
@@ -65,7 +70,7 @@ pub struct DiskUsage {
 }
 
 impl Heartbeat {
-    /// Whether the node accepts calls, if its heartbeat is this old.
+    /// Whether the node accepts calls, given that `since` has passed since it was last known to run.
     #[must_use]
     pub fn state(&self, since: Duration) -> GatewayState {
         if since >= HEARTBEAT_EXPIRY {

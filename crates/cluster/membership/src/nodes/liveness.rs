@@ -1,3 +1,5 @@
+//! The failure detector's verdicts: whether another member runs, and which process of it.
+
 use std::time::Instant;
 
 /// One run of a node's process: random for each start. 0 if the node has never answered.
@@ -18,8 +20,9 @@ pub struct Liveness {
 pub enum NodeState {
     /// The member answers, or its neighbours report that it does.
     Alive,
-    /// No answer to this node for five round trips and 0.6 to 1.5 s, the least if it is watched closely. The node may be
-    /// paused, cut off or without power, and may return with all its state.
+    /// No answer to this node for five round trips and 0.6 to 1.5 s; the shortest time is for a member that shares a
+    /// call or a room with this node. The node may be paused, cut off or without power, and may return with all its
+    /// state.
     Silent {
         /// When the missing answer was requested.
         since: Instant,

@@ -14,7 +14,7 @@ use super::detector::{Detector, ListedMember, MemberList};
 use super::report::Cursor;
 use super::{Heartbeat, Incarnation, Liveness, NodeState};
 
-/// The last heartbeat, the liveness and the link of each other member.
+/// The last heartbeat, the liveness and the measured round trip of each other member.
 pub(super) struct Members {
     plane: ControlPlane,
     /// Lock order: `liveness` first. Its readers may ask for heartbeats while they borrow it.
@@ -42,7 +42,8 @@ impl Members {
         self.liveness.subscribe()
     }
 
-    /// Watches the place of the newest report for which held requests are answered early.
+    /// Watches the position of the newest urgent report in the gossip. Heartbeat requests that wait at this node are
+    /// answered early when it moves.
     pub(super) fn watch_urgent_gossip(&self) -> watch::Receiver<Cursor> {
         self.last_urgent.subscribe()
     }
@@ -94,7 +95,8 @@ impl Members {
             .retain_schema_levels(|node| status.members.contains_key(&node));
     }
 
-    /// Reads the detector's present state, so that tasks which publish in another order than they have changed it agree.
+    /// Publishes the verdict on a member. It reads the detector's present state, because two tasks may get here in
+    /// another order than the one in which they changed the detector.
     fn publish(&self, node: NodeId) {
         self.liveness.send_if_modified(|members| {
             let detector = self.detector();

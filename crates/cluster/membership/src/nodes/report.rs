@@ -1,4 +1,8 @@
 //! What members ask and tell each other about themselves and about others.
+//!
+//! A node asks a member for its heartbeat with a `Request`. The `Answer` has the member's own `Report`, and may have
+//! *gossip*: the reports of other members that it has learnt. A node's *neighbours* are the few members that it asks
+//! all the time.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -49,7 +53,7 @@ pub(super) struct Request {
 pub(super) struct Answer {
     pub(super) own: Report,
     pub(super) gossip: Vec<(NodeId, Arc<Report>)>,
-    /// Where the next request continues; `None` if no gossip were asked for.
+    /// Where the next request continues; `None` if no gossip was asked for.
     pub(super) gossip_until: Option<Cursor>,
 }
 
@@ -59,6 +63,7 @@ pub(super) enum Outcome {
     Answered(Box<Answer>),
     /// The member's machine refuses connections to the port.
     Refused,
-    /// Any other failure. It says nothing about the member, which also closes the connections of a node that was paused.
+    /// Any other failure. It does not show that the member is down: a running member also closes the connections of a
+    /// node that was paused.
     Failed,
 }

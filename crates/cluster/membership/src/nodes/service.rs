@@ -1,4 +1,5 @@
-//! Answers requests for this node's heartbeat. It holds each request, so that the end of this process breaks one.
+//! Answers requests for this node's heartbeat. Each answer is delayed for as long as the request asks. So a request is
+//! nearly always open, and its sender notices the end of this process at once.
 
 use std::sync::{Arc, Weak};
 use std::time::Instant;

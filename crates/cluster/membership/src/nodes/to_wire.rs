@@ -1,3 +1,5 @@
+//! Converts heartbeat requests and their answers to protobuf.
+
 use std::time::Duration;
 
 use tandem_telemetry::now;

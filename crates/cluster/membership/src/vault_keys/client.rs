@@ -1,4 +1,6 @@
 //! Requests about vault keys to other members.
+//!
+//! A *vault key* encrypts (*seals*) the secrets in the log. A node has several after the key has been rotated.
 
 use std::net::SocketAddr;
 use std::time::Duration;

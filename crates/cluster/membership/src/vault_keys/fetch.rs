@@ -1,4 +1,7 @@
-//! Gets the keys of rotations that this node has missed.
+//! Gets the vault keys that this node lacks because it has missed a rotation.
+//!
+//! A *vault key* encrypts the secrets in the log, and is never in the log itself. The *ring* is the set of this node's
+//! keys.
 
 use std::time::Duration;
 
@@ -74,7 +77,7 @@ async fn fetch(plane: &ControlPlane, key: VaultKeyId) {
     }
 }
 
-/// The key itself is durable since it was staged, so a failure here loses nothing.
+/// The key itself is durable since this node received it, so a failure here loses nothing.
 pub(super) async fn save(plane: &ControlPlane) {
     let vault = plane.vault().clone();
     if let Ok(Err(error)) = spawn_blocking(move || vault.holder().save()).await {

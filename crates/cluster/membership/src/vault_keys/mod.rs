@@ -1,7 +1,8 @@
 //! Moves vault keys between nodes, and carries a rotation to its end.
 //!
-//! A new key first goes to the members, and then the log names it. It is never in the log itself, because the former
-//! key must open nothing that is written afterwards.
+//! A *vault key* encrypts (*seals*) the secrets in the log, and a *rotation* replaces it. A new key first goes to the
+//! members, and then the log names it. It is never in the log itself, because the former key must open nothing that is
+//! written afterwards.
 
 mod client;
 mod fetch;

@@ -1,4 +1,7 @@
-//! The leader's part of a rotation: stages the new key, and seals the stored secrets again.
+//! The leader's part in replacing the *vault key*, which encrypts (*seals*) the secrets in the log.
+//!
+//! A rotation has three steps. The leader *stages* the new key: it stores it on the disks of the members. A command in
+//! the log then puts the key in use. Last, the leader seals the stored secrets again with it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

@@ -106,7 +106,8 @@ impl Section {
         self.lacks_decoder && self.name == kind.name()
     }
 
-    /// The media of a section in which the client only waits for a track of a kind.
+    /// The media of this section if it can carry a track of this kind to the client, which is so if the client receives
+    /// in it and does not send.
     pub(crate) fn slot(&self, kind: MediaKind) -> Option<&Media> {
         self.media()
             .filter(|media| media.kind == kind && media.receives && !media.sends)

@@ -1,7 +1,7 @@
 //! Offers and answers, which place the tracks for a client in media sections.
 //!
-//! Clients offer, and are asked for more sections when they have too few. Only older clients have a second connection, on
-//! which this side offers and adds the sections itself.
+//! Clients offer, and are asked for more sections when they have too few. Only older LiveKit clients have a second
+//! connection, on which this side offers and adds the sections itself.
 
 use std::collections::{BTreeMap, HashSet};
 use std::time::Instant;
@@ -31,9 +31,9 @@ pub(crate) struct Negotiation {
 }
 
 enum OfferState {
-    /// With the sections that it has been asked for since its last offer.
+    /// The client offers. The fields count the sections that it has been asked for since its last offer.
     Client { audio: u32, video: u32 },
-    /// The next offer follows when the client has answered the last.
+    /// This node offers. The next offer follows when the client has answered the last.
     Node { last_id: u32, is_pending: bool },
 }
 
@@ -99,7 +99,7 @@ impl Peer {
 
     /// Takes the answer to the last offer. Others are ignored.
     pub(crate) fn take_answer(&mut self, id: u32, answer: Description, now: Instant) {
-        // Older clients do not number their answers.
+        // Older LiveKit clients do not number their answers.
         if let OfferState::Node {
             last_id,
             is_pending: is_pending @ true,
@@ -187,7 +187,8 @@ impl Peer {
             .iter()
             .any(|subscription| subscription.is_ended);
         self.place_tracks();
-        // Otherwise the remaining tracks are beyond the most sections, and another offer would not help.
+        // Another offer helps only if this one frees sections. Otherwise the tracks without a section exceed
+        // `MAX_SECTIONS`.
         self.negotiation.needs_offer &= frees_sections;
         self.negotiation.offer_state = OfferState::Node {
             last_id: id,
@@ -202,8 +203,8 @@ impl Peer {
 
     /// Removes ended tracks from their sections, and gives free sections to new tracks.
     ///
-    /// Clients must see an end first. So neither the section of an ended track, nor a new subscription to that track, is
-    /// used before the next description.
+    /// A client must first see that a track has ended. So neither the section of an ended track, nor a new subscription
+    /// to that track, is used before the next description.
     fn place_tracks(&mut self) {
         let mut used: HashSet<String> = self.used_mids().map(str::to_owned).collect();
         let sections = &self.negotiation.sections;

@@ -1,3 +1,7 @@
+//! Tells the thread that reads the sockets which WebRTC thread a datagram is for. An ICE connectivity *check* is found
+//! by our username fragment (*ufrag*) in it. Other datagrams are found by their *route*, the client's address and
+//! transport, which a thread registers after an authentic check.
+
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};

@@ -10,7 +10,8 @@ const MAX_OCTETS: usize = 4 << 20;
 /// The most datagrams that wait for a thread, which handles them all in one round.
 const MAX_DATAGRAMS: usize = 8_192;
 
-/// Datagrams on their way from the reader to one thread. They are not commands, so that a flood displaces none of those.
+/// Datagrams on their way from the thread that reads the sockets to one WebRTC thread. They have a queue of their own,
+/// so that a flood of them displaces no commands.
 #[derive(Clone, Default)]
 pub(super) struct Inbox(Arc<Mutex<Batch>>);
 

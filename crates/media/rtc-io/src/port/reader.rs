@@ -111,7 +111,7 @@ impl Reader {
         }
     }
 
-    /// Lets datagrams collect in the sockets. This is the only tick that they wait for.
+    /// Lets datagrams collect in the sockets. They wait only here, because the WebRTC threads handle them at once.
     fn rest(&mut self, until: Instant) {
         while self.sockets.may_rest(self.directory.connections())
             && let Some(left) = until.checked_duration_since(Instant::now())

@@ -9,13 +9,14 @@ use super::inbox::{Batch, Inbox};
 use super::route::Route;
 use super::sockets::epoll_timeout;
 
-/// A message to the reader.
+/// A message to the reader: the thread that reads the sockets for all WebRTC threads, and owns the TCP streams.
 pub(crate) enum ReaderCommand {
     Send(Vec<u8>, Route),
     Stop,
 }
 
-/// The port of one of several threads. It sends UDP itself, and leaves the rest to the reader.
+/// The port as one of several WebRTC threads sees it. The thread sends UDP itself. The reader receives for it, and
+/// sends its datagrams over TCP.
 pub(crate) struct SharedPort {
     udp: UdpSocket,
     inbox: Inbox,

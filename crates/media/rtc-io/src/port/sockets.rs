@@ -1,3 +1,6 @@
+//! The UDP socket and the TCP port of all WebRTC clients. Their thread works in *rounds*, each of which reads the
+//! waiting datagrams. With many connections it begins only one round in each *tick* of 5 ms.
+
 use std::io;
 use std::net::{TcpListener, UdpSocket};
 use std::time::{Duration, Instant};

@@ -1,4 +1,8 @@
 //! ICE over TCP (RFC 6544), for clients whose network blocks UDP. Each datagram follows its length (RFC 4571 §2).
+//!
+//! A *stream* is one TCP connection, and a *connection* is a client's WebRTC connection. A stream is *unverified* until
+//! it has carried a valid ICE check. Anybody can open such streams, so their number is limited, and they are read
+//! slowly.
 
 use std::collections::{BTreeMap, HashMap};
 use std::io::{self, ErrorKind, Read as _, Write as _};
@@ -42,7 +46,7 @@ pub(crate) struct TcpPort {
     token_by_address: HashMap<SocketAddr, u64, RandomState>,
     /// The tokens of the streams without a valid check.
     unverified: Shares<u64>,
-    /// How many more of them may be open. Negative until one has given way.
+    /// How many more of them may be open. It is negative for a moment, until one has been closed.
     unverified_left: i64,
     last_token: u64,
     /// A stream could not be accepted, as without file descriptors. The listener then stays ready.
@@ -147,7 +151,7 @@ impl TcpPort {
             .insert(token, Stream::new(socket, address, now));
         self.unverified.insert(address.ip().into(), token);
         self.unverified_left -= 1;
-        // The source with the most streams gives way, so that strangers keep no client out.
+        // The source with the most unverified streams loses its oldest one, so that strangers cannot keep clients out.
         if self.unverified_left < 0
             && let Some((_, oldest)) = self.unverified.largest()
         {

@@ -1,4 +1,5 @@
-//! The datagrams of a link. Numbers are in network byte order.
+//! The datagrams of a link, which carries media between a client's node and the node of its room. Numbers are in
+//! network byte order.
 //!
 //! ```text
 //! keep-alive  | 0 | codecs |

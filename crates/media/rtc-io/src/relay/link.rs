@@ -1,3 +1,6 @@
+//! A client may be connected to another node than its room. Both nodes then have a `Link` for it, which carries media
+//! packets and keep-alives over UDP. Commands and events travel separately, through an `Uplink`.
+
 use std::collections::HashSet;
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -13,8 +16,8 @@ use super::{RelayedEvent, Uplink};
 use crate::encoding::PhoneCodecs;
 use crate::{PeerCommand, PeerEvent, PeerEvents, PeerId};
 
-/// Intervals of keep-alives without a datagram until a link has failed: 8 s, as for its stream. They are counted, not timed, so that a
-/// node that was paused does not blame the other.
+/// A link has failed after this many keep-alive intervals without a datagram, which is 8 s. The intervals are counted,
+/// not timed, so that a node that was paused does not blame the other.
 const MAX_SILENT_INTERVALS: u32 = 20;
 
 /// This node's end of the path between a client's connection and its room.
@@ -33,10 +36,12 @@ pub(crate) struct Link {
 
 /// The part of a client that this node has.
 pub(crate) enum End {
+    /// This node has the room, and sends commands to the node with the connection.
     Room {
         commands: Box<dyn Uplink<PeerCommand>>,
         events: Arc<dyn PeerEvents>,
     },
+    /// This node has the connection, and sends events to the node with the room.
     Connection(Arc<dyn Uplink<RelayedEvent>>),
 }
 
@@ -74,7 +79,8 @@ impl Link {
             .receive(datagram, |datagram| self.session.send(datagram))
     }
 
-    /// Whether the other node has to learn that `sender` is too fast. Once in 400 ms is enough, as it slows down for longer.
+    /// Notes that `sender` sends data messages too fast, and returns whether the other node must be told. That is so
+    /// once between two keep-alives, because the sender is then slowed down for longer than their 400 ms.
     pub(crate) fn must_slow_down(&mut self, sender: PeerId) -> bool {
         self.slowed.insert(sender)
     }

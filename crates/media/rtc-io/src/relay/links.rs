@@ -8,7 +8,8 @@ use super::{End, Link, RelayedEvent, RelayedPacket, Uplink};
 use crate::track::{Forwarded, MediaPacket, Track};
 use crate::{PeerCommand, PeerId};
 
-/// The links of all clients that have either their room or their connection on another node.
+/// The links of all clients that have either their room or their connection on another node. A link is this node's end
+/// of the path between those two nodes.
 #[derive(Default)]
 pub(crate) struct Links {
     pub(crate) by_peer: HashMap<PeerId, Link, RandomState>,
@@ -33,8 +34,8 @@ impl Links {
 
     /// Sends a packet from the publisher's node to the room's node, or from there to the other nodes with subscribers.
     ///
-    /// A node gets one copy, on the link of its oldest subscriber that wants the packet's codec. The publisher's node gets
-    /// none: it has served its own.
+    /// A node gets one copy, on the link of its oldest subscriber that wants the packet's codec. The publisher's node
+    /// gets none, because it has already served its own subscribers.
     pub(crate) fn forward(
         &mut self,
         id: &TrackId,

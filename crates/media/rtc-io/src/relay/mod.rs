@@ -15,8 +15,8 @@ pub(crate) use datagram::RelayedPacket;
 pub(crate) use link::{End, Link};
 pub(crate) use links::Links;
 
-/// Carries messages to the other node, reliably and in order. Called on the thread of the port; it must not block.
-/// It is dropped when the connection closes.
+/// Carries messages to the other node, reliably and in order. Called on a WebRTC thread; it must not block. It is
+/// dropped when the connection closes.
 pub trait Uplink<T>: Send + Sync + 'static {
     /// Queues a message.
     fn post(&self, message: T);
@@ -40,7 +40,7 @@ pub enum ReceiverReport {
     PictureLost(TrackId),
     /// The bit/s that the client can receive of each video; `None` if no limit is known.
     VideoBitrate(Option<u32>),
-    /// The client is too slow for the messages of this connection.
+    /// The client is too slow for the data messages that the named connection sends.
     Congested(PeerId),
 }
 

@@ -1,4 +1,7 @@
 //! Audio that does not wait for the slot of its mix: packets for tracks, and the frames of direct paths.
+//!
+//! A *mix* is the calls (*legs*) of one room, and is processed every 20 ms, in one *slot* of 5 ms. On a *direct path* a
+//! listener has only one speaker, whose frames it is sent as they arrive; see `crate::direct`.
 
 use std::time::Instant;
 
@@ -16,7 +19,8 @@ impl Engine {
                 return;
             }
             let began = Instant::now();
-            // A late thread may have been paused, which only its next slot can tell.
+            // The slot is due. The process may have been paused meanwhile, so commands wait until the slot has checked
+            // that.
             if clock.wait(began).is_zero() {
                 return;
             }
@@ -38,7 +42,8 @@ impl Engine {
         self.pass_on(index, arrived.at);
     }
 
-    /// Follows a packet that has arrived for a leg.
+    /// Called after a packet has arrived for the leg at `index`. On a direct path, sends the frames that are now in
+    /// order to the leg's listener.
     pub(super) fn pass_on(&mut self, index: usize, now: Instant) {
         let Some(speaker) = &mut self.legs[index] else {
             return;

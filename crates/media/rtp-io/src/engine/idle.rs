@@ -1,4 +1,6 @@
 //! Sleeps through empty slots. A busy thread runs every slot instead, so that commands and packets need not wake it.
+//!
+//! A *slot* is 5 ms of the thread's cycle of 20 ms. It is empty if no call (*leg*) is processed in it.
 
 use std::os::fd::AsFd as _;
 use std::time::Instant;
@@ -38,7 +40,8 @@ impl Engine {
                 .commands
                 .wait(sockets, Some(clock.wait_after(empty, now)));
             let now = Instant::now();
-            // A late thread may have been paused, which only its next slot can tell.
+            // If the slot is due, the process may have been paused. Commands and packets then wait until the slot has
+            // checked that.
             let is_early = !clock.wait_after(empty, now).is_zero();
             next = (next + clock.skip(empty, now)) % SLOTS;
             if !is_early {
@@ -46,6 +49,7 @@ impl Engine {
             }
             self.take_commands(now);
             if may_read {
+                // `true`: the packets have woken this thread, so their time of arrival is known.
                 self.read(ready, true);
             }
             self.flush();

@@ -1,6 +1,7 @@
 //! Recovery from a pause of the whole process, such as SIGSTOP or the live migration of its machine.
 //!
-//! The sockets then hold seconds of audio. These packets still count, and their keys are reported, but they are not played.
+//! The sockets then hold seconds of audio. This *backlog* still counts in the statistics, and its DTMF keys are
+//! reported, but its audio is not played.
 
 use std::time::{Duration, Instant};
 
@@ -8,7 +9,8 @@ use nix::sys::epoll::EpollEvent;
 
 use super::{Engine, MAX_READY};
 
-/// A slot that is this late follows a pause. The jitter buffers absorb shorter backlogs.
+/// If a slot (the thread's work of 5 ms) is this late, the process was paused. The jitter buffers absorb shorter
+/// backlogs.
 const PAUSE: Duration = Duration::from_millis(400);
 /// Calls of [`Engine::read`] that empty the full buffer of a socket.
 const BACKLOG_READS: usize = 128;
@@ -28,6 +30,7 @@ impl Engine {
                 leg.skip_pause(behind, now);
             }
             for _ in 0..BACKLOG_READS * self.legs.len().div_ceil(MAX_READY) {
+                // `false`: these packets have waited, so their time of arrival is unknown.
                 self.read(ready, false);
             }
             // The clock is read again, because emptying the sockets has taken time.

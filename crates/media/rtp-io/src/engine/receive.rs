@@ -1,3 +1,7 @@
+//! Reads the sockets of a media thread, gives each packet to its call (*leg*), and reports the events that follow.
+//! `index` is the leg's position in `Engine::legs`. `is_punctual` says that the thread is on schedule, so that `now` is
+//! close to the packet's time of arrival.
+
 use std::net::SocketAddr;
 use std::time::Instant;
 

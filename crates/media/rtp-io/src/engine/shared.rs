@@ -1,3 +1,7 @@
+//! Reads the *shared port*: one RTP port, and the RTCP port above it, for many calls, bound once on each local address.
+//! One media thread (*shard*) reads it, and looks up the call (*leg*) of each packet in the port's `Directory`. A
+//! packet for a leg of another shard is sent there as a command.
+
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -14,6 +18,7 @@ const MAX_BATCHES: usize = 8;
 
 /// Reading shared ports.
 impl Engine {
+    /// Adds the port's sockets to this thread's epoll.
     pub(super) fn poll_shared(&mut self, shared: Arc<SharedPort>) {
         let port = shared.rtp.address.port();
         for (socket, is_rtcp) in [(&shared.rtp.udp, false), (&shared.rtcp, true)] {

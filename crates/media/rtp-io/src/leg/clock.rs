@@ -17,6 +17,7 @@ pub(super) struct Clock {
     is_silent: bool,
     /// A reported silence has ended, but its end has not been reported yet.
     is_back: bool,
+    /// Counts down from `STALL_FRAMES` after each RTP packet.
     frames_until_stall: u8,
     /// The last result of [`Self::poll_flow`].
     is_flowing: bool,
@@ -44,7 +45,7 @@ impl Clock {
         }
     }
 
-    /// A clock that reports no silence, because the caller's gateway measures it.
+    /// For a caller on another node. This clock reports no silence, because that node measures it.
     pub(super) fn of_relayed(now: Instant) -> Self {
         Self {
             silent_since: None,
@@ -81,7 +82,7 @@ impl Clock {
         self.mark_received(now);
     }
 
-    /// Whether RTP arrives, if that has changed since the last call. Call it once for each frame.
+    /// Whether RTP arrives; `None` if that has not changed since the last poll. Poll once for each frame of 20 ms.
     pub(super) fn poll_flow(&mut self) -> Option<bool> {
         self.frames_until_stall = self.frames_until_stall.saturating_sub(1);
         let is_flowing = self.frames_until_stall > 0;

@@ -1,4 +1,9 @@
 //! The part of a leg in a [direct](crate::direct) path, as a speaker and as a listener.
+//!
+//! On a direct path a *listener* hears only one *speaker*, so the speaker's frames of 20 ms are decoded and sent on as
+//! they arrive, and nothing is mixed. The listener must still get 50 frames a second on average. Its *lead* counts the
+//! frames that it has been sent beyond that. In the speaker's pauses, silence is added while the lead is negative, and
+//! frames are left out while it is too large.
 
 use std::time::{Duration, Instant};
 
@@ -12,9 +17,10 @@ use crate::reception::Reception;
 
 /// A track counts as a speaker for this long after its last packet. Senders with DTX leave pauses of 400 ms.
 const SPEAKER_TIME: Duration = Duration::from_secs(2);
-/// The most frames that are made up for, after a stream has been behind the clock.
+/// The greatest negative lead: at most this many missing frames are filled in later.
 const MAX_LAG: i8 = 6;
-/// The most frames that are shed again, after a stream has been ahead of it: those of a stall of 2 s, and of a long packet.
+/// The greatest lead, and so the most frames that are left out later: those that arrive at once after a stall of 2 s,
+/// and those of a long packet.
 const MAX_LEAD: i8 = 110;
 /// The longest wait for a jitter buffer: its greatest delay and a long packet. A speaker whose stream keeps restarting
 /// would otherwise silence the room.
@@ -34,7 +40,8 @@ pub(super) struct DirectSpeaker {
     allowance: FrameAllowance,
     /// Frames of silence that the listener has got since the last frame of this leg.
     filled: u8,
-    /// Frames since the mix needs another way. From the first one on, arriving frames stay in the jitter buffer.
+    /// Frames since the room can no longer use the direct path. From the first one on, arriving frames stay in the
+    /// jitter buffer.
     refill_frames: u8,
 }
 
@@ -61,8 +68,8 @@ impl Lead {
         self.frames >= usual
     }
 
-    /// Whether the speaker's next frame is sent, and counts it. An interruption lasts until the lead is gone, because that
-    /// would stay in the peer's jitter buffer as delay.
+    /// Whether the speaker's next frame is sent, and counts it. An interruption lasts until the lead is gone, because
+    /// the lead would stay in the peer's jitter buffer as delay.
     fn admit(&mut self, is_replaced: bool) -> bool {
         if is_replaced {
             // The words after the interruption must not wait for the lead of a whole stall.
@@ -151,7 +158,7 @@ impl Leg {
     }
 
     fn next_arrived_frame(&mut self, now: Instant) -> Option<InputFrame> {
-        // A quiet speaker has probably paused. Concealment would come 60 ms late, and silence does as well.
+        // A quiet speaker has probably paused. Concealment would come 60 ms late, and silence sounds just as good.
         if self.has_paused(now) || self.is_early(now) {
             return None;
         }
@@ -232,7 +239,8 @@ impl Leg {
         }
     }
 
-    /// Processes 20 ms in which a speaker's jitter buffer fills. A former listener gets nothing, and so hears no gap.
+    /// Processes 20 ms in which a speaker's jitter buffer fills. A former listener is sent nothing, because silence
+    /// would put a gap into the speaker's words.
     pub(crate) fn wait_for_refill(&mut self) {
         if self.direct.is_some() {
             self.pass_frame();

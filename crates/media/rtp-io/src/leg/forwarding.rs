@@ -1,5 +1,7 @@
-//! Forwarding without mixing. A frame that is due but has not arrived is *late* on the receiving leg and *awaited* on
-//! the sending leg. Waiting is only possible while both legs count the same number of such frames.
+//! Forwarding without mixing: two phones with the same codec, alone in a room, get each other's payloads. A *leg* is
+//! the audio of one of these calls, and a *frame* is 20 ms. A frame that is due but has not arrived is *late* on the
+//! receiving leg and *awaited* on the sending leg. Waiting is only possible while both legs count the same number of
+//! such frames.
 
 #[cfg(test)]
 mod tests;
@@ -60,7 +62,7 @@ impl Leg {
         to.sending.set_awaited(self.late_frames().unwrap_or(0));
     }
 
-    /// Returns the peer's own payloads to it, in the same way.
+    /// Sends the peer's own payloads back to it, and waits for late frames as `forward_to` does.
     pub(crate) fn echo(&mut self, now: Instant) {
         let may_wait = !self.transcoder.is_altered()
             && self
@@ -128,6 +130,8 @@ impl Leg {
         }
     }
 
+    /// Searches a frame of the peer for DTMF tones, and counts concealed frames. These count only once audio follows
+    /// them, because otherwise the peer has just stopped sending.
     pub(super) fn count_frame(&mut self, input: &InputFrame) {
         if let Some(inband_dtmf) = self.detectors.dtmf() {
             inband_dtmf.detect(input);

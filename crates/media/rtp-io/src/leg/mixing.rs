@@ -1,4 +1,7 @@
 //! The part of a leg in a mix: what the others hear of it, and what it hears of them.
+//!
+//! A *leg* is the audio of one call, and a *mix* is the legs of one room. A leg's *track* carries its peer's audio to
+//! the WebRTC participants of the room.
 
 use std::sync::{Arc, Weak};
 use std::time::Instant;

@@ -1,3 +1,6 @@
+//! Loads the state of calls (*legs*) into the processor's cache before it is needed, for many at once, so that the
+//! waits for memory overlap.
+
 use tandem_rtp_proto::prefetch;
 
 use super::Leg;

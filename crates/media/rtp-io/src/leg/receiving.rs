@@ -1,4 +1,8 @@
 //! Checks the peer's packets, and passes their audio to the jitter buffer or to the room's node.
+//!
+//! `receive` checks in this order: the protocol, the peer of the port's former call, keep-alives, SRTP, the RTP header,
+//! the payload type, and the source address. The *latch* decides which source is the peer's (symmetric RTP). `take`
+//! then handles the valid packet.
 
 use std::net::SocketAddr;
 use std::ops::ControlFlow;
@@ -67,7 +71,7 @@ impl Receiving {
         self.other_payload_type.replace(number) != Some(number)
     }
 
-    /// A new session description may have the same fault again.
+    /// After a new session description, the same wrong payload type is reported again.
     pub(super) fn forget_payload_type(&mut self) {
         self.other_payload_type = None;
     }
@@ -121,7 +125,8 @@ impl Leg {
             self.notice(source, now);
             self.stats.unplayable += 1;
             let number = header.payload_type;
-            // Each number is reported once, and only for the peer, so that strangers cannot flood the call with events.
+            // Each payload type is reported once, and only for the peer, so that strangers cannot flood the call with
+            // events.
             return if is_peer && self.receiving.note_payload_type(number) {
                 Received::OtherPayloadType(number)
             } else {

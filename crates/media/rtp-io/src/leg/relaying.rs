@@ -1,3 +1,7 @@
+//! A call whose room is on another node has two *legs*. The leg on the caller's *gateway* has the RTP sockets, and
+//! passes packets on in both directions without decoding them. The leg on the *room's node* has the jitter buffer, and
+//! takes part in the mix. A relay *session* connects the two.
+
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -32,7 +36,8 @@ impl Leg {
         }
     }
 
-    /// Continues after a pause of this node, which does not count as silence of the other node.
+    /// Continues after this process was paused, and drops received audio until `end_backlog`. The pause does not count
+    /// as silence of the other node.
     pub(crate) fn skip_pause(&mut self, pause: Duration, now: Instant) {
         self.receiving.set_backlog(true);
         self.sending.rtp.skip_time(pause);

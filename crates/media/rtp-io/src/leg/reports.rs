@@ -1,3 +1,5 @@
+//! The RTCP of a call: reads the peer's reports, and sends our reports and the BYE.
+
 use std::net::SocketAddr;
 use std::time::Instant;
 
@@ -57,7 +59,7 @@ impl Leg {
             && self.sockets.as_mut().is_some_and(LegSockets::open_rtcp)
     }
 
-    /// Sends a report if one is due, and returns whether it was.
+    /// Sends a report if one is due, and returns whether one was due. `ntp` is the wall-clock time in NTP format.
     pub(crate) fn report(&mut self, ntp: u64, now: Instant) -> bool {
         if now < self.clock.report_at || self.sockets.is_none() {
             return false;

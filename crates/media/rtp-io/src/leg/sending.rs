@@ -1,4 +1,7 @@
 //! Sends the peer one frame for every 20 ms: a prompt, a key, or the room's audio.
+//!
+//! A *key* is a DTMF digit. *Awaited* frames are frames of another phone that are forwarded to this peer and are late;
+//! see `forwarding.rs`.
 
 use tandem_audio::PcmFrame;
 use tandem_rtp_proto::Codec;

@@ -1,4 +1,7 @@
 //! The leg of a stream: a phone without sockets and without a jitter buffer, whose frames are pulled when they are due.
+//!
+//! A *leg* is the audio of one participant, and a *stream* is a program, such as a bot behind a WebSocket. The leg's
+//! `ends` are the source and the sink of that program's frames of 20 ms.
 
 use std::time::Instant;
 

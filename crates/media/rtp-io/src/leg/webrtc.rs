@@ -1,3 +1,6 @@
+//! The part of a call's audio (*leg*) that is for a SIP peer with WebRTC media, such as a phone in a browser. ICE finds
+//! its address and DTLS its SRTP keys. STUN, DTLS, RTP and RTCP all share the RTP port.
+
 use std::net::SocketAddr;
 use std::ops::ControlFlow;
 use std::time::Instant;
@@ -89,7 +92,8 @@ impl Leg {
         if !self.clock.is_started() {
             transport.restart_timeout();
         }
-        // Until its ACK, the sender of the candidates may be forged, and they may be a victim's addresses.
+        // Until the peer's ACK has arrived, its INVITE may have a forged source, and its candidates may be a victim's
+        // addresses.
         if !self.latch.awaits_peer()
             && let Some((check, to)) = transport.poll_check(now)
         {

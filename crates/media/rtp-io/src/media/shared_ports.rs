@@ -13,7 +13,8 @@ use crate::{LegId, MediaConfig};
 /// Local addresses with a shared port at most. Calls to further ones get their own ports.
 const MAX_ADDRESSES: usize = 16;
 
-/// Binds the shared port on each local address when the first call arrives there.
+/// The *shared port* is one RTP port for many calls, which are told apart by the source of their packets. This binds it
+/// on each local address when the first call arrives there.
 pub(crate) struct SharedPorts {
     pub(crate) port: u16,
     quarantine: Duration,
@@ -48,6 +49,8 @@ impl SharedPorts {
         is_claimed.then(|| Claim { leg, port })
     }
 
+    /// The shared port on this local address, which is bound on first use. `None` if that has failed, or if there are
+    /// too many addresses.
     fn on(&self, ip: IpAddr) -> Option<Arc<SharedPort>> {
         let mut ports = lock(&self.by_address);
         if !ports.contains_key(&ip) && ports.len() < MAX_ADDRESSES {

@@ -1,4 +1,7 @@
 //! The legs of streams, and taps on other legs.
+//!
+//! A *leg* is the audio of one participant. A *stream* is a program, such as a bot, that takes part like a phone. A
+//! *tap* only gives a program a copy of one direction of a leg.
 
 use std::sync::{Arc, Weak};
 

@@ -1,4 +1,6 @@
 //! The tracks of WebRTC participants, as legs that are only heard.
+//!
+//! A *leg* is the audio of one participant on a media thread, and a *mix* is the legs of one room.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;

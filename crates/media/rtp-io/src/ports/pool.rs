@@ -1,3 +1,8 @@
+//! Chooses the RTP port for a new call. A released port is in *quarantine* for a while, because the former peer may
+//! still be sending to it. `take` prefers, in this order: an open socket after its quarantine, if there are enough to
+//! draw one at random; a port without a socket; any open socket after its quarantine; and an open socket that has
+//! received nothing, after a short quarantine.
+
 use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;

@@ -1,4 +1,5 @@
-//! Sessions of the relay port whose contents it does not interpret.
+//! Encrypted datagrams between two nodes, over the UDP port that also relays the audio of calls. The relay does not
+//! interpret their contents. `tandem-rtc-io` uses them for the tracks of WebRTC clients.
 
 use std::net::SocketAddr;
 

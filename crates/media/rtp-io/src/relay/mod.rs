@@ -1,5 +1,8 @@
-//! The sessions that carry the audio of calls and the tracks of WebRTC clients between nodes, encrypted, over one UDP port
-//! on each node. [`Relay`](crate::Relay) opens them.
+//! The sessions that carry the audio of calls and the tracks of WebRTC clients between nodes, encrypted, over one UDP
+//! port on each node. [`Relay`](crate::Relay) opens them.
+//!
+//! A *session* serves one call or client. It connects the *gateway*, the node that the caller is connected to, with the
+//! node of the caller's room. The two agree on its id and keys beforehand, and each packet names its session.
 
 mod datagrams;
 mod seal;
@@ -270,7 +273,7 @@ impl RelaySocket {
                 };
                 session.received_at = Some(at);
                 // Delivery takes the router's lock. A command that is dropped under that lock ends its session, which
-                // needs this one.
+                // takes the lock of `sessions`. Holding both here could deadlock.
                 drop(sessions);
                 deliver(leg, RelayedFrame { frame, at })
             }

@@ -1,4 +1,5 @@
-//! The format of relayed packets.
+//! The format of the packets that nodes relay to each other. To *seal* is to encrypt and authenticate, and to *open* is
+//! the reverse.
 //!
 //! ```text
 //!  0       1                 9                 17

@@ -1,3 +1,11 @@
+//! Tells the calls (*legs*) on a shared RTP port apart. A leg has a *signalled* address, from the peer's SDP, and later
+//! a *verified source*, from which its packets really come. Until then it is *waiting*.
+//!
+//! `find_rtp` tries in this order: an address that only one leg has; the choice among several legs that have the
+//! address; an address that a leg had earlier; a known SSRC; and the only waiting leg of the packet's host, as behind a
+//! NAT that changes ports. An address that a leg has given up is in *quarantine*: no new leg can claim it until it has
+//! been silent for that long.
+
 use std::collections::{BTreeSet, HashMap};
 use std::net::{IpAddr, SocketAddr};
 use std::time::{Duration, Instant};
@@ -31,7 +39,8 @@ pub(crate) struct Directory {
     /// Former addresses of legs.
     unclaimed: HashMap<SocketAddr, Unclaimed, RandomState>,
     unknown: UnknownSources,
-    /// When a leg of `waiting` last ended. Streams that began earlier may be its own.
+    /// When a waiting leg of each host last ended. A stream that began before then may belong to that ended call, and
+    /// is given to no other.
     ended_waiting: HashMap<IpAddr, Instant, RandomState>,
     forgotten_at: Option<Instant>,
 }
@@ -215,7 +224,8 @@ impl Directory {
                     .then_some(leg)
             })
             .or_else(|| {
-                // Nor may it mute the stream: another host's leg that had the address first keeps it.
+                // A caller must not be able to mute a stream that way either. So the leg that signalled the address
+                // first keeps it against the legs of other SIP hosts.
                 let all = || legs(&self.by_address, source).take(MAX_CANDIDATES);
                 let first = all().min_by_key(|leg| self.peers[leg].signalled_at)?;
                 let Peer {

@@ -1,4 +1,5 @@
-//! One RTP port, and the RTCP port above it, for many calls. The first shard reads them, and all shards send.
+//! One RTP port, and the RTCP port above it, for many calls. The first media thread (*shard*) reads them, and all
+//! shards send. The `Directory` finds the call (*leg*) of each packet.
 
 mod directory;
 #[cfg(test)]

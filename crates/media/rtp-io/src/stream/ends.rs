@@ -1,3 +1,6 @@
+//! A *stream* is a program, such as a bot, that takes part in a room like a phone. Its *leg* (its audio on a media
+//! thread) pulls the program's frames of 20 ms from a source, and writes the room's frames to a sink.
+
 use std::sync::Arc;
 use std::time::Instant;
 

@@ -1,3 +1,7 @@
+//! Feeds a program's `FrameSink` from RTP packets. Frames of 20 ms are written as soon as they are in order, but the
+//! sink must get 50 a second on average. The *lead* counts the frames written beyond that. In pauses, silence is added
+//! while the lead is negative, and frames are left out while it is too large.
+
 use std::time::Instant;
 
 use tandem_rtp_proto::sdp::OpusPreferences;
@@ -11,9 +15,10 @@ use crate::reception::Reception;
 use crate::side_decoder::PauseFinder;
 use crate::transcoder::Transcoder;
 
-/// The most frames that are shed again, after the sink has been ahead of the clock: those of a stall of 2 s, and of a long packet.
+/// The greatest lead, and so the most frames that are left out later: those that arrive at once after a stall of 2 s,
+/// and those of a long packet.
 const MAX_LEAD: i8 = 110;
-/// The most frames that are made up for: the time for which a jitter buffer waits for a silent sender.
+/// The greatest negative lead, in frames: the time for which a jitter buffer waits for a silent sender.
 const MAX_LAG: i8 = 10;
 
 /// Twice real time, and 200 ms at once after a stall. A faster sender must not flood the sink.

@@ -1,4 +1,5 @@
-//! Audio for programs, such as bots behind a WebSocket: frames of 20 ms without packets, numbers or pauses.
+//! Audio for programs, such as bots behind a WebSocket: frames of 20 ms without packets, sequence numbers or pauses. A
+//! *stream* is heard and hears like a phone. A *tap* only gets a copy of one direction of a call.
 
 mod ends;
 mod feed;

@@ -7,7 +7,8 @@ use super::feed::PacketFeed;
 use super::writer::FrameWriter;
 use super::{FrameSink, StreamAudio};
 
-/// Copies one direction of a leg to a sink. It works on packets, so the audio of the call keeps its path.
+/// Copies one direction of a call's audio to a program, as frames of 20 ms. It works on packets, so the audio of the
+/// call keeps its path.
 pub(crate) struct Tap {
     sink: Weak<dyn FrameSink>,
     feed: PacketFeed,

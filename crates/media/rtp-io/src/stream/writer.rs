@@ -3,12 +3,13 @@ use tandem_rtp_proto::Codec;
 
 use super::{FrameSink, MAX_FRAME_LEN, PCMU_SILENCE, StreamAudio};
 
-/// Gives frames to a sink in its encoding.
+/// Gives frames of 20 ms to a program's `FrameSink`, converted to the encoding and rate that the program wants.
 pub(super) struct FrameWriter {
     audio: StreamAudio,
     converter: RateConverter,
     /// Created with the first payload that is not in the sink's encoding.
     decoder: Option<Box<Decoder>>,
+    /// Frames were written since the last flush.
     needs_flush: bool,
 }
 

@@ -2,6 +2,9 @@
 //!
 //! A subscriber would take a stall for jitter, and keep it as delay for many seconds. So the packets that have waited leave at their
 //! usual pace, and pauses are shortened here until none is left. The subscriber only sees one pause that is longer.
+//!
+//! A *stall* is a time in which the caller's packets are held up in the network, and then arrive all at once. A *pause*
+//! is a silence in its speech.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
@@ -51,7 +54,7 @@ pub(super) struct Waiting {
     pub(super) duration: Duration,
     /// Whether a packet before it was not for the track.
     pub(super) follows_withheld: bool,
-    /// The time before it that has no packet; `None` if it was overtaken.
+    /// The audio time between the previous packet and this one; `None` if a later packet arrived first.
     gap: Option<Duration>,
     is_pause: bool,
 }
@@ -59,7 +62,7 @@ pub(super) struct Waiting {
 /// What to do next with the track.
 pub(super) enum Release {
     Send(Waiting),
-    /// Close the track over this much audio.
+    /// Leave this much audio out, and move later timestamps back so that no gap remains.
     LeaveOut(Codec, Duration),
 }
 

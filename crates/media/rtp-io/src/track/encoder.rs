@@ -4,7 +4,8 @@ use tandem_rtp_proto::sdp::OpusPreferences;
 
 use crate::input::Payload;
 
-/// Encodes audio for a track at the rate that it has: higher frequencies would only cost time.
+/// Encodes a caller's audio for WebRTC subscribers. Opus is limited to the audio's own sample rate: higher frequencies
+/// would only cost time.
 pub(super) struct TrackEncoder {
     encoder: Encoder,
     rate: u32,

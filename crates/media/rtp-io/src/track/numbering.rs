@@ -1,3 +1,7 @@
+//! Assigns the sequence numbers and timestamps of the track on which WebRTC participants hear a caller. The caller may
+//! change its SSRC or restart its numbering, and this node may insert audio that it has encoded, but subscribers must
+//! see one continuous stream.
+
 use std::time::{Duration, Instant};
 
 use tandem_rtp_proto::{Codec, RtpHeader};
@@ -103,14 +107,14 @@ impl Numbering {
         numbers
     }
 
-    /// The next forwarded packet gets the next sequence number, whichever it has.
+    /// The next forwarded packet gets our next sequence number, whatever its own is.
     pub(super) fn close_gap(&mut self) {
         if let Some(source) = &mut self.source {
             source.sequence_offset = None;
         }
     }
 
-    /// Closes the track over audio of the peer that is not forwarded.
+    /// Moves later sequence numbers and timestamps back, so that this much audio of the peer is left out without a gap.
     pub(super) fn leave_out(&mut self, codec: Codec, duration: Duration) {
         self.close_gap();
         if let Some(source) = &mut self.source {

@@ -1,3 +1,9 @@
+//! The decoder and the encoder of one call (*leg*), and the audio that this node plays to its peer: prompts, music,
+//! DTMF keys, and *signals* such as ringback.
+//!
+//! Two phones with the same codec get each other's frames without decoding (`forward`). Codecs have state, so the last
+//! forwarded frames are kept as a *history*. When decoding or encoding resumes, they are run through the codec first.
+
 mod splicer;
 
 use std::sync::Weak;

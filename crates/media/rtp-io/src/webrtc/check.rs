@@ -1,3 +1,6 @@
+//! The STUN messages of ICE connectivity checks (RFC 8445 §7): verifies and answers the checks of a peer, and builds
+//! our own.
+
 use std::net::SocketAddr;
 
 use rtc_stun::attributes::{

@@ -1,3 +1,6 @@
+//! DTLS for WebRTC media, around the `rtc` crate ("the library"). The peer is authenticated by the fingerprint in its
+//! session description.
+
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::{Arc, LazyLock, OnceLock};
 use std::time::Instant;
@@ -74,7 +77,7 @@ impl Dtls {
             .with_srtp_protection_profiles(PROFILES.map(|(profile, _)| profile).to_vec())
             .with_extended_master_secret(ExtendedMasterSecretType::Require)
             .with_client_auth(ClientAuthType::RequireAnyClientCert)
-            // Certificates are self-signed: the fingerprint takes the place of an authority (RFC 5763 §5).
+            // Certificates are self-signed: the fingerprint takes the place of a CA (RFC 5763 §5).
             .with_insecure_skip_verify(true)
             .with_verify_peer_certificate(Some(verify))
             .with_server_name("tandem".to_owned())
@@ -99,7 +102,7 @@ impl Dtls {
         }
         self.datagrams += 1;
         let events = self.endpoint.read(now, PEER, None, datagram.into());
-        // After a close, the library would accept a second handshake, for which `is_authentic` does not speak.
+        // After a close, the library would accept a second handshake, whose certificate `is_authentic` would not cover.
         self.endpoint.set_server_config(None);
         let is_complete = events
             .ok()?

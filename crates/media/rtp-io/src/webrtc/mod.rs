@@ -1,5 +1,6 @@
-//! ICE and DTLS for the leg of a carrier or of a phone in a browser. They provide the address and the SRTP keys that other legs take from
-//! the session description. `tandem-rtc-io` uses the same [`IceCheck`], [`Dtls`] and [`MediaRoute`] for its clients.
+//! ICE and DTLS for the leg (the audio of one call) of a carrier or of a phone in a browser. They provide the address
+//! and the SRTP keys that other legs take from the session description. `tandem-rtc-io` uses the same [`IceCheck`],
+//! [`Dtls`] and [`MediaRoute`] for its clients.
 
 mod check;
 mod controlling;
@@ -42,6 +43,7 @@ pub(crate) struct WebRtcTransport {
     controlling: Option<ControllingAgent>,
     /// `None` until the peer has sent a description.
     association: Option<Association>,
+    /// DTLS datagrams that have arrived before the peer's description, with their sources.
     early: Vec<(SocketAddr, Vec<u8>)>,
 }
 
@@ -126,7 +128,8 @@ impl WebRtcTransport {
         association.srtp.as_ref().and(association.route.current())
     }
 
-    /// Handles STUN and DTLS, and leaves RTP and RTCP to the caller. A source must pass an ICE check first.
+    /// Handles STUN and DTLS, and only identifies RTP and RTCP, which the leg handles. A source must pass an ICE check
+    /// first.
     pub(crate) fn receive(
         &mut self,
         datagram: &[u8],
@@ -156,6 +159,7 @@ impl WebRtcTransport {
         }
     }
 
+    /// Whether a STUN message answers one of our checks. If so, its route is recorded as answering.
     fn is_answer(&mut self, datagram: &[u8], source: SocketAddr, now: Instant) -> bool {
         if let Some(agent) = &mut self.controlling {
             return contained(|| agent.receive_answer(datagram, source, now)).unwrap_or(false);

@@ -11,7 +11,8 @@ const MAX_ANSWERING: usize = 16;
 /// The shortest time between two checks. Each one also needs a datagram from the peer.
 const CHECK_INTERVAL: Duration = Duration::from_millis(100);
 
-/// The route of the media for a peer of an ICE-lite agent.
+/// The route of the media for a peer of an ICE-lite agent. A route `R` is an address of the peer, with its transport if
+/// there are several. A route *answers* once the peer has shown that it receives datagrams there.
 ///
 /// A peer knows the ICE credentials, so it can nominate the address of a victim with a forged check. Therefore media takes
 /// a route only after an answer has come from there (RFC 7675 §4): to the DTLS handshake, or to a check of our own.

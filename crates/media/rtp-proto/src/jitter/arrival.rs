@@ -1,3 +1,7 @@
+//! Reads the jitter buffer without a fixed delay. The *reader* takes the frames of 20 ms out, and sends them to a
+//! *listener*, such as a phone. A missing frame is *overtaken* once a later one has arrived. Times are in ticks of 8
+//! kHz; `mod.rs` defines *transit* and *spread*.
+
 use std::time::Instant;
 
 use super::{FRAME, Frame, GREATEST_DELAY, JitterBuffer, SLACK, Stream, TICKS_PER_MS};
@@ -7,7 +11,8 @@ use super::{FRAME, Frame, GREATEST_DELAY, JitterBuffer, SLACK, Stream, TICKS_PER
 const STALL_WAIT: i64 = 3 * FRAME;
 /// The most jitter that is passed on as it is. Gateways have buffers of 40 ms or more.
 const MAX_UNPACED_JITTER: i64 = 30 * TICKS_PER_MS;
-/// The jitter that is left of more. The reader adds 5 ms, and the way to the listener its own.
+/// Greater jitter is reduced to this, by holding early frames back. The reader adds up to 5 ms to it, and the network
+/// to the listener adds its own jitter.
 const PACED_JITTER: i64 = 15 * TICKS_PER_MS;
 
 /// Playing on arrival: a frame leaves as soon as it is next in order, and only those behind a gap wait.
@@ -72,8 +77,8 @@ impl JitterBuffer {
         }
     }
 
-    /// Prepares for [`Self::pop`], which then plays nothing until the usual delay has built up. Returns whether that is still
-    /// to come.
+    /// Prepares for [`Self::pop`], which then plays nothing until the usual delay has built up. Returns whether the
+    /// delay has yet to build up.
     pub fn refill(&mut self, now: Instant) -> bool {
         let Some(stream) = &mut self.stream else {
             return false;

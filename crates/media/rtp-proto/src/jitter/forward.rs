@@ -1,3 +1,6 @@
+//! Reads the jitter buffer for a *reader* that forwards frames of 20 ms to another peer. A *tick* here is the reader's
+//! turn every 20 ms. A frame is *expected* from its tick until it has been taken or given up.
+
 use std::time::Instant;
 
 use super::{FRAME, Frame, JitterBuffer, SLACK};

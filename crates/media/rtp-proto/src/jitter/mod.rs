@@ -1,6 +1,11 @@
 //! The jitter buffer. Timestamps and delays are in ticks of an 8 kHz clock, also for Opus. The *transit* of a packet is
 //! its arrival time minus its timestamp. The *spread* is the longest recent transit minus the shortest, and sets the
 //! playout delay.
+//!
+//! A *frame* is 20 ms of audio, and the *reader* is the code that takes frames out. A *stream* is a run of packets with
+//! continuous timestamps; a jump of the timestamps or a silence ends it. The reader has three ways to take frames:
+//! `pop` gives one every 20 ms, for mixing; `pop_expected` (`forward.rs`) waits for late frames, for forwarding to
+//! another phone; `pop_arrived` (`arrival.rs`) gives each frame as soon as it is next in order.
 
 mod arrival;
 mod forward;
@@ -30,7 +35,7 @@ const CAPACITY: i64 = HALF * 256;
 /// Ticks of the RTP clock in a millisecond.
 const TICKS_PER_MS: i64 = 8;
 /// The shortest delay: packets that are late by less are in time. A clean stream is played within 45 ms: this delay, up
-/// to 20 ms until the next tick, and 5 ms of the reader. Busy senders are sometimes 17 ms late.
+/// to 20 ms until the reader takes its next frame, and 5 ms of the reader. Busy senders are sometimes 17 ms late.
 const LEAST_DELAY: i64 = 20 * TICKS_PER_MS;
 /// The longest delay that jitter causes. Packets that are later and have been overtaken are lost.
 const GREATEST_DELAY: i64 = 120 * TICKS_PER_MS;
@@ -77,7 +82,8 @@ struct Stream {
     /// The next timestamp to play: a multiple of [`FRAME`].
     next: i64,
     is_playing: bool,
-    /// Whether the reader forwards frames, and so has a peer that waits for none of them longer than 60 ms.
+    /// Whether the reader forwards frames. It then waits for a late frame for 60 ms at most, so the stream does not go
+    /// back for the packets of a stall.
     is_forwarded: bool,
     /// Since when the delay has been longer than necessary.
     behind_since: Option<Instant>,
@@ -93,6 +99,7 @@ struct Stream {
 /// The shortest and longest transit times of the last seconds, in ticks.
 struct Window {
     since: Instant,
+    /// The shortest and the longest transit since `since`. `before` has those of the previous window.
     current: (i64, i64),
     before: (i64, i64),
     /// The spread of the previous stream: a lower bound until the first window of this stream is complete.
@@ -154,6 +161,7 @@ impl JitterBuffer {
         self.put(timestamp, payload, now, false);
     }
 
+    /// `sent` is the RTP timestamp of the packet, on the sender's clock.
     fn put(&mut self, sent: u32, payload: &[u8], now: Instant, is_arrival_known: bool) {
         let Some(length) = self.codec.payload_ticks(payload) else {
             return;
@@ -354,7 +362,8 @@ impl Stream {
         self.end() >= self.next + FRAME
     }
 
-    /// Notes a packet that no other has overtaken. If its time has been concealed, the stream has stalled, and goes on with it.
+    /// Notes a packet that no other has overtaken. If the packet's time has already been concealed, the sender has
+    /// stalled: playing goes back to this packet, so that no word is lost.
     fn advance_to(&mut self, timestamp: i64, length: i64) {
         if !self.is_forwarded && timestamp >= self.end() {
             self.next = self.next.min(timestamp / FRAME * FRAME);
@@ -429,9 +438,10 @@ impl Window {
     }
 }
 
-/// How long before the start of a packet a frame may begin that needs it. That is 0 if packets are whole frames.
+/// How many ticks before a packet's timestamp the first frame that needs this packet may begin. Such a frame has to
+/// wait for the packet, so this counts as transit. It is 0 if packets consist of whole frames.
 fn frame_wait(timestamp: i64, length: i64) -> i64 {
-    // The greatest step with which such packets can begin in a frame.
+    // Packets of this length begin at multiples of `step` within a frame.
     let step = [160, 80, 40, 32, 16, 8]
         .into_iter()
         .find(|step| length % step == 0);

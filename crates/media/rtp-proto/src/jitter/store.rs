@@ -1,3 +1,7 @@
+//! The audio that waits in a jitter buffer. G.711 and G.722 are cut into *chunks* of 10 ms in a ring buffer, so that
+//! packets of any length come out as *frames* of 20 ms. Opus cannot be cut, so its packets are kept whole. Every `at`
+//! and `next` is a timestamp in ticks of 8 kHz; `HALF` is the ticks of 10 ms.
+
 use std::collections::VecDeque;
 use std::sync::Arc;
 

@@ -159,7 +159,7 @@ impl Hosts {
         let ran = Command::new(TANDEM)
             .args(command.split(' '))
             .envs(variables)
-            .env("TANDEM_URL", self.url(self.entry))
+            .env("LIVEKIT_URL", self.url(self.entry))
             .output();
         ran.expect("it runs")
     }

@@ -1,4 +1,5 @@
-//! The form in which the ring stores an ended call: all its texts are joined, so that it rarely needs an allocation.
+//! The form in which `EndedCalls`, the ring buffer of ended calls, stores a record: its strings, or *texts*, are
+//! joined, so that it rarely needs an allocation.
 
 use std::net::SocketAddr;
 

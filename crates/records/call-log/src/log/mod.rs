@@ -96,7 +96,7 @@ impl CallLog {
         }
     }
 
-    /// Sets the receiver of the records that are to be stored. Only the first call has an effect.
+    /// Sets the receiver of the records that are to be stored. It can be set only once.
     pub fn store_in(&self, sink: Box<dyn RecordSink>) {
         let _ = self.inner.sink.set(sink);
     }
@@ -107,14 +107,14 @@ impl CallLog {
         }
     }
 
-    /// Sets the observer of call events. Only the first call has an effect. `is_always_enabled` overrides
+    /// Sets the observer of call events. It can be set only once. `is_always_enabled` overrides
     /// [`Self::set_events_enabled`], which follows the webhooks of the catalog.
     pub fn observe(&self, observer: Box<dyn CallObserver>, is_always_enabled: bool) {
         self.inner.events.observe(observer, is_always_enabled);
     }
 
-    /// Sends all later call events to a second receiver, whether or not they are turned on for the observer. Only the
-    /// first call has an effect.
+    /// Sends all later call events to a second receiver, whether or not they are turned on for the observer. It can be
+    /// set only once.
     pub fn follow(&self, follower: Box<dyn CallObserver>) {
         self.inner.events.follow(follower);
     }

@@ -1,4 +1,4 @@
-//! Work on all records of a node.
+//! Work on all records in a node's memory: restoring them at a start, erasing a phone number, and expiry.
 
 use std::collections::HashMap;
 use std::time::Duration;

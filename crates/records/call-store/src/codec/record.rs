@@ -14,7 +14,7 @@ use tandem_wire::internal as wire;
 
 use super::{address, codec_name, details, optional, status, text};
 
-/// The verdicts that are no reason codes.
+/// The values of `VerdictRecord::code` other than the reason codes of refusals.
 const VERDICTS: [&str; 4] = ["enter", "ask-pin", "place", "challenge"];
 const KEY_EXCHANGES: [KeyExchange; 3] = [
     KeyExchange::Sdes,

@@ -1,4 +1,5 @@
-//! Sorts entries by table, so that each statement runs once for all of them.
+//! Writes a batch of outbox entries to a database. It groups their changes by table, so that each SQL statement runs
+//! once for the whole batch.
 
 use std::collections::BTreeMap;
 
@@ -29,8 +30,11 @@ pub(super) struct Batch<'a> {
     stats: StatsChanges,
     /// By id; `None` for a deleted one.
     recordings: BTreeMap<&'a str, Option<Vec<Value>>>,
+    /// Recordings that were deleted while their own node was away.
     deleted_orphans: Vec<Vec<Value>>,
+    /// Whole rows of statistics from another database.
     copied_stats: Vec<&'a wire::StoredStatsRow>,
+    /// The keys of erased calls.
     tombstones: Vec<Vec<Value>>,
 }
 
@@ -85,6 +89,7 @@ impl<'a> Batch<'a> {
             }
             Some(Change::Stats(stats)) => self.copied_stats.extend(&stats.rows),
             Some(Change::ErasedCall(key)) => self.tombstones.push(key_values(key)),
+            // `database::apply` erases a number after the batch. An entry without a change is only a heartbeat.
             Some(Change::ErasedNumber(_)) | None => {}
         }
     }

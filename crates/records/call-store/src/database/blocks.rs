@@ -1,7 +1,11 @@
-//! The blocks of SQLite's indexes.
+//! Groups the calls in SQLite into blocks, which keeps inserts cheap. PostgreSQL has no blocks.
 //!
-//! An insert into an ordinary index of numbers changes a random page of 4 kB, and a record has five such keys. Here each
-//! index begins with the number of a block, so that the inserts of some thousand calls share a few pages.
+//! A *block* is about 8,192 calls that were stored one after another. Each call's row has the id of its block, and the
+//! table `blocks` has each block's count of calls and the range of their start times.
+//!
+//! A record has six indexed keys that arrive in no order, such as its `Call-ID` and its phone numbers. In an ordinary
+//! index, each insert would change a random page of 4 kB. These indexes begin with the block's id instead, so inserts
+//! touch only the few pages of the last block. In return, a search looks once in each block.
 
 use std::ops::RangeInclusive;
 
@@ -9,7 +13,8 @@ use super::{StoredCall, Table};
 use crate::StoreError;
 use crate::sql::Sql;
 
-/// The calls after which a block is closed. Ten million calls then need about 1,200 look-ups for a search.
+/// The count of calls at which the next block begins. A batch is never split, so a block may have more. Ten million
+/// calls then need about 1,200 look-ups for a search.
 const BLOCK_CALLS: u64 = 8_192;
 
 const ADD: &str = "INSERT INTO blocks VALUES ($1, $2, $3, $4, $5) ON CONFLICT (name, block) DO UPDATE SET \
@@ -17,17 +22,20 @@ const ADD: &str = "INSERT INTO blocks VALUES ($1, $2, $3, $4, $5) ON CONFLICT (n
     last_started_ns = max(last_started_ns, excluded.last_started_ns)";
 
 pub(super) struct Block {
+    /// The block's id, counted from 0 in each table.
     pub(super) number: u64,
     /// The latest start of its calls, in Unix nanoseconds.
     pub(super) last_started: u64,
 }
 
-/// Returns the block for these calls.
+/// Chooses the block for calls that are about to be inserted, and returns its id. Also writes the block's row in
+/// `blocks`: it adds the calls to the count, and widens the range of start times.
 pub(super) fn reserve(
     sql: &mut dyn Sql,
     table: Table,
     calls: &[&StoredCall],
 ) -> Result<u64, StoreError> {
+    // The last block, or the one after it if it is full: in SQLite a true comparison is 1.
     let open =
         "SELECT block + (calls >= $2) FROM blocks WHERE name = $1 ORDER BY block DESC LIMIT 1";
     let block = sql
@@ -67,6 +75,7 @@ pub(super) fn within(
     Ok(blocks.collect())
 }
 
+/// Deletes the rows of blocks whose calls have all been deleted.
 pub(super) fn remove_empty(sql: &mut dyn Sql, table: Table) -> Result<(), StoreError> {
     let name = table.name();
     let remove = format!(

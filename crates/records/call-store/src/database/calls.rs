@@ -1,4 +1,7 @@
 //! Inserts records, so that each call has one and counts once in the statistics.
+//!
+//! A call's record can arrive several times: as a copy, with a late notice, or from two nodes after a failover.
+//! `Knowledge` ranks these records, and decides whether a later one replaces the stored one.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,7 +21,8 @@ pub(super) struct NewCalls {
     table: Table,
     /// Sorted, so that two nodes which write the same calls lock them in the same order.
     calls: BTreeMap<(Timestamp, CallId), StoredCall>,
-    /// The calls that came by a repair. The statistics of their origin follow them.
+    /// The calls that came as the replacement of a lost copy. They are not added to the statistics, because their
+    /// origin's rows of statistics arrive after them and already count them.
     uncounted: BTreeSet<CallId>,
 }
 
@@ -63,6 +67,8 @@ impl NewCalls {
         }
     }
 
+    /// Inserts the records of calls that were not erased. For a call that has a row already, deletes that row if the
+    /// new record may replace it, takes it out of the statistics, and inserts again.
     pub(super) fn write(
         self,
         sql: &mut dyn Sql,
@@ -105,7 +111,7 @@ impl NewCalls {
         Ok(())
     }
 
-    /// Returns the calls that have a record already.
+    /// Inserts the calls that have no row yet, and returns the others.
     fn insert<'a>(
         &self,
         sql: &mut dyn Sql,
@@ -143,7 +149,7 @@ impl NewCalls {
     }
 }
 
-/// As [`Knowledge::replaced_rows`].
+/// The rule of [`Knowledge::replaced_rows`], for two records of one call in the same batch.
 fn replaces(later: &StoredCall, earlier: &StoredCall) -> bool {
     let knowledge = Knowledge::of(&later.record);
     let former = Knowledge::of(&earlier.record);

@@ -1,4 +1,7 @@
-//! Removes the calls of one person. The statistics stay, because they have no numbers.
+//! Erases the calls from or to one phone number. The statistics stay, because they contain no phone numbers.
+//!
+//! Each erased call leaves a *tombstone*, its key in the table `erased_calls`, so that a late copy cannot bring it
+//! back.
 
 use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
@@ -7,7 +10,7 @@ use super::{StoredCall, Table, key_values, read_key};
 use crate::StoreError;
 use crate::sql::{Dialect, Sql, Value};
 
-/// The number that this entry erases.
+/// The phone number that this entry erases.
 pub(super) fn number(entry: &wire::RecordEntry) -> Option<&str> {
     let Some(Change::ErasedNumber(number)) = &entry.change else {
         return None;
@@ -22,6 +25,7 @@ pub(crate) fn keys_of_number(
 ) -> Result<Vec<wire::RecordKey>, StoreError> {
     let mut keys = Vec::new();
     for table in Table::ALL.map(Table::name) {
+        // SQLite's indexes of numbers begin with the block (see `blocks.rs`), so the query must name the blocks.
         let in_any_block = match sql.dialect() {
             Dialect::Sqlite => {
                 format!("AND block IN (SELECT block FROM blocks WHERE name = '{table}')")
@@ -81,7 +85,8 @@ fn delete(sql: &mut dyn Sql, keys: &[Vec<Value>]) -> Result<(), StoreError> {
         let delete = format!("DELETE FROM {table} WHERE started_ns = $1 AND call_id = $2");
         sql.execute_each(&delete, keys)?;
     }
-    // Of all erased calls, because the entries before this one may have been applied for a second time.
+    // Deletes the traces of all erased calls, not only of these: earlier entries may have been applied a second time,
+    // which inserts their traces again.
     let traces = "DELETE FROM traces WHERE (started_ns, call_id) IN (SELECT started_ns, call_id FROM erased_calls)";
     sql.execute(traces, Vec::new()).map(drop)
 }

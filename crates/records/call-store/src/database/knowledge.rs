@@ -3,24 +3,28 @@
 use tandem_call_log::CallRecord;
 use tandem_model::ReasonCode;
 
-/// How much the writer of a record knew.
+/// How much the node that wrote a record knew of the call, from least to most.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Knowledge {
-    /// A node outside the call's regions has reported the loss of its gateway, and has no parties.
+    /// A record without phone numbers. The call's gateway was lost, and the node that reports this is outside the
+    /// regions that may have the call's data.
     Outline,
     /// The gateway was lost, and nobody saw the end.
     Lost,
-    /// The peer has fallen silent at the writer, which may have been replaced.
+    /// The writer has concluded the end from the peer's silence. Another node may have taken the call over, and seen
+    /// its true end.
     Inferred,
+    /// The writer has seen the end.
     Whole,
 }
 
 impl Knowledge {
-    /// Selects the rows of outlines.
+    /// The SQL condition for rows of the rank `Outline`.
     pub(super) const IS_OUTLINE: &str =
         "(reason = 'node-lost' AND from_number = '' AND to_number = '')";
 
-    /// Selects the rows that a record with this knowledge replaces. That may be an equal one, because of a late notice.
+    /// The SQL condition for the rows that a record of this rank replaces. `Inferred` and `Whole` also replace their
+    /// own rank, because a record is written again when it gets a late notice.
     pub(super) fn replaced_rows(self) -> &'static str {
         match self {
             Self::Outline => "1 = 0",

@@ -36,7 +36,8 @@ pub(crate) use self::traces::read_trace;
 use crate::sql::{Dialect, Row, Sql, Value};
 use crate::{StoreError, codec};
 
-/// The most deleted orphans that each database lists, the latest ones.
+/// The most deleted *orphans* that each database lists, the latest ones. These are recordings that were deleted while
+/// their own node was away.
 pub(crate) const MAX_DELETED_ORPHANS: usize = 10_000;
 
 /// A table of records.
@@ -69,7 +70,7 @@ pub struct StoredCall {
     pub node_id: u64,
     /// The region of the gateway.
     pub region: String,
-    /// The database of the gateway, for which the call counts in the statistics.
+    /// The random id of the gateway's database, for which the call counts in the statistics.
     pub origin: u64,
 }
 
@@ -93,7 +94,7 @@ fn key_values(key: &wire::RecordKey) -> Vec<Value> {
     vec![key.started_unix_nanos.into(), key.call_id.as_str().into()]
 }
 
-/// Applies entries in their order, all or none.
+/// Applies entries of the outbox in their order, all or none.
 pub(crate) fn apply(sql: &mut dyn Sql, entries: &[wire::RecordEntry]) -> Result<(), StoreError> {
     begin(sql)?;
     let mut has_erased = false;
@@ -107,7 +108,8 @@ pub(crate) fn apply(sql: &mut dyn Sql, entries: &[wire::RecordEntry]) -> Result<
     }
     sql.script("COMMIT")?;
     if has_erased && sql.dialect() == Dialect::Sqlite {
-        // The write-ahead log still has the former pages. While a reader needs them, the entries count as not applied.
+        // The write-ahead log still has the pages with the erased number, so it is emptied. While a reader needs them,
+        // the entries count as not applied.
         let is_busy = sql.number("PRAGMA wal_checkpoint(TRUNCATE)", &[])? == Some(1);
         if is_busy {
             return Err(StoreError::Locked);

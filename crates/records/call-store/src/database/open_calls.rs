@@ -1,4 +1,8 @@
-//! Answered calls that have not ended, and the signs of life of their processes.
+//! Keeps track of *open* calls, which are answered and have not ended, so that they get a record even after a crash.
+//!
+//! The table `open_calls` has each such call with its *process*, which is one run of a node. The table `writers` has
+//! the time of each process's last entry, which serves as its heartbeat. The open calls of a silent process are
+//! *abandoned*, and its last heartbeat is taken as their end.
 
 use std::collections::BTreeMap;
 
@@ -22,7 +26,7 @@ const PUT_WRITER: &str = "INSERT INTO writers VALUES ($1, $2, $3, $4, $5, $6) ON
     longest_call_ns = CASE WHEN excluded.longest_call_ns > writers.longest_call_ns \
     THEN excluded.longest_call_ns ELSE writers.longest_call_ns END";
 
-/// The last sign of life and the longest call of one process in a batch.
+/// The last heartbeat and the longest call of one process in a batch.
 struct Seen<'a> {
     writer: &'a wire::RecordWriter,
     unix_nanos: u64,
@@ -69,7 +73,8 @@ impl<'a> OpenCallChanges<'a> {
     }
 
     pub(super) fn end(&mut self, writer: &wire::RecordWriter, record: &wire::StoredRecord) {
-        // After an outline, the open call still has more to tell.
+        // An *outline* reports a lost call without its phone numbers. The open call stays then, because it can still
+        // give a fuller record.
         let has_parties = !record.from.is_empty() || !record.to.is_empty();
         let is_outline = !has_parties && record.reason == ReasonCode::NodeLost.code();
         if record.answered_unix_nanos != 0 && !is_outline {
@@ -117,7 +122,7 @@ impl<'a> OpenCallChanges<'a> {
 #[derive(Clone, PartialEq, Debug)]
 pub struct AbandonedCall {
     pub(crate) writer: wire::RecordWriter,
-    /// Ends with `node-lost` at the last sign of life of the process.
+    /// Ends with `node-lost` at the last heartbeat of the process.
     pub(crate) record: CallRecord,
 }
 
@@ -132,8 +137,9 @@ impl AbandonedCall {
 /// Which processes count as lost.
 #[derive(Clone, Copy)]
 pub(crate) struct Silence {
-    /// The asking process, which is alive, and its origin, whose other processes are not.
+    /// The process that asks. It is alive.
     pub(crate) process: u64,
+    /// The id of the asking node's database. Other processes with this id are earlier runs of the node, and so lost.
     pub(crate) origin: u64,
     /// Other processes are lost if they were last seen before this time.
     pub(crate) before: Timestamp,

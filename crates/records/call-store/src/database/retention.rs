@@ -2,6 +2,8 @@
 //!
 //! Each limit becomes a time before which rows are deleted. So several nodes can sweep one database at once, and together
 //! delete no more than one would.
+//!
+//! A *sweep* is one pass over all limits. `Sweep::begin` plans its deletions, and `Sweep::step` runs them in portions.
 
 use std::time::Duration;
 
@@ -22,7 +24,7 @@ const MAX_STRANGERS: u64 = 20_000;
 const STRANGERS: &str = "trunk_id IS NULL AND account_id IS NULL";
 /// The least time for which the statistics of hours are kept: a year and the month to compare with.
 pub(super) const HOURS_KEPT: Duration = DAY.saturating_mul(400);
-/// The longest absence of a node after which it still learns which of its recordings were deleted.
+/// The longest absence of a node after which it still learns which of its recordings other nodes have deleted.
 const DELETED_ORPHANS_KEPT: Duration = DAY.saturating_mul(90);
 /// The percentage of `max_bytes` for each table, and an estimate of the bytes of one row with its indexes.
 const SHARES: [(&str, u64, &str); 3] = [
@@ -121,7 +123,7 @@ fn shrink(sql: &mut dyn Sql) -> Result<bool, StoreError> {
     Ok(!has_shrunk)
 }
 
-/// The bytes in use. PostgreSQL's figure includes the space of deleted rows, so it only says when to look closer.
+/// The bytes in use. PostgreSQL's result includes the space of deleted rows, so it only says when to look closer.
 fn size(sql: &mut dyn Sql) -> Result<u64, StoreError> {
     let select = match sql.dialect() {
         Dialect::Sqlite => {
@@ -134,6 +136,7 @@ fn size(sql: &mut dyn Sql) -> Result<u64, StoreError> {
     Ok(sql.number(select, &[])?.unwrap_or(0))
 }
 
+/// The deletions that bring each table down to its share of `max_bytes`, by the mean size of its latest rows.
 fn beyond_shares(
     sql: &mut dyn Sql,
     max_bytes: u64,

@@ -12,12 +12,11 @@ use crate::{Dimension, StoreError};
 
 const DAY_SECONDS: u64 = 24 * HOUR;
 
-/// Can be repeated after a crash.
+/// Copies records, the other tables, and then the statistics. Can be repeated after a crash.
 ///
-/// # Errors
-/// Only those of `new`.
+/// # Errors Only those of `new`. Rows of `damaged` that cannot be read are skipped.
 pub(crate) fn salvage(damaged: &mut dyn Sql, new: &mut dyn Sql) -> Result<(), StoreError> {
-    // Records are applied as entries, which gives them new blocks, and makes their statistics again.
+    // Records are applied like entries of the outbox, which puts them into new blocks and counts them again.
     for table in Table::ALL {
         for rows in Rows::of(damaged, table.name(), StoredCall::COLUMNS) {
             let entries: Vec<_> = rows.iter().filter_map(|row| entry(table, row)).collect();

@@ -1,4 +1,7 @@
-//! Reads all that a database has of one origin, as the entries that give it to another database.
+//! Reads all that a database has of one origin, so that a lost copy can be made again.
+//!
+//! An *origin* is the random id of the node's database in whose statistics a call counts. The rows are returned as
+//! outbox entries, which another database can apply.
 
 use prost::Message as _;
 use tandem_wire::internal as wire;
@@ -23,8 +26,8 @@ pub(crate) struct Scan {
     stage: Stage,
 }
 
-/// The statistics come after the records that they count. Tombstones come last, so that they follow a record which was erased
-/// while its page was on its way.
+/// The stages run in this order. The statistics come after the records that they count. Tombstones, the keys of erased
+/// calls, come last, so that they follow a record which was erased while its page was on its way.
 #[derive(Clone, Debug)]
 enum Stage {
     Calls {

@@ -1,4 +1,7 @@
 //! Finds records, the latest first.
+//!
+//! SQLite's indexes of keys begin with the *block*, a group of calls that were stored together (`blocks.rs`). A search
+//! by such a key therefore runs once for each block, the latest first, until no block can have a later match.
 
 use std::cmp::Reverse;
 
@@ -14,7 +17,7 @@ use crate::sql::{Dialect, Row, Sql, Value};
 pub enum CallName<'a> {
     /// Tandem's id.
     Id(&'a str),
-    /// Another key, of which the latest call is meant.
+    /// A `Call-ID` or a participant. If several calls have it, the latest is meant.
     Key(tandem_call_log::CallKey<'a>),
 }
 
@@ -54,6 +57,7 @@ impl Search {
             filters.push(as_callee);
         }
         if !query.states.is_empty() && !query.states.contains(&CallState::Ended) {
+            // The database has only ended calls, so nothing can match.
             filters.clear();
         }
         let until = query
@@ -116,6 +120,7 @@ impl Search {
                 self.merge(&mut found, sql.query(&select, &filter.parameters)?);
                 continue;
             };
+            // A placeholder: the loop below replaces this last parameter by the id of each block.
             filter.require("block = ?", [Value::Null]);
             let indexed_by = format!("INDEXED BY {}_{index}", self.table.name());
             let select = self.statement(&indexed_by, &filter, Dialect::Sqlite);
@@ -157,7 +162,7 @@ impl Search {
     }
 }
 
-/// The two columns after those of [`StoredCall`].
+/// The start and the id of the call: the two columns after those of [`StoredCall`].
 fn position(row: &Row) -> (u64, &str) {
     (row.number(4), row.text(5))
 }
@@ -173,7 +178,7 @@ enum Party {
 struct Filter {
     conditions: Vec<String>,
     parameters: Vec<Value>,
-    /// SQLite's best index for them, without the table's name; `None` for that of the start.
+    /// SQLite's best index for the conditions, without the table's name; `None` for the index of start times.
     index: Option<&'static str>,
 }
 

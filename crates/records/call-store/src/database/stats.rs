@@ -1,4 +1,8 @@
 //! The table of statistics. It changes in the transaction of the records, and outlives them.
+//!
+//! A row has the sums of one *group* of calls in one minute or one hour, which is its `step`. A group is a dimension,
+//! such as `country`, with one of its values (`key`), a trunk and a direction. Each *origin*, the database of one node,
+//! has rows of its own. The *peak* is the most answered calls at once.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -58,7 +62,8 @@ impl StatsChanges {
         if table == Table::Refused && record.is_of_stranger() {
             return;
         }
-        // A node within the call's regions counts it, with its trunk.
+        // An outline is the record of a lost call without its parties. A node within the call's regions writes a fuller
+        // record, with the trunk, and that one is counted.
         if Knowledge::of(record) == Knowledge::Outline {
             return;
         }

@@ -1,4 +1,7 @@
 //! Deals with the calls that an earlier or a lost process has left.
+//!
+//! A call is *abandoned* if a database has it as answered and not ended, and its process has stopped writing. Its
+//! record then gets an *estimated end*: the time of that process's last heartbeat.
 
 use std::collections::HashSet;
 use std::time::Duration;
@@ -50,7 +53,7 @@ pub(super) async fn close_abandoned_calls(peers: RecordPeers, max_outage: Durati
     }
 }
 
-/// Brings the latest calls of this node back to memory, for the interfaces that read only that.
+/// Brings the latest calls of this node back to memory, for the interfaces that read only the `CallLog`.
 pub(super) async fn recall_latest_calls(store: CallStore, plane: ControlPlane) {
     let latest = Search::new(Table::Calls, &CallQuery::default(), None, RECALLED_CALLS);
     let mut calls = store.reader(Scope::All).await.search(latest).await;

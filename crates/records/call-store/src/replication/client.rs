@@ -45,7 +45,8 @@ impl RecordPeers {
         &self.nodes
     }
 
-    /// The origins of the nodes that answer. Only copies have the records of all other origins.
+    /// The *origins*, or database ids, of the other nodes that answer. The records of a node that does not answer can
+    /// only be read from copies.
     pub async fn origins(&self) -> Vec<u64> {
         let answers = self
             .own_stats_of_others(&wire::StatsRequest::default())
@@ -57,7 +58,8 @@ impl RecordPeers {
             .collect()
     }
 
-    /// The calls among these that a running member with a lower id has too. So of all nodes with a copy, one can act on it.
+    /// The calls among these that a running member with a lower id has too. So of all nodes with a copy of a call, only
+    /// the one with the lowest id acts on it.
     pub async fn known_at_lower_ids(&self, calls: Vec<wire::RecordKey>) -> Vec<wire::RecordKey> {
         let own = self.nodes.plane().node_id();
         self.known_at(calls, |node| node < own).await
@@ -120,6 +122,7 @@ impl RecordPeers {
         Ok(reply.database)
     }
 
+    /// Sends a request to all running members that `is_asked` selects, at the same time.
     async fn ask<T, F>(
         &self,
         is_asked: impl Fn(u64) -> bool,

@@ -1,11 +1,15 @@
-//! The entries that a former replica must still get, so that it keeps nothing that is withdrawn or deleted.
+//! Hinted hand-off. A *hint* is an entry that waits for a former replica, so that this node keeps no stale data there.
+//!
+//! It is either a deletion, or a *withdrawal*: an entry that makes the replica forget an open (answered) call whose
+//! later changes go to another replica.
 
 use std::collections::{BTreeMap, HashMap};
 
 use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 
-/// The most entries that wait for one node. Beyond that, its stale calls are dropped when this process has ended.
+/// The most entries that wait for one node. Further ones are dropped, and that node then keeps its stale calls until
+/// this process has ended.
 const MAX_HINTS: usize = 20_000;
 
 /// Open calls for PostgreSQL need no hint, because all nodes write them to the same rows.
@@ -44,7 +48,7 @@ impl Hints {
         }
     }
 
-    /// They must precede the new entries, which may open their calls again.
+    /// Takes the hints for a node. They must be sent before the new entries, which may open their calls again.
     pub(super) fn take(&mut self, node: u64) -> Vec<wire::RecordEntry> {
         self.by_node.remove(&node).unwrap_or_default()
     }

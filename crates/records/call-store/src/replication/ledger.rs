@@ -1,7 +1,8 @@
-//! Where the other copy of each record is. Does no I/O.
+//! The *ledger*: a node's notes on where the other copy of its records is. Does no I/O.
 //!
-//! It has one mark for each origin and location, and not one for each record. So it is small and rarely changes, and a repair
-//! may copy more than was lost.
+//! A *mark* says that some records of one origin (the id of a node's database) have their other copy at one location,
+//! and since which hour. There is no note for each record. So the ledger is small and rarely changes, but a repair,
+//! which copies a mark's records again, may copy more than was lost.
 
 use std::collections::BTreeMap;
 use std::time::Instant;
@@ -39,6 +40,7 @@ pub(super) struct Mark {
     pub(super) location: Location,
 }
 
+/// How far back the entries of a mark reach, and when it last grew.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Extent {
     /// The hour in which the oldest of those calls began, in Unix nanoseconds.

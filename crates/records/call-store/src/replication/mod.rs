@@ -5,8 +5,8 @@
 //! calls.db ─► repair ─► another node's service                 when a replica is lost, or this node leaves
 //! ```
 //!
-//! Both ends note in their ledger where the other copy is. So the loss of either makes the other one copy the records
-//! again. `abandoned.rs` closes the calls of a node that is lost.
+//! Both ends note in their ledger (`ledger.rs`) where the other copy is. So the loss of either makes the other one copy
+//! the records again. `abandoned.rs` closes the calls of a node that is lost.
 
 mod abandoned;
 mod client;

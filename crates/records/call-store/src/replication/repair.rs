@@ -1,4 +1,8 @@
 //! Copies records again when their other copy is lost, has never been made, or must not be the last one.
+//!
+//! The ledger (`ledger.rs`) has *marks*, each of which says where the other copy of some records is. Twice a second, a
+//! round checks every mark. A mark is due if its replica has left, has lost its disk or has been down too long, or if
+//! its records had no replica and one is available now. Its records are then sent again, and the mark is removed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
@@ -31,7 +35,7 @@ const SETTLE_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub(super) struct Repair {
     replicator: Arc<Replicator>,
-    /// The database of each replica's present process.
+    /// By node: the run of the replica that was last asked, and the id of the database that it has named.
     databases: Mutex<BTreeMap<u64, (Option<Incarnation>, u64)>>,
     /// Locked for a round, so that the rounds of the task and of a hand-over do not overlap.
     history: tokio::sync::Mutex<History>,
@@ -40,7 +44,8 @@ pub(super) struct Repair {
 #[derive(Default)]
 struct History {
     down_since: BTreeMap<u64, Instant>,
-    /// The marks that a repair could not remove, with the members that ran then. Only others can help.
+    /// The marks that a repair could not remove, with the members that ran then. A new attempt waits until these
+    /// members change.
     stuck: BTreeMap<Mark, BTreeSet<u64>>,
 }
 
@@ -119,7 +124,8 @@ impl Repair {
         MAX_DOWNTIME.min(MIN_DOWNTIME + Duration::from_secs(megabytes))
     }
 
-    /// Asks each process of a replica once, because the node may have come back with an empty disk.
+    /// Learns the id of a replica's database. Asks once after each of its starts, because the node may have come back
+    /// with an empty disk.
     async fn learn_database(&self, node: u64) {
         let incarnation = self
             .replicator
@@ -170,7 +176,8 @@ impl Repair {
         self.replicator.save_ledger().await;
     }
 
-    /// Copies the entries of a mark. Returns whether all of them have another copy now.
+    /// Copies the entries of a mark, and removes it. Entries that no member may take get a `Nowhere` mark. Returns
+    /// `false`, and keeps the mark, if there are such entries and its replica is only down.
     async fn repair(&self, mark: &Mark, extent: Extent) -> Result<bool, RepairError> {
         tracing::debug!(?mark, "call records are copied again");
         let mut transfer = Transfer::new(&self.replicator);
@@ -265,7 +272,7 @@ struct Transfer<'a> {
     candidates: Candidates,
     /// The nodes that have got entries.
     replicas: BTreeSet<u64>,
-    /// The residencies in which no member runs.
+    /// The sets of allowed regions in which no member runs, so that their entries were not sent.
     unplaced: BTreeSet<Vec<String>>,
     records: usize,
 }

@@ -1,4 +1,6 @@
 //! Exchanges entries with other nodes, and notes each exchange in the ledger on disk.
+//!
+//! The *ledger* (`ledger.rs`) has marks that say where the other copy of this node's records is.
 
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
@@ -52,7 +54,8 @@ impl Replicator {
         lock(&self.ledger)
     }
 
-    /// Without a readable file, all records count as not copied. That is so for a node that has run alone until now.
+    /// Loads the ledger. Without a readable file, all records count as not copied. That is so for a node that has run
+    /// alone until now.
     pub(super) async fn read_ledger(&self) {
         let now = Instant::now();
         let read = tokio::fs::read(&self.path)
@@ -115,7 +118,7 @@ impl Replicator {
         self.save_ledger().await;
     }
 
-    /// After a failure the marks are in memory, and the next call tries again.
+    /// Writes the ledger if it has changed. After a failure the marks stay in memory, and the next save tries again.
     pub(super) async fn save_ledger(&self) {
         let mut saved = self.saved.lock().await;
         let version = self.ledger().version();

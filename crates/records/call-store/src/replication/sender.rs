@@ -1,4 +1,8 @@
 //! Sends each new entry of the outbox to a replica within its regions.
+//!
+//! An entry's *residency* lists the regions that may have it, and each residency has one replica at a time. A replica
+//! that fails is passed over for a while, and its entries go to the next member. *Hints* (`hints.rs`) are the entries
+//! that a former replica must still get, such as deletions.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -96,7 +100,7 @@ impl Sender {
         candidates
     }
 
-    /// Returns the entries whose replica has failed.
+    /// Sends the entries and the waiting hints. Returns the entries whose replica has failed.
     async fn send(
         &mut self,
         entries: Vec<wire::RecordEntry>,
@@ -105,6 +109,7 @@ impl Sender {
         let replicator = Arc::clone(&self.replicator);
         if self.routes.update(candidates) {
             tracing::debug!("call records have another replica");
+            // The new replica lacks the answered calls, and the earlier part of this hour's statistics.
             replicator.copies.reopen_calls();
             replicator.split_hours.split();
         }

@@ -34,7 +34,8 @@ impl records_server::Records for RecordsService {
         if !entries.is_empty() {
             let kept = replicator.copies.keep(entries.clone()).await;
             kept.map_err(|error| Status::resource_exhausted(error.to_string()))?;
-            // Not before, because a repair of this mark must find the entries.
+            // The ledger notes the sender's copy only now, because a repair that follows from this note must find the
+            // entries.
             replicator
                 .note(&entries, &Location::Replica { node, database })
                 .await;

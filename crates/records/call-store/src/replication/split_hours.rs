@@ -1,7 +1,11 @@
-//! The hours whose records have gone to more than one replica.
+//! Finds the statistics that this node must send to its replica as whole rows.
 //!
-//! A replica counts the records that it gets, so each has only a part of such an hour. This node therefore sends it its own
-//! rows of statistics too.
+//! Normally none are sent: a replica computes the statistics from the records that it gets. But an hour is *split* if
+//! its records have gone to more than one replica. Each replica then has only a part of the sums, and the parts cannot
+//! be added, because a repeated request may have brought one record to two replicas.
+//!
+//! So whenever a record changes a minute of such an hour, this module notes the minute. `stats::keep_copied` then sends
+//! this node's own, complete rows for that minute and its hour.
 
 use std::collections::BTreeSet;
 use std::sync::Mutex;
@@ -22,25 +26,27 @@ pub(super) struct SplitHours {
 
 #[derive(Default)]
 struct State {
-    /// The end of the last hour that was split. Long calls still change earlier ones.
+    /// The end of the last hour that was split. All earlier hours are treated as split too: a call counts in the minute
+    /// in which it began, so the end of a long call changes an earlier hour.
     until: u64,
     /// The minutes of those hours whose statistics have changed.
     minutes: BTreeSet<u64>,
 }
 
 impl SplitHours {
-    /// Notes that records now go to another replica than before.
+    /// Marks the current hour as split, because records now go to another replica than before.
     pub(super) fn split(&self) {
         lock(&self.state).until = round_down(now(), HOUR) + HOUR;
     }
 
-    /// Like [`Self::split`], and has the present statistics sent.
+    /// Like [`Self::split`], and also marks the current minute as changed, so that its rows are sent without waiting
+    /// for another record.
     pub(super) fn send_present(&self) {
         self.split();
         self.touch([now()]);
     }
 
-    /// Notes the records that were sent to a replica.
+    /// Notes the start minutes of the records that go to a replica, if they are in split hours.
     pub(super) fn note(&self, entries: &[wire::RecordEntry]) {
         self.touch(
             entries
@@ -69,7 +75,7 @@ impl SplitHours {
         }
     }
 
-    /// Waits for changed minutes.
+    /// Waits for changed minutes, and takes them.
     pub(super) async fn take_minutes(&self) -> BTreeSet<u64> {
         self.changed.notified().await;
         std::mem::take(&mut lock(&self.state).minutes)

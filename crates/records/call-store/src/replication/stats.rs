@@ -1,4 +1,7 @@
 //! The statistics of the whole cluster, in which each call counts once.
+//!
+//! Each row of statistics belongs to an *origin*, the database of one node. Every node answers for its own origin. For
+//! an origin that does not answer, the copies at other nodes are used. PostgreSQL's rows are added last.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
@@ -159,7 +162,7 @@ pub(super) async fn copied_stats(
     })
 }
 
-/// Copies this node's statistics of split hours whenever they change. Runs until it is aborted.
+/// Copies this node's statistics of split hours (see `split_hours.rs`) whenever they change. Runs until it is aborted.
 pub(super) async fn keep_copied(replicator: Arc<Replicator>) {
     loop {
         let minutes = replicator.split_hours.take_minutes().await;

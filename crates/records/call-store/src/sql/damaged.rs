@@ -1,4 +1,7 @@
 //! Reads what is left of a damaged file of SQLite.
+//!
+//! A repair of `x.db` renames it to `x.repair.db`, creates a new `x.db`, copies the readable rows, and finally renames
+//! the damaged file to `x.damaged-<time>.db`.
 
 use std::fs;
 use std::io::ErrorKind;
@@ -130,7 +133,8 @@ impl<'a> Rows<'a> {
                 .flatten()
         };
         let first = limit("min").unwrap_or(0);
-        // If the last page is the damaged one, the blocks still tell how many rows came after the first.
+        // If the last page is the damaged one, the counts in the table `blocks` still tell how many rows came after the
+        // first.
         let last = limit("max").or_else(|| {
             let inserted = sql.number(
                 "SELECT sum(calls) FROM blocks WHERE name = $1",

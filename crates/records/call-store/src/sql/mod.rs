@@ -1,4 +1,5 @@
-//! The little that both databases must offer, so that all statements are written once. Every method blocks.
+//! The interface that SQLite and PostgreSQL both implement, so that each statement is written once. Every method
+//! blocks.
 
 mod damaged;
 mod postgres;
@@ -60,7 +61,7 @@ pub(crate) enum Value {
 }
 
 impl Value {
-    /// A text that an index can hold.
+    /// The text, cut to a length that an index can hold.
     pub(crate) fn key(text: &str) -> Self {
         let end = text.char_indices().nth(MAX_KEY_CHARS);
         end.map_or(text, |(end, _)| &text[..end]).into()

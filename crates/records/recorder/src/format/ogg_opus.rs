@@ -45,7 +45,8 @@ impl OggOpus {
         ogg
     }
 
-    /// Joins the packets of all channels. All but the last state their length (RFC 7845 §3, RFC 6716 Appendix B).
+    /// Writes the held packet, and holds the packets of all channels, joined into one. All but the last state their
+    /// length (RFC 7845 §3, RFC 6716 Appendix B).
     fn hold(&mut self, mut packets: Vec<Vec<u8>>) {
         self.write_held(PacketWriteEndInfo::NormalPacket);
         for packet in packets.iter_mut().rev().skip(1) {

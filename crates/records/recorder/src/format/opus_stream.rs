@@ -11,8 +11,8 @@ pub(super) const SILENT_PACKET: [u8; 3] = [0xF8, 0xFF, 0xFE];
 /// must not follow each pause of one speaker.
 const FRAMES_UNTIL_LOWER_RATE: u16 = 250;
 
-/// Encodes one channel at the rate of its voices. 8 kHz takes a quarter of the time of the other rates, and a decoder
-/// accepts any rate in each packet (RFC 6716 §2).
+/// Encodes one channel at the highest sample rate among its speakers. Encoding at 8 kHz takes a quarter of the CPU time
+/// of the other rates, and a decoder accepts any rate in each packet (RFC 6716 §2).
 pub(super) struct OpusStream {
     max_rate: SampleRate,
     /// `None` before the first voice.

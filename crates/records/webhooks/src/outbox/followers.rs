@@ -1,10 +1,13 @@
+//! Tracks which deliveries each *follower* has yet to look at. A follower is a `Mirror`, which copies the undelivered
+//! events to another node.
+
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Identifies a reader of the outbox's changes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub(crate) struct FollowerId(u64);
 
-/// For each reader, the numbers of the deliveries that have changed since it looked at them.
+/// For each reader, the sequence numbers of the deliveries that have changed since it looked at them.
 #[derive(Default)]
 pub(crate) struct Followers {
     changed: BTreeMap<FollowerId, BTreeSet<u64>>,

@@ -1,7 +1,7 @@
 //! Keeps undelivered events when their node is lost: two other nodes have copies, and deliver them if its lease ends.
 //!
-//! A wrong verdict only repeats events with the same ids, which receivers must expect anyway. So a lease is enough, and
-//! needs no witness.
+//! Taking a live node for lost only repeats events with the same ids, which receivers must expect anyway. So a lease is
+//! enough, and no third node has to confirm the loss.
 
 mod client;
 mod placement;

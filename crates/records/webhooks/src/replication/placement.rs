@@ -11,14 +11,15 @@ use tandem_outbox::{Candidate, Candidates};
 pub(super) enum Distance {
     /// In the owner's region, against the loss of a host.
     Near,
-    /// In another region, against the loss of the owner's.
+    /// In another region, against the loss of the owner's whole region.
     Far,
 }
 
 impl Distance {
     pub(super) const ALL: [Self; 2] = [Self::Near, Self::Far];
 
-    /// How long the replica waits for a sign of life. The near replica acts first, and then releases the far one.
+    /// How long the replica waits for the owner's next batch before it delivers the events itself. The near replica
+    /// acts first, and then tells the far one to drop its copies.
     pub(super) fn lease(self) -> Duration {
         match self {
             Self::Near => Duration::from_secs(5),

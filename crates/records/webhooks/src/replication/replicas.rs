@@ -1,4 +1,7 @@
 //! This node among the replicas: the nodes that have its events, and the events that it has of others.
+//!
+//! The copies of another node have a *lease*, which that node keeps renewing. When it ends, this node *adopts* the
+//! events and delivers them.
 
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
@@ -88,7 +91,7 @@ impl Outbox for Replicas {
         Content::WebhookEvents
     }
 
-    /// A replica that drains may stop before the lease ends, and has the copies only in memory.
+    /// A draining replica does not count, because it may stop before the lease ends, and has the copies only in memory.
     fn has_last_copies(&self) -> bool {
         let stays = |distance| {
             self.choose(distance)

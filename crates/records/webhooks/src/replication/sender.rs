@@ -1,4 +1,7 @@
-//! The task that keeps one replica's copies up to date.
+//! The task that keeps one replica's copies of this node's undelivered events up to date. There are two such tasks, one
+//! for each `Distance`: a replica in this region, and one in another.
+//!
+//! Each request renews the *lease* of the copies. If it ends, the replica delivers the events itself.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -78,7 +81,7 @@ impl Sender {
                 }
             }
         }
-        // Not earlier, so that the events always have a copy.
+        // The former replica drops its copies only now, so that the events always have a copy.
         if let Some(former) = former.filter(|former| former.mirror.has_copies()) {
             let peers = self.replicas.nodes.peers();
             release(peers, former.replica, peers.own().node).await;

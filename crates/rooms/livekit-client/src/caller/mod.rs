@@ -1,7 +1,8 @@
 //! The task of one call, which joins the room again when a session fails.
 //!
-//! A *resume* only replaces the WebSocket of a session. A *rejoin* starts a new session, with a new WebRTC
-//! connection. Keys are DTMF keys, and the leg is the call's RTP stream in the media engine.
+//! A *session* is one join of the caller to the LiveKit server. A *resume* only replaces the WebSocket of a session. A
+//! *rejoin* starts a new session, with a new WebRTC connection. Keys are DTMF keys, and the leg is the call's RTP
+//! stream in the media engine.
 
 mod agents;
 mod session;
@@ -194,7 +195,8 @@ impl Caller {
         )
     }
 
-    /// Keeps a change by the gateway until a session sends it. `None` is the end of the call.
+    /// Keeps a change by the gateway until a session sends it. `None` means that the gateway has dropped the
+    /// participant, and counts as the end of the call.
     pub(crate) fn apply(&mut self, change: Option<Change>) -> Result<(), End> {
         match change.unwrap_or(Change::Depart(Departure::Left)) {
             Change::Attributes(pairs) => self.unconfirmed.extend(pairs),
@@ -290,7 +292,8 @@ impl Caller {
         }
     }
 
-    /// Reports a change, but not before media flows.
+    /// Notes whether the caller has a participant to talk to. A change is reported to the gateway, but not before media
+    /// flows.
     pub(crate) fn set_heard(&mut self, is_heard: bool) {
         if std::mem::replace(&mut self.is_heard, is_heard) != is_heard && self.joining.is_none() {
             self.report(if is_heard {

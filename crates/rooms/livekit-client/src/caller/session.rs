@@ -51,7 +51,7 @@ pub(crate) struct Session<'a> {
     needs_attendant: bool,
     /// When the session fails for lack of media; `None` while media flows.
     media_deadline: Option<Instant>,
-    /// Whether the next update lists the whole room, as after a resume.
+    /// Whether the next update that names the caller lists the whole room, as after a resume.
     expects_full_roster: bool,
     /// Whether the track is muted because the call is on hold.
     shows_hold: bool,
@@ -264,7 +264,8 @@ impl<'a> Session<'a> {
         self.subscribe();
     }
 
-    /// Mutes the caller's track during a hold. The server then reports each change of the attributes, also our own.
+    /// Mutes the caller's track during a hold. Called on each update of the caller's own participant, which the server
+    /// also sends after this side has changed the attributes.
     fn show_hold(&mut self, track: Option<String>) {
         let is_held = self.caller.is_held();
         if let Some(track) = track.filter(|_| self.shows_hold != is_held) {

@@ -67,7 +67,7 @@ impl Connection {
     /// The id of the sent track in offers.
     pub(crate) const TRACK: &'static str = "caller";
 
-    /// Opens a connection with LiveKit's data channels, and one section to receive in.
+    /// Opens a connection with LiveKit's data channels, and one SDP media section for incoming audio.
     pub(crate) async fn open() -> Result<Self, ServerError> {
         let (handler, mut events) = events::channel();
         let peer = ClosedOnDrop(build(handler).await?);
@@ -109,7 +109,7 @@ impl Connection {
         Ok(connection)
     }
 
-    /// Adds sections to receive audio in to the next offer, up to 128 in all.
+    /// Adds media sections for incoming audio to the next offer, up to 128 in all.
     pub(crate) async fn add_receivers(&mut self, count: u32) -> Result<(), ServerError> {
         for _ in 0..count.min(MAX_RECEIVERS - self.receivers) {
             let options = RTCRtpTransceiverInit {

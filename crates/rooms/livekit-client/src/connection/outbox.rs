@@ -1,4 +1,5 @@
-//! The reliable messages for a server.
+//! The queue of messages for the reliable data channel to the LiveKit server. Messages wait here until the channel is
+//! open.
 
 use std::sync::Arc;
 

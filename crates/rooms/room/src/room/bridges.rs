@@ -1,7 +1,12 @@
-//! Calls that end together: see [`BRIDGE_ATTRIBUTE`].
+//! Calls that end together.
 //!
-//! A gateway takes an ended call out of its bridge, and the room then removes the other party. After a failure that may never
-//! happen. So each call also names its other party in an attribute, which goes with it into its copy and into every later room.
+//! Calls with the same value of [`BRIDGE_ATTRIBUTE`] form a *bridge*. It has two *parties*, such as a caller and its
+//! callee. During a transfer, the referrer and its transfer target count as one party.
+//!
+//! When a call ends, its gateway takes it out of the bridge, and the room then removes the other party. If that gateway
+//! has failed, this may never happen. So each call also names its other party in `BRIDGED_CALL_ATTRIBUTE`, which is
+//! saved with the call and survives a take-over or a change of room. A bridge is *broken* while the room lacks that
+//! party, and ends after `BRIDGE_TIMEOUT`.
 
 use std::time::{Duration, Instant};
 
@@ -20,8 +25,9 @@ const WAIT_STEP: Duration = Duration::from_secs(2);
 const MAX_ENDED_CALLS: usize = 16;
 
 impl Room {
-    /// Takes a call out of its bridge that has ended outside this room, as during a take-over. Returns `false` if the request
-    /// should be repeated: the room has no other call of the bridge, or still has a transfer target of this call, which may have failed.
+    /// Takes a call out of its bridge after the call has ended outside this room, as during a take-over. Returns
+    /// `false` if the request should be repeated: the room has no other call of the bridge, or still has a transfer
+    /// target of this call, which may have failed.
     pub fn leave_bridge(&mut self, bridge: &str, call: &str, now: Instant) -> bool {
         let is_ended = |one: &&Participant| one.call_id() == Some(call);
         let has_other_call = self.members_of(bridge).any(|one| !is_ended(&one));
@@ -78,14 +84,15 @@ impl Room {
         self.ended_calls.push_back(call.into());
     }
 
-    /// A call that is still in the room may only be between two bridges.
+    /// Whether a call has left its bridge and the room. A call that is still in the room may be about to join another
+    /// bridge.
     fn has_ended(&self, call: &str) -> bool {
         let mut participants = self.participants.iter();
         self.ended_calls.iter().any(|ended| **ended == *call)
             && !participants.any(|one| one.call_id() == Some(call))
     }
 
-    /// Lets a call that has joined a bridge, and the other party of that, name each other.
+    /// Makes a call that has joined a bridge and its other party name each other in `BRIDGED_CALL_ATTRIBUTE`.
     pub(super) fn pair(&mut self, index: usize) {
         for other in self.other_parties(index) {
             for (one, partner) in [(index, other), (other, index)] {
@@ -104,7 +111,8 @@ impl Room {
         }
     }
 
-    /// Removes the last party of a bridge that another call has left: one call, or a referrer and its transfer target.
+    /// If a bridge has only one party left, removes that party from the room: one call, or a referrer and its transfer
+    /// target. A call that outlasts its bridge is only notified.
     pub(super) fn end_bridge_if_alone(&mut self, bridge: Option<&str>) {
         let Some(bridge) = bridge.filter(|bridge| !self.has_two_parties(bridge)) else {
             return;

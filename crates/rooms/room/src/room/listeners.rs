@@ -2,6 +2,9 @@
 //!
 //! LiveKit's agent frameworks hold their greeting until their track has a subscriber. So a subscriber is reported only
 //! when somebody can hear the track.
+//!
+//! A ringing call is answered when it is *heard*, that is, when the room has something for it to hear. A caller with a
+//! wait policy needs an *attendant* instead: an agent or a person who publishes audio.
 
 use tandem_model::{ANNOUNCEMENT_ATTRIBUTE, ParticipantSid};
 
@@ -112,7 +115,8 @@ impl Room {
 
 /// Callers that wait until an agent or a person attends to them.
 impl Room {
-    /// Whether the participant is a caller that waits, and so believes that no other caller hears it.
+    /// Whether the participant is a caller that still waits for an attendant. Such a caller believes that no other
+    /// caller hears it.
     #[must_use]
     pub fn is_waiting(&self, participant: &ParticipantSid) -> bool {
         let found = self

@@ -204,8 +204,8 @@ impl Room {
         }
     }
 
-    /// Restricts the participants that receive a publisher's tracks. Callers share one mix, so they hear a track only if all
-    /// of them may.
+    /// Restricts the participants that receive a publisher's tracks: its *audience*. Callers share one mix, so they
+    /// hear a track only if all of them may.
     ///
     /// # Errors
     /// [`UnknownParticipant`].

@@ -1,3 +1,10 @@
+//! The state machine of a room: joining, leaving, changes of participants, and the end of the room.
+//!
+//! Agents, streams and recorders are *dependent* participants: a room that has only them counts as empty, and ends
+//! after its timeout. A *bridge* is a group of calls that end together (`bridges.rs`). A *dispatch* is a request for an
+//! agent. The *observer* receives the room's lifecycle events, for webhooks (`report.rs`). `media.rs` connects the
+//! tracks, and `moves.rs` continues a room on another node.
+
 mod bridges;
 mod listeners;
 mod media;
@@ -44,7 +51,9 @@ pub struct Room {
     participants: Vec<Participant>,
     arrivals: Arrivals,
     dispatches: Dispatches,
+    /// Increases with each change that must be saved: see `Room::revision`.
     revision: u64,
+    /// The lost instance whose dispatches and jobs this one has inherited.
     predecessor: Option<RoomSid>,
     /// Whether this instance has begun on another node.
     is_adopted: bool,
@@ -59,6 +68,7 @@ pub struct Room {
     ended_calls: VecDeque<Box<str>>,
     /// `None` while a participant other than an agent or a recorder is in the room.
     empty_since: Option<Instant>,
+    /// Whether a participant that is not dependent has ever joined.
     has_been_entered: bool,
     has_had_client_track: bool,
     has_ended: bool,
@@ -222,7 +232,8 @@ impl Room {
                 .note_departure(participant.profile(), reason);
             self.show_left(&participant, reason);
             self.report_left(&participant, reason);
-            // Other calls have left their bridge already, or keep it in another room.
+            // Only a lost call ends its bridge here. A call that leaves for another reason has left its bridge already,
+            // or keeps it in another room.
             self.end_bridge_if_alone(participant.bridge().filter(|_| reason == Departure::Lost));
             self.handle_timeout(now);
         }
@@ -263,7 +274,8 @@ impl Room {
         self.end(reason);
     }
 
-    /// Merges attributes into a participant's. An empty value removes the attribute.
+    /// Merges attributes into a participant's. An empty value removes the attribute. A call joins and leaves its bridge
+    /// by an attribute, so this may remove the other party of that bridge from the room.
     ///
     /// # Errors
     /// [`UnknownParticipant`].
@@ -340,7 +352,9 @@ impl Room {
         }
     }
 
-    /// Ends the room if its timeout has passed, and removes the agents and recorders that are left.
+    /// Gives up expected participants that are overdue, and ends bridges whose other party has been missing for too
+    /// long. Then ends the room if it has been empty for its timeout, and removes the agents and recorders that are
+    /// left.
     pub fn handle_timeout(&mut self, now: Instant) {
         self.give_up_overdue(now);
         self.end_broken_bridges(now);
@@ -506,7 +520,7 @@ impl Room {
     /// the participants that have waited for this change.
     fn announce_change(&mut self, index: usize) {
         self.participants[index].update_muting(&mut self.outputs);
-        // First, so that the record has the agent when the call is answered for it.
+        // Before `notify_heard`, so that the call's record already names the agent when the call is answered.
         self.notify_agent();
         self.notify_heard(index);
         self.end_waits(index);
@@ -541,6 +555,7 @@ impl Room {
         self.notify_removed(participant, reason);
     }
 
+    /// Takes a participant out of the room, and disconnects its media. Its departure is not announced yet.
     fn take(&mut self, index: usize) -> Participant {
         self.stop_receiving(index);
         self.unpublish_all(index);

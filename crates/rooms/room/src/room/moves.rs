@@ -1,7 +1,11 @@
 //! A room that changes its node.
 //!
-//! After a planned move it is the same instance, and keeps the places of its participants. After the loss of its node,
-//! a new instance inherits its settings and jobs: the former node will report the end of the old one when it is back.
+//! In a planned move, the old node *hands over* the room and the new node *adopts* it. The room stays the same
+//! instance, with the same sid, and keeps the places of its participants until they have followed.
+//!
+//! After the loss of its node, the room is opened again as a new instance. That *inherits* the settings and jobs from
+//! the saved state that a returning participant brings. The former node reports the end of the old instance when it is
+//! back.
 
 use std::time::Instant;
 
@@ -69,8 +73,9 @@ impl Room {
         self.dispatches.jobs()
     }
 
-    /// Whether an agent may join whose token names this assignment of a job, made in the instance `assigned_in`. The
-    /// agent of another instance may only if its job has come here, and has neither ended nor gone to another agent.
+    /// Whether an agent may join. Its token names its `job`, the `number` of the assignment, and the sid of the
+    /// instance that made the assignment. An agent that another instance has assigned may join only if its job has come
+    /// here, and has neither ended nor gone to another agent.
     #[must_use]
     pub fn admits_agent(&self, job: &str, number: u64, assigned_in: &str) -> bool {
         let jobs = self.jobs().iter();
@@ -81,8 +86,9 @@ impl Room {
                 .any(|last| u64::from(last.number) == number && last.room.as_str() == assigned_in)
     }
 
-    /// Takes the dispatches and jobs of an earlier instance whose node was lost. Only the first of its callers has an
-    /// effect, because the others may bring dispatches that have been withdrawn since.
+    /// Takes the dispatches and jobs of an earlier instance whose node was lost. Each returning phone brings the saved
+    /// state of that instance. Only the first one counts, because later ones may bring dispatches that have been
+    /// withdrawn since.
     pub fn inherit(&mut self, former: &SavedRoom) {
         if self.sid == former.sid || self.predecessor.as_ref() == Some(&former.sid) {
             return;
@@ -127,7 +133,8 @@ impl Room {
         self.has_been_entered
     }
 
-    /// The participants whose places the next node must keep: those that the observer knows, without recorders.
+    /// The participants whose places the next node must keep: those whose join has been reported as a lifecycle event,
+    /// without recorders.
     #[must_use]
     pub fn followers(&self) -> Vec<ParticipantInfo> {
         let is_known =

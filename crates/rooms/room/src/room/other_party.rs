@@ -1,4 +1,7 @@
 //! Tells calls when they need the early media of their callee, or music on hold.
+//!
+//! A caller gets `EarlyMedia` while a ringing callee sends early media for the caller's bridge, the group of calls that
+//! end together. A call gets `Holding` if every other audible participant is a call whose peer has put it on hold.
 
 use tandem_model::OtherParty;
 

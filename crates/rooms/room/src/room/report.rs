@@ -1,4 +1,7 @@
 //! Reports the beginnings and ends in a room to its observer.
+//!
+//! The *observer* is the receiver of `Output::Lifecycle`, and turns these events into webhooks. It learns of a
+//! participant only when the participant's media can flow.
 
 use tandem_model::ParticipantSid;
 
@@ -14,7 +17,7 @@ impl Room {
         self.report_expected();
     }
 
-    /// Notes that the media of a client can flow. Only the first call has an effect.
+    /// Notes that the media of a client can flow. Repeating this has no effect.
     pub fn set_connected(&mut self, participant: &ParticipantSid) {
         if let Some(index) = self.position(participant) {
             self.set_connected_at(index);

@@ -1,4 +1,8 @@
 //! The parts of a room that are to be recorded.
+//!
+//! Each such part is a *subject*. The room derives its subjects from its settings and its participants, and the
+//! recorder fetches the new ones with `Room::take_new_subjects`. A *halt* is the pause or stop of a subject's
+//! recording. The room saves it, so that the recording does not start again on the room's next node.
 
 use std::collections::BTreeSet;
 
@@ -33,8 +37,8 @@ impl Room {
             || self.has_recorded_call()
     }
 
-    /// The subjects that have appeared since the last call. A recording that is stopped therefore does not start again.
-    /// The room itself, participants and tracks are included only if the room has [`Self::egress`].
+    /// The subjects that have appeared since this method last ran. A recording that is stopped therefore does not start
+    /// again. The room itself, participants and tracks are included only if the room has [`Self::egress`].
     pub fn take_new_subjects(&mut self) -> Vec<Subject> {
         let subjects = self.subjects();
         let new = subjects.difference(&self.known_subjects).cloned().collect();
@@ -87,7 +91,8 @@ impl Room {
             None => self.halted_recordings.remove(&name),
         }
         self.revision += 1;
-        // The copy of each call has the room, and its participant's version tells whether that copy has this change.
+        // The failover copy of each call contains the saved room. The version of the call's participant tells whether
+        // that copy has this change, so it must increase.
         for participant in &mut self.participants {
             if participant.call_id().is_some() {
                 participant.mark_changed();
@@ -117,7 +122,8 @@ impl Room {
         }
     }
 
-    /// A name without sids, which change when a participant joins again. `None` if the subject has left.
+    /// A name for a subject that survives a move of the room. It has no sids, because they change when a participant
+    /// joins again. `None` if the subject has left.
     fn lasting_name(&self, subject: &Subject) -> Option<String> {
         let (kind, sid) = match subject {
             Subject::Room => return Some("room".to_owned()),

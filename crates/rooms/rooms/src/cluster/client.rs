@@ -1,4 +1,8 @@
 //! The gateway's handle to a participant whose room may be on another node.
+//!
+//! The gateway holds a `RemoteParticipant`, whose methods never block. They queue a `Change` for a task that talks to
+//! the room: a `JoinTask`, or the task of an external server's backend. That task holds the other end, the
+//! `ParticipantLink`. A *key* is a DTMF key, and a *leg* is the caller's audio stream in the media engine.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
@@ -41,7 +45,8 @@ pub struct RemoteParticipant {
     pub(super) here: Arc<Mutex<Option<LocalParticipant>>>,
     /// The last state that the room's node has reported.
     pub(super) room: Arc<ArcSwapOption<SavedRoom>>,
-    /// The same for the participant. Stored after the room and the attributes, so that its version vouches for them.
+    /// The same for the participant. Stored after the room and the attributes, so that these are at least as new as its
+    /// version.
     pub(super) saved: Arc<ArcSwapOption<SavedParticipant>>,
     /// Dropping it ends the task, and a message does so without leaving the room. `None` if a backend owns the task.
     pub(super) task: Option<oneshot::Sender<()>>,
@@ -167,8 +172,8 @@ impl RemoteParticipant {
         self.send(Change::Depart(reason));
     }
 
-    /// Gives up a participant whose room has turned out to be on this node. The caller uses it with [`Rooms`] from now on,
-    /// which is cheaper and always current, and must leave the room itself.
+    /// Gives up a participant whose room has turned out to be on this node. From now on, use the returned handle with
+    /// [`Rooms`], which is cheaper and always current. Dropping `self` then no longer leaves the room.
     pub fn take_local(&mut self) -> Option<ParticipantHandle> {
         Some(locked(&self.here).take()?.handle)
     }

@@ -1,4 +1,13 @@
 //! Joins a caller of this node to a room that may be on another node, and again whenever that node is lost.
+//!
+//! The *host* is the node that has the room. The task repeats these steps (`JoinTask::stay`):
+//!
+//! 1. Find the host and ask it to admit the caller. If the host is this node, join directly, and stop repeating.
+//! 2. Attach the caller's *leg*, its audio stream in the media engine, to a relay session with the host.
+//! 3. Pass changes to the host and events to the gateway, until the host is lost or the room moves.
+//!
+//! The host sends a *checkpoint* after each change: the state of the participant and its room. The last one restores
+//! both on the next host. A *residency* is the set of regions that a call must not leave.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
@@ -66,11 +75,12 @@ pub(super) struct JoinTask {
     audio: RelayedAudio,
     /// The last state that the room has reported.
     checkpoint: Option<Checkpoint>,
-    /// Of the first search. Later ones cannot rely on a generated name being unused.
+    /// The purpose of the next search. After the first one it is `Open`, because later searches cannot rely on a
+    /// generated name being unused.
     purpose: Purpose,
     /// The host that has fallen silent. The next search does not wait for it.
     silent_host: Option<u64>,
-    /// The room of `checkpoint`, for the copy of the call.
+    /// The room of `checkpoint`, for the call's failover copy.
     saved_room: Arc<ArcSwapOption<SavedRoom>>,
     saved_participant: Arc<ArcSwapOption<SavedParticipant>>,
     has_entered: bool,
@@ -86,6 +96,7 @@ pub(super) struct JoinTask {
 
 /// A successful join.
 enum JoinedRoom {
+    /// The flag says whether the room already has something to hear.
     Here(ParticipantHandle, bool),
     There(Box<RoomStream>),
 }
@@ -160,6 +171,7 @@ impl JoinTask {
         let mut stream = None;
         tokio::select! {
             biased;
+            // A message means `RemoteParticipant::abandon`. A mere drop of the sender means that the caller leaves.
             abandoned = dropped => if abandoned.is_ok() {
                 return self.leave_here();
             },
@@ -190,7 +202,8 @@ impl JoinTask {
         }
     }
 
-    /// Delivers the attributes that the call has set just before its end. The room ends its other party by them.
+    /// Delivers the attributes that the call has set just before its end. They take the call out of its bridge, which
+    /// makes the room hang up the other party.
     async fn send_last_attributes(&mut self, stream: Option<&RoomStream>) {
         let mut last = std::mem::take(&mut self.unconfirmed);
         while let Ok(change) = self.link.changes.try_recv() {
@@ -506,7 +519,7 @@ impl JoinTask {
         self.join.sink.participant_updated();
     }
 
-    /// Takes over the regions of the room, also for the next search.
+    /// Narrows the caller's residency to that of its room, also for the next search.
     fn bind(&mut self, of_room: &Residency) {
         if let Some(common) = self.join.residency.intersection(of_room)
             && common != self.join.residency

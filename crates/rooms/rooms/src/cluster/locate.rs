@@ -1,4 +1,8 @@
 //! Carries out the searches of the [`Locator`](super::locator::Locator).
+//!
+//! A search finds the *host* of a room: the node that has the room, or is to open it. The search itself does no I/O. It
+//! returns one step at a time, and this file sends the request of each step. A node *claims* a name to reserve it while
+//! it is about to open that room.
 
 use std::time::{Duration, Instant};
 
@@ -64,7 +68,8 @@ impl LocalNode {
         rooms.has(room) || self.locator().may_open(room, Instant::now())
     }
 
-    /// Opens the connection that a search needs if `host` is lost. There is no time for a handshake then.
+    /// Connects to the node that a search for the room would ask if `host` were lost. There is no time for a handshake
+    /// then.
     pub(super) fn prepare_for_loss(&self, room: &RoomName, host: u64) {
         let view = self.view();
         let mut order = view.order(room).into_iter();

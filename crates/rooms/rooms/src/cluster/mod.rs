@@ -210,7 +210,8 @@ impl Cluster {
         Some(&self.local.as_ref()?.relay)
     }
 
-    /// Another node as the way in of a participant, for [`Rooms::join_through`]; `None` without a cluster.
+    /// Describes the other node through which a participant is connected, for [`Rooms::join_through`]; `None` without a
+    /// cluster.
     #[must_use]
     pub fn entry_node(&self, node: u64) -> Option<EntryNode> {
         Some(self.local.as_ref()?.entry_node(node))
@@ -306,7 +307,7 @@ impl Cluster {
         sink: Arc<dyn ParticipantSink>,
         at: Timestamp,
     ) -> Option<RemoteParticipant> {
-        // The call may have changed its participant while the news of the move was on its way.
+        // The call may have changed its participant while the notification of the move was on its way.
         if let Some(current) = self.rooms.checkpoint(&ParticipantHandle::from(&checkpoint)) {
             checkpoint.participant = current.participant;
             checkpoint.restrictions = current.restrictions;

@@ -11,7 +11,8 @@
 //! ```
 //!
 //! The room is given up before its state is sent, and is never taken back. So no change that was acknowledged here can
-//! be missing there, and no room exists twice unless an answer is lost. Such twins merge like those of a partition.
+//! be missing there, and no room exists twice unless an answer is lost. In that case the two rooms merge, as they do
+//! after a partition.
 
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -125,7 +126,7 @@ async fn hand_over(local: &LocalNode, rooms: &Rooms, name: &RoomName, candidates
             tracing::debug!(%room, node = node.id, code = ?error.code(), "a node has not adopted a room");
             continue;
         }
-        // Only now may the owners of the name forget this node.
+        // Only now may the nodes that searches ask about this name be told that the room has left this node.
         rooms.opened_or_ended().add(name, true);
         leaving.send_to(node.id);
         let is_complete = timeout(SWITCH_TIMEOUT, leaving.deserted()).await.is_ok();

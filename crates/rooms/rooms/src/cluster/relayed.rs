@@ -1,4 +1,11 @@
 //! A participant in a room here whose call is on another node. It outlives a pause or the loss of its gateway.
+//!
+//! The *gateway* is the node with the call, and relays its audio to a *leg* in this node's media engine. A gateway asks
+//! to enter with an `Entry`, and then receives *notices* on the stream of that request: the answer, events, and a
+//! *checkpoint* (the state of the participant and its room) after each change.
+//!
+//! One task serves each participant. If the gateway falls silent, the participant stays for `GATEWAY_TIMEOUT`. An
+//! `Entry` for the same call *resumes* it with a new relay session, and the other participants notice nothing.
 
 use std::collections::HashMap;
 use std::ops::ControlFlow::{self, Break, Continue};
@@ -25,12 +32,13 @@ use crate::{
 
 /// Messages that may wait to be sent to the caller's node.
 pub(super) const NOTICE_BOUND: usize = 64;
-/// Keys, RPCs and faults leave this many places free for the other events, which are rare.
+/// DTMF keys, RPCs and faults leave this many places free for the other events, which are rare.
 const RESERVED_NOTICES: usize = 4;
 /// How long a participant stays without a packet from a gateway. Longer than another node needs to take over its call.
 const GATEWAY_TIMEOUT: Duration = Duration::from_secs(12);
-/// How much longer a participant in a bridge stays, because its loss ends the other party. The node that has taken its
-/// call over waits this long for a phone that must reconnect, and enters the room only then.
+/// How much longer a participant in a bridge (calls that end together) stays, because its loss hangs up the other
+/// party. The node that has taken its call over waits this long for a phone that must reconnect, and enters the room
+/// only then.
 const RECONNECTION_TIMEOUT: Duration = Duration::from_secs(30);
 /// Requests to continue one participant that may wait.
 const RESUME_BOUND: usize = 4;
@@ -458,7 +466,7 @@ enum ParticipantEvent {
     Agent(String),
     Fault(ReasonCode),
     Removed(RemovalReason),
-    /// This node has adopted the room.
+    /// The node with this id has adopted the room.
     Moved(u64, Box<Checkpoint>),
     /// No packets arrive from the caller's node any more.
     RelayLost,

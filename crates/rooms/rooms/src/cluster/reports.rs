@@ -1,4 +1,8 @@
 //! Sends the reports of the [`Locator`](super::locator::Locator), and carries out the merges that follow from them.
+//!
+//! A *report* says which rooms have opened or ended on this node. It goes to the *owners* of their names: the nodes
+//! that a search for such a room asks. The answer may say that a room must *merge* into an older one of the same name.
+//! The room then ends here, and its participants join the other one.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -38,7 +42,7 @@ impl Cluster {
     }
 }
 
-/// A function of its own, so that the lock is free while the caller handles the report.
+/// A function of its own, so that the lock is free while the loop's body handles the report.
 fn poll_report(local: &LocalNode, rooms: &Rooms) -> Option<(u64, Report)> {
     local.locator().poll_report(rooms, Instant::now())
 }

@@ -1,4 +1,8 @@
 //! Requests of API clients about rooms on any node.
+//!
+//! A request about one room first finds the node that hosts it (`holder_for`). It is then carried out here, or sent to
+//! that node. Where a result is nested, the outer error says that the node did not answer, and the inner result is its
+//! answer.
 
 use std::future::Future;
 use std::sync::Arc;
@@ -233,8 +237,8 @@ impl Cluster {
         )
     }
 
-    /// Takes a call out of its bridge that has ended outside its room, which ends the other party. Returns `false` if
-    /// the request should be repeated.
+    /// Takes a call out of its bridge (calls that end together) after the call has ended outside its room. That hangs
+    /// up the other party. Returns `false` if the request should be repeated.
     ///
     /// # Errors
     /// [`NodeUnreachable`].
@@ -348,6 +352,7 @@ fn redirect_target(status: &Status) -> Option<u64> {
         .ok()
 }
 
+/// Turns the status `NotFound` into the inner error `missing`, and any other status into the outer error.
 fn found<T, E>(
     done: Result<T, Status>,
     node: &RoomNode,

@@ -1,4 +1,9 @@
 //! Serves the requests of other nodes about the rooms on this one.
+//!
+//! The requests come from four sources. The gateway of a caller sends `enter`, and then names the caller by the id of
+//! its relay `session` (`relayed.rs`). The locator of another node sends `find`, `place` and `held`, the last of which
+//! reports that node's rooms (`locator`). A draining node sends `can_adopt` and `adopt` (`moves.rs`). The rest are sent
+//! by `requests.rs`, mostly for API clients.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -204,7 +209,8 @@ impl wire::rooms_server::Rooms for Service {
             .local
             .locator()
             .accept_report(&report, &self.rooms, now);
-        // The sender may have turned out to be a rival, which gets a report in turn.
+        // The sender may have turned out to be a rival: the host of a room with the same name as one here. It then gets
+        // a report in turn.
         if !receipt.rivals.is_empty() {
             self.local.reports_due.notify_one();
         }

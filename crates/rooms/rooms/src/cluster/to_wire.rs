@@ -58,7 +58,7 @@ pub(crate) fn settings(config: &RoomConfig) -> wire::RoomSettings {
     }
 }
 
-/// The request to join. The caller adds the relay session, address and codec.
+/// The request to join. The relay session, address and codec are left empty for `JoinTask` to fill in.
 pub(crate) fn enter(join: &Join) -> wire::EnterRequest {
     wire::EnterRequest {
         room: join.room.as_str().to_owned(),
@@ -87,7 +87,8 @@ pub(crate) fn enter(join: &Join) -> wire::EnterRequest {
     }
 }
 
-/// The form in which the copy of a call has its restrictions. [`decode_restrictions`](crate::decode_restrictions) reads it.
+/// Encodes a caller's restrictions for the call's failover copy. [`decode_restrictions`](crate::decode_restrictions)
+/// reads it.
 #[must_use]
 pub fn encode_restrictions(of_caller: &Restrictions) -> Bytes {
     let message = restrictions(of_caller).unwrap_or_default();
@@ -180,7 +181,7 @@ pub(crate) fn checkpoint(checkpoint: &Checkpoint) -> wire::Checkpoint {
     }
 }
 
-/// The form in which the copy of a call has its room. [`decode_room`](crate::decode_room) reads it.
+/// Encodes a room for the failover copy of one of its calls. [`decode_room`](crate::decode_room) reads it.
 #[must_use]
 pub fn encode_room(room: &SavedRoom) -> Bytes {
     saved_room(room).encode_to_vec().into()

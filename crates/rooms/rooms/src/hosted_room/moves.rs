@@ -1,4 +1,8 @@
 //! The side of a hosted room that leaves its node, or has come from another.
+//!
+//! In a planned move, the old node *hands over* the room and the next node *adopts* it. If a node is lost instead, a
+//! participant opens the room again elsewhere. The new room is then the *heir* of the lost one, and inherits its
+//! dispatches and jobs from the saved state that a caller or an agent brings.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -61,7 +65,7 @@ impl HostedRoom {
         Checkpoint::new(&self.state, &self.residency, participant)
     }
 
-    /// Lets the gateways of this node save their calls again, whose copies contain [`Self::save`].
+    /// Tells the gateways to save their calls again, because the failover copy of each call contains [`Self::save`].
     pub(super) fn report_revision(&self) {
         for (participant, sink) in &self.sink_by_participant {
             if self.router.has_leg(participant) {
@@ -70,7 +74,7 @@ impl HostedRoom {
         }
     }
 
-    /// Whether this room may continue a lost one: it is the younger of the two, and has no life of its own yet.
+    /// Whether this room may continue a lost one: it is the younger of the two, and is at most `MAX_AGE_OF_HEIR` old.
     fn is_heir_of(&self, former: &SavedRoom, at: Timestamp) -> bool {
         let created_at = self.state.info().created_at;
         let age = Duration::from_nanos(at.unix_nanos.saturating_sub(created_at.unix_nanos));
@@ -88,7 +92,8 @@ impl HostedRoom {
 
     /// Continues a room whose node was lost, with the state that one of its callers has brought.
     pub(crate) fn inherit(&mut self, former: &SavedRoom, at: Timestamp) {
-        // Also in a room with a life of its own: a caller who has objected to a recording must not get a new one.
+        // Paused and stopped recordings are inherited even by a room that is no heir: a caller who has objected to a
+        // recording must not get a new one.
         self.update(|room| room.inherit_halts(former));
         if !self.is_heir_of(former, at) {
             return;

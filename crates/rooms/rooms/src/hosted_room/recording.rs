@@ -6,10 +6,12 @@ use super::HostedRoom;
 use crate::recorders::Recorders;
 
 impl HostedRoom {
-    /// Notes that the recorder with this identity is paused or stopped, or runs again. Returns whether the copies
-    /// of calls need that.
+    /// Notes that the recorder with this identity is paused or stopped, or runs again. `None` means that it runs.
+    /// Returns whether the recording is an automatic one, whose state must reach the failover copies of the room's
+    /// calls.
     pub(crate) fn set_halt(&mut self, recorder: &str, halt: Option<Halt>) -> bool {
-        // Only a planned move repeats the request of an API client, and takes its state from the recorder.
+        // A recording that an API client has requested continues only after a planned move, and such a move asks the
+        // recorder itself whether it is paused.
         if self.recordings.is_requested(recorder) {
             return false;
         }
@@ -25,7 +27,7 @@ impl HostedRoom {
         true
     }
 
-    /// Follows a key of a participant, which may have paused or resumed all recordings.
+    /// Saves which recorders are paused. Called after a DTMF key, which may have paused or resumed all recordings.
     pub(crate) fn follow_pauses(&mut self) {
         let pauses = self.recorders.as_ref().map(Recorders::pauses);
         for (sid, is_paused) in pauses.unwrap_or_default() {

@@ -1,4 +1,7 @@
 //! The state that participants take along when their room continues on another node.
+//!
+//! A *checkpoint* is that state: a participant and the settings of its room. An *instance* is one life of a room on
+//! some node. A name has a new instance after the loss of its node, and may have two at once after a partition.
 
 use tandem_model::RoomName;
 use tandem_room::{Room, SavedParticipant};
@@ -93,11 +96,11 @@ impl Rooms {
     }
 }
 
-/// Adds the metadata to a room that a participant without a checkpoint, such as a browser, has created again.
+/// Restores the metadata of a room that was opened again by a participant without a checkpoint, such as a browser.
 fn complete_settings(room: &mut Room, checkpoint: &Checkpoint) {
     let info = room.info();
     let config = &checkpoint.saved.config;
-    // An older room has never lost its settings.
+    // A room that is older than the caller's first join was not opened again, and still has its settings.
     if info.created_at <= checkpoint.participant.joined_at {
         return;
     }

@@ -1,4 +1,7 @@
 //! The requests of rooms for agents.
+//!
+//! Such a request is a *dispatch*. The dispatcher of `tandem-agents` is given the snapshots of changed rooms, and finds
+//! a worker for each dispatch.
 
 use tandem_model::{
     AGENT_DIALLED_ATTRIBUTE, AgentDispatch, Attributes, DispatchId, ReasonCode, RoomConfig,
@@ -87,14 +90,16 @@ pub(super) fn add(room: &mut Room, dispatch: Dispatch) -> Result<(), TooManyDisp
     added
 }
 
-/// Adds the dispatches of a new room. One that names no agent is served by workers without a name, as in LiveKit.
+/// Adds the dispatches of a new room. A room that names no agent gets an automatic dispatch, which is served by workers
+/// without a name, as in LiveKit.
 pub(super) fn add_configured(
     room: &mut Room,
     config: &RoomConfig,
     first_participant: &Attributes,
     created_at: Timestamp,
 ) {
-    // Such a call continues after a restart. The agent that has dialled may be one without a name, and would dial again.
+    // A call with this attribute opens its room again after a restart, and an agent has dialled in that room before.
+    // The room gets no automatic dispatch, because that agent may be one without a name, and would dial again.
     let has_dialled = first_participant.contains_key(AGENT_DIALLED_ATTRIBUTE);
     let is_automatic =
         config.agents.is_empty() && !has_dialled && room.name().as_str() != Room::ECHO;

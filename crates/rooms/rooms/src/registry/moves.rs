@@ -1,4 +1,8 @@
 //! Rooms that leave this node or come to it, and the jobs that go along.
+//!
+//! In a planned move, the old node gives the room up (`LeavingRoom`), the next node adopts it (`Rooms::adopt`), and the
+//! participants follow. A room whose node was lost is opened again as a *successor*: a new instance with the saved
+//! settings. A *job* is the work of one agent in a room. Its record is stored in the room, and so moves with it.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -177,7 +181,7 @@ impl Rooms {
         }
     }
 
-    /// A room of this node as another process continues it. Also one that is leaving.
+    /// The state from which another process can continue a room of this node. This also finds a room that is leaving.
     #[must_use]
     pub fn saved(&self, name: &RoomName) -> Option<Arc<SavedRoom>> {
         let shard = self.shard(name);
@@ -188,7 +192,8 @@ impl Rooms {
         Some(Arc::new(room.save()))
     }
 
-    /// Reads a room together with its moved jobs, so that a move is never taken for the end of the room.
+    /// Takes the moved jobs of a room and reads the room under one lock, so that a move is never taken for the end of
+    /// the room.
     #[must_use]
     pub fn take_jobs_update(&self, name: &RoomName) -> JobsUpdate {
         let mut shard = self.shard(name);

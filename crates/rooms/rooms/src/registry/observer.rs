@@ -1,3 +1,5 @@
+//! Methods that concern the *observer*, which receives the lifecycle events of all rooms for webhooks.
+
 use std::sync::Arc;
 
 use tandem_model::{RoomConfig, RoomName, Timestamp};
@@ -26,7 +28,8 @@ room.update(|room| room.set_connected(&handle.participant))
         });
     }
 
-    /// [`Self::create_room`] for API clients: an acknowledged room has its events, even if the node is killed at once.
+    /// [`Self::create_room`] for API clients: waits until the observer has stored the room's events, so that they
+    /// survive even if the node is killed right after the response.
     pub(crate) async fn create_and_flush(
         &self,
         name: &RoomName,

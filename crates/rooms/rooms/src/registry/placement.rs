@@ -9,7 +9,8 @@ use crate::join::ParticipantHandle;
 use crate::{ChangedRooms, EntryNode};
 
 impl Rooms {
-    /// Stays empty until its reader calls [`ChangedRooms::include_all`], so that a single node pays nothing.
+    /// The rooms that have opened or ended. Stays empty until its reader calls [`ChangedRooms::include_all`], so that a
+    /// single node pays nothing.
     pub(crate) fn opened_or_ended(&self) -> &ChangedRooms {
         &self.shared.opened_or_ended
     }

@@ -1,5 +1,5 @@
-//! Removals that wait for the last word. An agent hangs up as soon as its speech has left it, while the end of that speech
-//! is still in the jitter buffer here.
+//! Delays the removal of a phone until it has heard the end of an agent's speech. An agent hangs up as soon as its
+//! speech has left it, while the end of that speech is still in the jitter buffer here.
 
 use tandem_model::RoomName;
 use tandem_room::UnknownParticipant;
@@ -58,7 +58,8 @@ impl Rooms {
     }
 }
 
-/// Also acts if the future is dropped: an agent may exit without waiting for the response, and its call must still end.
+/// Runs `act` after `MAX_PLAYOUT_DELAY`, or at once if the future is dropped: an agent may exit without waiting for the
+/// response, and its call must still end.
 async fn after_playout(act: impl FnOnce()) {
     let _action = scopeguard::guard((), |()| act());
     tokio::time::sleep(MAX_PLAYOUT_DELAY).await;

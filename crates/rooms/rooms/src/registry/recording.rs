@@ -1,4 +1,8 @@
 //! Recorders, and the requests of rooms for them.
+//!
+//! A *recorder* is a hidden participant that receives the room's audio. Its *subject* is the part of the room that it
+//! records: the whole room, a participant, a track or a call. The recording service waits on `Rooms::with_subjects`,
+//! fetches the new subjects of each room, and adds recorders for them.
 
 use std::sync::Arc;
 

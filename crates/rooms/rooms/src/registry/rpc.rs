@@ -1,4 +1,7 @@
-//! Calls of API clients to the methods of participants.
+//! LiveKit's RPC from an API client to a participant.
+//!
+//! The request travels as a data packet. The participant answers with two packets: an acknowledgement, and then the
+//! response.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -27,7 +30,7 @@ impl ParticipantSink for Answers {
 
     fn room_update(&self, update: &RoomUpdate) {
         if let RoomUpdate::Data(data) = update {
-            // A participant that sends more answers than one is not heard.
+            // The queue holds an acknowledgement and a response. Messages that do not fit are dropped.
             let _ = self.0.try_send(Arc::clone(data));
         }
     }

@@ -2,6 +2,8 @@
 //!
 //! The node of a job may lack that key, if it is only in the configuration of the worker's node. It then leaves the
 //! signature to that node.
+//!
+//! The token of a job is the JWT with which the job's agent joins its room. An unsigned one has the form `.CLAIMS.`.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -15,7 +17,7 @@ use tandem_wire::livekit_rtc::server_message::Message;
 
 use super::to_wire;
 
-/// Without the key, the token has neither header nor signature, so no node accepts it.
+/// Signs a token. If this node lacks the key, the token has neither header nor signature, so no node accepts it.
 pub(super) fn sign(keys: &Keys, claims: &impl Serialize) -> String {
     keys.sign(claims).unwrap_or_else(|| {
         let json = serde_json::to_vec(claims).expect("claims have a JSON form");
@@ -23,7 +25,8 @@ pub(super) fn sign(keys: &Keys, claims: &impl Serialize) -> String {
     })
 }
 
-/// The assignment with a signed token. `None` for any other message, and for a token that is signed already.
+/// On the worker's node: signs the unsigned token in an encoded assignment, and returns the new message. `None` for any
+/// other message, and for a token that is signed already.
 pub(super) fn complete(keys: &Keys, message: &[u8], key: &str) -> Option<Bytes> {
     let Message::Assignment(mut assignment) = ServerMessage::decode(message).ok()?.message? else {
         return None;

@@ -5,7 +5,8 @@
 //!                      └─► other nodes: Agents ◄─ their rooms
 //! ```
 //!
-//! Every node knows every worker, and offers it the jobs of its own rooms.
+//! A *worker* is a process that starts an agent for each job that it accepts. A *job* is the work of one agent in one
+//! room. Every node knows every worker, and offers it the jobs of its own rooms.
 
 mod job_tokens;
 mod sites;
@@ -194,8 +195,9 @@ impl Agents {
         })
     }
 
-    /// The URL that replaces the worker's own, which may lead to a node that a bound room refuses. Other agents keep theirs,
-    /// so that they can follow their room to another region.
+    /// The URL for the agent of a room that is bound to regions. The worker's own URL may lead to a node outside them,
+    /// which the room would refuse. `None` for other rooms: their agents keep the worker's URL, so that they can follow
+    /// their room to another region.
     fn url_for(&self, room: &RoomName) -> Option<String> {
         let url = self.region_url.as_deref()?;
         let residency = self.rooms.residency(room)?;

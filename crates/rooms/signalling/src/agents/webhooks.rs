@@ -1,4 +1,7 @@
 //! Reports the life of jobs to the webhooks in LiveKit's form.
+//!
+//! Beside its event, a `Report` has a *final event*, which is sent if this node stops before the job ends. That way
+//! every job that has begun also gets an `agent_job_ended`.
 
 use serde::Serialize;
 use serde_json::Value;
@@ -61,6 +64,7 @@ pub(super) fn released(job: &JobId) -> Report {
     }
 }
 
+/// The job as it is shown in the final event.
 fn lost(mut job: wire::Job) -> wire::Job {
     let state = job.state.get_or_insert_default();
     state.set_status(wire::JobStatus::JsFailed);

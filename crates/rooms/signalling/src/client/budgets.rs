@@ -1,5 +1,8 @@
 //! Limits on the work that a client causes on this node. Budgets belong to its identity and its room, and so survive a
 //! rejoin.
+//!
+//! A *budget* is a rate with a burst, for one `Resource`. An identity that has overdrawn its budget must wait. The
+//! budget of a room refuses nothing: beyond it, all work costs the identities more.
 
 use std::hash::Hash;
 use std::sync::{Arc, Mutex};

@@ -1,4 +1,8 @@
 //! The signalling connection of a client: a WebSocket, or a gRPC stream from the node that has the WebSocket.
+//!
+//! `Transport` carries the frames. `Connection` outlives a transport, so that a client can resume on a new one. It also
+//! *charges* each request to the client's budget (`budgets.rs`), and handles no further request while that is
+//! overdrawn.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
@@ -112,7 +116,7 @@ impl Transport {
     }
 }
 
-/// A malformed request of this length: no field has the number 0.
+/// A request of this length that cannot be decoded, because no protobuf field has the number 0.
 fn filler(length: usize) -> Bytes {
     vec![0; length].into()
 }

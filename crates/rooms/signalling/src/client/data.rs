@@ -6,8 +6,8 @@ use tandem_rooms::{Data, Sender};
 use tandem_wire::{Bounded as _, livekit_rtc as wire};
 use wire::data_packet::Value;
 
-/// Reads a client's message. Returns `None` if it is malformed, repeated, or a transcription whose sender is
-/// not an agent.
+/// Reads a client's message. Returns `None` if it is malformed, repeated, or a transcription whose sender is not an
+/// agent. Updates `last_sequence`, the number of the client's last reliable packet.
 pub(super) fn from_client(
     octets: &[u8],
     is_reliable: bool,

@@ -1,4 +1,9 @@
 //! Decides whether an agent may join, by the job that its token names.
+//!
+//! A *job* is the work of one agent in one room. Each start of an agent for it is an *assignment*, and these are
+//! numbered. The token names the job, the assignment and the sid of the room, so that an agent which has been replaced,
+//! or whose room has ended, stays out. A renewed token also carries the saved job, from which a room that was opened
+//! again after a crash can continue it.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -65,7 +70,8 @@ impl<'a> JobToken<'a> {
         None
     }
 
-    /// Checks the token at the node of the room.
+    /// Checks the token at the node of the room. If the room does not admit the agent, it is first offered the saved
+    /// job from the token, which it may inherit.
     ///
     /// # Errors
     /// [`Refusal`].

@@ -1,10 +1,10 @@
 //! LiveKit's signalling for WebRTC clients, over one WebSocket for each.
 //!
 //! A client sends a session description with its request. Tandem answers it, and never offers: for more tracks than the
-//! client has sections for, it asks for another offer. Older clients have a second connection for receiving, on
-//! which Tandem offers. `request.rs` and `join.rs` read and check the request, `budgets.rs` limits its sender, `session` is one
-//! participant's connection, and [`Signal`] has the tasks of all. If the room is on another node, `other_node.rs` relays the
-//! signalling there, and `remote_peer` lets that node use a connection on this one.
+//! client has SDP media sections for, it asks for another offer. Older clients have a second connection for receiving,
+//! on which Tandem offers. `request.rs` and `join.rs` read and check the request, `budgets.rs` limits its sender,
+//! `session` is one participant's connection, and [`Signal`] has the tasks of all. If the room is on another node,
+//! `other_node.rs` relays the signalling there, and `remote_peer` lets that node use a connection on this one.
 
 mod budgets;
 pub(crate) mod connection;
@@ -68,7 +68,8 @@ use watchdog::Watchdog;
 
 /// The version of LiveKit's server that clients see. Its SDKs choose features by it.
 const SERVER_VERSION: &str = "1.13.11";
-/// The protocol of that server, without the data channels that later clients expect to be agreed beforehand.
+/// The version of LiveKit's protocol that clients see. With a later one, they would expect data channels that are
+/// agreed beforehand.
 const PROTOCOL: i32 = 17;
 /// The longest message of a client, in bytes.
 const MAX_MESSAGE_LEN: usize = 2 << 20;
@@ -121,7 +122,8 @@ pub(crate) struct SignalOwner(mpsc::Receiver<BoxFuture<'static, ()>>);
 /// The sender of a request to join.
 enum Requester {
     Client,
-    /// The client's node. Unless it carries the client's media, that comes here directly.
+    /// The node with the client's WebSocket, by its id. Without a `MediaNode`, the client sends its media directly to
+    /// this node.
     Node(u64, Option<MediaNode>),
 }
 
@@ -173,7 +175,7 @@ impl Signal {
         (signal, SignalOwner(inbox))
     }
 
-    /// The lease of a client or worker whose token this API key has signed.
+    /// Tells a client or worker when the API key that has signed its token no longer admits it.
     pub(crate) fn lease(&self, key: &str) -> KeyLease {
         self.leases.lease(key, LEAST_ROLE)
     }
@@ -451,7 +453,7 @@ impl Signal {
     }
 }
 
-/// The participant that a client asks to be.
+/// Builds the request for the room from a client's token and its `JoinRequest`.
 fn join(
     joiner: Joiner,
     request: &wire::JoinRequest,

@@ -1,4 +1,7 @@
 //! Clients whose room is on another node. Their signalling is relayed there.
+//!
+//! This file has both ends. On the client's node, `OtherNode` opens a gRPC stream to the room's node, and copies frames
+//! in both directions. On the room's node, `Signal::serve_for_node` runs the session over that stream.
 
 use std::net::IpAddr;
 
@@ -31,6 +34,7 @@ const MESSAGE_BOUND: usize = 64;
 pub(super) struct OtherNode {
     to: mpsc::Sender<SignalFrame>,
     from: Streaming<SignalFrame>,
+    /// This node's offer to carry the client's media too.
     offer: Option<MediaOffer>,
     sharing: Option<Sharing>,
     lease: KeyLease,
@@ -87,7 +91,8 @@ impl OtherNode {
 
     /// Relays messages until one side ends the connection.
     pub(super) async fn relay(self, client: Transport) {
-        // The room's node ends the session too, and tells the client why. But it may be cut off from the log.
+        // The room's node ends the session too, and tells the client why. But it may be cut off from the replicated
+        // log, and so not learn that the API key has ended.
         let key_ended = async {
             self.lease.ended().await;
             sleep(FAREWELL_TIMEOUT).await;
@@ -164,7 +169,8 @@ impl Signal {
         Ok(())
     }
 
-    /// Checks the API key of a client or worker that another node has accepted. Either node may be behind the other.
+    /// Checks the API key of a client or worker that another node has accepted. Either node may have the older list of
+    /// keys.
     pub(crate) async fn check_relayed_key(&self, key: &str) -> Result<(), Status> {
         self.key_lookup.for_node(key).await;
         let checked = self.keys.ring().check_accepted(key, LEAST_ROLE);

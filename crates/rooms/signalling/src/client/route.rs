@@ -112,7 +112,8 @@ fn request(path: &MatchedPath, parameters: &Parameters) -> Result<ClientRequest,
 }
 
 impl Signal {
-    /// The claims of the client's token; none without a token. Clients and workers of an external server are refused.
+    /// The claims of the client's token; empty without a token. If the rooms are on an external LiveKit server, clients
+    /// and workers are refused.
     pub(crate) fn claims(
         &self,
         headers: &HeaderMap,

@@ -61,7 +61,8 @@ struct Description<'a> {
 }
 
 impl TokenRenewal {
-    /// A renewal lasts as long as the client stays. So it must not prolong grants for calls, trunks or other rooms.
+    /// Keeps only those claims of the first token that concern its room. Tokens are renewed for as long as the client
+    /// stays, and that must not prolong grants for calls, trunks or other rooms.
     pub(super) fn new(keys: Keys, first: &Map<String, Value>) -> Self {
         let mut claims = first.clone();
         claims.retain(|name, _| RENEWED_CLAIMS.contains(&name.as_str()));
@@ -72,7 +73,8 @@ impl TokenRenewal {
         Self { keys, claims }
     }
 
-    /// The value of the claim [`SAVED_JOB`]. `None` unless the client is an agent whose job is in `room`, and is short.
+    /// The value of the claim [`SAVED_JOB`]. `None` unless the client is an agent whose job is in `room`, and the
+    /// encoded job is short enough.
     fn saved_job(&self, room: &RoomName, rooms: &Rooms) -> Option<String> {
         let job = JobClaim::deserialize(self.claims.get(JOB)?).ok()?;
         let octets = encode_room(&rooms.saved(room)?.for_agent(job.id)?);

@@ -1,4 +1,6 @@
-//! Reads the sockets, on the first thread.
+//! Reads the sockets, on the first SIP thread. Each parsed message joins the *batch* of the thread that has its call,
+//! and `deliver` hands the batches over. Input first passes `screen_datagram` or `screen_connection` in `strangers.rs`,
+//! which make unknown peers wait.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -150,6 +152,7 @@ impl<T: TransactionUser> Shard<T> {
                         drop(self.connections.remove(id));
                     }
 
+                    // `false` is `is_own`: the peer has opened this connection.
                     self.admit_connection(id, false);
                     self.drain_endpoint(Instant::now());
                 }
@@ -193,7 +196,8 @@ impl<T: TransactionUser> Shard<T> {
         }
         let mut is_over = read.is_err();
         for one in received {
-            // Only on a WebSocket is the start of the next message still known.
+            // A malformed message ends a TCP or TLS connection, because the start of the next message is unknown. A
+            // WebSocket has frames, and can go on.
             is_over |= matches!(one, Received::Malformed(_)) && !flow.transport.is_websocket();
             self.route(one, flow, now);
         }

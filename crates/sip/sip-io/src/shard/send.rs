@@ -1,4 +1,6 @@
-//! Sending of messages.
+//! Sends the messages of a SIP thread. Every thread sends its own datagrams, in batches. Messages for connections go
+//! through the first thread, which owns all connections. A message for a connection at another node goes to
+//! `TransactionUser::relay`.
 
 use std::io;
 use std::net::{IpAddr, SocketAddr, UdpSocket};
@@ -181,6 +183,8 @@ impl<T: TransactionUser> Shard<T> {
         match watched {
             Ok(id) => {
                 tracing::debug!(connection = id, transport = ?flow.transport, "a SIP connection is being opened");
+                // A flow that never had a connection is that of our own request. Its peer is spared the limits for
+                // strangers.
                 self.admit_connection(id, flow.connection == 0);
                 Some(id)
             }

@@ -1,4 +1,14 @@
 //! Input of strangers waits, unparsed, until the known peers have been served. See [`TransactionUser::knows`].
+//!
+//! There are three kinds of sources:
+//!
+//! - A *listed* source is one whose address the operator has named. It is always served at once.
+//! - Any other *known* source is served at once too, unless it exceeds the rate for strangers. It is then *demoted* for
+//!   a second, and waits in their queue.
+//! - A *stranger* always waits in the queue, where the sources take turns. Beyond its rate, its datagrams are dropped
+//!   and its connection is closed.
+//!
+//! `serve_strangers` works on the queue for a short *turn* between two reads of the sockets.
 
 use std::net::IpAddr;
 use std::time::{Duration, Instant};
@@ -19,8 +29,8 @@ const MAX_OCTETS: usize = 16 << 20;
 const OVERHEAD_OCTETS: usize = 256;
 /// The most sources whose rate is remembered.
 const MAX_SOURCES: usize = 100_000;
-/// While this many sources wait, the first datagram of another one is dropped. A real peer retransmits it, and then waits
-/// for less time than makes an INVITE late.
+/// While this many sources wait, the first datagram of a new source is dropped. A real peer retransmits it, and is then
+/// queued. The bound keeps its wait below the delay at which an INVITE is refused as late.
 const CROWD: usize = 1500;
 /// A source may save up its requests of this many seconds.
 const BURST_SECONDS: u32 = 10;
@@ -30,7 +40,7 @@ const OCTETS_PER_REQUEST: usize = 2048;
 const HANDSHAKE_REQUESTS: u32 = 10;
 /// The time for strangers before the sockets are read again.
 const TURN: Duration = Duration::from_micros(500);
-/// The inputs between two looks at the clock.
+/// The most inputs that are served between two looks at the clock.
 const STEP: usize = 8;
 /// While other input is waiting, strangers get one turn in this time, so that new peers can still become known.
 const TURN_INTERVAL: Duration = Duration::from_millis(10);
@@ -46,7 +56,7 @@ pub(super) struct Strangers {
     rate: Rate,
     rates: RecentMap<Sender, TokenBucket>,
     known_rate: Rate,
-    /// With the end of the demotion.
+    /// The rate of each known source, and the end of its demotion if it was demoted.
     known_rates: RecentMap<Sender, (TokenBucket, Option<Instant>)>,
     queue: FairQueue<Sender, Waiting>,
     /// The connections in `queue`.
@@ -103,6 +113,7 @@ impl Strangers {
         self.dropped_datagrams += u64::from(!is_queued);
     }
 
+    /// Counts requests against a stranger's rate. Returns whether they are within it.
     fn charge(&mut self, sender: Sender, requests: u32, now: Instant) -> bool {
         self.rates.entry(sender).take_many(requests, self.rate, now)
     }

@@ -125,7 +125,8 @@ impl Tls {
         &self.files
     }
 
-    /// Settings for other servers with the same certificates, also after [`Self::reload`]. Their clients need none.
+    /// Settings for another TLS server of this node, with the same certificates, also after [`Self::reload`]. That
+    /// server asks for no client certificate. `protocols` are its ALPN names.
     ///
     /// # Errors
     /// [`TlsError`].

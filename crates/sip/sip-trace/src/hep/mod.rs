@@ -1,4 +1,4 @@
-//! Sends messages to Homer by HEP.
+//! Sends captured SIP messages to Homer, a server for SIP monitoring, by its protocol HEP version 3.
 
 mod packet;
 
@@ -23,7 +23,7 @@ use crate::{Bounds, Capture, Direction};
 /// The most messages that wait to be sent to Homer. More are dropped and counted. Each waits for half a second, so this allows
 /// 120,000 messages a second.
 pub const HEP_QUEUE: usize = 65_536;
-/// How long a message waits. An INVITE is queued before the gateway knows whether it must be withheld.
+/// How long a message waits. An INVITE is queued before the gateway knows whether it must be withheld from Homer.
 const DELAY: Duration = Duration::from_millis(500);
 /// The time between two rounds, each of which sends the messages that are due. The SIP thread does not wake the sender, because that
 /// would cost more than recording the message.
@@ -132,7 +132,8 @@ impl Exporter {
         let Some((socket, target)) = &self.target else {
             return false;
         };
-        // Homer finds a report by the `Call-ID` of its own call, and the other calls of a message by that of the first.
+        // The correlation id. A quality report has the `Call-ID` of its call. A SIP message has that of the first call
+        // of its conversation, so that Homer shows the calls together.
         let (payload_type, payload, correlation_id) = match &queued.report_of {
             Some(id) => (PayloadType::Rtcp, queued.octets.to_vec(), id[..].into()),
             None => {

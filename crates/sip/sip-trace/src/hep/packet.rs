@@ -1,3 +1,6 @@
+//! Encodes the packets of HEP version 3, which carry captured messages to Homer. A packet is a list of *chunks*, each
+//! with a type, a length and a value.
+
 use std::net::{IpAddr, SocketAddr};
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -30,7 +33,7 @@ const FAMILY_IPV6: u8 = 10;
 const PROTOCOL_TCP: u8 = 6;
 const PROTOCOL_UDP: u8 = 17;
 
-/// The values of the chunk with this name.
+/// The values of the chunk `PAYLOAD_TYPE`.
 #[derive(Clone, Copy)]
 pub(super) enum PayloadType {
     Sip = 1,

@@ -1,4 +1,6 @@
 //! Converts messages to the settings of accounts. Errors name the wrong field.
+//!
+//! In an update, `None` keeps a field. An empty number, region or trunk becomes `Some(None)`, which removes the value.
 
 mod password;
 

@@ -1,4 +1,6 @@
 //! Converts requests to commands. Errors name the wrong field.
+//!
+//! In an update, `None` keeps a field. An empty password or country becomes `Some(None)`, which removes the value.
 
 pub mod account;
 
@@ -20,7 +22,7 @@ use tandem_wire::livekit as wire;
 
 use crate::ApiError;
 
-/// Converts parts of requests, and seals their secrets.
+/// Converts parts of requests, and *seals* their secrets: it encrypts them with the cluster's vault key.
 pub struct Reader<'a>(pub &'a Vault);
 
 impl Reader<'_> {

@@ -63,7 +63,8 @@ impl LiveCall {
                 return false;
             }
         }
-        // A binding that is older than this request must not replace the request's connection later.
+        // Follows the phone's latest registration first. Otherwise a registration that is older than this request could
+        // later replace the request's connection.
         let former = self.side.dialog().map(|dialog| dialog.flow());
         self.peer
             .follow_phone(self.side.dialog(), self.failover.is_resuming());
@@ -148,8 +149,8 @@ impl LiveCall {
         cx.byes.send(owner, pending, bye, cx.endpoint, cx.now);
     }
 
-    /// Handles a response to a request in the dialog, or to the INVITE of an outbound call. Both have one owner, and
-    /// each ignores the transactions of the other.
+    /// Handles a response to a request in the dialog, or to the INVITE of an outbound call. The transactions of both
+    /// name the call as their owner, so both get the response, and each ignores the transactions of the other.
     pub(crate) fn handle_response(
         &mut self,
         tx: ClientTx,

@@ -20,6 +20,7 @@ pub(super) fn handle_response(
     {
         call.requests.log_in(login);
     }
+    // Whether an OPTIONS is asking a silent peer if it is still there. Read first, because `signalled` ends that check.
     let is_checking = call.media.liveness_mut().is_checking();
     // A proxy sends 100 by itself, and may then find the peer gone.
     if response.status() > 100 {

@@ -1,7 +1,9 @@
-//! The side of a hand-over that takes a call: it sends one re-INVITE, and tells the call's gateway the outcome.
+//! The receiving side of a hand-over, in which a running gateway moves one of its calls to this one.
 //!
-//! That gateway still carries the call, and decides on further attempts. So a call that does not move is given back
-//! without a BYE and without a record.
+//! This gateway restores the call, sends the peer one re-INVITE, and reports the outcome to the other gateway. That
+//! gateway still carries the call, and decides on further attempts. So a call that does not move is given back without
+//! a BYE and without a record. If the other gateway fails meanwhile, the hand-over may become a *take-over*, in which
+//! this gateway repeats the re-INVITE by itself.
 
 use std::time::{Duration, Instant};
 

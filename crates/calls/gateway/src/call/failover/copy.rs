@@ -1,4 +1,7 @@
 //! Tracks whether calls have copies, and when they are saved again.
+//!
+//! A call's *copy* is its saved state, from which another process can continue it. The call's *residency* is the set of
+//! regions in which copies may be kept.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
@@ -96,7 +99,8 @@ impl SaveQueue {
         }
     }
 
-    /// Saves the thread a wake-up after a short call. Other ended calls are skipped when they are due.
+    /// Removes an ended call if it is the last in the queue, which spares the thread a wake-up after a short call.
+    /// Other ended calls are skipped when they are due.
     pub(super) fn remove_if_last(&mut self, slot: Slot) {
         self.0.pop_back_if(|(_, last)| *last == slot);
     }

@@ -1,4 +1,8 @@
 //! Keeps two processes from acting in one dialog.
+//!
+//! The danger arises while a call moves: a gateway has *offered* it to another one, which sends the peer a re-INVITE,
+//! or a stopping process has *left* it to a later one. Both continue from the call's saved state, its *copy*, so the
+//! call must not change here meanwhile.
 
 use std::time::Instant;
 

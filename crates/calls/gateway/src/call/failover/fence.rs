@@ -1,4 +1,12 @@
 //! Keeps a gateway that was paused or cut off from ending calls that another node has taken over.
+//!
+//! Such a gateway still has the call, and its BYE would end the call at the new node too. `Ownership` says whether the
+//! call can have moved. Unless it is `Certain`, the BYE is held back and the call is *suspended*. With each *lease*,
+//! the failover protocol lists the calls that have moved. These are dropped without a BYE, and the suspended calls are
+//! examined again.
+//!
+//! If the other nodes do not answer, the peer decides. Its audio or a request shows that it is still here, and so does
+//! its response to a *probe*, an OPTIONS in the dialog, unless that is an error such as 500 for an outdated `CSeq`.
 
 use std::time::{Duration, Instant};
 
@@ -39,7 +47,8 @@ pub(in crate::call) fn next_output(
     Some(output)
 }
 
-/// Whatever has become of the call, this gateway has nothing more to say in it.
+/// Suspends a call whose BYE is held back. Its audio and its script stop now: whether it has moved or ends, it is over
+/// at this gateway.
 fn hold_end(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     call.failover
         .suspension
@@ -53,8 +62,9 @@ fn hold_end(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     }
 }
 
-/// Takes a silent call out of its room, so that its other party waits for it no longer than for one that is lost. The bridge
-/// stays, because the call may go on at another gateway.
+/// Takes a call whose peer sends no audio out of its room, so that the call that it is bridged with waits no longer for
+/// it than for a lost call. The bridge, which makes the two end together, stays: this call may go on at another
+/// gateway.
 fn step_out_of_bridge(call: &mut LiveCall, cx: &CallContext<'_>) {
     // The target of a transfer takes the call's place.
     if call.referral.is_pending() {
@@ -69,7 +79,8 @@ fn step_out_of_bridge(call: &mut LiveCall, cx: &CallContext<'_>) {
     }
 }
 
-/// Follows the peer's RTP. If it stops while a standby may have acted, the peer is asked.
+/// Notes whether the peer's RTP arrives. If it stops while another node may have taken the call over, the peer gets a
+/// probe.
 pub(in crate::call) fn handle_media(
     call: &mut LiveCall,
     is_flowing: bool,

@@ -2,6 +2,10 @@
 //!
 //! The audio of such a call goes on here to the last moment. Only its signalling stops, because two processes must not
 //! act in one dialog.
+//!
+//! A call's *copy* is its saved state, from which another process can continue it. A move to another gateway takes
+//! these orders: `List` describes the calls, `Freeze` saves one and stops its signalling, and then `LetGo` drops it if
+//! it has moved, or `Keep` continues it here.
 
 use tandem_call::Output;
 use tandem_failover_io::{LocalCall, Mobility};
@@ -15,7 +19,7 @@ use crate::call::room::RoomParticipant;
 use crate::call::{CallContext, LiveCall};
 use crate::command::HandOverOrder;
 
-/// A failed `send` only means that the hand-over was interrupted.
+/// Carries out one step of a hand-over. A failed `send` only means that the hand-over was interrupted.
 pub(super) fn handle_order(order: HandOverOrder, cx: &mut CallContext<'_>) {
     match order {
         HandOverOrder::List(requester) => {
@@ -46,7 +50,8 @@ fn mobility(call: &LiveCall, cx: &CallContext<'_>) -> Mobility {
         return Mobility::Unanswered;
     }
     let is_transferring = call.transfer.poll_timeout().is_some();
-    // A copy has none of these steps, nor the digits of a PIN, which come before the room. Each is over in seconds.
+    // A copy does not contain these pending operations, nor the digits of a PIN, which are dialled before the call has
+    // a room. Each is over in seconds.
     let is_busy = call.participant.id().is_none()
         || call.requests.is_inviting()
         || call.media.session().is_offering()
@@ -91,7 +96,7 @@ fn let_go(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Option<ReasonCode> {
         }
     }
     fence::drop_call(call, ReasonCode::TakenOver, cx);
-    // With these two, the room only says that it has the other gateway's participant now.
+    // These two reasons do not end the call: they only show that the other gateway's participant has replaced ours.
     ended.filter(|reason| !matches!(reason, ReasonCode::DuplicateIdentity | ReasonCode::RoomLost))
 }
 
@@ -132,7 +137,8 @@ fn end(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     call.end(ReasonCode::Draining, cx);
 }
 
-/// Returns whether the call has a copy from which it can be continued.
+/// Saves an established call, and leaves it to another process. Returns `false` if the call is not established, or has
+/// no copy from which it can be continued.
 fn leave(call: &mut LiveCall, cx: &CallContext<'_>) -> bool {
     if call.closing.is_some() || !is_established(call) {
         return false;

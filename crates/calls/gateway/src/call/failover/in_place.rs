@@ -1,8 +1,8 @@
 //! Continues a call on the RTP port that it had before the restart of its node.
 //!
-//! The peer still sends there, so the call needs no signalling. It gets the re-INVITE of every take-over all the same,
-//! which finds out whether the peer has hung up meanwhile, and tells it of a new Contact. The call enters its room at the
-//! first sign of the peer: its audio, or a response.
+//! The peer still sends there, so the call needs no signalling. Like every call that is taken over from a failed
+//! process, it sends a re-INVITE all the same, which finds out whether the peer has hung up meanwhile, and tells the
+//! peer of a new Contact. The call enters its room at the first sign of the peer: its audio, or a response.
 
 use std::time::{Duration, Instant};
 
@@ -22,7 +22,7 @@ const QUIET_PEER_DELAY: Duration = Duration::from_secs(2);
 
 /// The state of a call on its former port, until the re-INVITE has its outcome.
 pub(super) struct InPlace {
-    /// The former agreement, until the call goes on with it.
+    /// The SDP session and the stream from before the restart, until the call goes on with them.
     former: Option<(Session, AudioStream)>,
     /// When the call goes on without a sign of its peer.
     deadline: Option<Instant>,

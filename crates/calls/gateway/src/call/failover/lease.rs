@@ -1,4 +1,8 @@
 //! Holds back the outputs of calls that another node may have taken over.
+//!
+//! A *lease* is the time until which no other node takes this node's calls over. The failover protocol renews it
+//! regularly, but it runs out if the process is paused. A call that may have been taken over is then *suspended*: the
+//! outputs of its state machine wait, until a new lease shows whether it is still this node's.
 
 use std::time::Instant;
 

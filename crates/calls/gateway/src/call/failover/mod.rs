@@ -1,5 +1,10 @@
 //! Calls that outlive their gateway.
 //!
+//! The *facts* of a call are its encoded state, and its *copy* is these facts as kept for another process. In a
+//! *take-over*, a process continues the call of a failed one from its copy. In a *hand-over*, a running gateway gives a
+//! call away. A *lease* is the time for which this node knows that none of its calls has been taken over. A call is
+//! *suspended* while it waits for the next lease, and *frozen* while it is being handed over.
+//!
 //! `save.rs` passes the facts of answered calls to `tandem-failover-io`, which copies them and decides on take-overs.
 //! `restore.rs` rebuilds a call from its facts, and `resume.rs` moves its peer here by re-INVITE. `fence.rs` drops the
 //! calls that another node has taken over, and holds back the ends of those that it may have.
@@ -91,13 +96,14 @@ pub(super) struct CallFailover {
     has_moved: bool,
     /// Present until the peer has moved to this process.
     take_over: Option<Box<TakeOver>>,
-    /// The participant of a resumed call, until it enters its room.
+    /// The room and the participant of a resumed call, until it enters that room.
     entry: Option<Box<Entry>>,
     /// The former state of that room, from which it continues if its node is lost too.
     room: Option<Arc<SavedRoom>>,
     /// The mute and the permissions with which it enters.
     restrictions: Option<Box<Restrictions>>,
-    /// The bridge in which the call has another party, while it is outside its room: before it is resumed, or while its end waits.
+    /// The call's bridge, which makes it end together with another call. Only kept while the call is outside its room:
+    /// before it is resumed, or while its BYE is held back.
     bridge: Option<Box<RoomBridge>>,
     arrival: Option<Box<Arrival>>,
     in_place: Option<Box<InPlace>>,
@@ -265,7 +271,7 @@ impl CallFailover {
         false
     }
 
-    /// Takes news of a take-over. [`LiveCall::drive`] must follow.
+    /// Applies the advice of the failover protocol on a take-over. [`LiveCall::drive`] must follow.
     fn advise(&mut self, advice: Advice, dialog: Option<&mut Dialog>, now: Instant) {
         match (advice, &mut self.take_over) {
             (Advice::Withdraw, Some(take_over)) => take_over.withdraw(now),

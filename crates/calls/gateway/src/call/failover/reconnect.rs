@@ -1,4 +1,7 @@
 //! Watches the bindings of a phone whose call has come to this process without its connection.
+//!
+//! A *binding* is a registration of the phone, with the flow that reaches it. A connection ends with its process, so
+//! the phone connects and registers again. The re-INVITE that moves the call here is then sent over the new flow.
 
 use std::time::{Duration, Instant};
 

@@ -1,4 +1,8 @@
-//! Rebuilds a call from its saved facts.
+//! Rebuilds the call of another process from its saved state, a `SavedCall`.
+//!
+//! `Restoration` says why. After `TakeOver` and `HandOver` the call gets an RTP port, and a re-INVITE moves its peer
+//! here. After `Lost` and `Reported` the call is over, and is only rebuilt to send its BYE. A call is *contested* while
+//! its former process may still carry it.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -46,7 +50,8 @@ pub(super) fn restore(
     let is_reported = matches!(restoration, Restoration::Reported);
     let is_lost = is_reported || matches!(restoration, Restoration::Lost { .. });
     cx.with_call_by_id(&id, |stale, cx| {
-        // The call returns before this node has learned that it was away. The copy is that of the new epoch.
+        // This node still has the call from before it was taken over elsewhere. The saved copy now belongs to the
+        // returning call, so dropping the stale one must not remove it.
         if !is_lost {
             stale.failover.copy.disown();
         }
@@ -109,7 +114,7 @@ pub(super) fn restore(
     let login = request.as_ref().filter(|_| has_login);
     let login =
         login.and_then(|request| outbound_login(request, cx.services.plane.vault()).ok()?);
-    // The rule of a caller in a room has had its turn, and may have been changed since.
+    // A caller in a room has already begun the script of its rule, and the rule may have been changed since.
     let script = CallScript::resumed(script, request.is_none() && entry.is_some());
 
     let mut attempts = Resumption::new(is_contested, cx.now);
@@ -132,7 +137,7 @@ pub(super) fn restore(
         has_passed_pin,
     );
     let failover = CallFailover {
-        // The protocol has finished with a lost call.
+        // The failover protocol keeps no copy of a lost call.
         copy: if is_lost {
             CopyState::default()
         } else {
@@ -181,6 +186,7 @@ pub(super) fn restore(
             return fence::drop_call(call, ReasonCode::TakenOver, cx);
         }
         if is_lost {
+            // `true`: the peer may still have the dialog, and gets a BYE.
             return resume::end_lost(call, true, last_carried, cx);
         }
         call.profile()
@@ -239,7 +245,7 @@ fn restore_side(saved: &SavedCall, flow: Flow, cx: &CallContext<'_>) -> Option<S
     let options = trunk.and_then(|trunk| trunk.spec.options.as_deref());
     let mut rule = rule.cloned().unwrap_or_else(blank_rule);
     let answer = &saved.facts.route_answer;
-    // The routing callback of a rule is asked after that rule's PIN, so its turn is still to come.
+    // The routing callback of a rule is asked after that rule's PIN, so it has yet to be asked.
     let routing = if has_passed_pin(saved, cx) && answer.is_empty() {
         CallRouting::default()
     } else {

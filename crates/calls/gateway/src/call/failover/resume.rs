@@ -1,4 +1,9 @@
 //! The re-INVITE that moves the peer of a restored call to this process (RFC 3261 §12.2, §14).
+//!
+//! This is the last step of a *take-over*: the call's *former owner*, another process, has failed or is silent, and
+//! `restore.rs` has rebuilt the call here. `Resumption` decides when to send and when to give up. Once a stream is
+//! agreed, the call enters its room. If the attempts fail, the call is given back if another process may still carry
+//! it, and is ended otherwise.
 
 use std::time::{Duration, Instant};
 
@@ -24,7 +29,7 @@ pub(super) struct TakeOver {
     search: PhoneSearch,
     session: SavedSession,
     session_expires: Option<String>,
-    /// The end of the call, if it cannot be continued.
+    /// When a process last carried the call. The record shows this as its end if it cannot be continued.
     last_carried: Timestamp,
     /// See [`SavedCall::has_passed_pin`](crate::saved_call::SavedCall::has_passed_pin).
     has_passed_pin: bool,
@@ -221,8 +226,8 @@ pub(super) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     end_lost(call, has_dialog, last_carried, cx);
 }
 
-/// Ends a call on an order. One that is being taken over may still be its former owner's, so it ends only once its peer has
-/// accepted this gateway.
+/// Ends a call on request. A call that is being taken over may still belong to its former owner, so it ends only once
+/// its peer has accepted this gateway.
 pub(crate) fn end_on_order(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<'_>) {
     match &mut call.failover.take_over {
         Some(take_over) => take_over.deferred_end = Some(reason),

@@ -1,4 +1,8 @@
-//! Saves the facts of calls: all of an answered one, and of a ringing one those that are needed to end it.
+//! Saves calls, so that another process can continue or end them.
+//!
+//! The *facts* of a call are its encoded state: all of it for an answered call, and for a ringing one only as much as
+//! is needed to end it. `tandem-failover-io` keeps them as the call's *copy*. Changes are normally collected for a
+//! moment and saved by `save_due`; `save_now` does not wait.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -45,7 +49,8 @@ pub(crate) fn save_due(cx: &mut CallContext<'_>) {
     }
 }
 
-/// Saves a call at once if it has a change for which a request waits.
+/// Saves a call for an API request that waits until its change is in the copy. `Pending` if the change has not reached
+/// the call yet, or the call cannot be saved now.
 pub(super) fn save_change(
     id: &CallId,
     change: CallChange,
@@ -88,7 +93,7 @@ fn save_if_changed(call: &mut LiveCall, change: CallChange, cx: &CallContext<'_>
     }
 }
 
-/// Returns whether the call's copy has its present state.
+/// Saves a call at once, if it can be saved and may have changed. Returns whether it was saved.
 pub(in crate::call) fn save_now(call: &mut LiveCall, cx: &CallContext<'_>) -> bool {
     if !may_have_news(call) {
         return false;
@@ -103,6 +108,7 @@ pub(in crate::call) fn save_now(call: &mut LiveCall, cx: &CallContext<'_>) -> bo
         return false;
     };
 
+    // The outline is all that a node outside the call's regions may keep: enough to report the call's end.
     let saved = outline::around(facts, call.facts.residency.clone(), &call.id, cx.services);
     let copies = cx.services.replication.copies();
     call.failover.copy.save(&call.id, saved, is_ringing, copies);
@@ -156,6 +162,7 @@ fn answered_call(call: &mut LiveCall, node: LocalNode<'_>, now: Instant) -> Opti
     } else {
         (None, Restrictions::default())
     };
+    // Every field is named, so that a new one does not compile until it is saved or left out on purpose.
     let LiveCall {
         state_machine,
         side,
@@ -242,7 +249,8 @@ fn current_room(
     }
 }
 
-/// `None` if the participant was removed.
+/// The call's room and participant as they are now, with its mute and permissions. `None` if the participant was
+/// removed.
 fn current_entry(
     call: CallProfile<'_>,
     participant: &RoomParticipant,

@@ -2,6 +2,8 @@
 //!
 //! They cannot be continued, because the next messages of their peers go to the failed process. A caller gets 503, after
 //! which its carrier tries another gateway (RFC 3263 §4.3). A callee gets CANCEL, and ACK and BYE in case it has answered.
+//!
+//! If the process is only silent, it may return. Its calls then wait a few seconds, and are given back if it does.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};

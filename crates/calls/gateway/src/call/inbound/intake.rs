@@ -1,4 +1,17 @@
 //! Admits or refuses INVITEs outside a dialog.
+//!
+//! The *matcher* finds the trunk and the dispatch rule of a call. Unless it is refused, an INVITE takes these steps:
+//!
+//! 1. `handle_invite` checks that the gateway takes calls, and asks the matcher.
+//! 2. If an account or the trunk requires a password, the INVITE is challenged. With the password, the matcher is asked
+//!    again.
+//! 3. `admit` checks the verdict, the regions that the call must stay in, and the source's *share* of the node's
+//!    capacity.
+//! 4. `prepare` reads the offer, counts the call for its quota, and reserves an RTP port.
+//! 5. `begin` creates the record and the call.
+//!
+//! A *stranger* is a source that has not proved its address, which may be forged. A call is *unconfirmed* until its
+//! ACK. The attempts of a *flood* are too many to be logged and recorded like others.
 
 mod account;
 mod claim;
@@ -382,7 +395,7 @@ impl Intake<'_> {
             }
             call.profile()
                 .report_dialog(DialogState::Early, cx.services);
-            // Already before the answer, because CANCEL finds the call by the same entry.
+            // Already before the answer, because CANCEL also finds the call by its INVITE.
             cx.calls.await_ack(self.tx, call.slot);
             call.drive(cx);
         });

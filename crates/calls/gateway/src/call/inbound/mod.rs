@@ -64,6 +64,7 @@ impl LiveCall {
         };
         let fields = self
             .profile()
+            // `true`: with the trunk's header fields that have a fixed value.
             .fields(true, || self.participant.attributes(cx.services));
         let timer = self.session.begin(cx.now);
         let tag = self.side.local_tag();
@@ -87,7 +88,8 @@ impl LiveCall {
         }
         cx.endpoint.respond(invite, &reply, cx.now);
         self.final_status = 200;
-        // The unconfirmed calls of strangers are bounded by their shares, and all others by this list.
+        // Calls without an ACK must be bounded: those of strangers by the share of their source, and all others by this
+        // list.
         if !cx.edge.shares().is_replaceable(self.slot) {
             cx.calls.unconfirmed().insert(invite, cx.now);
         }
@@ -125,7 +127,8 @@ impl LiveCall {
         }
         // A call that was taken over before it had a room is routed again.
         self.facts.route_answer.clear();
-        // The tag and the matcher must be of one revision, because a rotation of the vault key changes all tags.
+        // PINs are compared by their tags, which depend on the vault key. Tag and matcher must be of one revision,
+        // because a rotation of that key changes all tags.
         let routing = cx.services.plane.routing();
         let pin = pin.map_or(PinInput::Skipped, |pin| {
             PinInput::Entered(cx.services.plane.vault().pin_tag_in(routing.catalog(), pin))
@@ -211,8 +214,8 @@ impl LiveCall {
     }
 }
 
-/// Counts a call as confirmed. The ACK has our random tag, which only the INVITE's source has received. The ACK's own
-/// source proves nothing.
+/// Counts a call as confirmed, and the source of its INVITE as not forged. The ACK has our random tag, which only the
+/// INVITE's source has received. The ACK's own source proves nothing.
 pub(super) fn confirm_source(call: CallProfile<'_>, media: &CallMedia, cx: &mut CallContext<'_>) {
     let was_flood = cx.edge.shares().confirm(call.slot);
     // The trace of a call in a flood was put off until its ACK.

@@ -26,6 +26,7 @@ impl Inbound {
         if arrives && self.sent_description().is_some() {
             return;
         }
+        // The `RSeq`. `None`: the response is not reliable. `Some(None)`: no reliable one may be sent now.
         let number = match self.reliable.as_mut().map(|reliable| reliable.next(now)) {
             None => None,
             Some(Some(number)) => Some(number),
@@ -55,7 +56,8 @@ impl Inbound {
         }
     }
 
-    /// Whether the 200 must wait for the PRACK of a response with SDP (RFC 3262 §3). [`Self::after_prack`] then resumes it.
+    /// Defers the 200 if it must wait for the PRACK of a response with SDP (RFC 3262 §3), and returns whether it does.
+    /// [`Self::after_prack`] then resumes it.
     pub(in crate::call) fn defer_answer(&mut self) -> bool {
         let awaits_prack = self.poll_timeout().is_some();
         let Some(early) = &mut self.early else {
@@ -65,7 +67,7 @@ impl Inbound {
         early.has_deferred_answer
     }
 
-    /// Sends a 183 that has waited for this PRACK, or returns the answer that has.
+    /// Continues after a PRACK: returns the input for a deferred 200, or else sends a 183 that has waited.
     pub(super) fn after_prack(
         &mut self,
         flow: Flow,

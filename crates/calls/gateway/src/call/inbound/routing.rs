@@ -1,5 +1,9 @@
 //! Follows the attributes `tandem.route.*` of a call's rule, before the call enters its room.
 //!
+//! These attributes are the rule's *routing policy*. It may refuse the call, choose among agents, or name a *routing
+//! callback*: an HTTP server of the application that is asked about each call. The server's JSON `Answer` may refuse
+//! the call, ask for a PIN, or change the rule for this call.
+//!
 //! The call gets a changed copy of its rule. If the callback fails in any way, the call keeps the rule itself.
 
 mod ask;
@@ -138,7 +142,7 @@ pub(crate) fn handle_response(
     call.drive(cx);
 }
 
-/// Changes the rule by the response, and returns the answer with its octets. A failure leaves the rule as it is.
+/// Changes the rule by the response, and returns the answer with its bytes. A failure leaves the rule as it is.
 fn follow(
     response: RouteResponse,
     rule: &mut Arc<DispatchRule>,

@@ -1,4 +1,4 @@
-//! Sends keys in INFO requests, for carriers that accept no telephone events.
+//! Sends DTMF keys in INFO requests, for carriers that accept no telephone events (RFC 4733).
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};

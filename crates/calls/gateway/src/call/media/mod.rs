@@ -1,6 +1,8 @@
 //! The audio of a call: its SDP session, its leg in the media engine, and the address that its packets go to.
 //!
-//! A leg is a call's RTP stream in the media engine.
+//! A *leg* is a call's RTP stream in the media engine. A call first reserves a port, and opens its leg on it later. The
+//! *stream* is the result of offer and answer: codec, direction and the peer's address. The `flow` that many methods
+//! take is that of the peer's SIP; it decides where media may be sent.
 
 pub(super) mod dtmf;
 pub(super) mod info_keys;
@@ -161,7 +163,7 @@ impl CallMedia {
         self.local = local;
     }
 
-    /// Continues an outbound call without any answer at another trunk, with the session of a new offer.
+    /// Continues an unanswered outbound call at another trunk, with the session of a new offer.
     pub(super) fn redial(
         &mut self,
         session: sdp::Session,
@@ -343,7 +345,8 @@ impl CallMedia {
             return;
         };
         let mut parameters = parameters.clone();
-        // Checks are packets to addresses of the peer's choice, so the rules for the address of media apply to them.
+        // ICE checks are packets to addresses of the peer's choice, so the rules for the address of media apply to
+        // them.
         if let IceRole::Controlling(candidates) = &mut parameters.role {
             candidates.retain(|candidate| {
                 self.reaches(candidate.ip()) && services.may_send(candidate.ip(), flow)
@@ -561,7 +564,7 @@ pub(crate) fn ringback(tone: Dialtone) -> Signal {
     })
 }
 
-/// A request in the dialog that has no other effect than its response.
+/// An OPTIONS for the dialog, which only serves to get a response from the peer.
 pub(super) fn probe() -> DialogRequest {
     DialogRequest {
         method: Method::Options,

@@ -1,4 +1,7 @@
 //! Adds call and media events to the trace of a call's messages.
+//!
+//! The *trace* is the capture of a call's SIP messages, found by its `Call-ID`. It is kept for pcap files, and sent to
+//! Homer, a SIP capture server, if one is configured.
 
 use std::time::{Duration, Instant};
 

@@ -1,4 +1,8 @@
-//! Decides when a call over a route set leaves its trunk: after its carrier has failed or refused it, but never once the callee has rung.
+//! Decides when a call over a route set leaves its trunk: after its carrier has failed or refused it, but never once
+//! the callee has rung.
+//!
+//! A *route set* is a group of outbound trunks that a call may try one after another. Each trunk's success or failure
+//! is also reported through `TrunkSearch`, which finds the next trunk.
 
 use std::time::{Duration, Instant};
 
@@ -70,7 +74,8 @@ impl TrunkAttempt {
         }
     }
 
-    /// Returns the trunk's failure, if another trunk may be tried.
+    /// Reports a refusal as the trunk's failure or as the callee's decision. Returns the failure if another trunk may
+    /// be tried.
     pub(super) fn handle_refusal(
         &mut self,
         refused: &Refused,

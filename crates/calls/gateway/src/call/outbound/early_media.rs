@@ -1,4 +1,8 @@
 //! Lets the caller hear the early media of a callee that rings in its room, or ringback in its place.
+//!
+//! This is for the phone of an account that calls over a trunk. The callee's participant is in the room while it rings,
+//! and joins the caller's bridge only with its answer. A *bridge* is a set of calls in one room that end together: when
+//! all but one have left it, the room hangs up the last.
 
 use tandem_model::{BRIDGE_ATTRIBUTE, Dialtone, EARLY_MEDIA_ATTRIBUTE};
 

@@ -1,4 +1,7 @@
-//! Reads the 3xx with which a phone forwards its call. The ring of `tandem-outbound` then calls the target.
+//! Reads the 3xx with which the phone of an account forwards its call.
+//!
+//! This call then fails, and names the target in its failure. `tandem-outbound`, which has rung the phone, calls the
+//! target.
 
 use std::time::Instant;
 
@@ -10,7 +13,8 @@ use super::Outbound;
 use crate::services::Services;
 
 impl Outbound {
-    /// Passes a response to the pending INVITE. A phone that forwards the call speaks for the account's other phones too.
+    /// Passes a response to the pending INVITE. If one phone forwards the call, the INVITEs to the account's other
+    /// phones are cancelled.
     pub(in crate::call) fn handle_response(
         &mut self,
         tx: ClientTx,

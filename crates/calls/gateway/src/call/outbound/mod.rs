@@ -1,5 +1,9 @@
 //! Outbound calls: `placing.rs` begins one and sends its INVITE, and `responses.rs` applies the callee's responses.
 //! `attempts.rs` and `reroute.rs` take the call of a route set from one trunk to the next.
+//!
+//! A *route set* is a group of outbound trunks that a call may try one after another. The *requester* has asked for the
+//! call, and is told when it begins, is answered or fails. The *referrer* is the call whose peer has asked for this one
+//! by REFER.
 
 mod attempts;
 pub(super) mod early_media;
@@ -44,7 +48,7 @@ pub(crate) struct Outbound {
     has_rung: bool,
     /// The call whose peer has requested this one by REFER, until the answer.
     referrer: Option<Slot>,
-    /// The request of a transfer's target to enter the room, until its answer has come.
+    /// For the target of a transfer: its request to enter the room, until the room has answered.
     pub(super) pending_join: Option<Box<Join>>,
     /// Addresses of the trunk. Empty once another peer has replaced the callee.
     addresses: Vec<IpAddr>,
@@ -192,9 +196,11 @@ impl Outbound {
         self.stage = Stage::Talking(Box::new(dialog));
     }
 
+    /// The room and the participant of the call.
     pub(super) fn entry(&self, call: &CallId) -> Entry {
         let mut entry = invitation::entry(&self.request, call);
-        // In the bridge, a callee that fails would end its caller before that has learnt the reason.
+        // Calls in a bridge end together, so a callee that fails there would end its caller before the caller has
+        // learnt the reason.
         if self.request.rings_in_room() {
             entry.attributes.remove(BRIDGE_ATTRIBUTE);
         }

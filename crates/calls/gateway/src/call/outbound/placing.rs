@@ -1,4 +1,8 @@
 //! Begins an outbound call, and sends and cancels its INVITE.
+//!
+//! `begin` takes a `CallOrder`: the request, the resolved addresses, and the *requester* that waits for the outcome.
+//! `prepare` admits the call, reserves a port and builds the INVITE. `start` creates the record and the call. The
+//! call's state machine then asks for `send_invite`, normally after the callee's participant has entered the room.
 
 use std::net::SocketAddr;
 use std::time::Instant;

@@ -80,7 +80,7 @@ fn allowed_hop(
     trunk: &OutboundTrunkSpec,
 ) -> Option<Destination> {
     let named = Destination::of_uri(uri).ok()?;
-    // A proxy may follow either of the two.
+    // A proxy may follow either the host or the `maddr`, so both must be allowed.
     if proxy(trunk).is_some() && !policy.allows(&named.host, trunk) {
         return None;
     }

@@ -1,5 +1,9 @@
 //! Moves a call to the next trunk of its route set. The state machine of the call sees none of this, so the participant, the
 //! ringback and the ringing timeout go on.
+//!
+//! A *route set* is a group of outbound trunks that a call may try one after another. After a trunk has failed,
+//! `seek_trunk` looks for the next one in a task, and `handle_found` sends the new INVITE with the same `Call-ID` and
+//! RTP port.
 
 use tandem_call::Input;
 use tandem_dispatch::AttemptOutcome;
@@ -22,7 +26,8 @@ use crate::slot::Slot;
 use crate::toll;
 
 impl Outbound {
-    /// Begins to seek the next trunk; [`handle_found`] follows. Returns `false` if the call has none left.
+    /// Begins to seek the next trunk; [`handle_found`] follows. `rest` is the call's request with the trunks that are
+    /// still untried. Returns `false` if there are none.
     pub(super) fn seek_trunk(
         &mut self,
         rest: OutboundRequest,
@@ -76,6 +81,7 @@ pub(crate) fn handle_found(
         Err(reason) => {
             tracing::debug!(call = %call.id, %reason, "a trunk of a route set cannot take a call");
             let FoundTrunk { request, turn, .. } = *found;
+            // No INVITE was sent, so the permit of the trunk's rate limit is returned.
             if let Some(turn) = turn {
                 turn.give_back();
             }

@@ -1,4 +1,7 @@
 //! Applies the responses of a callee to its call.
+//!
+//! If the peer of another call has asked for this one by REFER, that call is the *referrer*, and is told of the
+//! progress.
 
 use std::time::Instant;
 
@@ -24,7 +27,8 @@ use crate::sip::offer::{outbound_media, reason_of};
 use crate::sip::outcome::{RefusedCall, failed};
 use crate::sip::remote_headers::RemoteHeaders;
 
-/// Handles the next event of a call's INVITE, and returns the inputs for the state machine.
+/// Handles the next event of a call's INVITE, and returns the inputs for the state machine, which may be none. `None`
+/// if there is no event.
 pub(crate) fn next_inputs(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Option<Vec<Input>> {
     let Side::Outbound(outbound) = &mut call.side else {
         return None;
@@ -109,7 +113,7 @@ impl Outbound {
         if std::mem::take(&mut self.offered).has_declined_encryption() {
             services.notice(&self.request.call, ReasonCode::EncryptionDeclined);
         }
-        // It would otherwise be in every copy of the call.
+        // The caller's location would otherwise be in every copy of the call that is saved for failover.
         self.request.dial.origin.evidence.location = None;
     }
 
@@ -243,7 +247,7 @@ fn add_attributes(
     services: &Services,
 ) {
     if !participant.exists() {
-        // A standby branch enters its room after the answer.
+        // A call that rings beside others may enter its room only after the answer, and takes these attributes then.
         facts.from_headers = made.clone().into_iter().collect();
     }
     let made: Vec<(&str, &str)> = made

@@ -1,4 +1,8 @@
-//! Lets two calls end together: see [`BRIDGE_ATTRIBUTE`].
+//! Lets two calls end together.
+//!
+//! A *bridge* is a set of calls in one room that end together: when all but one have left it, the room hangs up the
+//! last. A call is in the bridge that the attribute [`BRIDGE_ATTRIBUTE`] of its participant names. Its *other party* is
+//! the other call there.
 
 use std::time::Duration;
 
@@ -30,7 +34,8 @@ pub(crate) fn leave_from_outside(bridge: RoomBridge, cx: &CallContext<'_>) {
     cx.services.ringer.spawn_for_call(search);
 }
 
-/// The attributes of a callee in this bridge. It names its caller from the beginning, because that may be lost before the two meet.
+/// The attributes of a callee in this bridge. They name its caller from the beginning, because the caller may be lost
+/// before the two meet.
 pub(super) fn attributes_of_callee(bridge: &str, caller: &CallId) -> [(Box<str>, Box<str>); 2] {
     [
         (BRIDGE_ATTRIBUTE.into(), bridge.into()),

@@ -1,4 +1,9 @@
 //! Builds the outbound calls that ring for a caller.
+//!
+//! The *callees* are accounts or numbers: those of the call's rule, of a TwiML `<Dial>`, or the target of a transfer.
+//! This file only builds their requests, and `tandem-outbound` rings them, one `RingStep` after the other. The *peer*
+//! is always that of the call on whose behalf they ring. A *bridge* is a set of calls in one room that end together:
+//! when all but one have left it, the room hangs up the last.
 
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -189,7 +194,8 @@ impl Callees<'_> {
             || others.any(|trunk| trunk.spec.numbers.contains(number))
     }
 
-    /// The trunk of `tandem.voice.trunk`, of the call itself, of its transfers, or of its own number.
+    /// The trunk of a `<Dial>`. It is the first of these that exists: the one in `tandem.voice.trunk`, that of an
+    /// outbound call itself, the one for the call's transfers, and one that has the call's own number.
     fn dial_trunk(&self, own: &PhoneNumber) -> Option<TrunkId> {
         if let Some(trunk) = self.call.voice_policy().and_then(|policy| policy.trunk) {
             return Some(trunk);
@@ -333,9 +339,9 @@ impl Callees<'_> {
         request
     }
 
-    /// Shows a phone the party that is transferred to it, in place of the phone that transfers. That must be the caller of
-    /// the phone, or an account that it has called. Any other dialled number is the phone's own choice, so the phone's
-    /// account is shown then.
+    /// Makes the target of a transfer see the transferred party as its caller, in place of the phone that transfers.
+    /// That party must have called the phone, or be an account that the phone has called. Any other dialled number is
+    /// the phone's own choice, so the phone's account is shown then.
     pub(super) fn show_other_party(&self, dial: &mut Dial) {
         if self.call.facts.account.is_none() {
             return;

@@ -1,4 +1,8 @@
-//! Calls the second party of a `<Dial>`. It rings like the callee of a rule, in a bridge that its caller outlasts.
+//! Calls the second party of a TwiML `<Dial>`.
+//!
+//! The callee rings like that of a rule, in a bridge with its caller. A *bridge* is a set of calls in one room that end
+//! together: when all but one have left it, the room hangs up the last. This caller is marked to outlast the bridge,
+//! because its TwiML goes on.
 
 use tandem_call::Input;
 use tandem_model::{Dialtone, OUTLASTS_BRIDGE_ATTRIBUTE, ReasonCode};

@@ -1,7 +1,8 @@
 //! Calls to the phones of accounts.
 //!
 //! A call between two phones is two calls in one room. The caller's gateway lists the callees (`callees.rs`), and
-//! `tandem-outbound` rings them as *branches*, at the gateways that hold their flows. Both calls are in one *bridge*, so the
+//! `tandem-outbound` rings them as *branches*, at the gateways that hold their flows. The first branch that is answered
+//! *wins*. One such attempt for a caller, with all its branches, is a *ring*. Both calls are in one *bridge*, so the
 //! room ends the second when the first has ended (`bridge.rs`).
 
 pub(super) mod bridge;
@@ -47,7 +48,7 @@ pub(crate) struct Ringing {
     connecting: SparseSecondaryMap<Slot, oneshot::Sender<PlacedCall>>,
     /// Transferred calls that are not yet in the room of their target. Until then, the room cannot end the target with them.
     moving: SparseSecondaryMap<Slot, Branch>,
-    /// The number of the last ring.
+    /// The sequence number of the last ring, by which the outcome of an earlier one is recognised.
     sequence: u64,
 }
 
@@ -134,7 +135,7 @@ impl Ringing {
         );
     }
 
-    /// Ends the ring with this number. `None` if its call has ended, or has begun another ring.
+    /// Ends the ring with this sequence number. `None` if its call has ended, or has begun another ring.
     fn finish(&mut self, slot: Slot, sequence: u64) -> Option<PendingRing> {
         self.callers
             .get(slot)
@@ -399,6 +400,8 @@ pub(super) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<
     // A call that goes on at another gateway stays in its bridge. So does a failed transfer target: the gateway of its
     // referrer decides on the other party, which the room's timeout ends if that gateway is lost.
     if reason != ReasonCode::TakenOver && !is_failed_target {
+        // The other party is stranded if the peer hangs up just after its transfer has failed. The peer's phone is then
+        // called back.
         let stranded = call.referral.take_stranded_party(cx.now);
         let stranded = stranded.filter(|_| is_hangup_of_peer(reason));
         let is_referring = call.referral.is_pending() || stranded.is_some();

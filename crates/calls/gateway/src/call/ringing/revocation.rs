@@ -30,12 +30,12 @@ impl Revocations {
         self.due_at
     }
 
-    /// Has all calls checked again, because one was admitted by another process.
+    /// Makes the next check run even if the catalog is unchanged, because a call has come from another process.
     pub(crate) fn reset(&mut self) {
         self.checked = Revision::ZERO;
     }
 
-    /// Whether a check is due with the catalog of this revision.
+    /// Whether a check is due with the catalog of this revision. If so, it counts as done.
     fn take_due(&mut self, revision: Revision, now: Instant) -> bool {
         if now < self.due_at {
             return false;

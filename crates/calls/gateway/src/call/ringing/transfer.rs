@@ -1,4 +1,11 @@
 //! Transfers by the phones of accounts, and transfers to accounts.
+//!
+//! The first half of this file builds the call that a REFER requests; the peer that sends it is the *referrer*. In an
+//! attended transfer, the referrer has a second call to the target, its *consultation*, which the REFER names in
+//! Replaces.
+//!
+//! The second half, from `take_order` on, is the transfer to an account that an API client requests. The account's
+//! phones ring for a new room, and the call moves there when one answers.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -169,7 +176,7 @@ fn call_to_self(
     let transport = transport.as_str().to_ascii_lowercase();
     request.dial.own.request_uri = Some(format!("sip:{address};transport={transport}").into());
     request.dial.trunk.address = address.to_string().into();
-    // The replaced call may not accept DTLS, and no machine answers this one.
+    // The replaced call may not accept DTLS, and this call reaches no answering machine.
     request.dial.trunk.media = Some(MediaConfig {
         dtls_srtp: None,
         beep_detection: Some(false),
@@ -222,7 +229,7 @@ fn transfer_callee(
         return None;
     }
     let uri = NameAddr::parse(request.to.as_bytes()).ok()?.uri();
-    // With Replaces, the URI names a call.
+    // A URI with header fields, such as Replaces, names a call and not an account.
     let account = account_at(call, uri, node).filter(|_| uri.headers().is_empty())?;
     let name = format!("call_{}", IdSuffix::from_random(rand::random()).as_str());
     let mut callees = Callees::of(call, node)?;
@@ -240,6 +247,7 @@ fn transfer_callee(
     Some((callees.room, callee))
 }
 
+/// Ends a transfer to an account: moves the call to the phone that has answered, and reports the outcome.
 pub(super) fn finish(
     call: &mut LiveCall,
     transfer: AccountTransfer,

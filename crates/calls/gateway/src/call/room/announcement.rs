@@ -1,4 +1,7 @@
 //! Tells agents that a recording announcement is still to be played, so that they hold back their greeting.
+//!
+//! The *announcement* is the sound that tells the peer that its call is recorded. The call's participant has an
+//! attribute from entering the room until the sound has been played, or until no recorder has joined in time.
 
 use std::time::{Duration, Instant};
 

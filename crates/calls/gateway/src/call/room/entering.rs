@@ -1,4 +1,7 @@
 //! Enters the room of a call, with the participant that its rule or request describes.
+//!
+//! An `Entry` is the name of that room with the participant's identity, name, metadata and attributes. A *resumed* call
+//! has been taken over from another process, and enters with the entry that it had there.
 
 use tandem_call::{Call, Input};
 use tandem_dispatch::{Entry, has_unique_room};
@@ -126,9 +129,9 @@ impl LiveCall {
         }
     }
 
-    /// A caller whose identity is taken enters beside that participant, under the id of its call. A refusal would let a
-    /// stranger keep the owner of a number out. So does the target of a transfer: after an attended one, the call that has
-    /// replaced a phone still has that phone's identity.
+    /// Handles the room's refusal. A caller whose identity is taken tries again with an identity made from the id of
+    /// its call: otherwise a stranger could keep the owner of a number out. The target of a transfer also tries again,
+    /// because after an attended transfer the call that has replaced a phone still has that phone's identity.
     pub(super) fn handle_refusal(
         &mut self,
         refusal: NotEntered,

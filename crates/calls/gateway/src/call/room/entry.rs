@@ -1,4 +1,6 @@
 //! Decides on the room and the participant of a call, from its rule or its request.
+//!
+//! The result is an `Entry`: the name of the room, and the participant's identity, name, metadata and attributes.
 
 use tandem_call::CallStatus;
 use tandem_dispatch::{Entry, PinInput, entry, has_unique_room};

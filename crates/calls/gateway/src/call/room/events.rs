@@ -41,6 +41,7 @@ pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext
     call.feed(input, cx);
 }
 
+/// Follows the call that this one is connected to in the room: it may hold this call, or have early media.
 fn follow_other_party(call: &mut LiveCall, state: OtherParty, cx: &mut CallContext<'_>) {
     call.hold_music
         .set_held(state == OtherParty::Holding, cx.now);
@@ -79,7 +80,8 @@ pub(crate) fn agent_joined(call: &mut LiveCall, name: &str, cx: &CallContext<'_>
     }
 }
 
-/// Binds a call to the regions of its room. Its SIPREC session has the audio of the others, and its copies have the room.
+/// Narrows the regions that a call's data may be in to those that its room allows too. The call's SIPREC session has
+/// the audio of the other participants, and its failover copies have the state of the room.
 pub(crate) fn room_bound(call: &mut LiveCall, of_room: &Residency, cx: &mut CallContext<'_>) {
     let common = call.facts.residency.intersection(of_room);
     let Some(common) = common.filter(|common| *common != call.facts.residency) else {
@@ -102,7 +104,7 @@ pub(crate) fn follow_room(call: &mut LiveCall, checkpoint: Checkpoint, cx: &Call
     let sink = sink(call.slot, cx.command_sender);
     if let Some(leg) = call.media.leg() {
         let audio = relayed_audio(call.profile(), &call.media);
-        // The new node only reports a state that differs from this one.
+        // Resets the other party's state, because the room's new node only reports one that differs from `Normal`.
         sink.room_event(RoomEvent::OtherParty(OtherParty::Normal));
         let now = tandem_telemetry::now();
         let participant = cx.cluster.reenter(

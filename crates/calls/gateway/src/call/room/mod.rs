@@ -103,7 +103,8 @@ impl RoomParticipant {
         }
     }
 
-    /// Lets the other party of a bridge stay in the room without this call, which is about to leave on purpose.
+    /// For a call that is about to leave on purpose: lets the call that it is bridged with stay in the room. Calls in a
+    /// bridge otherwise end together.
     pub(super) fn part(&mut self, facts: &Facts, services: &Services) {
         if facts.bridge.is_some() {
             self.set_attributes(&[(BRIDGED_CALL_ATTRIBUTE, "")], services);
@@ -206,7 +207,8 @@ fn relayed_audio(call: CallProfile<'_>, media: &CallMedia) -> RelayedAudio {
     }
 }
 
-/// `is_reached` unless the call is outbound and was never answered. Diallers count [`Departure::Left`] as a conversation.
+/// The reason for leaving that the room shows. `is_reached` unless the call is outbound and was never answered.
+/// Diallers count [`Departure::Left`] as a conversation.
 #[expect(
     clippy::wildcard_enum_match_arm,
     reason = "LiveKit has no value for the other reasons"

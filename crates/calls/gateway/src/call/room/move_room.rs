@@ -18,7 +18,7 @@ pub(crate) fn on_request(
     request: MoveRequest,
     cx: &mut CallContext<'_>,
 ) -> Result<(), MoveError> {
-    // The gateway that is taking a frozen call would put it back into the room of its copy.
+    // A frozen call is being handed to another gateway, which would put it back into the room that it was saved with.
     if !call.is_answered() || call.failover.is_frozen() {
         return Err(MoveError::NotEstablished);
     }

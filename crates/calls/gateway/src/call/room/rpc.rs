@@ -1,4 +1,5 @@
-//! The methods that other participants can call on a phone. Their payloads are JSON.
+//! The RPC methods that other participants of a room can invoke on a call's participant, with LiveKit's names:
+//! `lk.sip.GetRemoteHeaders` and `lk.sip.EndCall`. Their payloads are JSON.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +20,7 @@ const END_CALL: &str = "lk.sip.EndCall";
 const DEFAULT_STATUS: u16 = 486;
 /// These statuses are invalid without a challenge (RFC 3261 §21.4.2, §21.4.8).
 const CHALLENGES: [u16; 2] = [401, 407];
-/// The most octets of the header fields of one request, so that the message still fits into a few datagrams.
+/// The most bytes in the header fields of one request, so that the message still fits into a few datagrams.
 const MAX_FIELD_OCTETS: usize = 4_096;
 
 /// The reply of a method without a result.
@@ -52,8 +53,8 @@ pub(crate) struct EndRequest {
 }
 
 impl EndRequest {
-    /// Takes the first valid request, and returns the input for the call's state machine. That delays the end, so that
-    /// the reply arrives before the participant leaves.
+    /// Takes the first valid request, and returns the input for the call's state machine. The state machine delays the
+    /// end, so that the reply arrives before the participant leaves.
     pub(super) fn accept(&mut self, request: EndCall) -> Result<Input, RpcError> {
         let status = request.status()?;
         request.check_headers()?;
@@ -167,7 +168,7 @@ fn parse<Request: DeserializeOwned + Default>(payload: &str) -> Result<Request, 
 }
 
 fn invalid(message: &str) -> RpcError {
-    /// LiveKit's limit for the message of an error, in octets.
+    /// LiveKit's limit for the message of an error, in bytes.
     const MAX_MESSAGE: usize = 256;
     let mut end = message.len().min(MAX_MESSAGE);
     while !message.is_char_boundary(end) {

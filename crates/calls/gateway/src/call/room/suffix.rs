@@ -6,8 +6,8 @@ use tandem_rooms::Cluster;
 
 /// The random suffix of a call's room.
 ///
-/// The owners of a name follow from the name alone, so this picks a suffix that makes this node the first of them.
-/// Other nodes then find the room by asking this one, and the call causes no message between nodes.
+/// The nodes that are asked where a room is follow from its name alone, so this picks a suffix that makes this node the
+/// first of them. Other nodes then find the room by asking this one, and the call causes no message between nodes.
 pub(crate) fn local_room_suffix(
     cluster: &Cluster,
     rule: &DispatchRule,

@@ -1,4 +1,7 @@
 //! Tells a script what has become of the callee of its `<Dial>`.
+//!
+//! The *script* runs the TwiML of a call. The caller and the callee of a `<Dial>` are in one *bridge* of their room,
+//! which reports when the other party has left.
 
 use tandem_call::Input;
 use tandem_model::ReasonCode;

@@ -1,4 +1,4 @@
-//! The facts of a call, in the fields of Twilio's requests.
+//! Describes a call in the form fields that Twilio sends with its requests for TwiML and its status callbacks.
 
 use tandem_model::CallId;
 use tandem_twiml::DialOutcome;

@@ -1,6 +1,8 @@
 //! Runs the script of a call: its media streams, its TwiML, and the calls of `<Dial>`.
 //!
-//! [`Script`] decides. `drive.rs` carries out its actions, after the outputs of the call's state machine.
+//! [`Script`] is the state machine that decides on the next action. `drive.rs` carries out its actions, after the
+//! outputs of the call's state machine. The first verbs come from the attributes of the call's rule or request, and an
+//! API client may replace them. A *stream* is a WebSocket to a *bot*, which either talks with the peer or only listens.
 
 pub(super) mod dial;
 mod fields;
@@ -135,6 +137,7 @@ impl CallScript {
         }
     }
 
+    /// The running script, which is created if the call has none yet.
     fn running(&mut self) -> &mut Running {
         self.running.get_or_insert_with(|| {
             let mut running = Box::<Running>::default();
@@ -234,7 +237,7 @@ pub(crate) fn change(
     owner: Option<CallOwner>,
     cx: &mut CallContext<'_>,
 ) -> Result<(), ScriptError> {
-    // The gateway that is taking a frozen call would run the script of its copy.
+    // A frozen call is being handed to another gateway, which would run the script that it was saved with.
     if !call.script.has_begun || !may_run(call) || call.failover.is_frozen() {
         return Err(ScriptError::NotInProgress);
     }

@@ -1,4 +1,7 @@
 //! The connections of a call to its bots, and their status callbacks.
+//!
+//! A *stream* is a WebSocket that carries the call's audio to a server, the *bot*. The bot either talks with the peer
+//! or only listens. A *status callback* is an HTTP request that reports the start, the failure or the end of a stream.
 
 use std::time::Duration;
 
@@ -17,7 +20,7 @@ use crate::slot::Slot;
 
 /// How long the server of a status callback may take.
 const STATUS_TIMEOUT: Duration = Duration::from_secs(10);
-/// The response to a status callback is ignored. This many octets are read, to keep the connection.
+/// The response to a status callback is ignored. This many bytes are read, to keep the connection.
 const MAX_STATUS_BODY: usize = 4 << 10;
 
 /// The running streams of one call.
@@ -42,7 +45,8 @@ struct StatusCallback {
     key: Box<str>,
 }
 
-/// `None` if the call is in no room.
+/// The request that starts a stream. `key` names the API key of the script's owner, or is empty. `None` if the call is
+/// in no room.
 pub(super) fn request(
     call: CallProfile<'_>,
     spec: StreamSpec,

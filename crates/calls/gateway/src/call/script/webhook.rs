@@ -56,7 +56,7 @@ impl VoiceWebhook {
         self.sequence = self.sequence.wrapping_add(1);
     }
 
-    /// Returns whether the response with this number is the one that the script waits for.
+    /// Ends the pending request if it has this sequence number, and returns whether it has.
     pub(super) fn finish(&mut self, sequence: u32) -> bool {
         let is_awaited = sequence == self.sequence;
         if is_awaited {

@@ -20,7 +20,7 @@ use crate::toll;
 
 /// Begins the transfer that an API client has requested, or reports why it cannot.
 pub(super) fn handle_order(call: &mut LiveCall, order: TransferOrder, cx: &mut CallContext<'_>) {
-    // The gateway that is taking the call would know nothing of the transfer.
+    // A frozen call is being handed to another gateway, which would know nothing of the transfer.
     if call.failover.is_frozen() {
         tracing::debug!(call = %call.id, "a transfer is refused during a hand-over");
         // The requester may have disconnected.
@@ -170,7 +170,7 @@ pub(super) fn handle_refer(
     tracing::debug!(call = %call.id, new_call = %request.call, "a REFER is accepted");
     // A new subscription gets its first NOTIFY at once (RFC 3515 §2.4.4).
     call.notify_referrer(100, cx);
-    // A call with a role rings as a branch, which another gateway may place.
+    // A call with a role is left to `tandem-outbound`, and another gateway may place it.
     if request.role.is_some() {
         return pending::ring(call.slot, &call.id, request, cx);
     }

@@ -2,6 +2,10 @@
 //!
 //! Phones hang up as soon as their transfer is accepted. If the target then fails, the transferred party is alone. The phone
 //! is called back in that case, and the party is hung up only if that fails too.
+//!
+//! The *referrer* is the call whose peer has sent the REFER. The *transferred party* is the call that shares a *bridge*
+//! with it: the two are in one room, and would otherwise end together. In an attended transfer, the *consultation* is
+//! the phone's own call to the target.
 
 use std::collections::HashMap;
 use std::time::Duration;

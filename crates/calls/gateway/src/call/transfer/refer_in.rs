@@ -1,5 +1,10 @@
 //! REFER from a peer (RFC 3515): calls the transfer target and adds it to the peer's room. The call uses the outbound
 //! trunk that is set as `refer_trunk` in the peer's trunk.
+//!
+//! The peer that sends the REFER is the *referrer*. `referred_request` checks the REFER and builds the call to the
+//! target. Either this thread places it (`look_up_referred`, then `begin_referred`), or it rings as a *branch*: a call
+//! that `tandem-outbound` may place at any gateway. `IncomingTransfer` reports its progress by NOTIFY, and ends the
+//! referrer's call once the target has answered.
 
 use std::time::{Duration, Instant};
 
@@ -37,7 +42,8 @@ use crate::toll;
 const SUBSCRIBED_FOR_S: u32 = 3600;
 /// The most transfers in a row. Each call has its own maximum duration, so callees could otherwise run up a bill for ever.
 const MAX_TRANSFERS: u8 = 10;
-/// A BYE within this time after a failed transfer is the phone's own, which hangs up once its REFER is accepted.
+/// A phone that sends BYE within this time after a failed transfer has not noticed the failure: it hangs up because its
+/// REFER was accepted.
 const UNNOTICED_FAILURE: Duration = Duration::from_secs(1);
 const SIPFRAG: &str = "message/sipfrag;version=2.0";
 
@@ -152,7 +158,8 @@ impl Subscription {
     }
 }
 
-/// The call that a REFER requests, already counted for its quota. `own` knows the listeners of this node.
+/// The call that a REFER requests. `own` knows the listeners of this node. A call that this thread places over the
+/// `refer_trunk` is already counted for its quota.
 pub(super) fn referred_request(
     call: CallProfile<'_>,
     refer: &Message,
@@ -380,8 +387,8 @@ pub(crate) fn begin_referred(referred: Referred, cx: &mut CallContext<'_>) {
     }
 }
 
-/// Sends a call to its number over the trunk in place of the peer's URI. Phones put this node's host behind the numbers
-/// that they refer to, as if this node were their provider.
+/// Sends a call to its number over the trunk, in place of the URI in the REFER. Phones write this node's host into the
+/// URIs that they refer to, as if this node were their provider.
 fn number_at_trunk(request: &mut OutboundRequest) -> Option<Destination> {
     let uri = request.dial.own.request_uri.take()?;
     let has_user = Uri::parse(uri.as_bytes()).is_ok_and(|uri| !uri.user().is_empty());
@@ -456,7 +463,7 @@ fn dial(
         route: named.route,
         number: named.number,
         own: OwnAddresses {
-            // Enough to find the server; `ReferTarget::complete` writes the exact octets.
+            // Enough to find the server; `ReferTarget::complete` writes the exact bytes.
             request_uri: goes_there
                 .then(|| here.unwrap_or_else(|| headers::text(&refer_request.to.uri))),
             ..OwnAddresses::default()

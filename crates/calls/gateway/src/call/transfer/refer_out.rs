@@ -1,4 +1,8 @@
 //! Transfers the peer of a call by REFER (RFC 3515).
+//!
+//! An API client asks for the transfer, and waits for its outcome as a *requester*. The peer accepts the REFER, calls
+//! the target itself, and reports its progress by NOTIFY. `Transfer` is the state machine; this file adds the messages,
+//! the ringback and the reports.
 
 use std::time::Instant;
 
@@ -282,8 +286,9 @@ pub(super) fn refuse_notify(notify: IncomingRequest<'_>, endpoint: &mut Endpoint
     endpoint.respond(notify.tx, &reply, now);
 }
 
-/// Adds our tag's secret to a Replaces that an application has made from the attributes of another call. That call must
-/// be in the same room, because the requester's grant is for one room, and the peer learns the secret.
+/// Completes a Replaces that an application has made from the attributes of another call. Our tag is the call's id and
+/// a secret, and attributes show only the id. That call must be in the same room, because the requester's grant is for
+/// one room, and the peer learns the secret.
 fn with_dialog_secret(request: &TransferRequest, services: &Services) -> TransferRequest {
     let record_of = |id: &str| live_record(services, id.as_bytes());
     let room = record_of(request.call.as_str()).and_then(|record| record.room);

@@ -1,5 +1,9 @@
 //! Call replacement (RFC 3891): the sender of an INVITE with Replaces becomes the peer of a call, and the old peer gets
 //! BYE.
+//!
+//! `find_replaced` finds the call by our tag, which is the call's id and a secret. `replace_if_allowed` checks the
+//! sender's authority, and `replace` exchanges the dialog. For an attended transfer of one of its own calls, this node
+//! sends such an INVITE to itself; the code calls that case `is_transfer`.
 
 use std::net::SocketAddr;
 
@@ -106,9 +110,10 @@ fn find_replaced(
     let replaces = Replaces::parse(value.ok_or_else(broken)?).map_err(|_| broken())?;
     let (slot, target) = replaces_target(&replaces, cx);
     let target = match target {
-        // RFC 3891 §3 protects the caller of a ringing call, which has itself asked for this.
+        // RFC 3891 §3 forbids this for a ringing inbound call, to protect its caller. Here that caller has itself asked
+        // for the transfer, so the call is treated like one that may be replaced.
         ReplacesTarget::RingingInbound if is_transfer => ReplacesTarget::RingingOutbound,
-        // The transfer must tell this from a target that declines with 603.
+        // 481 in place of 603, so that the transfer can tell an ended call from a target that declines.
         ReplacesTarget::Ended if is_transfer => ReplacesTarget::Unknown,
         ReplacesTarget::Unknown
         | ReplacesTarget::Ended
@@ -156,7 +161,8 @@ fn replaces_target(replaces: &Replaces, cx: &CallContext<'_>) -> (Option<Slot>, 
     let target = match (&call.side, call.is_answered()) {
         (Side::Inbound(_), false) => ReplacesTarget::RingingInbound,
         (Side::Outbound(_), false) => ReplacesTarget::RingingOutbound,
-        // The gateway that is taking the call has the old dialog, and the new peer would be dropped without a BYE.
+        // A frozen call is being handed to another gateway. That one has the old dialog, and the new peer would be
+        // dropped without a BYE.
         (_, true) if call.failover.is_frozen() => ReplacesTarget::Unconfirmed,
         (_, true) if cx.calls.awaits_first_ack(&call.side) => ReplacesTarget::Unconfirmed,
         (_, true) => ReplacesTarget::Confirmed,

@@ -1,4 +1,8 @@
 //! Calls the fallback number of a rule into the room of a waiting caller. The two calls end together.
+//!
+//! The *fallback number* is called when a caller has waited too long for an agent or a person. `order` looks up the
+//! trunk, `begin` places the call on this thread, and `settle` keeps or cancels it when the wait is over. A call that
+//! needs more than this thread can do, such as a route set, is passed to `ringing` instead.
 
 use slotmap::SparseSecondaryMap;
 use tandem_model::{ForwardingReason, PhoneNumber, ReasonCode, TrunkId};

@@ -1,4 +1,7 @@
 //! Callers that wait for an agent or a person: their music and their fallback.
+//!
+//! The *wait policy* of a call's rule or request names the sounds, a timeout, and the *fallback* after it: another
+//! agent, a number, an account or a room. The call's state machine decides when each function here runs.
 
 pub(crate) mod fallback_call;
 

@@ -8,7 +8,7 @@ use tandem_model::Revision;
 
 use super::{Journal, Records, files_of};
 
-/// A position in the journal. Does not keep the journal open.
+/// A position in the journal. It holds no reference to the `Journal`, which is passed to each read.
 pub(crate) struct Cursor {
     next: u64,
     /// The file that was read last: its first revision, and a reader at the end of the previous envelope.

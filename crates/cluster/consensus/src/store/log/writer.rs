@@ -1,6 +1,8 @@
 //! Writes the log in one thread. All waiting operations are written as one batch and synced once.
 //!
-//! The log is the Raft log, which is purged. The journal is the permanent history of events, in separate files.
+//! The log is the Raft log, which is purged. The journal is the permanent history of events, in separate files. The
+//! *mark* is the log's last vote, last entry id and committed id. It is copied to the *watermark*, a file outside sled,
+//! so that a start notices if sled has lost data.
 
 use std::io;
 use std::panic::{self, AssertUnwindSafe};
@@ -245,6 +247,8 @@ impl Writer {
         self.shared.watermark.sync()
     }
 
+    /// Adds the database changes of an operation to `changes`. A truncation also writes at once: it lowers the
+    /// watermark, and applies the changes that were collected before it.
     fn stage(&mut self, op: &Op, mut changes: Changes) -> io::Result<Changes> {
         match op {
             Op::Append { entries, .. } => {

@@ -1,4 +1,5 @@
-//! The debug line of a command. It has kinds only, because commands and refusals contain phone numbers.
+//! Logs the outcome of a command at debug level. Only the kinds of the command and of the refusal are logged, because
+//! their content includes phone numbers.
 
 use tandem_catalog::{Command, KeyCommand, Refusal};
 use tandem_consensus::NotApplied;

@@ -39,7 +39,8 @@ impl ClusterUrl {
 
     /// Connects to the leader of the member at this URL.
     ///
-    /// The API's answer is only a hint, which needs no protection: the authority decides whom the node trusts.
+    /// The API's answer is only a hint, which needs no protection: the node trusts only a server whose certificate is
+    /// signed by one of the CAs in `authorities`.
     ///
     /// # Errors
     /// [`JoinError::Unavailable`] or [`JoinError::Untrusted`].

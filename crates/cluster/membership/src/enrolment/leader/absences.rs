@@ -5,7 +5,8 @@ use std::time::Duration;
 
 use tandem_consensus::NodeId;
 
-/// The most that one round counts. A leader that was suspended has heard nobody, and that says nothing about the others.
+/// The most time that one round of the sweeper adds to an absence. A leader that was suspended has heard nobody, and
+/// that says nothing about the others.
 const MAX_STEP: Duration = Duration::from_secs(1);
 
 /// Counts only time that this node has watched as the leader of one term. No wall clock takes part.

@@ -1,4 +1,7 @@
 //! The changes that the leader makes for a node that joins or leaves. Each may be repeated after any failure.
+//!
+//! A node first *enrols* with a token, and gets an id and a certificate; its `Enrolment` in the catalog has the stage
+//! that it has reached. Once it runs, it *announces* its address, and becomes a member of the Raft cluster.
 
 use std::sync::Arc;
 
@@ -41,7 +44,7 @@ pub enum Announced {
 }
 
 impl Admission {
-    /// A node needs one, for its service and its sweeper.
+    /// Create one for each node, and share it between the enrolment service and the sweeper.
     #[must_use]
     pub fn new(membership: &Membership) -> Self {
         Self {
@@ -155,7 +158,7 @@ impl Admission {
         }
         let known = self.plane.status().members.remove(&node);
         if known.as_ref().is_none_or(|known| known.member != member) {
-            // Without it, this node would close the connection to one that is no member yet.
+            // Without the invitation, this node would close the connection to one that is no member yet.
             let _invitation = self.plane.trust().map(|trust| trust.invite(node));
             self.check_reachable(node, &member).await?;
             if known.is_none() {
@@ -228,7 +231,8 @@ impl Admission {
         })
     }
 
-    /// Removes the members at an address where a new node has answered. They would seem alive as long as that one runs.
+    /// Removes the members at an address where a new node has answered. They would seem alive as long as the new node
+    /// runs.
     async fn vacate(&self, address: &str) -> Result<(), JoinError> {
         let catalog = self.plane.catalog();
         let members = self.plane.status().members.into_iter();

@@ -1,4 +1,5 @@
-//! The requests of nodes, as signs of life. A node that is still joining sends no heartbeats.
+//! Notes which nodes have sent the leader a request to enrol or to announce themselves. The sweeper takes that as a
+//! sign of life, because a node that is still joining sends no heartbeats.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -22,7 +23,7 @@ impl Requests {
         }
     }
 
-    /// The nodes that have had an open request at any time since the last call.
+    /// The nodes that have had an open request at any time since this method last ran.
     pub(super) fn take_senders(&self) -> BTreeSet<NodeId> {
         let mut requests = self.lock();
         let senders = requests.keys().copied().collect();

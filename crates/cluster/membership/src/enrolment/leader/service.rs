@@ -17,11 +17,12 @@ use super::admission::{Admission, Announced};
 use crate::enrolment::error::JoinError;
 use crate::enrolment::secret::Secret;
 
-/// The longest request, in octets: two secrets and a public key, or two addresses.
+/// The longest request, in bytes: two secrets and a public key, or two addresses.
 const MAX_REQUEST_LEN: usize = 2 << 10;
 /// The most requests with a valid secret that wait for the log. Further nodes try again.
 const MAX_CHANGES: usize = 64;
-/// The most refusals that wait for a majority. Strangers can take all of them, and then only delay other refusals.
+/// The most refusals that wait for a majority to confirm that this node still leads. Strangers can take all of them,
+/// and then only delay other refusals.
 const MAX_REFUSALS: usize = 4;
 
 /// Checks the requests of nodes that join, and bounds how many of them wait.

@@ -1,4 +1,8 @@
 //! The leader's rounds over the enrolled nodes: it finishes their joining, and removes those that stay away.
+//!
+//! A node is *enrolled* once the leader has accepted its token. Its `JoinStage` then goes from `Admitted` (no member
+//! yet) over `AwaitsVote` (only if it is to be a voter) to `Joined`. `Absent` marks a node that was removed because it
+//! stayed away. Each round takes at most one `Step` for each node.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,7 +19,7 @@ use crate::nodes::{HEARTBEAT_EXPIRY, Nodes};
 
 const INTERVAL: Duration = Duration::from_millis(500);
 
-/// Runs on every member, and acts while that leads a cluster with its own authority.
+/// Runs on every member, and acts only on the leader of a cluster that has its own certificate authority.
 pub struct Sweeper {
     nodes: Arc<Nodes>,
     admission: Admission,

@@ -1,7 +1,11 @@
 //! The newest report of each member, in the order in which this node has learnt them.
 //!
-//! Neighbours read this sequence, each with a cursor of its own. So a report crosses each link once, and a cluster in
-//! which nothing changes has next to nothing to tell.
+//! A *report* is a member's heartbeat with a version. *Neighbours*, the few members that probe this node all the time,
+//! read this sequence, each with a cursor of its own. So a report crosses each link once, and a cluster in which
+//! nothing changes has next to nothing to tell.
+//!
+//! This node *holds* a neighbour's request for a moment before it answers. An *urgent* report, one with a new state or
+//! a clearly different load, ends that wait.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -15,7 +19,8 @@ use crate::nodes::{Heartbeat, Incarnation};
 
 /// The least time between two reports that differ only in load.
 const LOAD_PAUSE: Duration = Duration::from_secs(1);
-/// A change of the calls by their limit divided by this is urgent: 5 %, the step in which placement compares loads.
+/// A change in the number of calls is urgent if it reaches the node's call limit divided by this. That is 5 %, the step
+/// in which placement compares loads.
 const CALL_STEPS: u32 = 20;
 /// The change of processor use, in thousandths, that is urgent at a node with calls. Smaller ones are mostly noise.
 const CPU_STEP: u32 = 150;
@@ -177,7 +182,7 @@ fn has_other_load(old: Load, new: Load) -> bool {
 }
 
 /// Changes once in as many seconds as the cluster has members. Each node renews its report then, so the whole cluster
-/// renews one a second, whatever its size. The random incarnation spreads the turns.
+/// renews one a second, whatever its size. The random incarnation keeps the nodes from renewing at the same time.
 fn turn(heartbeat: &Heartbeat, members: usize) -> u64 {
     let seconds = heartbeat
         .uptime

@@ -1,4 +1,5 @@
-//! The members of the cluster, and the choice of the few that a node probes all the time.
+//! The members of the cluster, and the choice of a node's *neighbours*: the few members that it asks for heartbeats all
+//! the time, and that pass on the heartbeats of all others.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -77,11 +78,11 @@ impl MemberList {
         self.region(one) == self.region(other)
     }
 
-    /// In a small cluster all other members. In a large one two of the own region and one of each other region, and for a
-    /// voter the other voters.
+    /// Chooses the neighbours. In a small cluster they are all other members. In a large one they are two members of
+    /// this node's region and one of each other region, and for a voter also the other voters.
     ///
-    /// A member that does not pass reports on (`relays`) cannot be one of these. It is watched beside them, so that its
-    /// return is noticed.
+    /// A member for which `relays` is false passes no reports on, so the next one is chosen. The skipped member is
+    /// watched too, so that its return is noticed.
     pub(super) fn neighbours(&self, relays: impl Fn(NodeId) -> bool) -> Neighbours {
         let mut neighbours = Neighbours::default();
         if self.is_small() {

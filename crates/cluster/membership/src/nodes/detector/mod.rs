@@ -3,10 +3,11 @@
 //! A node keeps one request for a heartbeat open at each member that it probes. The member holds the request for a moment,
 //! so when its process ends, its kernel breaks that request and refuses the next connection.
 //!
-//! In a small cluster a node probes all members. In a large one it probes a few neighbours ([`member_list`]) and the members
-//! that it watches closely, and its neighbours pass on the reports of all others ([`gossip`]). A report also names the
-//! neighbours that its node misses. That is only a reason to look: a member is never away because another node says so,
-//! but only because it does not answer this one.
+//! In a small cluster, of up to nine members, a node probes all members. In a large one it probes a few neighbours
+//! ([`member_list`]) and the members that it watches closely, and its neighbours pass on the reports of all others
+//! ([`gossip`]). A *report* is a heartbeat with a version. It also names the neighbours that its node misses. That is
+//! only a reason to look: a member is never away because another node says so, but only because it does not answer this
+//! one.
 
 mod gossip;
 mod member_list;
@@ -119,12 +120,13 @@ impl Detector {
         self.select(|_, peer| is_stale(peer))
     }
 
-    /// The members whose verdict or heartbeat has changed since the last call, including removed ones.
+    /// The members whose verdict or heartbeat has changed since this method last ran, including removed ones.
     pub(super) fn take_changed(&mut self) -> BTreeSet<NodeId> {
         std::mem::take(&mut self.changed)
     }
 
-    /// A held request is answered early if its cursor lacks this place.
+    /// The position of the newest urgent report in the gossip. A held request that has not read so far is answered
+    /// early.
     pub(super) fn last_urgent(&self) -> Cursor {
         self.gossip.last_urgent()
     }
@@ -310,6 +312,7 @@ impl Detector {
         }
     }
 
+    /// How intensely a member is probed now. The first case that applies decides.
     fn pace(&self, node: NodeId) -> Pace {
         let peer = self.peers.get(&node);
         let is_close = self.watched.closely.contains(&node);

@@ -38,7 +38,7 @@ impl Peer {
         self.state().is_some_and(|state| state != NodeState::Alive)
     }
 
-    /// Whether another process than this one has answered last.
+    /// Whether the member's last answer came from a process other than `incarnation`.
     pub(super) fn knows_other_than(&self, incarnation: Incarnation) -> bool {
         self.answered() != Incarnation::default() && self.answered() != incarnation
     }

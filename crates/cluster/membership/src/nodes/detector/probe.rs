@@ -1,4 +1,7 @@
 //! The requests to one member: when the next one leaves, and when an answer is overdue.
+//!
+//! A *probe* asks a member for its heartbeat again and again. The member *holds* each request for a moment before it
+//! answers, so that the end of its process breaks an open request. A `Pace` sets that time and the timeouts.
 
 use std::time::{Duration, Instant};
 
@@ -15,7 +18,7 @@ const SYN_TIMEOUT: Duration = Duration::from_secs(1);
 const FAR_ROUND_TRIP: Duration = Duration::from_millis(250);
 /// The pause after a failed request. It doubles up to [`Pace::max_retry`].
 const FIRST_RETRY: Duration = Duration::from_millis(10);
-/// A pause that ends with the next tick.
+/// A pause that ends with the next tick of the failure detector.
 const NEXT_TICK: Duration = Duration::from_nanos(1);
 
 /// How intensely a member is probed.
@@ -138,7 +141,7 @@ impl Probe {
         self.pause == Some(Duration::ZERO)
     }
 
-    /// Whether the probe still waits for its first turn, and nothing has hurried it.
+    /// Whether the probe still waits to send its first request, and nothing has hurried it.
     pub(super) fn is_unused(&self) -> bool {
         !self.is_open() && !self.is_doubted && self.answers == 0 && self.failures == 0
     }

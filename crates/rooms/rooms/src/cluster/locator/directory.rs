@@ -1,4 +1,8 @@
 //! The hosts of rooms on other nodes, as these have reported them.
+//!
+//! The *host* of a room is the node that runs it. It reports the room to a few nodes, the *owners* of the room's name,
+//! and each owner notes that in its directory. A *claim* reserves a name for a node that is about to open the room, so
+//! that two nodes do not open it at once. Reports and claims both expire.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};

@@ -1,4 +1,8 @@
 //! Decides between two rooms with one name.
+//!
+//! Two nodes may each open the same name, as during a partition. In a *merge*, one room ends and its participants move
+//! into the other. A room's *entry nodes* are the other nodes through which its participants are connected, and its
+//! *residency* is the set of regions that its audio must not leave.
 
 use super::view::{RoomNode, View};
 use crate::instance::Instance;

@@ -5,6 +5,10 @@
 //! remember it (`directory.rs`), and a node with a participant asks them (`search.rs`). An owner that hears of two hosts
 //! introduces them to each other, and the hosts decide (`merge.rs`).
 //!
+//! Before a node opens a room, it *claims* the name at its owners, so that other nodes wait for it. The node's own note
+//! of that is an *intent*, which is *granted* once the search has found no other host. A *rival* is another host of a
+//! room with the same name.
+//!
 //! This module is pure: it has no clock, socket or task. Read [`Locator`] first.
 
 mod directory;
@@ -189,7 +193,7 @@ impl Locator {
     /// Notes that a room of this node continues on another one, so that searches which come here are sent there.
     pub(crate) fn room_moved(&mut self, room: &RoomName, host: u64, now: Instant) {
         self.remove_intent(room, true);
-        // This sorts before any other host of the name.
+        // Hosts are sorted by the creation time of their rooms, so 0 puts this one before all others.
         let created_at = Timestamp { unix_nanos: 0 };
         self.directory.add(room, host, created_at, now);
     }
@@ -305,7 +309,7 @@ impl Locator {
         self.intents.insert(room.clone(), intent);
     }
 
-    /// Removes the intent for a room if it is in this state.
+    /// Removes the intent for a room, but only if its `is_granted` has this value.
     fn remove_intent(&mut self, room: &RoomName, is_granted: bool) {
         let intent = self.intents.get(room);
         if intent.is_some_and(|intent| intent.is_granted == is_granted) {

@@ -1,4 +1,8 @@
 //! Decides which nodes are told about the rooms of this node, and when.
+//!
+//! Each room is reported to the *owners* of its name, which are the nodes that a search asks. They believe a report for
+//! the time of a *lease*, so it is renewed. A room is also reported to its *rivals*, the nodes with another room of the
+//! same name, until the two rooms have merged.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};

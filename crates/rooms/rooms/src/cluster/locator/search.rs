@@ -7,8 +7,13 @@
 //!                        that node: has the room, or is ignored from now on
 //! ```
 //!
-//! The two first owners take claims. The near one makes the callers of a region meet even while other regions are
-//! unreachable. The other one makes the name unique in the cluster.
+//! The *host* is the node that has the room. Each name puts all nodes in an order, and the first ones of each region
+//! are its *owners*: the host reports the room to them. *Near* means in this node's region. A node that an owner names
+//! is a *lead*, and is asked to confirm that it has the room.
+//!
+//! A search that may open the room *claims* the name, so that other searches wait for it. It does so at two owners. The
+//! claim at the first near owner makes the callers of a region meet even while other regions are unreachable. The claim
+//! at the first owner of all makes the name unique in the cluster.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};

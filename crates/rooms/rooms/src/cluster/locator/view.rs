@@ -1,4 +1,8 @@
 //! The members of the cluster, and their order for the name of a room.
+//!
+//! All nodes with the same members compute the same order for a name. The first reachable nodes of each region are the
+//! name's *owners*. The *host*, which runs the room, reports it to them, and searches ask them. A *residency* is the
+//! set of regions that a room must not leave.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -66,7 +70,7 @@ impl RoomNode {
 pub(crate) struct View {
     own_id: u64,
     nodes: Vec<RoomNode>,
-    /// This node knows that before its entry in `nodes` shows it.
+    /// Whether this node has stopped opening rooms. It knows that before its entry in `nodes` shows it.
     is_draining: bool,
 }
 
@@ -141,8 +145,9 @@ impl View {
         self.room_nodes().max_by_key(|node| rank(room, node))
     }
 
-    /// Draws values until this node, or the near one that opens rooms in its place, is the first for the name of one.
-    /// That node reports the room to nobody, and no search for it has to leave the region.
+    /// Draws random values for a new room's name until one gives a name for which this node is first in the order. If
+    /// this node opens no rooms, any node of its region that does may be first instead. That node reports the room to
+    /// nobody, and no search for it has to leave the region.
     ///
     /// Returns any value if no node of this region opens rooms, or if `name_of` gives `None`.
     pub(crate) fn draw_local<T>(

@@ -1,4 +1,7 @@
 //! The bounded queue of the stream between a client's node and its room's node.
+//!
+//! The stream carries the commands and events of one WebRTC connection, including its data packets. The queue drops
+//! data packets if too many bytes wait. No other message may be lost.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};

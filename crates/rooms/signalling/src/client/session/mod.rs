@@ -1,4 +1,9 @@
 //! One participant's task, from its join to its departure.
+//!
+//! A *session* serves one WebRTC client. Its loop (`Session::serve`) handles the client's requests (`requests.rs`), and
+//! turns the events of the room and of the media into LiveKit's messages. A *peer* is one WebRTC connection of the
+//! client. If only the WebSocket is lost, media continues and the client may *resume* the session. Work that the client
+//! causes is *charged* to its budget (`budgets.rs`).
 
 mod requests;
 
@@ -50,7 +55,7 @@ const AGENT_PING_TIMEOUT_S: i32 = 4;
 const TOKEN_INTERVAL: Duration = Duration::from_secs(5 * 60);
 /// Departures that are repeated to a client that resumes.
 const MAX_DEPARTURES: usize = 128;
-/// This many copies of an update cost as much as reading it once.
+/// For the budget, sending an update to this many participants counts as much as reading it once.
 const COPIES_PER_READ: usize = 8;
 /// A shorter copy of a data packet counts as this many bytes, which allows 8,000 copies a second.
 const LEAST_COPY_COST: usize = 512;
@@ -80,7 +85,7 @@ pub(crate) struct Session {
     pub(super) shown: Shown,
     /// The number of the last reliable message.
     pub(super) last_sequence: u32,
-    /// Candidates since the last description.
+    /// The number of ICE candidates since the client's last session description.
     pub(super) candidates: usize,
     pub(super) watchdog: Watchdog,
     /// Whether another node could continue the room if this one fell silent.
@@ -146,8 +151,9 @@ impl Shown {
 
 /// Why a session ends.
 pub(super) enum End {
-    /// The client receives the reason.
+    /// This node ends the session, and tells the client why and whether to join again.
     Leave(DisconnectReason, Action),
+    /// The client has said that it leaves.
     Left(Departure),
     /// The client has vanished.
     Gone,

@@ -1,4 +1,7 @@
 //! Requests of a client in its room.
+//!
+//! Some requests cause more work than their length shows. `Connection::charge` counts that work as bytes against the
+//! client's budget, and a client beyond its budget has to wait. A *description* is an SDP offer or answer.
 
 use tandem_api_base::messages::from_wire::track_source;
 use tandem_api_base::messages::limits::{MAX_NAME_LEN, check_own_attributes, check_participant};

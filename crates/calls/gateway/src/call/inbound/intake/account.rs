@@ -1,4 +1,8 @@
 //! Admits the calls that the phones of accounts place.
+//!
+//! An *account* is a SIP user with a password, for which phones register; their registrations are its *bindings*.
+//! Phones and carriers send to the same port, so `needs_account` first decides whether an INVITE is from a phone.
+//! `admit_account` then checks the password, and asks the matcher for a `Decision` again, now with the account.
 
 use tandem_dispatch::{Decision, Verdict, emergency};
 use tandem_registrar_io::phones::Binding;
@@ -36,7 +40,7 @@ impl Intake<'_> {
         let is_listed = matcher.lists_source(self.flow.peer.ip());
         let is_refused = matches!(decision.verdict, Verdict::Refuse(_));
         if is_refused && !is_listed && !cx.config.hide_unmatched {
-            // Whichever user it names, so that a refusal does not show which users exist.
+            // Challenged whichever user it names, so that a refusal does not show which users exist.
             return true;
         }
         let from_user = &*self.written_caller();
@@ -98,7 +102,8 @@ impl Intake<'_> {
         self.admit(&decision, cx);
     }
 
-    /// Records a refusal that the challenge hides, so that operators can explain the calls of a new provider.
+    /// Records the matcher's refusal of an INVITE that was sent a challenge in its place, so that operators can see why
+    /// the calls of a new provider fail.
     fn remember_challenged(&self, decision: &Decision, cx: &mut CallContext<'_>) {
         // The first INVITE of a phone is always challenged, which is no refusal worth a record.
         let is_phone = cx

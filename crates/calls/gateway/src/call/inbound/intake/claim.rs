@@ -1,4 +1,5 @@
-//! Tells a phone that names its account in From from a carrier's call that shows the same number.
+//! Decides whether an INVITE whose From names an account comes from a phone of that account, or from a carrier that
+//! shows the same number as the caller. A phone is asked for the account's password, which a carrier does not have.
 
 use tandem_model::{AccountSpec, normalize};
 
@@ -27,7 +28,7 @@ impl SenderEvidence {
         if from_user != account.user {
             return false;
         }
-        // A user may be the account's number as well. Only then can a carrier show it.
+        // The account's user name may also be its phone number. Only then can a carrier's call have it in From.
         let number = normalize(from_user);
         let is_its_number = number.starts_with('+') && number == normalize(account.caller_id());
         let is_extension = number.trim_start_matches('+').len() < MIN_PUBLIC_DIGITS;

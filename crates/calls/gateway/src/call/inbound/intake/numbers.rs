@@ -1,4 +1,7 @@
-//! The numbers of an INVITE, as written and as routed.
+//! The calling and the called number of an INVITE: as its header fields have them, and as the call is routed with them.
+//!
+//! The two can differ, because the matcher may rewrite a number, or read the called one from the Request-URI or from
+//! another header field.
 
 use std::borrow::Cow;
 

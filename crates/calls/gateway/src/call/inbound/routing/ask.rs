@@ -1,4 +1,5 @@
-//! Sends the request of a call to its routing callback.
+//! Sends the request of a call to its *routing callback*: the HTTP server that the call's rule names, and that may
+//! refuse the call or change its rule.
 
 use std::time::Duration;
 
@@ -38,7 +39,7 @@ pub(super) fn ask(
     Ok(callbacks.send(request, timeout, MAX_ANSWER_LEN, on_done))
 }
 
-/// The callback learns no more of a hidden caller than the room does.
+/// The contents of the request. The callback learns no more of a hidden caller than the room does.
 fn facts<'a>(
     call: CallProfile<'a>,
     inbound: &'a Inbound,

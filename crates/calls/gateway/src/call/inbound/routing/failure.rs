@@ -1,4 +1,5 @@
-//! The ways in which a routing callback gives no answer.
+//! The ways in which a *routing callback* gives no usable answer. That is the HTTP server which a rule asks how to
+//! route a call.
 
 use http::StatusCode;
 use tandem_http_client::RequestError;
@@ -7,7 +8,7 @@ use tandem_model::ReasonCode;
 use crate::callbacks::CallbackError;
 use crate::routing::answer::BadAnswer;
 
-/// Why a call follows its rule. The text is for the call's record.
+/// Why a call follows its unchanged rule in place of the callback's answer. The text is for the call's record.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Failure {
     #[error("the server was not asked, because the call is part of a flood from unknown addresses")]

@@ -1,4 +1,6 @@
 //! Writes the course of a routing callback to the call's record, the metrics and the log.
+//!
+//! A *routing callback* is the HTTP server that a rule asks how to route a call.
 
 use std::time::Duration;
 
@@ -12,7 +14,7 @@ use crate::routing::answer::Answer;
 use crate::routing::summary;
 use crate::services::Services;
 
-/// The record keeps this outcome if the call ends before the answer.
+/// Records that the request was sent. The record keeps this outcome if the call ends before the callback answers.
 pub(super) fn asked(call: &CallId, services: &Services) {
     write_record(call, RouteRecord::new("unanswered"), services);
 }
@@ -34,7 +36,7 @@ pub(super) fn answered(call: &CallId, answer: &Answer, duration: Duration, servi
 
 pub(super) fn failed(call: &CallId, failure: &Failure, duration: Duration, services: &Services) {
     let (outcome, reason) = failure.kind();
-    // Without the fault, whose text may have a name that the server has chosen.
+    // The failure is not logged, because its text may have a name that the server has chosen.
     tracing::debug!(%call, outcome, ?duration, "the routing callback has failed, so the rule applies");
     instruments::route_callback(outcome, duration);
     services.notice(call, reason);
