@@ -83,6 +83,8 @@ pub struct Running {
     sip_servers: SipServers,
     is_draining: Arc<AtomicBool>,
     tasks: TaskGroup,
+    /// Outlives `tasks`, whose last requests may be forwarded.
+    leader_client: TaskGroup,
     notifier: NotifierOwner,
     webhook_replication: WebhookReplication,
 }
@@ -140,7 +142,8 @@ async fn start(
         config.limits_by_key(),
         options.forward_timeout,
     );
-    tasks.spawn_graceful("client of the leader", leader_connection);
+    let leader_client = TaskGroup::current();
+    leader_client.spawn("client of the leader", leader_connection);
     let (audit, audit_sender) = Audit::new(queue, Arc::clone(nodes), forwarder.clone());
     backends.outboxes.add(audit.outbox());
     tasks.spawn("sender of audit entries", audit_sender);
@@ -255,6 +258,7 @@ async fn start(
         sip_servers,
         is_draining,
         tasks,
+        leader_client,
         notifier,
         webhook_replication,
     })
@@ -352,6 +356,7 @@ impl Running {
         // Other nodes reach the methods through a weak reference, so their requests are refused from here on.
         drop(self.served);
         self.tasks.shutdown(timeout).await;
+        self.leader_client.finish().await;
         // After the servers, because clients that leave cause events.
         self.notifier.shutdown(timeout).await;
         // Other nodes deliver the remaining events, unless this node is back soon.

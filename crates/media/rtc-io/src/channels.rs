@@ -209,6 +209,7 @@ impl Channels {
         self.open.retain(|(_, other)| *other != channel);
         self.open.push((id, channel));
         if channel == Channel::Reliable {
+            self.early_octets = 0;
             for message in std::mem::take(&mut self.early) {
                 self.send(channel, message, now);
             }

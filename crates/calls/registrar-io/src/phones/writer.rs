@@ -19,8 +19,7 @@ const RETRY_PAUSE: Duration = Duration::from_secs(1);
 
 /// Restores the records of this node's last process from `path`, and starts the task that writes each change there.
 pub(super) async fn start(registry: &Arc<PhoneRegistry>, path: PathBuf, tasks: &Spawner) {
-    // Subscribed first, so that restored records cause a write, which compacts the file.
-    let changed = registry.changed.subscribe();
+    let mut changed = registry.changed.subscribe();
     let restore = {
         let registry = Arc::clone(registry);
         let path = path.clone();
@@ -31,6 +30,9 @@ pub(super) async fn start(registry: &Arc<PhoneRegistry>, path: PathBuf, tasks: &
         .unwrap_or_else(|panic| Err(panic.into()))
     {
         tracing::error!(%error, "not all stored registrations can be read: some phones are unreachable until they register again");
+    } else {
+        // A first write compacts the file, and opens it for the life of the process.
+        changed.mark_changed();
     }
     let writer = run(
         Arc::clone(registry),

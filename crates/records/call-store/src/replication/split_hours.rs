@@ -43,12 +43,12 @@ impl SplitHours {
     /// for another record.
     pub(super) fn send_present(&self) {
         self.split();
-        self.touch([now()]);
+        self.mark_changed([now()]);
     }
 
     /// Notes the start minutes of the records that go to a replica, if they are in split hours.
     pub(super) fn note(&self, entries: &[wire::RecordEntry]) {
-        self.touch(
+        self.mark_changed(
             entries
                 .iter()
                 .filter(|entry| !entry.is_for_postgres)
@@ -61,7 +61,7 @@ impl SplitHours {
         );
     }
 
-    fn touch(&self, times: impl IntoIterator<Item = u64>) {
+    pub(super) fn mark_changed(&self, times: impl IntoIterator<Item = u64>) {
         let mut state = lock(&self.state);
         let until = state.until;
         state.minutes.extend(

@@ -166,17 +166,18 @@ pub(super) async fn copied_stats(
 pub(super) async fn keep_copied(replicator: Arc<Replicator>) {
     loop {
         let minutes = replicator.split_hours.take_minutes().await;
-        if let Err(error) = copy_minutes(replicator.store(), minutes).await {
+        if let Err(error) = copy_minutes(replicator.store(), &minutes).await {
+            replicator.split_hours.mark_changed(minutes);
             tracing::debug!(%error, "stats were not copied");
         }
         sleep(COPY_INTERVAL).await;
     }
 }
 
-async fn copy_minutes(store: &CallStore, minutes: BTreeSet<u64>) -> Result<(), StoreError> {
+async fn copy_minutes(store: &CallStore, minutes: &BTreeSet<u64>) -> Result<(), StoreError> {
     let periods: BTreeSet<(u64, u64)> = minutes
-        .into_iter()
-        .flat_map(|minute| [(MINUTE, minute), (HOUR, round_down(minute, HOUR))])
+        .iter()
+        .flat_map(|&minute| [(MINUTE, minute), (HOUR, round_down(minute, HOUR))])
         .collect();
     let origin = store.origin();
     let read = move |sql: &mut dyn Sql| {
