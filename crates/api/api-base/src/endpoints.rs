@@ -88,7 +88,7 @@ impl Endpoints {
         }
     }
 
-    /// Stored settings pass, so that a rule of an earlier release does not block all other changes of a file.
+    /// Stored settings pass, so that a rule that was stored under other network settings does not block all other changes of a file.
     fn check_changed_rule(
         &self,
         id: &DispatchRuleId,

@@ -25,7 +25,7 @@ pub struct PageSize {
 }
 
 impl PageSize {
-    /// For lists that earlier releases returned whole. Their clients send no limit, and would not notice a further page.
+    /// For lists that are short as a rule. A client that sends no limit gets all, and need not look for a further page.
     pub const WHOLE: Self = Self {
         default: usize::MAX,
         max: 10_000,

@@ -96,7 +96,6 @@ pub(crate) fn report(reply: wire::SurveyReply) -> Report {
     Report {
         is_alive: reply.is_alive,
         heard: reply.heard,
-        term: reply.term,
         superseded: ids(reply.superseded).collect(),
         lost: ids(reply.lost).collect(),
         claimed: ids(reply.claimed).collect(),

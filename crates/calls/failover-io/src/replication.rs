@@ -11,7 +11,7 @@ use futures::future::join_all;
 use tandem_consensus::NodeId;
 use tandem_control_plane::ControlPlane;
 use tandem_failover::{Health, Process, Report, Request, StaleTerm, Survey};
-use tandem_membership::nodes::{NodeState, Nodes};
+use tandem_membership::nodes::Nodes;
 use tandem_model::CallId;
 use tandem_outbound::LocalGateway;
 
@@ -120,10 +120,7 @@ impl Replication {
     pub(crate) async fn testify(&self, survey: Survey) -> Result<Report, StaleTerm> {
         let owner = survey.owner;
         let replies = self.probe(&survey).await;
-        // A standby of an earlier release requests no probes, and relies on this node's failure detector.
-        let is_heard = survey.asker.is_none() && self.hears(owner);
         let mut report = self.handle(Request::Survey(survey))?;
-        report.is_alive |= is_heard;
         for (node, reply) in replies {
             report.add_probe(owner, node, reply);
         }
@@ -161,14 +158,6 @@ impl Replication {
                 None
             }
         }
-    }
-
-    fn hears(&self, process: Process) -> bool {
-        let verdicts = self.nodes.watch_liveness();
-        let liveness = verdicts.borrow().get(&process.node).copied();
-        liveness.is_some_and(|liveness| {
-            liveness.state == NodeState::Alive && liveness.incarnation.0 == process.incarnation
-        })
     }
 }
 

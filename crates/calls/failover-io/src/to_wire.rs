@@ -82,7 +82,6 @@ pub(crate) fn survey(survey: &Survey) -> wire::SurveyRequest {
 pub(crate) fn report(report: &Report) -> wire::SurveyReply {
     wire::SurveyReply {
         is_alive: report.is_alive,
-        term: report.term,
         superseded: ids(&report.superseded),
         claimed: ids(&report.claimed),
         heard: report.heard.clone(),

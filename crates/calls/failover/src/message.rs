@@ -130,8 +130,6 @@ pub struct Report {
     pub is_alive: bool,
     /// The probed nodes that have answered.
     pub heard: Vec<NodeId>,
-    /// The last term in which the node was the owner's first standby; 0 if it never was. Earlier releases decide by it.
-    pub term: u64,
     /// Calls of which the requester has an obsolete epoch, or that have ended.
     pub superseded: Vec<CallId>,
     /// Those of `superseded` that were reported as lost, and that no peer has followed.

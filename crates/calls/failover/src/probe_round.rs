@@ -120,7 +120,7 @@ impl ProbeRound {
         let witnesses = witnesses(owner, members);
         let mut awaited = suspects.clone();
         if owner == own {
-            // The disk of an earlier release does not name the standbys.
+            // The disk is never synced, so it may not name the latest standbys.
             awaited.extend(&witnesses);
         } else if is_late {
             // There is no hurry any more, and a witness may be a standby that this node does not know of.

@@ -8,7 +8,7 @@ use std::cmp::Reverse;
 
 use tandem_model::CallId;
 
-use crate::held::{HeldCopies, Replica};
+use crate::held::HeldCopies;
 use crate::own::{OwnCall, OwnCalls, State};
 use crate::standbys::Standbys;
 use crate::tombstones::{Tombstone, Tombstones};
@@ -49,11 +49,8 @@ impl From<Tombstone> for Answer {
 
 impl Knowledge<'_> {
     pub(crate) fn report(&self, survey: &Survey) -> Report {
-        let replica = self.held.get(survey.owner);
-        let as_first = replica.filter(|replica| replica.rank() == 0);
         let mut report = Report {
             is_alive: survey.owner == self.process,
-            term: as_first.map_or(0, Replica::term),
             ..Report::default()
         };
         for (id, epoch) in &survey.epochs {

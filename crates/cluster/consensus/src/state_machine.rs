@@ -19,8 +19,7 @@ use tandem_model::{EventId, Revision, VaultKeyId};
 use tandem_tasks::lock;
 use tokio::sync::watch;
 
-use crate::codec;
-use crate::recent::{EVENT_IDS, Envelopes, EventIds};
+use crate::recent::{Envelopes, EventIds};
 use crate::snapshot::{Content, SnapshotDir, SnapshotFile};
 use crate::store::{DiskSpace, Journal, SimulatedDisk, Watermark, blocking};
 use crate::types::{
@@ -439,31 +438,14 @@ impl RaftSnapshotBuilder<TypeConfig> for Builder {
 
 /// Reads a snapshot. If it comes from another node, it becomes this node's current snapshot.
 fn install(file: &SnapshotFile, snapshots: &SnapshotDir, journal: &Journal) -> io::Result<Content> {
-    let mut content = file.read()?;
+    let content = file.read()?;
     let revision = content.catalog.revision();
     if !snapshots.is_current(file) {
         // The journal may lack revisions before the snapshot, but these gaps must be recorded first.
         journal.begin_after(revision)?;
         snapshots.install(file)?;
     }
-    if content.event_ids.is_empty() {
-        // Written by a release whose snapshots had no event ids.
-        content.event_ids = event_ids(journal, revision)?;
-    }
     Ok(content)
-}
-
-/// The event ids of the newest envelopes up to a revision, as far as the journal has them.
-fn event_ids(journal: &Journal, last: Revision) -> io::Result<Vec<EventId>> {
-    let first = (last.0 + 1).saturating_sub(EVENT_IDS as u64);
-    let envelopes = journal.read(Revision(first), EVENT_IDS)?.into_iter();
-    let envelopes = envelopes.take_while(|(revision, _)| *revision <= last);
-    let ids = envelopes.map(|(_, bytes)| {
-        let envelope = codec::decode(bytes);
-        let envelope = envelope.map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error));
-        envelope.map(|envelope| envelope.event_id)
-    });
-    ids.collect()
 }
 
 #[cfg(test)]

@@ -24,7 +24,7 @@ use crate::waiting_traces::WaitingTraces;
 use crate::{Retention, codec};
 
 /// The time between two heartbeats while calls are open. An estimated end is early by at most this.
-const SIGN_OF_LIFE_INTERVAL: Duration = Duration::from_secs(2);
+const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Makes entries in the name of one process.
 #[derive(Clone)]
@@ -61,7 +61,7 @@ pub(crate) struct Entries {
     /// Has the record of every open call, and counts the most calls at once.
     peaks: Peaks,
     traces: WaitingTraces,
-    last_sign_of_life: Instant,
+    last_heartbeat: Instant,
 }
 
 /// The state of the writer when it asks for entries.
@@ -81,7 +81,7 @@ impl Entries {
             peaks: Peaks::new(author.writer.region.clone()),
             author,
             traces: WaitingTraces::new(capture, retention),
-            last_sign_of_life: Instant::now(),
+            last_heartbeat: Instant::now(),
         }
     }
 
@@ -120,7 +120,7 @@ impl Entries {
         entries.extend(self.due_traces(circumstances.is_last, now));
         let peaks = self.peaks.take_risen().into_iter().map(Change::Peak);
         entries.extend(peaks.map(|peak| self.author.entry(Some(peak), &Residency::ANYWHERE, now)));
-        entries.extend(self.sign_of_life(now));
+        entries.extend(self.heartbeat(now));
         entries
     }
 
@@ -184,12 +184,11 @@ impl Entries {
     }
 
     /// The heartbeat, if one is due. Returning it starts the interval again.
-    fn sign_of_life(&mut self, now: Timestamp) -> Option<wire::RecordEntry> {
-        if self.peaks.calls().len() == 0 || self.last_sign_of_life.elapsed() < SIGN_OF_LIFE_INTERVAL
-        {
+    fn heartbeat(&mut self, now: Timestamp) -> Option<wire::RecordEntry> {
+        if self.peaks.calls().len() == 0 || self.last_heartbeat.elapsed() < HEARTBEAT_INTERVAL {
             return None;
         }
-        self.last_sign_of_life = Instant::now();
+        self.last_heartbeat = Instant::now();
         Some(self.author.entry(None, &Residency::ANYWHERE, now))
     }
 }

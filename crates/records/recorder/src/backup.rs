@@ -7,7 +7,7 @@
 //! SHA-256     of all bytes before it
 //! ```
 //!
-//! A backup without recordings has none of this, so earlier releases still read it. They refuse others by their format.
+//! A backup without recordings has none of this.
 
 use std::io::{self, BufRead, Read as _};
 use std::path::Path;

@@ -145,7 +145,7 @@ impl Recorder {
         tracing::debug!(recording = %id, participant = %handle.participant, is_paused, "a recording begins");
         let bucket_location = archive.config.location_of(request.bucket.as_ref()).cloned();
         let store = match request.socket {
-            // Earlier releases cannot read the entry of a new kind of store.
+            // A streamed recording has no file; `is_streamed` says so.
             Some(_) => Store::Directory,
             None => archive.store(request.bucket.as_ref()),
         };

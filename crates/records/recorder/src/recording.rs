@@ -65,7 +65,7 @@ pub struct Recording {
     pub size: u64,
     /// The reason for [`Status::Failed`], or for a delay in another status.
     pub error: Option<String>,
-    /// The regions that the room was bound to, empty for none. `None` in the entries of earlier releases.
+    /// The regions that the room was bound to, empty for none. `None` until they are noted.
     #[serde(default)]
     pub regions: Option<Vec<String>>,
     /// Whether the entry comes from another node or from a backup, whose `[recordings.s3]` may have named another bucket.

@@ -17,7 +17,7 @@ pub struct Site {
     pub is_silent: bool,
 }
 
-/// The site of a node that is not known, as when an earlier release does not name it.
+/// The site of a node that is not known yet.
 static UNKNOWN: Site = Site {
     region: None,
     round_trip: Duration::MAX,

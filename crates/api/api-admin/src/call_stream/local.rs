@@ -8,10 +8,10 @@ use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use prost::Message as _;
+use tandem_api_base::events::queue::is_scan;
 use tandem_api_base::{ApiError, Code};
-use tandem_call_log::{CallEvent, CallLog, CallObserver, CallRecord, Direction};
+use tandem_call_log::{CallEvent, CallLog, CallObserver, CallRecord};
 use tandem_control_plane::ControlPlane;
-use tandem_model::ReasonCode;
 use tandem_tasks::CancellationToken;
 use tandem_wire::admin as wire;
 use tokio::sync::watch;
@@ -137,7 +137,7 @@ struct Collector(SharedRing);
 
 impl CallObserver for Collector {
     fn call_event(&self, event: CallEvent, call: &CallRecord) {
-        if is_of_stranger(call) {
+        if is_scan(call) {
             return;
         }
         if let Some(recorded) = Recorded::new(event, call, tandem_telemetry::now()) {
@@ -153,15 +153,4 @@ fn has_number(call: &CallRecord, number: &str) -> bool {
     parties
         .iter()
         .any(|party| party.as_str().trim_start_matches('+') == number)
-}
-
-/// Whether an inbound call matched no trunk, rule or account. Anybody can cause such calls, so they must not push the
-/// events of others out of the ring.
-fn is_of_stranger(call: &CallRecord) -> bool {
-    let is_matched = call.verdict.as_ref().is_some_and(|verdict| {
-        verdict.trunk.is_some() || verdict.rule.is_some() || verdict.account.is_some()
-    });
-    // A wrong PIN leaves a call without its rule, and the copy of a lost call in another region has no verdict.
-    let was_admitted = call.times.answered.is_some() || call.reason == Some(ReasonCode::NodeLost);
-    call.direction == Direction::Inbound && !is_matched && !was_admitted
 }

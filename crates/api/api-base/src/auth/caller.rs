@@ -219,14 +219,11 @@ impl Caller {
 
     /// The claims for another node.
     pub fn to_wire(&self) -> wire::Claims {
-        let is_admin = self.role == Role::Admin;
         wire::Claims {
             key: self.key().to_owned(),
             role: self.role.name().to_owned(),
-            // A release without roles would let `sip_admin` do everything. For a lower role it sees only `sip_read`.
-            sip_admin: self.sip.admin && is_admin,
-            bounded_sip_admin: self.sip.admin && !is_admin,
-            sip_read: self.sip.read || (self.sip.admin && !is_admin),
+            sip_admin: self.sip.admin,
+            sip_read: self.sip.read,
             // The message cannot tell an empty list, which allows no call, from an absent one. So the grant itself is
             // withheld.
             sip_call: self.sip.may_call(),
@@ -244,12 +241,8 @@ impl Caller {
 
     /// The caller of a forwarded request, whose token another node has verified.
     pub(crate) fn from_wire(claims: wire::Claims) -> Self {
-        let role = match claims.role.as_str() {
-            // A release without roles only knows the keys of its configuration.
-            "" => Role::Admin,
-            // A later release may send a role that this one does not know.
-            name => name.parse().unwrap_or(Role::Viewer),
-        };
+        // A later release may send a role that this one does not know.
+        let role = claims.role.parse().unwrap_or(Role::Viewer);
         Self {
             key: Some(claims.key).filter(|key| !key.is_empty()),
             expires: None,
@@ -266,7 +259,7 @@ impl Caller {
                 all_rooms: claims.all_rooms,
             },
             sip: SipGrant {
-                admin: claims.sip_admin || claims.bounded_sip_admin,
+                admin: claims.sip_admin,
                 call: claims.sip_call,
                 read: claims.sip_read,
                 // Here an empty list means no limit: `to_wire` has withheld `call` from a token with an empty list.
@@ -282,18 +275,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn release_without_roles_gets_sip_admin_only_for_admins() {
+    fn forwarded_claims_keep_their_role() {
         for role in Role::ALL {
             let mut claims = Caller::with_all_grants("ann".to_owned(), role, 0).to_wire();
-            assert_eq!(Caller::from_wire(claims.clone()).role(), role);
-
-            // Such a release drops the fields that it does not know, also when it sends the claims on.
-            claims.role.clear();
-            claims.bounded_sip_admin = false;
-            claims.all_rooms = false;
-            let caller = Caller::from_wire(claims);
-            assert!(caller.check(Grant::SipRead).is_ok());
+            let caller = Caller::from_wire(claims.clone());
+            assert_eq!(caller.role(), role);
             assert_eq!(caller.check(Grant::Operate).is_ok(), role == Role::Admin);
+
+            claims.role.clear();
+            assert_eq!(Caller::from_wire(claims).role(), Role::Viewer);
         }
     }
 }

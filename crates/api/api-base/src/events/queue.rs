@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use serde::Serialize;
 use tandem_call_log::{CallEvent, CallObserver, CallRecord, Direction, LockoutEvent};
-use tandem_model::Timestamp;
+use tandem_model::{ReasonCode, Timestamp};
 use tandem_rooms::{LifecycleEvent, RoomObserver};
 use tandem_webhooks::Webhooks;
 use tokio::sync::{mpsc, oneshot};
@@ -141,11 +141,14 @@ struct Lockout<'a> {
     seconds: u64,
 }
 
-/// Whether a call matched no trunk and no rule. Network scans must not load the receivers.
-fn is_scan(call: &CallRecord) -> bool {
-    let verdict = call.verdict.as_ref();
-    let is_matched =
-        verdict.is_some_and(|verdict| verdict.trunk.is_some() || verdict.rule.is_some());
-    // A call that was answered is no scan, even if a wrong PIN has left it without a rule.
-    call.direction == Direction::Inbound && !is_matched && call.times.answered.is_none()
+/// Whether an inbound call matched no trunk, rule or account. Anybody can cause such calls, so they must not load
+/// receivers, or push the events of others out of a queue.
+#[must_use]
+pub fn is_scan(call: &CallRecord) -> bool {
+    let is_matched = call.verdict.as_ref().is_some_and(|verdict| {
+        verdict.trunk.is_some() || verdict.rule.is_some() || verdict.account.is_some()
+    });
+    // A wrong PIN leaves a call without its rule, and the copy of a lost call in another region has no verdict.
+    let was_admitted = call.times.answered.is_some() || call.reason == Some(ReasonCode::NodeLost);
+    call.direction == Direction::Inbound && !is_matched && !was_admitted
 }

@@ -28,7 +28,6 @@ use tandem_api_base::forward::Forwarder;
 use tandem_api_base::{Answer, ApiError, Code, Handles};
 use tandem_call_store::CallStore;
 use tandem_catalog::AuditedAction;
-use tandem_control_plane::ControlPlane;
 use tandem_recorder::{
     FilePart, Filter, Recorder, Recording, RecordingError, RecordingId, RecordingKeys, Status,
 };
@@ -54,7 +53,6 @@ type Outcome<T = wire::EgressInfo> = Result<Answer<T>, ApiError>;
 /// The methods of `livekit.Egress`. A recording is on the node of its room, and stays there.
 #[derive(Clone)]
 pub struct EgressService {
-    plane: ControlPlane,
     audit: Audit,
     rooms: Cluster,
     call_changes: CallChanges,
@@ -103,7 +101,6 @@ impl EgressService {
             endpoints: handles.endpoints.clone(),
         };
         let service = Self {
-            plane: handles.plane.clone(),
             audit: handles.audit.clone(),
             rooms: handles.rooms.clone(),
             call_changes: CallChanges::new(handles),
@@ -397,13 +394,7 @@ impl EgressService {
     }
 
     fn shown(&self, context: &Context, recording: &Recording) -> wire::EgressInfo {
-        // Every node must accept the link, and earlier releases refuse one with a name.
-        let issued_to = if self.plane.has_older_member() {
-            ""
-        } else {
-            context.caller.key()
-        };
-        egress_info(recording, &self.links, issued_to)
+        egress_info(recording, &self.links, context.caller.key())
     }
 }
 

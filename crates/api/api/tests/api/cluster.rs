@@ -546,6 +546,7 @@ async fn forwarded_requests_are_not_forwarded_again() {
         claims: Some(wire::Claims {
             key: "devkey".to_owned(),
             sip_admin: true,
+            role: "admin".to_owned(),
             ..wire::Claims::default()
         }),
         ..wire::CallRequest::default()

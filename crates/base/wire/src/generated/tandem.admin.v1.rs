@@ -1174,7 +1174,7 @@ pub struct HistoryEntry {
     /// The identity in the requester's token, if it has one.
     #[prost(string, tag = "5")]
     pub identity: ::prost::alloc::string::String,
-    /// The IP address that the request came from. Empty if an earlier release recorded the change.
+    /// The IP address that the request came from. Empty for changes of Tandem itself.
     #[prost(string, tag = "6")]
     pub source: ::prost::alloc::string::String,
     #[prost(string, tag = "7")]

@@ -2966,9 +2966,6 @@ pub struct SurveyReply {
     /// Whether the process answers this node, or is this node.
     #[prost(bool, tag = "1")]
     pub is_alive: bool,
-    /// The last term in which this node was the first standby of the process; 0 if it never was.
-    #[prost(uint64, tag = "2")]
-    pub term: u64,
     /// Calls of which the requester has an obsolete epoch, or that have ended.
     #[prost(string, repeated, tag = "3")]
     pub superseded: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
@@ -3848,7 +3845,7 @@ pub mod peer_command {
         /// `MediaNode.turn_lease`, which the client's node keeps while it has this connection.
         #[prost(string, tag = "8")]
         pub turn_lease: ::prost::alloc::string::String,
-        /// The same for all connections of a room, which the client's node keeps on one thread. 0 from earlier releases.
+        /// The same for all connections of a room, which the client's node keeps on one thread.
         #[prost(fixed64, tag = "9")]
         pub room_key: u64,
     }
@@ -4212,12 +4209,9 @@ pub struct Claims {
     pub sip_trunks: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(string, repeated, tag = "12")]
     pub sip_destinations: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// The role that bounds all grants. Empty from a release without roles, whose keys are all admin.
+    /// The role that bounds all grants.
     #[prost(string, tag = "110")]
     pub role: ::prost::alloc::string::String,
-    /// Replaces sip_admin for roles below admin, because a release without roles would not bound it.
-    #[prost(bool, tag = "111")]
-    pub bounded_sip_admin: bool,
     /// Extends room_admin to every room.
     #[prost(bool, tag = "112")]
     pub all_rooms: bool,
@@ -5340,9 +5334,6 @@ pub struct EnterRequest {
     /// Whether to suppress noise in the caller's audio.
     #[prost(bool, tag = "12")]
     pub suppresses_noise: bool,
-    /// Whether the requesting node calls Leave. If the stream ends without that, the participant waits for a gateway.
-    #[prost(bool, tag = "13")]
-    pub sends_leave: bool,
     /// The participant that the caller was before it lost its room.
     #[prost(message, optional, tag = "14")]
     pub former: ::core::option::Option<ParticipantInfo>,
@@ -5394,7 +5385,7 @@ pub struct LeaveBridgeRequest {
 pub struct LeaveRequest {
     #[prost(fixed64, tag = "1")]
     pub session: u64,
-    /// LiveKit's DisconnectReason. 0 from nodes with an earlier release.
+    /// LiveKit's DisconnectReason.
     #[prost(uint32, tag = "2")]
     pub reason: u32,
 }
@@ -5685,7 +5676,7 @@ pub struct Entered {
     pub key_up: ::prost::bytes::Bytes,
     #[prost(bytes = "bytes", tag = "4")]
     pub key_down: ::prost::bytes::Bytes,
-    /// The participant's id. Empty from nodes with an earlier release.
+    /// The participant's id.
     #[prost(string, tag = "5")]
     pub participant_sid: ::prost::alloc::string::String,
 }
@@ -5784,10 +5775,10 @@ pub struct PlaceRoomReply {
 pub struct HeldRequest {
     #[prost(string, repeated, tag = "2")]
     pub rooms: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// For each of `rooms`. Empty from nodes with an earlier release.
+    /// For each of `rooms`.
     #[prost(fixed64, repeated, tag = "3")]
     pub created_unix_nanos: ::prost::alloc::vec::Vec<u64>,
-    /// For each of `rooms`. Empty from nodes with an earlier release.
+    /// For each of `rooms`.
     #[prost(message, repeated, tag = "4")]
     pub occupancies: ::prost::alloc::vec::Vec<RoomOccupancy>,
     /// Rooms that the requesting node no longer has.
@@ -5814,7 +5805,7 @@ pub struct HeldReply {
     /// Other nodes that have a room with a reported name. The answering node may be among them.
     #[prost(message, repeated, tag = "2")]
     pub rivals: ::prost::alloc::vec::Vec<Rival>,
-    /// How long the answering node believes the report. 0 from nodes with an earlier release, which believe it for 5 s.
+    /// How long the answering node believes the report.
     #[prost(uint32, tag = "3")]
     pub lease_s: u32,
 }
@@ -5903,12 +5894,8 @@ pub struct ParticipantInfo {
     pub joined_unix_nanos: u64,
     #[prost(uint32, tag = "8")]
     pub version: u32,
-    #[prost(bool, tag = "9")]
-    pub publishes_audio: bool,
-    /// A node of an earlier version leaves them out.
     #[prost(message, repeated, tag = "10")]
     pub tracks: ::prost::alloc::vec::Vec<TrackInfo>,
-    /// A node of an earlier version leaves them out. Its participants have no restrictions.
     #[prost(message, optional, tag = "11")]
     pub permissions: ::core::option::Option<PermissionInfo>,
 }
@@ -6072,7 +6059,7 @@ pub mod rooms_client {
             self
         }
         /// Joins a caller to a room; the requesting node relays the caller's audio. The first message is the answer. The
-        /// caller stays in the room until either side ends the stream, but see `sends_leave`.
+        /// caller stays in the room until Leave. If the stream ends without that, it waits for another gateway.
         pub async fn enter(
             &mut self,
             request: impl tonic::IntoRequest<super::EnterRequest>,
@@ -6471,7 +6458,7 @@ pub mod rooms_server {
             + std::marker::Send
             + 'static;
         /// Joins a caller to a room; the requesting node relays the caller's audio. The first message is the answer. The
-        /// caller stays in the room until either side ends the stream, but see `sends_leave`.
+        /// caller stays in the room until Leave. If the stream ends without that, it waits for another gateway.
         fn enter(
             &self,
             request: tonic::Request<super::EnterRequest>,

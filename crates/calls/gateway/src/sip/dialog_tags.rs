@@ -82,8 +82,7 @@ fn tag(key: &VaultKey, call_id: &str) -> String {
     format!("{call_id}{TAG_SEPARATOR}{}", secret.as_str())
 }
 
-/// The id of the call that a tag names, whether or not its secret is right. The tag of a call that an earlier release has
-/// saved is the id alone.
+/// The id of the call that a tag names, whether or not its secret is right.
 pub(crate) fn named_call(tag: &[u8]) -> &str {
     // Our tags are ASCII, so a tag with other octets names no call.
     let tag = std::str::from_utf8(tag).unwrap_or_default();

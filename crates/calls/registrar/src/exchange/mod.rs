@@ -2,7 +2,7 @@
 //!
 //! A *record* has the bindings, calls and waiting messages of one account, and belongs to a *shard*, a fixed part of
 //! all accounts. Each shard has two *homes* in each region: the nodes that keep its records. A node sends its own
-//! changes to all homes. A node that needs a record *wants* it (a `Subscription`, unrelated to SIP's) from the homes of
+//! changes to all homes. A node that needs a record *wants* it (a `Watch`, unrelated to SIP's) from the homes of
 //! its region, which answer with their copy and then pass on each change. So no look-up leaves its region, and nodes
 //! without changes send nothing.
 //!
@@ -29,7 +29,7 @@ use crate::time::after;
 use crate::{Directory, LocationService, Record, SHARDS};
 use homes::Homes;
 use link::Link;
-use want::Subscription;
+use want::Watch;
 
 /// The most records of a batch: some 60 kB.
 const BATCH_RECORDS: usize = 256;
@@ -82,7 +82,7 @@ pub struct Exchange {
 
 #[derive(Default)]
 struct Shard {
-    wants: BTreeMap<AccountId, Subscription>,
+    wants: BTreeMap<AccountId, Watch>,
     /// The time of each record's last change, while that is recent.
     changed_at: BTreeMap<AccountId, Timestamp>,
 }
@@ -155,9 +155,7 @@ impl Exchange {
             .filter(|(node, link)| link.is_regional() && self.homes.includes(shard, **node));
         let wants = &mut self.shards[shard].wants;
         let is_new = !wants.contains_key(id);
-        let want = wants
-            .entry(id.clone())
-            .or_insert_with(|| Subscription::new(now));
+        let want = wants.entry(id.clone()).or_insert_with(|| Watch::new(now));
         want.extend(duration, now);
         let mut expects_more = false;
         for (node, link) in homes {

@@ -27,14 +27,14 @@ pub enum Lookup {
 }
 
 /// While it lasts, the homes of this region send this node the changes of an account.
-pub(super) struct Subscription {
+pub(super) struct Watch {
     asked_at: Timestamp,
     until: Timestamp,
     /// The nodes that have sent their copy.
     answered: Vec<u64>,
 }
 
-impl Subscription {
+impl Watch {
     pub(super) fn new(now: Timestamp) -> Self {
         Self {
             asked_at: now,

@@ -7,7 +7,7 @@
 //! ```
 //!
 //! All numbers are little-endian. Secrets stay sealed, as in the log. A second line in the name may have the id of the
-//! vault key. With a field of its own, earlier releases could not read the backup.
+//! vault key.
 
 mod read;
 mod restore;

@@ -21,7 +21,7 @@ const BUFFER_BYTES: usize = 1 << 20;
 pub struct Summary {
     /// The name of the cluster that was backed up.
     pub cluster: String,
-    /// The key that opens its secrets. `None` in backups of earlier releases, and in saved journals.
+    /// The key that opens its secrets. `None` in saved journals.
     pub vault_key: Option<VaultKeyId>,
     /// The last revision, which is also the number of envelopes.
     pub revision: Revision,

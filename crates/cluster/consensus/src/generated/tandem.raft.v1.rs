@@ -103,7 +103,7 @@ pub struct Node {
     pub gateway: bool,
     #[prost(bool, tag = "7")]
     pub rooms: bool,
-    /// The random id of its data directory; 0 for directories of earlier releases. Raft knows a node by both ids.
+    /// The random id of its data directory. Raft knows a node by both ids.
     #[prost(fixed64, tag = "8")]
     pub disk: u64,
 }
@@ -226,7 +226,7 @@ pub struct SnapshotOffer {
     /// The size of the file in bytes.
     #[prost(uint64, tag = "2")]
     pub bytes: u64,
-    /// The SHA-256 at the end of the file. Empty from earlier releases, which always send the whole file.
+    /// The SHA-256 at the end of the file.
     #[prost(bytes = "bytes", tag = "3")]
     pub checksum: ::prost::bytes::Bytes,
     /// The position of the first chunk in the file.

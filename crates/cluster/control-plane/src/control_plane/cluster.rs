@@ -65,13 +65,6 @@ impl ControlPlane {
         (level < SchemaLevel::own()).then_some(node)
     }
 
-    /// Whether a member has reported that it runs a release which knows fewer settings than this one.
-    #[must_use]
-    pub fn has_older_member(&self) -> bool {
-        let levels = self.reported_levels();
-        levels.values().any(|level| *level < SchemaLevel::own())
-    }
-
     /// Notes which stored settings a member can read, as its heartbeat has reported.
     pub fn set_schema_level(&self, node: NodeId, level: SchemaLevel) {
         self.consensus().set_schema_level(node, level);

@@ -6,8 +6,6 @@
 //! packet      | 1 | number (8) | sequence (2) | timestamp (4) | flags | level | length | track id | payload |
 //! request     | 2 | first number (8) | end (8) |
 //! ```
-//!
-//! Former versions know only Opus. They send no codecs, and ignore them and the flags of an Opus copy.
 
 use std::ops::Range;
 

@@ -221,7 +221,7 @@ fn caller_is_opus_until_the_other_node_names_its_codec() {
     nodes
         .rtc
         .subscribe(client.id, video().publisher, video().id);
-    // The keep-alive of a former version.
+    // A keep-alive that names no codecs.
     client.session.send(&[0]);
     let attempts = || 0..3_000;
     let mut encodings = attempts().filter_map(|_| speak_to(&client, &*sink));

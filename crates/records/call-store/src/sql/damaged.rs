@@ -97,7 +97,7 @@ pub(crate) fn replace_rows(
     let Some(first) = rows.first() else {
         return Ok(());
     };
-    // A file of an earlier release lacks the last columns.
+    // A file that was damaged before a migration lacks the last columns.
     let names = "SELECT name FROM pragma_table_info($1) ORDER BY cid LIMIT $2";
     let names = new.query(names, &[table.into(), (first.len() as u64).into()])?;
     let names: Vec<_> = names.iter().map(|name| name.text(0)).collect();

@@ -30,9 +30,6 @@ use crate::{
     RecordingRequest, RemovalReason, Restrictions, RoomEvent, RoomInfo,
 };
 
-/// How long a node whose release names no lease believes a report.
-const FORMER_LEASE: Duration = Duration::from_secs(5);
-
 fn broken(what: &str) -> Status {
     Status::invalid_argument(format!("{what} is malformed"))
 }
@@ -119,10 +116,7 @@ pub(super) fn receipt(reply: wire::HeldReply) -> Result<Receipt, Status> {
     Ok(Receipt {
         superseded: names(&reply.superseded)?,
         rivals: rivals.collect::<Result<_, Status>>()?,
-        lease: match reply.lease_s {
-            0 => FORMER_LEASE,
-            seconds => Duration::from_secs(seconds.into()),
-        },
+        lease: Duration::from_secs(reply.lease_s.into()),
     })
 }
 

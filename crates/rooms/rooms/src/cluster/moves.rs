@@ -32,8 +32,7 @@ use crate::registry::moves::{LeavingRoom, NameTaken};
 const MAX_CONCURRENT_MOVES: usize = 256;
 /// The most nodes that are asked to adopt one room.
 const MAX_CANDIDATES: usize = 4;
-/// How long the old paths of a room stay for participants that have not followed. Gateways with an earlier release only
-/// follow after that.
+/// How long the old paths of a room stay for participants that have not followed.
 const SWITCH_TIMEOUT: Duration = Duration::from_secs(2);
 /// The pause between two attempts to move the rooms that have stayed.
 const RETRY_PAUSE: Duration = Duration::from_secs(2);
@@ -100,7 +99,6 @@ async fn move_room(local: Arc<LocalNode>, rooms: Rooms, name: RoomName) {
         });
         match answer.await {
             Ok(_) => return hand_over(&local, &rooms, &name, &candidates[index..]).await,
-            // This includes a node with an earlier release.
             Err(error) => {
                 tracing::debug!(room = %saved.sid, node = node.id, code = ?error.code(), "a node cannot adopt a room");
             }

@@ -72,7 +72,6 @@ pub(crate) fn enter(join: &Join) -> wire::EnterRequest {
         attributes: attribute_map(&join.attributes),
         settings: join.room_config.as_deref().map(settings),
         at_unix_nanos: join.at.unix_nanos,
-        sends_leave: true,
         replaces_nobody: join.replaces == Replaces::Nobody,
         origin: match &join.replaces {
             Replaces::SameOrigin(origin) => origin.to_string(),
@@ -309,7 +308,6 @@ pub(crate) fn room(info: &RoomInfo) -> wire::RoomInfo {
 }
 
 pub(crate) fn participant(info: &ParticipantInfo) -> wire::ParticipantInfo {
-    let mut tracks = info.tracks.iter();
     wire::ParticipantInfo {
         sid: info.sid.as_str().to_owned(),
         identity: info.identity.to_string(),
@@ -325,7 +323,6 @@ pub(crate) fn participant(info: &ParticipantInfo) -> wire::ParticipantInfo {
         },
         joined_unix_nanos: info.joined_at.unix_nanos,
         version: info.version,
-        publishes_audio: tracks.any(|track| track.kind == TrackKind::Audio),
         tracks: info.tracks.iter().map(track).collect(),
         permissions: Some(permissions(&info.permissions)),
     }

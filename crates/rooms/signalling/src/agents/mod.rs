@@ -69,7 +69,7 @@ pub(crate) struct Registration {
     pub(crate) id: WorkerId,
     /// The API key of its token, which signs the tokens of its agents.
     pub(crate) key: String,
-    /// The node with its WebSocket; `None` if that node is of an earlier release.
+    /// The node with its WebSocket.
     pub(crate) node: Option<u64>,
     pub(crate) request: wire::RegisterWorkerRequest,
 }

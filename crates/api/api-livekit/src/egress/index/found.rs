@@ -95,7 +95,7 @@ fn owner(
 mod tests {
     use super::*;
 
-    /// An entry of an earlier release, which has no regions.
+    /// An entry without regions.
     const JSON: &str = r#"{"id": "EG_000000000000000000000001", "room": "a", "labels": {}, "status": "Complete",
         "started_at": 1, "ended_at": 2, "format": "wav", "stem": "a", "is_encrypted": false, "store": "NodeBucket",
         "location": "", "size": 1, "error": null}"#;

@@ -133,8 +133,7 @@ impl ClusterIndex {
     }
 
     async fn find(&self, request: &FindRecordingsRequest, limit: Duration) -> Found {
-        // Not the client's context: a forwarded request must reach all nodes too, and one of an earlier release, which
-        // lacks the method, must not make the client's answer partial.
+        // Not the client's context: a forwarded request must reach all nodes too.
         let call = Call::protobuf(&Context::default(), request);
         let method = (ADMIN_SERVICE, "FindRecordings");
         let (here, others) = tokio::join!(
@@ -147,7 +146,7 @@ impl ClusterIndex {
         replies.extend(others.flat_map(Reply::read::<FindRecordingsReply>));
         let members = self.plane.status().members;
         let mut entries = merge(&replies, |node| members.contains_key(&node));
-        // A node of an earlier release answers a search for parties with the recordings of everybody.
+        // An erasure deletes what is found, so the answers of other nodes are checked here too.
         entries.retain(|entry| selects(request, &entry.recording));
         Found {
             entries,

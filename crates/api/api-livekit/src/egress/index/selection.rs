@@ -25,7 +25,7 @@ pub(super) fn party(recording: &Recording) -> Option<&str> {
     if labels.call.is_empty() {
         return None;
     }
-    // Hidden numbers, and the entries of earlier releases, have no label.
+    // Hidden numbers have no label.
     let number = match labels.number.as_str() {
         "" => labels.identity.strip_prefix("sip_")?,
         number => number,

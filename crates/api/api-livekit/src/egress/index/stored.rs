@@ -14,7 +14,7 @@ pub(in crate::egress) struct StoredIndex(pub(in crate::egress) CallStore);
 
 impl StoredIndex {
     fn encode(&self, mut recording: Recording) -> (StoredRecording, Residency) {
-        // Earlier releases have not noted the regions of the room. This node's region is certainly one of them.
+        // The room's regions are not noted at first. This node's region is certainly one of them.
         let here = || Residency::within(Region::try_new(self.0.region()).ok()).names();
         recording.regions.get_or_insert_with(here);
         let stored = StoredRecording {

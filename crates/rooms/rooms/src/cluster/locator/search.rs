@@ -290,7 +290,7 @@ impl Search {
         if !is_lead && self.stage == Stage::FirstNear {
             self.first_near = Some(node);
         }
-        // A node with an earlier release names hosts that it was asked to ignore.
+        // A host may have been added to the ignored ones since the question was sent.
         let host = answer.host.filter(|host| !self.ignored.contains(host));
         if host == Some(node) {
             return self.found(node);
