@@ -257,6 +257,10 @@ impl Phone {
     }
 
     async fn handle(&mut self, octets: &[u8], peer: SocketAddr) -> anyhow::Result<Event> {
+        if peer != self.node {
+            // Such as RTP for the media socket that had this port before.
+            return Ok(Event::Other);
+        }
         let message = Incoming::parse(octets).context("the node sent no SIP")?;
         if !self.dialog.is_of_call(&message) {
             // The message is for a phone that vanished and had the same port.

@@ -114,13 +114,9 @@ pub(crate) struct Leg {
     receiving: Receiving,
     sending: Sending,
     dialler: Option<Box<Dialler>>,
-    /// See [`LegConfig::drops_audio_during_dtmf`].
-    drops_audio_during_dtmf: bool,
     detectors: Detectors,
     /// The leg may send and receive audio.
     is_open: bool,
-    /// The peer hears silence instead of the mix.
-    is_deaf: bool,
     /// `None` if the peer hears all other legs of its mix, as nearly all do.
     unheard: Option<Box<Unheard>>,
     clock: Clock,
@@ -181,13 +177,11 @@ impl Leg {
             secure: stream.srtp.map(Security::sdes),
             latch: latch(&stream, config.signalling),
             reception: None,
-            sending: Sending::new(&stream),
+            sending: Sending::new(&stream, config.drops_audio_during_dtmf),
             dialler: None,
-            drops_audio_during_dtmf: config.drops_audio_during_dtmf,
             receiving: Receiving::new(config.detects_dtmf),
             detectors: Detectors::default(),
             is_open: false,
-            is_deaf: false,
             unheard: None,
             clock: Clock::new(
                 config.media_timeout,
@@ -226,13 +220,11 @@ impl Leg {
             secure: None,
             latch: SourceLatch::new(peer),
             reception: None,
-            sending: Sending::new(&stream),
+            sending: Sending::new(&stream, false),
             dialler: None,
-            drops_audio_during_dtmf: false,
             receiving: Receiving::new(Some(false)),
             detectors: Detectors::default(),
             is_open: true,
-            is_deaf: false,
             unheard: None,
             clock: Clock::of_relayed(now),
             stats: LegStats::default(),

@@ -287,7 +287,7 @@ keys = "secret"
             "8:19: sip.ringing_timeout: 25h is out of range: write 1s to 24h",
             "9:13: sip.listeners: write an array of tables, [[sip.listeners]]",
             "11:9: rtp.ports: the port range begins at 20000 and ends at 10000: swap them",
-            "12:10: rtp.threads: 0 is out of range: write 1 to 64",
+            "12:11: rtp.threads: 0 is out of range: write 1 to 64",
             "14:8: api.keys must be a table, not a value of type string",
         ]
     );

@@ -25,9 +25,10 @@ use tandem_streams::StreamEvent;
 use tandem_twiml::{StreamId, Verb};
 use tokio::sync::oneshot;
 
-use self::orders::{CallOrder, MoveOrder, Referred, RoomBridge, ScriptOrder, TransferOrder};
+use self::orders::{
+    CallOrder, FoundTrunk, MoveOrder, Referred, RoomBridge, ScriptOrder, TransferOrder,
+};
 use crate::callbacks::CallbackError;
-use crate::outbound::trunk_search::FoundTrunk;
 use crate::saved_call::{RingingCall, SavedCall};
 use crate::slot::Slot;
 

@@ -6,6 +6,7 @@ use tandem_model::{
     Attributes, BRIDGE_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, CallId, ParticipantSid, ReasonCode,
     RoomName,
 };
+use tandem_outbound::pacing::Permit;
 use tandem_outbound::{
     CallFailed, MoveError, MoveRequest, NotTaken, OutboundRequest, OwnAddresses, ScriptOutcome,
     ScriptRequest, TransferError, TransferRequest, Transferred,
@@ -199,5 +200,19 @@ impl RoomBridge {
         cluster
             .leave_bridge(&self.room, &self.id, self.call.as_str())
             .await
+    }
+}
+
+/// A call over the trunk that was found.
+pub struct FoundTrunk {
+    pub(crate) request: OutboundRequest,
+    pub(crate) targets: Vec<Flow>,
+    /// The permit to send one INVITE within the trunk's rate. Held until the INVITE has left.
+    pub(crate) permit: Option<Permit>,
+}
+
+impl std::fmt::Debug for FoundTrunk {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        formatter.write_str("FoundTrunk")
     }
 }

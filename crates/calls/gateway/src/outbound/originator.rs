@@ -28,9 +28,11 @@ use tokio::sync::oneshot;
 use tokio::time::timeout;
 use tracing::Span;
 
-use crate::command::orders::{CallOrder, MoveOrder, Requester, ScriptOrder, TransferOrder};
+use crate::command::orders::{
+    CallOrder, FoundTrunk, MoveOrder, Requester, ScriptOrder, TransferOrder,
+};
 use crate::command::{FailoverOrder, GatewayCommand, Order, RingCommand};
-use crate::outbound::trunk_search::{FoundTrunk, TrunkSearch, look_up_targets, refused};
+use crate::outbound::trunk_search::{TrunkSearch, look_up_targets, refused};
 use crate::services::Services;
 use crate::toll;
 
@@ -204,11 +206,11 @@ impl Originator {
         }
         let begun = if request.dial.route.is_some() {
             let mut unresolved = Vec::new();
-            // `_turn` is the permit to send one INVITE within the trunk's rate. It is held until the INVITE has left.
+            // The permit is held until the INVITE has left.
             let FoundTrunk {
                 request,
                 targets,
-                turn: _turn,
+                permit: _permit,
             } = self.search.first(request, &mut unresolved).await?;
             self.order(request, targets, Vec::new(), unresolved, span)
                 .await

@@ -11,13 +11,13 @@ use tandem_call_log::DialAttempt;
 use tandem_control_plane::ControlPlane;
 use tandem_dispatch::AttemptOutcome;
 use tandem_model::{OutboundTrunk, ReasonCode};
-use tandem_outbound::pacing::Permit;
 use tandem_outbound::{ChoiceStage, NotTaken, OutboundRequest, TrunkChooser, TrunkFailure};
 use tandem_sip_io::{LookupError, Resolver};
 use tandem_sip_proto::Flow;
 use tandem_usage::Usage;
 use tokio::sync::oneshot;
 
+use crate::command::orders::FoundTrunk;
 use crate::record::steps;
 use crate::services::Services;
 use crate::sip::next_hop::{MAX_TARGETS, next_hop};
@@ -35,20 +35,6 @@ pub(crate) struct TrunkSearch {
     usage: Arc<Usage>,
     chooser: Arc<TrunkChooser>,
     resolver: Resolver,
-}
-
-/// A call over the trunk that was found.
-pub struct FoundTrunk {
-    pub(crate) request: OutboundRequest,
-    pub(crate) targets: Vec<Flow>,
-    /// The permit to send one INVITE within the trunk's rate. Held until the INVITE has left.
-    pub(crate) turn: Option<Permit>,
-}
-
-impl std::fmt::Debug for FoundTrunk {
-    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        formatter.write_str("FoundTrunk")
-    }
 }
 
 impl TrunkSearch {
@@ -156,7 +142,7 @@ impl TrunkSearch {
                     return Ok(FoundTrunk {
                         request,
                         targets,
-                        turn: chosen.turn,
+                        permit: chosen.turn,
                     });
                 }
                 Err(error) => error,

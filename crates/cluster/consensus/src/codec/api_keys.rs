@@ -3,10 +3,11 @@
 use std::sync::Arc;
 
 use tandem_catalog::KeyEvent;
-use tandem_model::{ApiKey, ApiKeyId, ApiKeySpec, KeyLimits, Sealed, Stamps, Timestamp};
+use tandem_model::{ApiKey, ApiKeyId, ApiKeySpec, KeyLimits, Sealed};
 use tandem_settings::{read_limits, write_limits};
 
 use super::DecodeError;
+use super::fields::{decode_stamps, encode_stamps, invalid, timestamp};
 use crate::generated::events::{self as wire, api_key_event::Kind};
 
 pub(super) fn encode(event: &KeyEvent) -> wire::ApiKeyEvent {
@@ -35,10 +36,7 @@ pub(super) fn decode(event: wire::ApiKeyEvent) -> Result<KeyEvent, DecodeError> 
 fn encode_key(key: &ApiKey) -> wire::ApiKey {
     wire::ApiKey {
         id: key.id.to_string(),
-        stamps: Some(wire::Stamps {
-            created_at_unix_nanos: key.stamps.created_at.unix_nanos,
-            updated_at_unix_nanos: key.stamps.updated_at.unix_nanos,
-        }),
+        stamps: Some(encode_stamps(key.stamps)),
         spec: Some(encode_spec(&key.spec)),
         sealed_secret: key.secret.as_ref().map(|sealed| sealed.0.to_vec().into()),
     }
@@ -48,10 +46,7 @@ fn decode_key(key: wire::ApiKey) -> Result<Arc<ApiKey>, DecodeError> {
     let stamps = key.stamps.ok_or(invalid("api_key.stamps"))?;
     Ok(Arc::new(ApiKey {
         id: ApiKeyId::try_new(key.id).map_err(|_| invalid("api_key.id"))?,
-        stamps: Stamps {
-            created_at: timestamp(stamps.created_at_unix_nanos),
-            updated_at: timestamp(stamps.updated_at_unix_nanos),
-        },
+        stamps: decode_stamps(stamps),
         spec: decode_spec(key.spec)?,
         secret: key.sealed_secret.map(Sealed::new),
     }))
@@ -88,12 +83,4 @@ fn decode_spec(spec: Option<wire::ApiKeySpec>) -> Result<ApiKeySpec, DecodeError
             connections: spec.connections,
         },
     })
-}
-
-fn timestamp(unix_nanos: u64) -> Timestamp {
-    Timestamp { unix_nanos }
-}
-
-fn invalid(field: &'static str) -> DecodeError {
-    DecodeError::Invalid { field }
 }

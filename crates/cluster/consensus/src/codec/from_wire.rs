@@ -4,18 +4,17 @@ use std::sync::Arc;
 
 use tandem_catalog::{Actor, Envelope, Event, Origin};
 use tandem_model::{
-    AccountId, CountryRoute, CountryRouteSpec, Destination, DispatchRuleId, EventId, Region,
-    Revision, RoutePolicy, Sealed, Stamps, Timestamp, TrunkId, Webhook, WebhookEvent, WebhookId,
-    WebhookKey, WebhookSpec, WebhookUrl,
+    CountryRoute, CountryRouteSpec, Destination, EventId, Region, Revision, RoutePolicy, Sealed,
+    Webhook, WebhookEvent, WebhookId, WebhookKey, WebhookSpec, WebhookUrl,
 };
 
-use super::DecodeError;
+use super::fields::{
+    Parsed, account_id, decode_stamps, invalid, required, rule_id, timestamp, trunk_id,
+};
 use super::objects::{
     decode_account, decode_inbound_trunk, decode_outbound_trunk, decode_route_set, decode_rule,
 };
 use crate::generated::events::{self as wire, event};
-
-pub(super) type Parsed<T> = Result<T, DecodeError>;
 
 pub(super) fn envelope(envelope: wire::Envelope) -> Parsed<Envelope> {
     Ok(Envelope {
@@ -92,7 +91,7 @@ fn country_route(route: wire::CountryRoute) -> Parsed<Arc<CountryRoute>> {
     let region = |text: String| Region::try_new(&text).map_err(|_| invalid("region"));
     Ok(Arc::new(CountryRoute {
         destination: destination(&route.destination)?,
-        stamps: stamps(required(route.stamps, "stamps")?),
+        stamps: decode_stamps(required(route.stamps, "stamps")?),
         spec: CountryRouteSpec {
             regions: all(route.regions, region)?,
             policy,
@@ -105,7 +104,7 @@ fn webhook(webhook: wire::Webhook) -> Parsed<Arc<Webhook>> {
     let event = |name: String| WebhookEvent::try_new(&name).map_err(|_| invalid("webhook.events"));
     Ok(Arc::new(Webhook {
         id: webhook_id(webhook.id)?,
-        stamps: stamps(required(webhook.stamps, "stamps")?),
+        stamps: decode_stamps(required(webhook.stamps, "stamps")?),
         spec: WebhookSpec {
             url,
             sealed_url: webhook.sealed_url.map(Sealed::new),
@@ -130,29 +129,6 @@ fn destination(text: &str) -> Parsed<Destination> {
     Destination::try_new(text).map_err(|_| invalid("destination"))
 }
 
-pub(super) fn account_id(text: &str) -> Parsed<AccountId> {
-    AccountId::try_new(text).map_err(|_| invalid("account.id"))
-}
-
-pub(super) fn stamps(stamps: wire::Stamps) -> Stamps {
-    Stamps {
-        created_at: timestamp(stamps.created_at_unix_nanos),
-        updated_at: timestamp(stamps.updated_at_unix_nanos),
-    }
-}
-
-fn timestamp(unix_nanos: u64) -> Timestamp {
-    Timestamp { unix_nanos }
-}
-
-pub(super) fn trunk_id(text: String) -> Parsed<TrunkId> {
-    TrunkId::try_new(text).map_err(|_| invalid("trunk id"))
-}
-
-pub(super) fn rule_id(text: String) -> Parsed<DispatchRuleId> {
-    DispatchRuleId::try_new(text).map_err(|_| invalid("dispatch rule id"))
-}
-
 pub(super) fn all<T, U>(items: Vec<T>, parse: impl FnMut(T) -> Parsed<U>) -> Parsed<Vec<U>> {
     // `collect` would reuse the allocation of the messages, which are up to 30 times larger, for as long as the result lives.
     let mut parsed = Vec::with_capacity(items.len());
@@ -160,12 +136,4 @@ pub(super) fn all<T, U>(items: Vec<T>, parse: impl FnMut(T) -> Parsed<U>) -> Par
         parsed.push(item?);
     }
     Ok(parsed)
-}
-
-pub(super) fn required<T>(field: Option<T>, name: &'static str) -> Parsed<T> {
-    field.ok_or(invalid(name))
-}
-
-pub(super) fn invalid(field: &'static str) -> DecodeError {
-    DecodeError::Invalid { field }
 }

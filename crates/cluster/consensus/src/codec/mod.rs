@@ -2,6 +2,7 @@
 
 mod api_keys;
 mod audit;
+mod fields;
 mod from_wire;
 mod joining;
 mod objects;

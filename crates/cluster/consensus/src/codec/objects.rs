@@ -14,14 +14,15 @@ use tandem_settings::{
 };
 use tandem_wire::livekit::{SipHeaderOptions, SipMediaConfig, SipMediaEncryption, SipTransport};
 
-use super::from_wire::{Parsed, account_id, invalid, required, rule_id, trunk_id};
-use super::{from_wire, to_wire};
+use super::fields::{
+    Parsed, account_id, decode_stamps, encode_stamps, invalid, required, rule_id, trunk_id,
+};
 use crate::generated::events as wire;
 
 pub(super) fn encode_inbound_trunk(trunk: &InboundTrunk) -> wire::InboundTrunk {
     wire::InboundTrunk {
         id: trunk.id.to_string(),
-        stamps: Some(to_wire::stamps(trunk.stamps)),
+        stamps: Some(encode_stamps(trunk.stamps)),
         settings: Some(write_inbound_trunk(&trunk.spec)),
         options: write_trunk_options(trunk.spec.options.as_deref()),
         sealed_password: trunk.spec.auth.password.as_ref().map(sealed_bytes),
@@ -45,7 +46,7 @@ pub(super) fn decode_inbound_trunk(trunk: wire::InboundTrunk) -> Parsed<Arc<Inbo
 pub(super) fn encode_outbound_trunk(trunk: &OutboundTrunk) -> wire::OutboundTrunk {
     wire::OutboundTrunk {
         id: trunk.id.to_string(),
-        stamps: Some(to_wire::stamps(trunk.stamps)),
+        stamps: Some(encode_stamps(trunk.stamps)),
         ..encode_outbound_spec(&trunk.spec)
     }
 }
@@ -83,7 +84,7 @@ pub(super) fn encode_rule(rule: &DispatchRule) -> wire::DispatchRule {
     let spec = &rule.spec;
     wire::DispatchRule {
         id: rule.id.to_string(),
-        stamps: Some(to_wire::stamps(rule.stamps)),
+        stamps: Some(encode_stamps(rule.stamps)),
         settings: Some(write_rule(spec)),
         options: write_rule_options(spec),
         pin: spec.pin.as_ref().map(|pin| wire::SealedPin {
@@ -120,7 +121,7 @@ pub(super) fn decode_rule(rule: wire::DispatchRule) -> Parsed<Arc<DispatchRule>>
 pub(super) fn encode_account(account: &Account) -> wire::Account {
     wire::Account {
         id: account.id.to_string(),
-        stamps: Some(to_wire::stamps(account.stamps)),
+        stamps: Some(encode_stamps(account.stamps)),
         settings: Some(write_account(&account.spec)),
         sealed_password: account.spec.password.as_ref().map(sealed_bytes),
     }
@@ -141,7 +142,7 @@ pub(super) fn decode_account(account: wire::Account) -> Parsed<Arc<Account>> {
 pub(super) fn encode_route_set(set: &RouteSet) -> wire::RouteSet {
     wire::RouteSet {
         id: set.id.to_string(),
-        stamps: Some(to_wire::stamps(set.stamps)),
+        stamps: Some(encode_stamps(set.stamps)),
         settings: Some(write_route_set(&set.spec)),
     }
 }
@@ -168,7 +169,7 @@ fn sealed_bytes(sealed: &Sealed) -> Bytes {
 }
 
 fn stamps(stamps: Option<wire::Stamps>) -> Parsed<Stamps> {
-    required(stamps, "stamps").map(from_wire::stamps)
+    required(stamps, "stamps").map(decode_stamps)
 }
 
 /// The API reads an unknown value as the default, as LiveKit does. In the log, it comes from a newer release.

@@ -1,8 +1,9 @@
 //! Encodes the model as messages of `tandem.events.v1`.
 
 use tandem_catalog::{Actor, Envelope, Event, Origin};
-use tandem_model::{CountryRoute, RoutePolicy, Stamps, Webhook, WebhookKey};
+use tandem_model::{CountryRoute, RoutePolicy, Webhook, WebhookKey};
 
+use super::fields::encode_stamps;
 use super::objects::{
     encode_account, encode_inbound_trunk, encode_outbound_trunk, encode_route_set, encode_rule,
 };
@@ -76,7 +77,7 @@ fn webhook(webhook: &Webhook) -> wire::Webhook {
     let events = webhook.spec.events.iter();
     wire::Webhook {
         id: webhook.id.as_str().to_owned(),
-        stamps: Some(stamps(webhook.stamps)),
+        stamps: Some(encode_stamps(webhook.stamps)),
         url: webhook.spec.url.as_str().to_owned(),
         events: events.map(|event| event.as_str().to_owned()).collect(),
         sealed_url: webhook
@@ -103,15 +104,8 @@ fn country_route(route: &CountryRoute) -> wire::CountryRoute {
     let regions = route.spec.regions.iter();
     wire::CountryRoute {
         destination: route.destination.as_str().to_owned(),
-        stamps: Some(stamps(route.stamps)),
+        stamps: Some(encode_stamps(route.stamps)),
         regions: regions.map(|region| region.as_str().to_owned()).collect(),
         policy: policy.into(),
-    }
-}
-
-pub(super) fn stamps(stamps: Stamps) -> wire::Stamps {
-    wire::Stamps {
-        created_at_unix_nanos: stamps.created_at.unix_nanos,
-        updated_at_unix_nanos: stamps.updated_at.unix_nanos,
     }
 }

@@ -41,7 +41,8 @@ impl Leg {
     /// Sends 20 ms of the queued keys. Returns whether they were the last.
     pub(crate) fn dial(&mut self) -> bool {
         let may_play = self.may_play();
-        let mutes_for_events = self.stream.sends.dtmf.is_some() && self.drops_audio_during_dtmf;
+        let mutes_for_events =
+            self.stream.sends.dtmf.is_some() && self.sending.drops_audio_during_dtmf;
         let Some(tick) = self
             .dialler
             .as_mut()

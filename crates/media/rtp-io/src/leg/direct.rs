@@ -257,7 +257,7 @@ impl Leg {
         let is_unheard = self
             .unheard()
             .is_some_and(|legs| legs.contains(&speaker.id));
-        let Some(voice) = voice.filter(|_| !self.is_deaf && !is_unheard) else {
+        let Some(voice) = voice.filter(|_| !self.sending.is_deaf && !is_unheard) else {
             return self.send_frame(None);
         };
         if let InputFrame::Payload(payload) = input

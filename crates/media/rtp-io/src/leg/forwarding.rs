@@ -32,7 +32,7 @@ impl Leg {
     fn needs_mixer(&self) -> bool {
         self.track.is_some()
             || self.unheard.is_some()
-            || self.is_deaf
+            || self.sending.is_deaf
             || self.transcoder.is_prompting()
             || self.transcoder.is_altered()
             || self.transcoder.is_recorded()

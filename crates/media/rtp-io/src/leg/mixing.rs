@@ -84,11 +84,11 @@ impl Leg {
     }
 
     pub(crate) fn set_deaf(&mut self, is_deaf: bool) {
-        self.is_deaf = is_deaf;
+        self.sending.is_deaf = is_deaf;
     }
 
     pub(crate) fn is_deaf(&self) -> bool {
-        self.is_deaf
+        self.sending.is_deaf
     }
 
     /// Leaves these legs, and no others, out of the mix for the peer.

@@ -22,15 +22,21 @@ pub(super) struct Sending {
     has_prompted: bool,
     /// Late frames that the peer is waiting for.
     awaited: u8,
+    /// The peer hears silence instead of the mix.
+    pub(super) is_deaf: bool,
+    /// See [`LegConfig::drops_audio_during_dtmf`](crate::LegConfig::drops_audio_during_dtmf).
+    pub(super) drops_audio_during_dtmf: bool,
 }
 
 impl Sending {
-    pub(super) fn new(stream: &AudioStream) -> Self {
+    pub(super) fn new(stream: &AudioStream, drops_audio_during_dtmf: bool) -> Self {
         Self {
             rtp: RtpSender::new(stream),
             audio: None,
             has_prompted: false,
             awaited: 0,
+            is_deaf: false,
+            drops_audio_during_dtmf,
         }
     }
 

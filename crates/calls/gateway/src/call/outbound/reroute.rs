@@ -18,7 +18,8 @@ use super::{Outbound, Stage, placing};
 use crate::call::node::LocalNode;
 use crate::call::{CallContext, LiveCall, Side};
 use crate::command::GatewayCommand;
-use crate::outbound::trunk_search::{FoundTrunk, has_untried};
+use crate::command::orders::FoundTrunk;
+use crate::outbound::trunk_search::has_untried;
 use crate::owner::Owner;
 use crate::record::{self, SentInvite};
 use crate::sip::headers;
@@ -80,10 +81,12 @@ pub(crate) fn handle_found(
         }
         Err(reason) => {
             tracing::debug!(call = %call.id, %reason, "a trunk of a route set cannot take a call");
-            let FoundTrunk { request, turn, .. } = *found;
+            let FoundTrunk {
+                request, permit, ..
+            } = *found;
             // No INVITE was sent, so the permit of the trunk's rate limit is returned.
-            if let Some(turn) = turn {
-                turn.give_back();
+            if let Some(permit) = permit {
+                permit.give_back();
             }
             if !seek_again(call, request, outcome, cx) {
                 call.feed(refusal, cx);
