@@ -1,4 +1,7 @@
 //! This crate's part of the table of methods.
+//!
+//! A row names the node that serves a method, the method, and the field and function that handle it. `AnyNode` is the
+//! node that the client has asked, and `Leader` is the Raft leader, which decides all writes to the catalog.
 
 use tandem_api_base::{Handles, method_table};
 

@@ -1,4 +1,4 @@
-//! The filters and pages of lists.
+//! The filters and pages of the lists of SIP accounts and of their presence.
 
 use std::collections::HashSet;
 

@@ -6,7 +6,7 @@ use tandem_api_base::auth::{Caller, Keys};
 use tandem_api_base::keys::KeyUseError;
 use tandem_api_base::{ApiError, Code};
 
-/// Why a request has no caller.
+/// Why a request is not authenticated.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Unauthorized {
     /// The request has no Basic credentials.

@@ -1,4 +1,10 @@
 //! Places, changes and reads the calls of this node.
+//!
+//! A request may reach any node, but these handlers see only this node's call records. For any other call they fail
+//! with `not_found()`. `serve.rs` recognises that error and asks the other nodes, and the client gets 404 only if none
+//! of them has the call.
+//!
+//! A `sid` is Twilio's name for the id of a call. `context.caller` is the API client, not a party of the phone call.
 
 use std::sync::Arc;
 
@@ -47,7 +53,7 @@ impl Calls {
         }
     }
 
-    /// Returns when the INVITE is sent.
+    /// Places an outbound call in a new room. Returns when the INVITE is sent, without waiting for the answer.
     pub(crate) async fn create(
         &self,
         context: &Context,
@@ -69,11 +75,14 @@ impl Calls {
         ))
     }
 
+    /// Reads a call. It checks no grant: every authenticated key may read calls, and its role only decides whether a
+    /// hidden number is masked.
     pub(crate) fn fetch(&self, context: &Context, sid: &str) -> Result<CallResource, ApiError> {
         let record = self.record(context, sid)?;
         Ok(CallResource::of(&record, context.caller.key()))
     }
 
+    /// Ends a live call, or replaces the TwiML verbs that it runs.
     pub(crate) async fn update(
         &self,
         context: &Context,
@@ -84,8 +93,11 @@ impl Calls {
         let update = from_wire::update(form)?;
         let mut record = self.record(context, sid)?;
         match update {
-            // The call may go on at another node, which has taken it over.
+            // A call that has ended here may go on at another node, which has taken it over. This error makes
+            // `serve.rs` ask the other nodes.
             _ if record.state == CallState::Ended => return Err(not_found()),
+            // `Status=canceled` only ends a call that is not answered yet. An answered one goes on, and the request
+            // succeeds.
             Update::Cancel if record.state == CallState::Active => {}
             Update::Cancel | Update::Complete => self.hang_up(&mut record).await?,
             Update::Replace(verbs) => self.replace_verbs(context, &record.id, verbs).await?,
@@ -93,7 +105,8 @@ impl Calls {
         Ok(CallResource::of(&record, context.caller.key()))
     }
 
-    /// Changes `record` as the gateway does, so that the response shows the end.
+    /// Ends the call. `record` is a copy from before, and is changed as the gateway changes the original, so that the
+    /// response shows the end.
     async fn hang_up(&self, record: &mut CallRecord) -> Result<(), ApiError> {
         self.call_changes.hang_up(&record.id).await?;
         record.state = CallState::Ended;
@@ -102,12 +115,15 @@ impl Calls {
         Ok(())
     }
 
+    /// Makes a live call run `verbs` in place of its present script.
     async fn replace_verbs(
         &self,
         context: &Context,
         call: &CallId,
         verbs: Vec<Verb>,
     ) -> Result<(), ApiError> {
+        // The owner carries the API key's limits. The iterator is for the names of the request's own SIP headers, and
+        // Twilio's form has none.
         let owner = self
             .service
             .call_owner(&context.caller, std::iter::empty())?;
@@ -121,15 +137,17 @@ impl Calls {
             ScriptRefusal::GatewayBusy => ApiError::new(Code::Unavailable, refusal.to_string()),
             ScriptRefusal::Script(error) => TwilioCode::NotInProgress.with_text(error.to_string()),
         })?;
+        // Waits until the call's copies at other nodes have the new script, so that a take-over cannot undo the change.
         self.call_changes.flush_facts(call).await
     }
 
-    /// The first outbound trunk that lists a number, preferring those that the key may use.
+    /// The first outbound trunk that lists the number `from`, preferring the trunks that the API key is limited to.
     fn trunk_of(&self, from: &PhoneNumber, key: &str) -> Result<TrunkId, ApiError> {
         let allowed = self.key_limits.of(key).trunks;
         let is_unlisted = |id: &&TrunkId| !allowed.iter().any(|one| one == id.as_str());
         let catalog = self.plane.catalog();
         let trunks = catalog.outbound_trunks_of_number(from);
+        // `false` sorts before `true`, so this is the first trunk on the key's list, or else the first of all.
         let chosen = trunks.map(|trunk| &trunk.id).min_by_key(is_unlisted);
         chosen.cloned().ok_or_else(|| {
             let text = format!(
@@ -140,13 +158,15 @@ impl Calls {
         })
     }
 
+    /// A random name. Names are hashed to nodes, and `draw_local` repeats the draw until it has a name that no other
+    /// region need be asked or told about.
     fn new_room_name(&self) -> String {
         let draw = || [ROOM_PREFIX, IdSuffix::from_random(rand::random()).as_str()].concat();
         self.rooms
             .draw_local(draw, |name| RoomName::try_new(name).ok())
     }
 
-    /// The record as the requester may see it.
+    /// This node's record of a call. A hidden number is masked unless the requester's role may see it.
     fn record(&self, context: &Context, sid: &str) -> Result<CallRecord, ApiError> {
         let id = CallId::try_new(sid).ok();
         let record = id.and_then(|id| self.plane.calls().get(&id));
@@ -155,6 +175,7 @@ impl Calls {
     }
 }
 
+/// The error that makes `serve.rs` ask the other nodes for the call.
 fn not_found() -> ApiError {
     unknown_call("the call has ended, or does not exist")
 }

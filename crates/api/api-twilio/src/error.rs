@@ -30,6 +30,7 @@ impl TwilioCode {
         self.mark(ApiError::invalid(text))
     }
 
+    /// Attaches this code to an error, so that its response has the code and status 400.
     pub(crate) fn mark(self, error: ApiError) -> ApiError {
         error.with(FAULT, (self as u32).to_string())
     }

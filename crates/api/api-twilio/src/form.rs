@@ -1,4 +1,4 @@
-//! The fields of a request's body.
+//! The fields of a request's body. Reading a field removes it, so the fields that remain are reported as ignored.
 
 use std::ops::RangeInclusive;
 use std::time::Duration;

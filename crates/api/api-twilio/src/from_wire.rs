@@ -1,4 +1,7 @@
 //! Reads the forms that place and change a call.
+//!
+//! A form is the URL-encoded body of a request. A new call becomes a request of LiveKit's `CreateSIPParticipant`. The
+//! *verbs* of a call are the steps of its TwiML script, such as `<Say>`.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -106,6 +109,7 @@ fn instructions(form: &mut Form) -> Result<Option<Instructions>, ApiError> {
     }
 }
 
+/// The participant attributes `tandem.voice.*`, which tell the gateway the call's script and its status callback.
 fn voice_attributes(form: &mut Form) -> Result<BTreeMap<String, String>, ApiError> {
     let mut attributes = BTreeMap::new();
     let mut set = |key: &str, value: &str| {

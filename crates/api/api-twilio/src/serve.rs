@@ -1,4 +1,8 @@
 //! Serves requests over HTTP, and those that other nodes forward.
+//!
+//! `respond` authenticates a client's request and reads its body. `serve_here` then runs the handler of `calls.rs`, and
+//! asks the other nodes if this one does not have the phone call. Between nodes, a request's *name* is its HTTP method,
+//! a blank and its path. The type `Call` is an API request with its body and context, not a phone call.
 
 use std::sync::Arc;
 

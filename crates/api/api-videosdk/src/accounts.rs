@@ -1,4 +1,7 @@
 //! SIP accounts. Bodies are converted to the messages of the admin service, so that both APIs check the same.
+//!
+//! The admin service is `AccountService`. In a change, a field of type `Option<Option<_>>` is `None` if it is absent,
+//! which keeps the stored value, and `Some(None)` if it is `null`, which removes the value.
 
 use std::collections::BTreeMap;
 
@@ -32,7 +35,7 @@ const RENAMED: [(&str, &str); 4] = [
     ("region", "geoRegion"),
 ];
 
-/// The handlers of `sip/accounts`. Those that call a method of the admin service leave the grant to it.
+/// The handlers of `sip/accounts`. Those that call a method of the admin service let that method check the grant.
 #[derive(Clone)]
 pub(crate) struct Accounts {
     plane: ControlPlane,
@@ -161,6 +164,7 @@ fn at<T>(revision: Option<Revision>, message: T) -> Answer<T> {
     }
 }
 
+/// Renames the field in an error of the admin service to the name that this API uses.
 fn with_own_field_name(mut error: ApiError) -> ApiError {
     if let Some(field) = error.meta.get_mut("field")
         && let Some((other, own)) = RENAMED.into_iter().find(|(other, _)| other == field)

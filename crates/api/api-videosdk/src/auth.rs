@@ -1,4 +1,7 @@
 //! Authenticates requests by VideoSDK's tokens: JWTs that are signed with the secret of an API key.
+//!
+//! A key is either in the node's configuration, or stored in the replicated log. This API accepts only *management
+//! tokens*, and not those with which a participant joins a room.
 
 use serde::Deserialize;
 use tandem_api_base::auth::{Caller, is_signed_by, unverified, verified};
@@ -13,7 +16,8 @@ const MANAGEMENT: &str = "crawler";
 /// Management tokens need one of these permissions.
 const PERMISSIONS: [&str; 2] = ["allow_join", "allow_mod"];
 
-/// API keys and secrets for VideoSDK's API. It shares those of the log with LiveKit's API, but not the configured ones.
+/// API keys and secrets for VideoSDK's API. The keys in the log also serve LiveKit's API, but each API has its own
+/// configured keys.
 #[derive(Clone)]
 pub struct VideoSdkKeys(KeyRing);
 

@@ -10,7 +10,7 @@ use tandem_control_plane::ControlPlane;
 
 use crate::page::Query;
 
-/// The service name of these requests between nodes.
+/// The service name under which one node forwards a request of this API to another.
 pub const SERVICE: &str = "videosdk.v2";
 
 /// The result of a handler.
@@ -18,7 +18,7 @@ pub(crate) type Outcome<T> = Result<Answer<T>, ApiError>;
 
 /// An authenticated request.
 pub(crate) struct RestRequest<'a> {
-    /// Method, path and query: the request's name between nodes.
+    /// Method, path and query as one text, under which the request is forwarded to other nodes.
     pub(super) name: &'a str,
     /// The path segment in place of `{id}`; empty if the endpoint has none.
     pub(super) id: &'a str,
@@ -36,7 +36,7 @@ impl RestRequest<'_> {
         Ok(plane.catalog_before(event_id).await?)
     }
 
-    /// The same request, for another node.
+    /// The same request, in the form for forwarding to another node. A `Call` is an API request, not a phone call.
     pub(super) fn to_call(&self) -> Call {
         Call {
             encoding: Ok(Encoding::Json),

@@ -1,4 +1,8 @@
 //! Serves requests over HTTP, and those that other nodes forward.
+//!
+//! An HTTP request is matched to its endpoint and authenticated (`respond`). The `Forwarder` then has it served on this
+//! node (`serve_here`) or on another one. Between nodes, a request has the *name* `METHOD path?query`. The type `Call`
+//! is the body and context of an API request, not a phone call.
 
 use std::sync::Arc;
 
@@ -155,7 +159,7 @@ impl VideoSdk {
         reply.await
     }
 
-    /// Runs the handler. If it does not know the request's call, the other nodes are asked.
+    /// Runs the handler. If the request concerns a phone call that this node does not know, the other nodes are asked.
     async fn reply(&self, handler: Handler, request: &RestRequest<'_>) -> Result<Reply, ApiError> {
         let reply = match handler {
             Handler::Public(handler) => handler(&self.resources),

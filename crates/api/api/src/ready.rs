@@ -1,4 +1,7 @@
 //! Readiness: a node is ready when it can route calls, with or without a quorum, until it drains or its log stops.
+//!
+//! The *log* is the replicated Raft log, from which a node gets its trunks and rules. The *vault key* decrypts the
+//! secrets in them.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
@@ -39,7 +42,7 @@ impl Readiness {
                 "not ready: no member has sent the vault key {key} yet"
             ));
         }
-        // The first node has its log before it has made the authority, without which no node can join.
+        // The first node has its log before it has made the cluster's CA, without which no node can join.
         let trust = self.nodes.plane().trust();
         if trust.is_some_and(|trust| trust.key().is_none()) {
             return Some("not ready: this node has no certificate yet".to_owned());
@@ -86,7 +89,8 @@ impl CatchingUp {
         }
     }
 
-    /// The missing step; `None` once the node has caught up, or has no leader to catch up with.
+    /// The step that the node still waits for, as a text. `None` once it has caught up, or has no leader to catch up
+    /// with; that result is remembered.
     fn missing_step(&self, status: &Status) -> Option<String> {
         // The target is fixed once. A node that followed the newest index might never catch up with a busy leader.
         let target = status

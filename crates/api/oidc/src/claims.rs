@@ -1,4 +1,5 @@
-//! The claims of a token as JSON, because the operator chooses which of them have name and groups.
+//! The claims of an ID token as untyped JSON, because the operator chooses which claims hold a person's name and
+//! groups.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -6,7 +7,7 @@ use serde_json::{Map, Value};
 
 use crate::settings::is_web_url;
 
-/// The longest token, in octets. Entra ID's 200 groups take 11 KiB.
+/// The longest token, in bytes. Entra ID's 200 groups take 11 KiB.
 const MAX_TOKEN_LEN: usize = 32 << 10;
 
 /// Whether a token claims to come from a provider. The issuer of other tokens is an API key, which is no URL.

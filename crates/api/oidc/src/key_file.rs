@@ -13,7 +13,7 @@ struct Saved {
     keys: CoreJsonWebKeySet,
 }
 
-/// `None` if the file is missing, damaged, or of another issuer. The provider replaces it at its next answer.
+/// `None` if the file is missing, damaged, or of another issuer. The next successful fetch replaces such a file.
 pub(crate) fn load(settings: &Settings) -> Option<CoreJsonWebKeySet> {
     let saved: Saved = serde_json::from_slice(&fs::read(&settings.key_file).ok()?).ok()?;
     (saved.issuer == settings.issuer.as_str()).then_some(saved.keys)

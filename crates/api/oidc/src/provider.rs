@@ -1,4 +1,7 @@
-//! A node's knowledge of its provider, and the fetches that keep it current.
+//! The endpoints and public keys of the OpenID Connect provider, and the task that fetches them.
+//!
+//! The task fetches them periodically. A request can also *demand* a fetch, as when its token is signed with an unknown
+//! key. Verifying a token uses only the keys that this node has already.
 
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
@@ -138,6 +141,7 @@ impl Provider {
 
     /// Starts a fetch unless one runs or was demanded within `interval`, and waits for a running one.
     async fn demand_fetch(&self, interval: Duration) {
+        // The closure returns `false`, because waiters need no wake-up for the start of a fetch, only for its end.
         self.0.known.send_if_modified(|known| {
             let mut demanded_at = self.demanded_at();
             let is_due = demanded_at.is_none_or(|at| at.elapsed() >= interval);

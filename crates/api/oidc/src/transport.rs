@@ -10,7 +10,7 @@ use tokio::time::timeout;
 
 /// How long the provider may take for one request.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(8);
-/// The longest response, in octets. The largest key sets have some 10 KiB.
+/// The longest response, in bytes. The largest key sets have some 10 KiB.
 const MAX_RESPONSE_LEN: usize = 1 << 20;
 
 #[derive(Debug, thiserror::Error)]

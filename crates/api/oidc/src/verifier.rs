@@ -35,7 +35,7 @@ const CLOCK_TOLERANCE: TimeDelta = TimeDelta::seconds(60);
 /// The most cached tokens. A full cache is cleared.
 const MAX_CACHED_TOKENS: usize = 1_024;
 
-/// Other keys get a new verifier, so that the cache keeps no token of a withdrawn key.
+/// A verifier is replaced when the provider's keys change, so that its cache keeps no token of a withdrawn key.
 pub(crate) struct Verifier {
     settings: Arc<Settings>,
     library: CoreIdTokenVerifier<'static>,

@@ -1,6 +1,9 @@
 //! An append-only file of frames, which its user compacts by replacing it with a snapshot.
 //!
 //! A frame is the length and the CRC-32 of its payload, both in network byte order, and then the payload.
+//!
+//! A *snapshot* is the frames that describe the user's whole current state. To *replay* a journal is to pass its
+//! payloads to the user in order.
 
 use std::fs::{self, File};
 use std::io::{self, BufReader, ErrorKind, Read, Write as _};

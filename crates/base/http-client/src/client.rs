@@ -1,3 +1,8 @@
+//! The HTTP client and its pool of idle connections.
+//!
+//! Each request says who has chosen its URL (`ChosenBy`). A URL from the operator's configuration may lead anywhere. A
+//! URL from an API client may lead only to the allowed `Networks`, which prevents server-side request forgery.
+
 use std::collections::VecDeque;
 use std::io;
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -29,7 +34,7 @@ pub struct HttpClient {
 }
 
 impl HttpClient {
-    /// `tls` has the authorities that sign the certificates of servers.
+    /// `tls` has the CAs that sign the certificates of servers.
     #[must_use]
     pub fn new(networks: Networks, tls: Arc<ClientConfig>) -> Self {
         Self {

@@ -1,3 +1,6 @@
+//! Prevents server-side request forgery: decides which addresses a node may connect to for a URL that an API client has
+//! chosen.
+
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::time::Duration;
 
@@ -6,7 +9,7 @@ use tokio::net::lookup_host;
 use tokio::time::timeout;
 use url::{Host, Url};
 
-/// How long an API request waits for the DNS, only to learn that it can be refused.
+/// The time limit of the DNS look-up with which an API request checks a URL in advance. After it, the URL passes.
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Networks that are not public (RFC 6890, RFC 4291, RFC 6598, RFC 7343). Without this list, the author of a URL
@@ -70,7 +73,8 @@ impl Networks {
         is_in(&self.allowed) || !is_in(&self.not_public)
     }
 
-    /// Whether the text of a URL shows that its host is not allowed. This only makes errors early: the client checks the
+    /// Whether the text of a URL shows that its host is not allowed. This only reports errors early: the client checks
+    /// the
     /// address of each connection.
     #[must_use]
     pub fn forbids_literal(&self, url: &str) -> bool {

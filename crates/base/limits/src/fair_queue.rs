@@ -1,3 +1,6 @@
+//! A round-robin queue. A *key* names the sender of an item, such as a peer. The user of the queue gives each item a
+//! size, in the same unit as the capacity.
+
 use std::collections::VecDeque;
 use std::hash::Hash;
 

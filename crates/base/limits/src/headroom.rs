@@ -1,3 +1,9 @@
+//! Admission control for calls that will get a voice agent.
+//!
+//! A call is *settled* once its agent's audio shows in the measured load, or once no agent is expected for it any more.
+//! The calls that may still be admitted are those that the measured load allows, minus the unsettled ones. The word
+//! *room* means spare capacity here, not a conference room.
+
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
@@ -9,7 +15,8 @@ const JOIN_TIME: Duration = Duration::from_secs(10);
 const SETTLE_TIME: Duration = Duration::from_secs(2);
 /// With fewer tracks, a node cannot tell whether its calls usually have agents.
 const MIN_TRACKS: u64 = 8;
-/// Calls usually have agents if there is a track for this many of them. Agents lag behind a burst of calls.
+/// A node assumes that its calls usually have agents if it has at least one track for every so many calls. The value is
+/// above 1, because agents lag behind a burst of calls.
 const MAX_CALLS_PER_TRACK: u64 = 4;
 
 /// The counts of a node at one moment.
@@ -61,7 +68,8 @@ impl Headroom {
         vacancy.max(MIN_CALLS.saturating_sub(counts.calls))
     }
 
-    /// Each track settles one call, and time settles the others.
+    /// Advances `settled_calls`: by one call for each track that was opened at least [`SETTLE_TIME`] ago, and to all
+    /// calls that began at least [`JOIN_TIME`] ago.
     fn settle(&mut self, now: Instant) {
         let is_old = |at: Instant, age| now.duration_since(at) >= age;
         if let Some((_, measured)) = self

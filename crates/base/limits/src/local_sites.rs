@@ -1,3 +1,5 @@
+//! Protects a development node (`tandem dev`), whose API keys are publicly known, from requests of foreign web pages.
+
 use std::net::IpAddr;
 
 /// The host names and web pages that a node with well-known keys serves.

@@ -1,3 +1,9 @@
+//! Limits the guessing of passwords.
+//!
+//! A *source* is an IPv4 address or an IPv6 /64. Failures are counted for each user at a source, and for the source as
+//! a whole. A user's attempts are first delayed, and then refused for a while, which is a *lock-out*. A source that
+//! reaches its own, higher limit is locked out for all users that have not authenticated from it before.
+
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
@@ -84,7 +90,7 @@ impl Failures {
         self.count = self
             .current(now)
             .map_or(1, |(count, _)| count.saturating_add(1));
-        // The first failure begins the period of counting, and the last one the lock-out.
+        // The first failure begins the period of counting, and the one that reaches the limit begins the lock-out.
         if self.count == 1 || self.count == limit {
             self.expires_at = Some(now + duration);
         }

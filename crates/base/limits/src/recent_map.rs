@@ -1,3 +1,6 @@
+//! A cheap approximation of an LRU cache. Used entries go into the map `newer`. When that has half of the capacity, it
+//! replaces `older`, whose entries are forgotten.
+
 use std::hash::Hash;
 
 use ahash::HashMap;
@@ -26,7 +29,7 @@ impl<K: Eq + Hash, V> RecentMap<K, V> {
         self.newer.get(key).or_else(|| self.older.get(key))
     }
 
-    /// Uses an entry, which begins with the default value.
+    /// Returns an entry and marks it as recently used. A missing entry is inserted with the default value.
     pub fn entry(&mut self, key: K) -> &mut V
     where
         V: Default,

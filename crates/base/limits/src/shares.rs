@@ -1,3 +1,6 @@
+//! Fair eviction from a full pool. A *source* is an IPv4 address or an IPv6 /64, and its *share* is the items that it
+//! has in the pool. The source with the largest share loses its oldest item.
+
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 

@@ -1,7 +1,8 @@
 use std::fmt;
 use std::net::{IpAddr, Ipv6Addr};
 
-/// An IPv4 address or an IPv6 /64, because one subscriber has all addresses of a /64 (RFC 6177).
+/// The peer that limits are counted for: an IPv4 address or an IPv6 /64, because one subscriber has all addresses of a
+/// /64 (RFC 6177).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Source(IpAddr);
 

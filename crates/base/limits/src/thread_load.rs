@@ -3,7 +3,8 @@ use std::time::{Duration, Instant};
 
 /// The load is the median of this many intervals, so that a stall and the work after it do not count.
 const INTERVALS: usize = 5;
-/// Waiting for a processor multiplies a load by this much at most. A thread with little work is not helped by less.
+/// Waiting for a processor multiplies a load by this much at most. Without this bound, a thread that has little work
+/// and waits long would seem overloaded.
 const MAX_STARVATION: f64 = 3.0;
 
 /// The times of a thread since its start.
@@ -19,12 +20,12 @@ pub struct ThreadTimes {
 #[derive(Default, Debug)]
 pub struct ThreadLoad {
     last: Option<(Instant, ThreadTimes)>,
-    /// The latest last. Intervals before the first measurement count as idle.
+    /// The loads of the last intervals, the oldest first. Intervals before the first measurement count as idle.
     loads: VecDeque<f64>,
 }
 
 impl ThreadLoad {
-    /// Ends an interval.
+    /// Records the load of the interval since the previous measurement. The first measurement only begins an interval.
     pub fn measure(&mut self, times: ThreadTimes, now: Instant) {
         let Some((began, before)) = self.last.replace((now, times)) else {
             return;

@@ -25,6 +25,8 @@ impl Rate {
 /// A token bucket, full by default. The rate is an argument, so that a table of buckets stays small.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct TokenBucket {
+    /// The time at which the bucket is full again, which stands in for a count of tokens. `None` or a past time means
+    /// full.
     full_at: Option<Instant>,
 }
 

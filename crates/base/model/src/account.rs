@@ -1,3 +1,6 @@
+//! SIP accounts. The password is stored *sealed*: encrypted with the cluster's vault key. When that key is replaced,
+//! the password is sealed again and its ciphertext changes.
+
 use std::net::IpAddr;
 use std::sync::LazyLock;
 
@@ -25,7 +28,7 @@ pub struct AccountSpec {
     /// The user of the address of record, and the digest username. Unique and case-sensitive (RFC 3261 §19.1.4); needs
     /// no escapes in a URI. Stored inline, because each step of a look-up reads it.
     pub user: SmolStr,
-    /// The digest password. Always set, once a command has been decided.
+    /// The digest password. Always set in a stored account.
     pub password: Option<Sealed>,
     /// The display name; may be empty.
     pub name: Box<str>,
@@ -83,7 +86,7 @@ impl AccountSpec {
         fnv(self.user.bytes()) ^ self.password_version()
     }
 
-    /// The share of the password in [`Self::credentials_hash`]. A password that is sealed again keeps it as its
+    /// The password's part of [`Self::credentials_hash`]. A password that is sealed again keeps this value as its
     /// [`Sealed::version`].
     #[must_use]
     pub fn password_version(&self) -> u64 {
@@ -111,7 +114,7 @@ impl AccountSpec {
 }
 
 impl AccountOptions {
-    /// Enough for a busy desk, and little for a thief of its password.
+    /// Enough for a busy desk phone, and low enough to limit the damage from a stolen password.
     pub const DEFAULT_QUOTA: Quota = Quota {
         calls_per_day: 100,
         minutes_per_day: 500,

@@ -1,6 +1,7 @@
 use crate::{ApiKeyId, Role, Sealed, Stamps, Timestamp, UsageLimits};
 
-/// An API key of the log. Its secret never changes, except for its sealing.
+/// An API key that is stored in the replicated log, not in a node's configuration. Its secret never changes, but may be
+/// encrypted again with another vault key.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ApiKey {
     /// The name that tokens have as their issuer.
@@ -18,7 +19,7 @@ pub struct ApiKey {
 pub struct ApiKeySpec {
     /// A label for people; may be empty.
     pub description: Box<str>,
-    /// Bounds the grants of its tokens.
+    /// The most that the key's tokens may do, whatever they grant.
     pub role: Role,
     /// Limits of its calls, requests and connections.
     pub limits: KeyLimits,
@@ -33,7 +34,7 @@ pub struct ApiKeySpec {
 pub struct KeyLimits {
     /// Destinations and volume of the key's calls, in the whole cluster.
     pub usage: UsageLimits,
-    /// The ids of the trunks that its calls may use; empty for all, and for trunks inside requests.
+    /// The ids of the trunks that its calls may use; empty allows all, including a trunk that a request defines inline.
     pub trunks: Vec<String>,
     /// Refuses its changes of the catalog, by which calls could escape `usage`, its changes of the cluster, and backups.
     pub denies_changes: bool,

@@ -16,7 +16,7 @@ pub enum Dialtone {
 }
 
 impl Dialtone {
-    /// The tone of the called number's country. A number that is not international belongs to `home`.
+    /// The tone of the called number's country. A number that is not international belongs to the country `home`.
     #[must_use]
     pub fn of_number(called: &PhoneNumber, home: Option<CountryCode>) -> Self {
         // All countries of the North American Numbering Plan share one tone.

@@ -137,7 +137,7 @@ identifier!(
     "SA_"
 );
 identifier!(
-    /// Names an API key of the log.
+    /// Names an API key that is stored in the replicated log.
     ApiKeyId,
     "API"
 );
@@ -172,7 +172,7 @@ identifier!(
     "AW_"
 );
 identifier!(
-    /// Identifies an envelope of the log.
+    /// Identifies an envelope: the events of one change to the catalog.
     EventId,
     "EV_"
 );

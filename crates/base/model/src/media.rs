@@ -59,7 +59,8 @@ impl MediaConfig {
         (is_usual && !self.only_listed_codecs) || self.codecs.iter().any(names_it)
     }
 
-    /// An object's media settings. The deprecated field sets the encryption when `own` does not.
+    /// An object's media settings. `legacy` is its deprecated field `media_encryption`, which applies when `own` sets
+    /// no encryption.
     #[must_use]
     pub fn with_legacy(own: Option<&Self>, legacy: MediaEncryption) -> Self {
         let mut media = own.cloned().unwrap_or_default();

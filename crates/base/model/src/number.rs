@@ -1,3 +1,6 @@
+//! Phone numbers and SIP users, in two spellings. The *cleaned* one has lost separators, URI parts and escapes, and is
+//! stored and dialled. The *normalized* one also has a `+` before plain digits, and is used for comparisons.
+
 use std::borrow::Cow;
 use std::fmt;
 use std::net::Ipv4Addr;

@@ -1,4 +1,11 @@
 //! Prefixes and ranges among the numbers of an inbound trunk.
+//!
+//! A *block* is one such prefix or range. It is stored as *stems*: leading digits, with the length of the whole number
+//! in the case of a range. The range `+4930100..+4930119` has the stems `493010` and `493011`, both for numbers of 7
+//! digits.
+//!
+//! An index keeps each stem under a text key. The *form* of a stem is its two lengths, without its digits. A number
+//! yields at most one key for each form, so a look-up needs to try only one key for each form in use.
 
 use std::borrow::Cow;
 

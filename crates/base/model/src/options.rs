@@ -1,3 +1,6 @@
+//! The *options* of a trunk or a dispatch rule are the settings that Tandem adds to those of LiveKit's API. A
+//! *specification* is the object's `spec`: all settings that clients write.
+
 use std::time::Duration;
 
 use struct_patch::Patch;

@@ -1,4 +1,5 @@
-/// The participant attribute of a callee that sends early media: the bridge that it joins when it answers.
+/// The participant attribute of a callee that sends early media: the bridge that it joins when it answers. A bridge is
+/// a group of calls that end together.
 pub const EARLY_MEDIA_ATTRIBUTE: &str = "sip.earlyMediaFor";
 
 /// The state of the other calls in a room, as far as it decides which audio a call needs.

@@ -1,6 +1,7 @@
 use std::fmt;
 
-/// Number of envelopes: recorded changes to the catalog of trunks and rules. Equal revisions mean equal catalogs.
+/// The number of recorded changes (*envelopes*) to the catalog, which has all settings, such as trunks and rules. Equal
+/// revisions mean equal catalogs.
 ///
 /// This is not the Raft index, which also counts blank and membership entries.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

@@ -10,7 +10,8 @@ pub const RECORDING_ATTRIBUTE: &str = "sip.recording";
 pub const BRIDGE_ATTRIBUTE: &str = "sip.bridgeID";
 /// The `sip.callID` of the other party of a bridge. A call with this attribute ends if its room lacks that party for too long.
 pub const BRIDGED_CALL_ATTRIBUTE: &str = "sip.bridgedCallID";
-/// For how many seconds a call has missed the other party of its bridge. It is saved with the call, so that the wait does not begin
+/// For how many seconds a call has waited for the other party of its bridge. Saved with the call, so that the wait does
+/// not begin
 /// again in each new room.
 pub const BRIDGE_WAIT_ATTRIBUTE: &str = "sip.bridgeWaitSeconds";
 /// The attribute of a call that stays in its room when it is the last one of its bridge, because its TwiML goes on.

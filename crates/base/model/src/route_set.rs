@@ -34,7 +34,7 @@ pub struct RouteSetSpec {
 /// The refusals that count against a trunk, and move a call to the next one.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct FailoverPolicy {
-    /// Each is one status, or the hundred of a class. Empty stands for the default.
+    /// Each range is one status, or a whole class such as 500 to 599. Empty stands for the default.
     statuses: Vec<RangeInclusive<u16>>,
     follows_early_media: bool,
 }
@@ -96,7 +96,8 @@ impl FailoverPolicy {
         statuses.iter().any(|range| range.contains(&status))
     }
 
-    /// Whether a call may still move after 183, with which carriers announce their own refusals too.
+    /// Whether a call may still go on to the next trunk after a 183 response. Carriers also use 183 to play an
+    /// announcement before they refuse a call.
     #[must_use]
     pub fn follows_early_media(&self) -> bool {
         self.follows_early_media

@@ -1,7 +1,10 @@
+//! Secrets in their stored form. To *seal* a secret is to encrypt and authenticate it with the cluster's vault key.
+//! When that key is replaced, secrets are sealed again and their ciphertexts change.
+
 use std::fmt;
 use std::sync::Arc;
 
-/// The first octet of a sealed secret with a version. Ciphertexts begin with another.
+/// The first byte of a sealed secret with a version. Ciphertexts begin with another.
 const VERSIONED: u8 = 2;
 
 /// An encrypted and authenticated secret, as the log and the snapshots store it.
@@ -31,7 +34,7 @@ impl Sealed {
         Some(u64::from_le_bytes(*version))
     }
 
-    /// The octets without a version.
+    /// The bytes without a version.
     #[must_use]
     pub fn ciphertext(&self) -> &[u8] {
         let prefix_len = self.version().map_or(0, |_| 1 + size_of::<u64>());

@@ -1,3 +1,6 @@
+//! Chooses the API key with which a node signs its requests. Keys come from the node's configuration, and from *the
+//! log*: the cluster's replicated settings, where clients create and revoke them.
+
 use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;

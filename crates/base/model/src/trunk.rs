@@ -148,7 +148,7 @@ impl OutboundTrunkSpec {
         }
     }
 
-    /// Whether the trunk registers at its provider.
+    /// Whether the trunk registers at its provider. Such a trunk is called a *line*.
     #[must_use]
     pub fn is_line(&self) -> bool {
         self.registrar().is_some()
@@ -190,7 +190,7 @@ impl OutboundTrunkSpec {
 pub struct Auth {
     /// Empty requires no credentials.
     pub username: Box<str>,
-    /// Set exactly when `username` is not empty, once a command has been decided.
+    /// In a stored trunk, set exactly when `username` is not empty.
     pub password: Option<Sealed>,
     /// The digest realm; empty uses the server's.
     pub realm: Box<str>,

@@ -1,3 +1,5 @@
+//! A *vault key* encrypts the secrets that the cluster stores, such as passwords and PINs.
+
 use std::fmt;
 use std::str::FromStr;
 

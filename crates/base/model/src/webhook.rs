@@ -1,3 +1,6 @@
+//! Webhooks, their events and their URLs. A *token* is a part of a URL that may be secret: a value in the query, or a
+//! path segment that looks random. Clients see `***` in its place, and the complete URL is stored *sealed* (encrypted).
+
 use std::fmt;
 
 use crate::{Sealed, Stamps, Timestamp, WebhookId};

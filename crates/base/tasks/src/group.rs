@@ -1,4 +1,7 @@
 //! Tasks that stop together.
+//!
+//! At shutdown, an ordinary task (`spawn`) is aborted at once. A *graceful* task (`spawn_graceful`) gets some time to
+//! finish first.
 
 use std::collections::HashMap;
 use std::ops::Deref;

@@ -1,6 +1,7 @@
 //! Runs the background tasks of a node, so that each has a name and an owner, and ends at shutdown.
 //!
-//! Read [`TaskGroup`] first. [`Backoff`] spaces retries, and [`lock`] takes a mutex. The SIP and media threads are no tasks,
+//! Read [`TaskGroup`] first. [`Backoff`] spaces retries, and [`lock`] takes a mutex. The SIP and media threads are not
+//! tasks,
 //! and have owners of their own.
 
 mod backoff;
@@ -12,7 +13,8 @@ pub use backoff::Backoff;
 pub use group::{Spawner, TaskGroup};
 pub use tokio_util::sync::CancellationToken;
 
-/// Locks a mutex even if a thread has panicked with it, because one panic must not fail all later calls.
+/// Locks a mutex even if a thread has panicked with it, because one panic must not make every later use of the mutex
+/// fail.
 pub fn lock<T: ?Sized>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -1,3 +1,6 @@
+//! A connection begins in its port's pool of *unverified* connections, and moves to the *verified* pool when its peer
+//! has authenticated. A full pool evicts only its own connections.
+
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
@@ -28,6 +31,7 @@ struct State {
 }
 
 impl Connection {
+    /// Adds an accepted socket to the unverified pool, which may evict another connection.
     pub(crate) fn open(
         socket: Arc<Socket>,
         peer: SocketAddr,

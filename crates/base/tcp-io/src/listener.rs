@@ -1,3 +1,7 @@
+//! Accepts every connection. If the port is then over its limit, the oldest connection of the source that has the most
+//! is closed (*evicted*). A *source* is an IPv4 address or an IPv6 /64. Connections whose peer has authenticated
+//! (*verified* ones) have a separate limit.
+
 use std::io;
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};

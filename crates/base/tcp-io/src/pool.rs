@@ -1,3 +1,7 @@
+//! A *pool* is a bounded set of connections. Each port has two: one for *unverified* connections, whose peer has not
+//! authenticated, and one for verified ones. A pool over its limit closes the oldest connection of the source (IPv4
+//! address or IPv6 /64) that has the most.
+
 use std::collections::HashMap;
 use std::sync::Arc;
 

@@ -10,6 +10,7 @@ use tokio::net::TcpStream;
 /// A socket that the listener can close while another task uses it.
 pub(crate) struct Socket {
     stream: Mutex<Option<TcpStream>>,
+    /// Wakes the task that last polled the socket.
     user: AtomicWaker,
 }
 

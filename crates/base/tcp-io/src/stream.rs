@@ -1,3 +1,6 @@
+//! The stream of an accepted connection. The connection is *verified* once its peer has authenticated, and *evicted*
+//! when the listener closes it to make room for another one.
+
 use std::io::{self, ErrorKind};
 use std::pin::Pin;
 use std::sync::Arc;

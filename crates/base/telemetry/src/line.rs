@@ -1,6 +1,6 @@
 use std::io::{self, Write};
 
-/// Escapes control characters inside a line, so that foreign text can neither begin a line nor move the cursor of a
+/// Escapes control characters in a log line, so that foreign text can neither begin a line nor move the cursor of a
 /// terminal.
 ///
 /// Each write must be one complete line, as the text format writes them.

@@ -79,11 +79,11 @@ pub fn init(config: &LogConfig) -> Result<Logs, LogError> {
             .boxed(),
         LogFormat::Json => lines.with_writer(io::stderr).json().boxed(),
     };
-    // If the lines took spans too, every call would pay for them without an exporter.
+    // If the layer for log lines took spans too, every call would pay for them even without an exporter.
     let filter = filter.with_target(spans::TARGET, LevelFilter::OFF);
     let registry = tracing_subscriber::registry().with(lines.with_filter(filter));
     let Some(export) = &config.export else {
-        // An absent layer would keep `tracing` from caching that no one wants a span or a debug line.
+        // No `None` layer is added, because `tracing` could then not cache that a span or a debug line is disabled.
         registry.try_init()?;
         return Ok(Logs::default());
     };

@@ -1,4 +1,8 @@
 //! The beep after the greeting of an answering machine: one pure and steady tone, followed by silence.
+//!
+//! A *frame* is 20 ms of audio. It is *pure* if one frequency has nearly all of its power. Pure frames of one pitch
+//! form a `Tone`. When enough silence has followed, the tone counts as a beep if its pitch and length fit, it was
+//! steady, and it was not part of a melody.
 
 #[cfg(test)]
 mod tests;

@@ -101,7 +101,7 @@ impl Decoder {
         frame
     }
 
-    /// Decodes 20 ms of Opus from the packets that contain them.
+    /// Decodes 20 ms of Opus from two parts of 10 ms, each of which names the packet that contains it.
     pub fn assemble<'a>(
         &mut self,
         parts: &[Part; 2],

@@ -1,3 +1,6 @@
+//! Packet loss concealment for G.711 and G.722. The *period* is the length of one cycle of the speaker's pitch, in
+//! samples.
+
 /// Milliseconds of history: the longest period (15), two comparison windows (10 each) and a margin.
 const HISTORY_MS: usize = 40;
 /// Samples of history at 16 kHz.

@@ -1,4 +1,8 @@
 //! Keys that arrive as tones (ITU-T Q.23), within the limits of ITU-T Q.24.
+//!
+//! Each key is a pair of tones: one for its row of the keypad, and one for its column. The audio is reduced to 8 kHz
+//! and examined in *steps* of 10 ms. A cheap test finds the loudest row and column in the newest step. Only if these
+//! may be a new key, an exact test checks frequencies and levels over the *window*, the last three steps.
 
 use crate::signal::{COLUMNS, KEYS, ROWS};
 use crate::tone::{mean_power, power, share};

@@ -1,3 +1,7 @@
+//! Polyphase resamplers between 48 kHz and the lower rates. The low-pass filter is split into *phases*, one for each of
+//! the 48 kHz samples that fall on one sample of the lower rate, so that only the needed outputs are computed. *Taps*
+//! are the coefficients of the filter.
+
 use crate::low_pass::{LowPass, MAX_TAPS};
 use crate::{EDGE_FRAME, ROOM_FRAME};
 

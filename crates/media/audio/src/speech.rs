@@ -1,4 +1,7 @@
 //! Tells speech from pauses, by the level of each frame and the noise of its line.
+//!
+//! The *line* is the phone connection. All levels are in dB below full scale, so a smaller number is louder. The
+//! quietest recent frame is taken as the noise, and the threshold for speech lies a margin above it.
 
 use std::time::Duration;
 
@@ -10,7 +13,8 @@ const LOUDEST_THRESHOLD: u8 = 30;
 /// would count otherwise.
 const QUIETEST_THRESHOLD: u8 = 70;
 const SPEECH_RANGE_DB: u8 = 45;
-/// The levels are those of two such windows of 2.5 s. Hardly any sentence is longer without a gap.
+/// The frames in a window: 2.5 s. The loudest and quietest levels are taken from the current window and the one before.
+/// Hardly any sentence is longer without a gap.
 const WINDOW: u8 = 125;
 /// Shorter gaps belong to a word: 100 ms.
 const MIN_PAUSE_FRAMES: u16 = 5;
@@ -38,7 +42,7 @@ struct Levels {
 }
 
 impl Default for Levels {
-    /// Those of no frame.
+    /// The extremes before the first frame, which any level replaces.
     fn default() -> Self {
         Self {
             loudest: u8::MAX,

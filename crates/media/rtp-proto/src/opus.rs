@@ -1,3 +1,6 @@
+//! Reads the duration of Opus packets and regroups their frames, without decoding them. The first octet of a packet,
+//! the *TOC*, gives the mode, the duration of a frame and how the number of frames is coded (RFC 6716 §3.1).
+
 /// The longest duration of an Opus packet (RFC 6716 §3.4 R5).
 const MAX_PACKET_MS: u16 = 120;
 

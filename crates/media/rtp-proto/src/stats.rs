@@ -15,6 +15,7 @@ pub struct ReceiveStats {
     received_prior: u32,
     /// The sequence number after the last one that was far off. If it arrives next, the stream has restarted.
     restarts_at: Option<u16>,
+    /// The last packet's arrival time minus its timestamp, in ticks. Jitter is the variation of this value.
     transit: Option<i64>,
     /// Jitter in ticks, times 16.
     jitter: u32,
@@ -119,7 +120,7 @@ impl ReceiveStats {
         self.last_report = Some((ntp_middle, now));
     }
 
-    /// The reception report for the time since the last one (RFC 3550 §6.4.1).
+    /// The reception report for the time since the last one (RFC 3550 §6.4.1). Begins the next interval.
     pub fn report(&mut self, now: Instant) -> ReceptionReport {
         let expected = self.expected() - self.expected_prior.min(self.expected());
         let received = self.received - self.received_prior;

@@ -28,7 +28,7 @@ struct Newest {
     ssrc: u32,
     sequence: u16,
     is_marked: bool,
-    /// In ticks of the RTP clock, like both ends.
+    /// The duration of its payload, in ticks of the RTP clock.
     length: u32,
     /// The timestamp after its last sample, as it was sent and as it was corrected.
     sent_end: u32,
@@ -74,7 +74,8 @@ impl Newest {
     /// The ticks from the end of this packet to one of `length` that is `steps` sequence numbers later.
     fn gap(&self, codec: Codec, timestamp: u32, steps: i16, length: u32) -> i64 {
         let sent = i64::from(timestamp.wrapping_sub(self.sent_end).cast_signed());
-        // The packets in between are taken to be as long as the other one.
+        // `counted` is the gap that the sequence numbers imply. The packets in between are assumed to last `length`
+        // each.
         let own = if steps > 0 { length } else { self.length };
         let counted = i64::from(steps) * i64::from(length) - i64::from(own);
         if (sent - counted).abs() <= TOLERANCE_MS * ticks_per_ms(codec) {
@@ -95,6 +96,7 @@ impl Newest {
         i64::from(u32::try_from(frames).unwrap_or(0)) * i64::from(codec.frame_ticks())
     }
 
+    /// The corrected timestamp that lies `gap` ticks after the end of this packet. `gap` may be negative.
     fn after(&self, gap: i64) -> u32 {
         let gap = u32::try_from(gap.rem_euclid(1 << 32)).unwrap_or(0);
         self.end.wrapping_add(gap)

@@ -1,3 +1,6 @@
+//! One TURN client: connects its `Session`, which decides what each message does, with the relay socket towards the
+//! node's WebRTC port. The caller owns the UDP socket or TLS connection to the client.
+
 use std::future::pending;
 use std::net::SocketAddr;
 use std::sync::Arc;

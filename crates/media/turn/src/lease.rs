@@ -1,4 +1,8 @@
 //! The participants that may use the server, and their allocations.
+//!
+//! A *lease* admits one participant of a room. It has no timer, and lasts while a handle to it exists. An *allocation*
+//! is a relay socket that a client has obtained (RFC 8656 §2). Each allocation holds a `Permit`, which counts against
+//! the limits of its lease and of the server.
 
 use std::collections::{HashMap, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, Weak};
@@ -12,6 +16,7 @@ use crate::stun::Failure;
 #[derive(Clone)]
 pub struct Lease(Arc<Holder>);
 
+/// The shared part of a lease's handles. Dropping it ends the lease.
 struct Holder {
     name: String,
     leases: Arc<Leases>,
@@ -32,11 +37,11 @@ struct State {
 
 struct Entry {
     holder: Weak<Holder>,
-    /// Each one ends an allocation. The oldest is first.
+    /// One signal for each allocation, which ends it when notified. The oldest is first.
     allocations: VecDeque<Arc<Notify>>,
 }
 
-/// The place of one allocation, which is returned on drop.
+/// The right to one allocation, which is returned on drop.
 pub(crate) struct Permit {
     leases: Arc<Leases>,
     name: String,
@@ -79,7 +84,8 @@ impl Leases {
         self.state().by_name.get(name)?.holder.upgrade().map(Lease)
     }
 
-    /// Takes a place for an allocation. If the server is full, the lease with the most allocations loses its oldest.
+    /// Takes a permit for an allocation. If the server is full, the lease with the most allocations loses its oldest,
+    /// provided that it has at least two more than this lease.
     pub(crate) fn acquire(self: &Arc<Self>, name: &str) -> Result<Permit, Failure> {
         let mut state = self.state();
         let entry = state.by_name.get(name).ok_or(Failure::BadCredentials)?;
@@ -88,7 +94,7 @@ impl Leases {
             return Err(Failure::QuotaReached);
         }
         if state.allocations >= self.max_total {
-            // With less of a lead, the two would take the place from each other in turn.
+            // With a lead of only one, the two leases would revoke each other's allocations in turn.
             state.revoke_from_largest(held + 2)?;
         }
         let revoked = Arc::new(Notify::new());
@@ -141,7 +147,7 @@ impl Permit {
 impl Drop for Permit {
     fn drop(&mut self) {
         let state = &mut *self.leases.state();
-        // A revoked permit has returned its place already.
+        // A revoked permit is no longer listed or counted.
         if let Some(entry) = state.by_name.get_mut(&self.name)
             && let Some(index) = entry
                 .allocations

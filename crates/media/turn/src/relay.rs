@@ -10,12 +10,14 @@ use crate::lease::{Leases, Permit};
 use crate::session::MediaPort;
 use crate::stun::Failure;
 
+/// Opens a relay for each allocation. `media` is the bound address of this node's WebRTC port.
 pub(crate) struct Relays {
     pub(crate) media: SocketAddr,
     pub(crate) advertised_ip: Option<IpAddr>,
     pub(crate) leases: Arc<Leases>,
 }
 
+/// The socket of one allocation, through which its client exchanges datagrams with the WebRTC port.
 pub(crate) struct Relay {
     /// Connected to the WebRTC port, so the kernel drops datagrams from all other sources.
     pub(crate) socket: UdpSocket,

@@ -1,4 +1,9 @@
 //! The protocol for one client address (a 5-tuple in RFC 8656). All times count from the start of the server.
+//!
+//! A client first gets an *allocation*: a relay socket of its own. It then asks for a *permission* to exchange data
+//! with a peer, and may bind a *channel*, which gives that data a shorter header. The only peer allowed here is the
+//! node's WebRTC port, so an allocation has at most one permission and one channel. Both last as long as the
+//! allocation.
 
 use std::borrow::Cow;
 use std::net::{IpAddr, SocketAddr};
@@ -33,6 +38,7 @@ pub(crate) trait MediaPort {
     /// The resources of an allocation, which are released on drop.
     type Relay;
 
+    /// The UDP port number.
     fn number(&self) -> u16;
 
     /// Whether the ICE candidates of this node can have the address.

@@ -69,6 +69,7 @@ async fn handshake_and_serve(
         .await
         .map_err(|_| Refusal::Timeout)?
         .map_err(|_| Refusal::Handshake)?;
+    // An allocation proves the client's credentials, so its connection then counts as verified at the listener.
     serve(stream, address, shared, || connection.verify()).await
 }
 

@@ -1,3 +1,5 @@
+//! Writes SIP messages, so that no value from a peer or from the configuration can inject a header field.
+
 use std::fmt;
 use std::net::{IpAddr, SocketAddr};
 

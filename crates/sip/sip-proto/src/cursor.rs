@@ -1,3 +1,5 @@
+//! The building blocks of the parsers of header values: tokens, quoted strings, lists and parameters (RFC 3261 §25).
+
 use std::borrow::Cow;
 
 /// A value breaks the grammar of its header field (RFC 3261 §25).
@@ -243,6 +245,8 @@ impl<'a> Params<'a> {
         Ok(Self(all))
     }
 
+    /// The first parameter with this name. The outer `None` means that it is missing, the inner one that it has no
+    /// value.
     pub(crate) fn get(&self, name: &[u8]) -> Option<Option<&'a [u8]>> {
         self.iter()
             .find(|(other, _)| other.eq_ignore_ascii_case(name))

@@ -37,6 +37,7 @@ pub struct DialogRequest {
     pub body: Option<(&'static str, Bytes)>,
 }
 
+/// A request that waits for its final response.
 #[derive(Debug)]
 struct Open {
     tx: ClientTx,
@@ -241,7 +242,8 @@ impl DialogClient {
         (!is_abandoned).then_some(RequestOutcome::Answered { method, message })
     }
 
-    /// Handles a request that got no final response. Returns `None` if it belongs to another user.
+    /// Handles a request that got no final response. Returns `None` if it was not sent by this client, or was
+    /// abandoned.
     pub fn handle_failure(&mut self, tx: ClientTx, failure: Failure) -> Option<RequestOutcome> {
         let index = self.open.iter().position(|open| open.tx == tx)?;
         let open = self.open.remove(index);

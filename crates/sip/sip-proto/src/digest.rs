@@ -189,7 +189,7 @@ impl Credentials {
         self.qop_auth.as_ref().map(|(count, _, _)| *count)
     }
 
-    /// Whether the credentials match this password. Takes the same time if they do not.
+    /// Whether the credentials match this password. A mismatch takes as long as a match.
     #[must_use]
     pub fn prove(&self, username: &str, realm: &str, password: &str, method: &[u8]) -> bool {
         // `&` and `|` evaluate both sides. With `&&`, the time would tell whether the user exists.
@@ -304,7 +304,7 @@ pub struct NonceKeeper {
     key: [u8; 32],
     /// Replaced keys with the time of their replacement, the newest first.
     former_keys: Vec<([u8; 32], u64)>,
-    /// The number of the last nonce, which makes each nonce unique.
+    /// The serial number of the last nonce, which makes each nonce unique.
     issued: Cell<u64>,
     /// The highest `nc` accepted for each nonce, by the number of the nonce.
     used: BTreeMap<u64, u32>,
@@ -354,7 +354,8 @@ impl NonceKeeper {
         }
     }
 
-    /// Issues a unique nonce that is valid for this address.
+    /// Issues a unique nonce that is valid for this address. It consists of the time, a serial number and a keyed hash
+    /// (the *seal*), in hexadecimal.
     #[must_use]
     pub fn issue(&self, source: IpAddr, unix_s: u64) -> String {
         let number = self.issued.get() + 1;
@@ -394,7 +395,7 @@ impl NonceKeeper {
         }
     }
 
-    /// The number and count of a valid nonce.
+    /// The serial number of a valid nonce, and the `nc` of the credentials.
     fn find(
         &self,
         credentials: &Credentials,

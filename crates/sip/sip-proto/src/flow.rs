@@ -2,7 +2,8 @@ use std::net::SocketAddr;
 
 use bytes::Bytes;
 
-/// Marks [`Flow::connection`] as the id of another node. The ids of connections are counted up, and never get this high.
+/// The bit that marks [`Flow::connection`] as the id of another node, which relays the messages. The ids of connections
+/// are counted up, and never get this high.
 const RELAYED: u64 = 1 << 63;
 
 /// A transport protocol.

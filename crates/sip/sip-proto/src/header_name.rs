@@ -31,7 +31,7 @@ macro_rules! header_names {
     };
 }
 
-/// The usual spelling takes one or two comparisons of words instead of a loop.
+/// Compares a field name, ignoring case. The exact comparison comes first, because it is faster and usually matches.
 #[inline(always)]
 fn is_name(text: &[u8], name: &str) -> bool {
     text == name.as_bytes() || text.eq_ignore_ascii_case(name.as_bytes())

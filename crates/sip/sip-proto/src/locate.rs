@@ -1,4 +1,7 @@
 //! Locating SIP servers (RFC 3263).
+//!
+//! The look-up does no I/O. `Destination::locate` returns the DNS queries that it needs next, and is called again with
+//! their answers until it returns the targets. It follows NAPTR records, then SRV records, then addresses.
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};

@@ -2,6 +2,9 @@
 //!
 //! The *owner* is a number chosen by the transaction user. The endpoint repeats it in the events of each request, so
 //! that they can be routed back here.
+//!
+//! A *target* is one address of the registrar. In a *take-over*, this node replaces the Contacts that other nodes have
+//! registered for the same account.
 
 mod take_over;
 
@@ -85,14 +88,16 @@ pub struct Registrant {
     status: Option<u16>,
     /// When the registration expires.
     until: Option<Instant>,
-    /// That of the last successful registration.
+    /// The Service-Route (RFC 3608) of the last successful registration.
     service_route: Vec<Vec<u8>>,
     failures: u32,
+    /// When the next REGISTER is due.
     next: Option<Instant>,
     /// `None` once this node's Contact has replaced those of other nodes.
     take_over: Option<TakeOver>,
 }
 
+/// The REGISTER that waits for its final response.
 #[derive(Debug)]
 struct Open {
     tx: ClientTx,

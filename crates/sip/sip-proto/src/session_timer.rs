@@ -99,9 +99,9 @@ pub struct SessionTimer {
     /// When the next refresh or the expiry is due.
     at: Instant,
     method: RefreshMethod,
-    /// Refusals since then that were followed by an immediate refresh.
+    /// Refusals after `since` that led to another method or interval. Only the first few are retried at once.
     retries_at_once: u8,
-    /// Refusals since then that named no cause and no time.
+    /// Refusals after `since` that had neither a status with a known remedy nor `Retry-After`.
     plain_refusals: u8,
     /// Whether a refresh is waiting for its response.
     is_refreshing: bool,

@@ -2,6 +2,10 @@
 //!
 //! The *owner* is a number chosen by the transaction user. The endpoint repeats it in the events of each request, so
 //! that they can be routed back here.
+//!
+//! A *target* is one address that the INVITE can be sent to; targets are tried in order. An *attempt* is one INVITE
+//! transaction. A challenge, a 422, or a refusal that another *form* of the INVITE may cure starts a new attempt at the
+//! same target. Forms differ in their SDP offer and their optional content: see `fallbacks`.
 
 mod event;
 mod fallbacks;
@@ -70,8 +74,8 @@ impl Default for UacPolicy {
 /// redirections, early dialogs, reliable provisional responses (RFC 3262) and CANCEL.
 ///
 /// Pass it the [`Event::Response`](crate::Event::Response)s and [`Event::ClientFailed`](crate::Event::ClientFailed)s of
-/// its owner, and drain [`Self::poll_event`] after every call. After [`UacEvent::Answered`] or [`UacEvent::Refused`] it
-/// can be dropped: the endpoint handles late responses. To drop it earlier, call [`Self::cancel`] first.
+/// its owner, and drain [`Self::poll_event`] after each method. After [`UacEvent::Answered`] or [`UacEvent::Refused`]
+/// it can be dropped: the endpoint handles late responses. To drop it earlier, call [`Self::cancel`] first.
 pub struct Uac {
     invitation: Invitation,
     fallbacks: Fallbacks,
@@ -84,7 +88,8 @@ pub struct Uac {
     /// Random; generates cnonces.
     seed: u64,
     attempt: Option<Attempt>,
-    /// Oldest first. The given targets and the limit of redirections bound it.
+    /// The targets that were sent the INVITE, oldest first. The given targets and the limit of redirections bound the
+    /// list.
     tried: Vec<TriedTarget>,
     redirections: u8,
     /// When [`UacPolicy::ringing`] has elapsed.
@@ -465,7 +470,8 @@ impl Uac {
         self.repeat(endpoint, now);
     }
 
-    /// Whether another form of the INVITE is tried after a refusal. A further target comes first, because it gets this form.
+    /// Switches to the next form of the INVITE after a refusal, and returns whether it did. It does not if the callee
+    /// has rung, or if the status leads to a further target, which gets the current form first.
     fn advance_form(&mut self, status: u16) -> bool {
         let has_next_target = self.policy.failover.contains(&status) && !self.targets.is_empty();
         !has_next_target && !self.has_rung() && self.fallbacks.advance(status)
@@ -695,7 +701,8 @@ impl Uac {
         let uri = invite.uri.clone();
         add_credentials(self.digest.as_mut(), &mut invite, &uri);
         let tx = endpoint.request(&invite, flow, now);
-        // The last target gets the whole timeout of its transaction, unless a smaller INVITE waits.
+        // The last target gets the whole timeout of its transaction, unless the INVITE may be fragmented and can be
+        // sent again without its optional content.
         let timeout = if !self.targets.is_empty() {
             Some(self.policy.response_timeout)
         } else {

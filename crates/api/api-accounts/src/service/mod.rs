@@ -1,4 +1,7 @@
 //! The methods that read and write accounts.
+//!
+//! An *account* is a SIP user with a password, under which phones register. Accounts are stored in the catalog, so a
+//! write is a `Command` for the replicated log.
 
 pub(crate) mod presence;
 

@@ -1,4 +1,7 @@
 //! The state of phones. Each region has a copy for the whole cluster, so no request waits for another region.
+//!
+//! The *presence* of an account is its registered phones, whether they ring or are in a call, and its counts of waiting
+//! messages. `look_up` fetches it from the nodes that keep it, and `known_presence` then reads what this node knows.
 
 use tandem_api_base::auth::Grant;
 use tandem_api_base::blocking::on_blocking_thread;

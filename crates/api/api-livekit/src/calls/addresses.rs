@@ -34,7 +34,8 @@ impl UriField {
     }
 }
 
-/// Reads the addresses that a request sets itself. Their `transport` parameter becomes that of the trunk.
+/// Reads the addresses that a request sets itself. If the trunk names a transport, that replaces their `transport`
+/// parameter.
 ///
 /// # Errors
 /// The first invalid address, in the order Request-URI, To, From.
@@ -105,6 +106,7 @@ fn name_addr(
     })
 }
 
+/// The checked text of a URI, with the trunk's transport. `user`, if given, replaces the URI's user.
 fn uri(
     uri_field: UriField,
     given: &Given<'_>,

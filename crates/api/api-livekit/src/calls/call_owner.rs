@@ -1,4 +1,7 @@
 //! The limits of the API key and the token that request a call. The gateway enforces them.
+//!
+//! The *owner* of a call is the API key that it counts for, with that key's quotas and the trunks and destinations that
+//! key and token allow. `Caller` is the API client, not a party of the phone call.
 
 use tandem_api_base::ApiError;
 use tandem_api_base::auth::Caller;

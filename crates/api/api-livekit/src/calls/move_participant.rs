@@ -55,7 +55,8 @@ impl CallService {
             return Ok(Response {}.into());
         }
         let call = call_of(&participant, &room, &self.plane)?;
-        // Any other node forwards the request, and need not spend a round trip on the room.
+        // Only the call's node looks up the new room's host. Any other node forwards the request below, and saves that
+        // round trip.
         let host = if self.plane.calls().has_live(&call) {
             self.rooms.host_of(&destination).await
         } else {

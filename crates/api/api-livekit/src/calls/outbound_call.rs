@@ -1,4 +1,11 @@
 //! CreateSIPParticipant: converts a request to an outbound call.
+//!
+//! The request is checked, and its trunk is found: a stored one, one given in the request (*inline*), or the preferred
+//! trunk of a route set. The request's own settings are applied over the trunk's, and `Outbound` places the call at a
+//! gateway. A call to a SIP account has no trunk, and `Ringer` rings the account's phones instead.
+//!
+//! `context.caller` is the API client. The *backend* is an external LiveKit server that hosts the rooms, if there is
+//! one.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -8,8 +8,9 @@ use tandem_rooms::{ParticipantInfo, ParticipantKind};
 
 use super::sip_failure::PREFIX;
 
-/// The ID of a participant's call. The attribute only says where to look: at the call's node, its record must name this
-/// participant and this room. Other nodes do not have the call, and forward the request there.
+/// The ID of a participant's call, from its attribute `sip.callID`. If this node has the call, its record must name
+/// this participant and this room. Otherwise the ID is returned unchecked: the request is then forwarded to the call's
+/// node, which makes this check.
 ///
 /// # Errors
 /// `invalid_argument` for a participant without a call.

@@ -1,4 +1,7 @@
 //! CreateSIPParticipant with the id of a route set in `sip_trunk_id`.
+//!
+//! A *route set* chooses the outbound trunks of a call: by the longest prefix of the called number, then by priority
+//! and weight.
 
 use tandem_api_base::{ApiError, Code};
 use tandem_model::{MediaConfig, OutboundTrunkSpec, PhoneNumber, TrunkId};
@@ -31,6 +34,8 @@ impl CallService {
             );
             ApiError::new(Code::FailedPrecondition, text).with("field", "sip_call_to")
         })?;
+        // `trunk_number` lets each further trunk show a calling number of its own. It is cleared if the request sets
+        // one.
         if let Some(route) = &mut named.route {
             route.overrides = overrides(request)?;
             route

@@ -1,4 +1,5 @@
-//! TransferSIPParticipant.
+//! `TransferSIPParticipant`: checks the target, finds the participant's call, and asks the call's gateway to transfer
+//! it. If another node has the call, the request is forwarded there.
 
 use std::borrow::Cow;
 use std::time::Duration;

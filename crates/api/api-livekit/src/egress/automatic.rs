@@ -1,4 +1,8 @@
 //! Recordings without an API request. A *subject* is a room, call, participant or track that may be recorded.
+//!
+//! A room reports its new subjects, and a recording starts for each one that a setting asks for. A room that has come
+//! from another node also reports the requests of API clients that were running there (`inherited`), and these are
+//! started again.
 
 use prost::Message as _;
 use tandem_api_base::endpoints::Endpoints;
@@ -88,6 +92,8 @@ impl Automatic {
         }
     }
 
+    /// The room's settings for automatic recordings, which are stored encrypted. `None` if it has none, or they cannot
+    /// be read.
     fn egress(&self, new: &NewSubjects) -> Option<wire::RoomEgress> {
         let room = &new.room.info;
         let octets = self

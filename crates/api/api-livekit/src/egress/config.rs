@@ -7,7 +7,8 @@ use tandem_recorder::{Format, RecorderConfig, SampleRate};
 #[derive(Clone)]
 pub struct RecordingsConfig {
     pub recorder: RecorderConfig,
-    /// For calls that their rule or trunk records, like the next two. `Egress` requests have their own.
+    /// `layout`, `format` and `sample_rate` apply to calls that are recorded because of their rule or trunk. `Egress`
+    /// requests have their own settings.
     pub layout: CallLayout,
     pub format: Format,
     pub sample_rate: SampleRate,

@@ -3,8 +3,8 @@
 /// The longest value of a placeholder, in bytes. File systems allow 255 for a whole name.
 const MAX_VALUE_LEN: usize = 80;
 
-/// Replaces placeholders such as `{room_name}`, and returns a path that stays below its directory. Callers choose parts
-/// of the values, so these cannot add folders.
+/// Replaces placeholders such as `{room_name}`, and returns a path that stays below its directory. Phone callers can
+/// influence the values, so slashes and other unusual characters in a value become `_`.
 pub(super) fn expand(template: &str, values: &[(&str, &str)]) -> String {
     let mut path = template.replace(char::is_control, "_");
     for (name, value) in values {

@@ -1,4 +1,8 @@
 //! Reads requests for recordings.
+//!
+//! Reading never fails. It builds a `Plan`, and collects the parts that Tandem cannot serve. `Plan::strict` then
+//! refuses a plan with such parts, and `Plan::lenient` records anyway. A *notice* is a remark that clients see in the
+//! recording's `details`.
 
 use chrono::DateTime;
 use tandem_api_base::ApiError;
@@ -147,7 +151,7 @@ impl Plan {
         plan
     }
 
-    /// The request of an API client, which can correct it.
+    /// Finishes the plan for an API client, which can correct its request after a refusal.
     ///
     /// # Errors
     /// `invalid_argument` for the first part that cannot be served.
@@ -158,7 +162,8 @@ impl Plan {
         }
     }
 
-    /// The request of a room, whose audio would be lost by a refusal. Unsupported parts become notices.
+    /// Finishes the plan for an automatic recording, whose audio would be lost by a refusal. Unsupported parts become
+    /// notices, and the placeholders of the file name are filled in.
     pub(super) fn lenient(self) -> Request {
         let Self {
             mut request,

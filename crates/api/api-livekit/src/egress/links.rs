@@ -1,4 +1,11 @@
 //! Signed links for the download of recordings.
+//!
+//! A link is `{base}/v1/recordings/{id}?signature={expires}.{tag}.{name}`. `expires` is in Unix seconds. `name` is the
+//! API key or person that the link was issued to; without one, it is left out together with its dot. `tag` is the
+//! HMAC-SHA256 of `{expires}.{id}.{name}`. Both `tag` and `name` are in URL-safe Base64.
+//!
+//! The HMAC key is derived from the vault key, a secret that all nodes share and that an operator can rotate. A link
+//! signed with a replaced key is only accepted if it could have been made before the rotation.
 
 use std::time::Duration;
 
@@ -79,9 +86,13 @@ fn link_key(key: &VaultKey) -> hmac::Key {
     hmac::Key::new(hmac::HMAC_SHA256, derived.as_ref())
 }
 
+/// Whether a link could have been made while its key was still current: it expires at most `LIFETIME` after the
+/// rotation, and its recording started before the rotation. Both limits allow for `ROTATION_DELAY`.
+///
 /// A replaced key may have leaked, so it must neither open later recordings nor make links that last longer.
 fn could_be_made_until(replaced_at: Timestamp, id: &str, expires: u64) -> bool {
     let last = Duration::from_nanos(replaced_at.unix_nanos) + ROTATION_DELAY;
+    // Recording ids begin with their start time and sort by it, so a smaller id is of an earlier recording.
     let first_later = RecordingId::first_at(u64::try_from(last.as_nanos()).unwrap_or(u64::MAX));
     expires <= (last + LIFETIME).as_secs()
         && RecordingId::parse(id).is_some_and(|id| id < first_later)

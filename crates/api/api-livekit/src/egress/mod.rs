@@ -1,4 +1,8 @@
 //! Recordings: LiveKit's `Egress` service, and those that rules and rooms request. `tandem-recorder` makes them.
+//!
+//! A request about a recording tries this node's recorder first, and then the other nodes. If none has the recording,
+//! listing, reading and deleting look for an *orphan*: a recording in a bucket whose node is away or has lost its disk.
+//! The node that the client has asked serves an orphan itself.
 
 mod automatic;
 pub(crate) mod config;
@@ -195,7 +199,8 @@ impl EgressService {
             .await
     }
 
-    /// The outcome of a pause or a stop at this node, once a take-over cannot undo it.
+    /// The outcome of a pause or a stop at this node, once a take-over cannot undo it. The outer error means that the
+    /// copies of the room's calls did not get the change. The inner error is the recorder's, for `or_other_node`.
     async fn flushed(
         &self,
         context: &Context,
@@ -258,7 +263,7 @@ impl EgressService {
     ) -> Outcome<wire::ReadEgressResponse> {
         let id = permitted_id(context, &request.egress_id)?;
         let part = self.read_part(context, request).await?;
-        // For any position, because a client need not begin with the first part.
+        // A read at any position is audited, because a client need not begin with the first part.
         if !context.is_forwarded {
             let action = AuditedAction::RecordingDownloaded(id.to_string().into());
             self.audit.record(context.actor(), action).await?;
@@ -398,7 +403,7 @@ impl EgressService {
     }
 }
 
-/// Other recordings cannot be deleted.
+/// Only a recording that has ended can be deleted.
 fn has_ended(info: &wire::EgressInfo) -> bool {
     use wire::EgressStatus::{EgressComplete, EgressFailed};
     matches!(info.status(), EgressComplete | EgressFailed)
@@ -411,6 +416,7 @@ fn part_to_wire(part: FilePart) -> wire::ReadEgressResponse {
     }
 }
 
+/// Checks the grant `roomRecord`, and parses the id.
 fn permitted_id(context: &Context, id: &str) -> Result<RecordingId, ApiError> {
     context.caller.check(Grant::RoomRecord)?;
     RecordingId::parse(id).ok_or_else(|| recording_failed(RecordingError::Unknown))

@@ -1,4 +1,5 @@
-//! The requests of API clients that start a recording. A room takes them along to its next node, which repeats them.
+//! The requests of API clients that start a recording. A room keeps them in encoded form. If the room moves to another
+//! node, that node repeats them, so that recording goes on. A `Plan` is the recording that Tandem makes for a request.
 
 use prost::Message;
 use tandem_api_base::ApiError;

@@ -1,4 +1,7 @@
 //! Reads the request of `StartEgress`, which has one form for all sources.
+//!
+//! A *route* selects audio by track, participant or kind of participant, and sends it to the left channel, the right,
+//! both or neither. A `Plan` is the recording that Tandem makes for the request.
 
 use tandem_api_base::ApiError;
 use tandem_recorder::{Channels, Layout, Route, Voices};

@@ -9,7 +9,7 @@ use wire::egress_info::Request;
 
 use super::links::Links;
 
-/// The link names `issued_to`, which is empty for a webhook.
+/// `issued_to` is the API key or person that the download link is issued to; empty for a webhook.
 pub(super) fn egress_info(
     recording: &Recording,
     links: &Links,

@@ -1,4 +1,9 @@
 //! Rooms and their participants, on any node.
+//!
+//! `Cluster` finds the node of a room. Where it returns two nested results, the outer error means that this node could
+//! not reach that one, and the inner error that the room or participant does not exist. After a removal,
+//! `call_changes.flush` waits until the copies of the affected phone calls have the change, so that a take-over cannot
+//! undo it.
 
 mod participants;
 

@@ -1,4 +1,7 @@
 //! Requests about participants, their tracks and messages.
+//!
+//! A room lives on one node. Each method checks its grant, and forwards the request to the room's node if `room_here`
+//! returns `None`.
 
 use std::time::Duration;
 
@@ -166,6 +169,7 @@ impl RoomService {
         let data = Data {
             from: Sender::default(),
             packet: packet.encode_to_vec().into(),
+            // 0 is LiveKit's `DataPacket.Kind.RELIABLE`.
             is_reliable: request.kind == 0,
             key: None,
             to: to
@@ -246,7 +250,8 @@ impl RoomService {
         Err(ApiError::new(Code::Unimplemented, text))
     }
 
-    /// Waits until a changed participant, if it is a call, would be the same after a take-over.
+    /// If the participant is a phone call, waits until the call's copies at other nodes have the change, so that a
+    /// take-over cannot undo it.
     async fn flush(&self, room: &RoomName, identity: &str) -> Result<(), ApiError> {
         let calls = self.rooms.here().calls(room, Some(identity));
         self.call_changes.flush(calls).await

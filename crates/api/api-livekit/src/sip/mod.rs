@@ -1,4 +1,8 @@
 //! Trunks and dispatch rules.
+//!
+//! Reads come from this node's catalog, which holds the cluster's settings. A write is a `Command` for the replicated
+//! log, and its `Receipt` has the new revision and the recorded events. `secrets.reader()` converts LiveKit's messages
+//! to stored objects, and `secrets.writer()` converts them back.
 
 mod list;
 
@@ -422,7 +426,8 @@ impl SipService {
     }
 }
 
-/// A client that reads a rule and writes it back has never seen the secrets of its buckets.
+/// Fills in the stored secrets of a rule's recording buckets. A client that reads a rule and writes it back has never
+/// seen them.
 fn keep_egress_secrets(rule: &mut wire::SipDispatchRuleInfo, stored: &DispatchRule, vault: &Vault) {
     let writer = Writer {
         vault,

@@ -1,4 +1,7 @@
 //! Requests for calls, and the conversion of a new call to LiveKit's request.
+//!
+//! A routing rule is a dispatch rule, and a gateway is a trunk. A call names either an outbound rule, which then
+//! supplies the trunk and most settings, or a trunk. Read `routed_call` first.
 
 use std::collections::BTreeMap;
 
@@ -220,6 +223,8 @@ pub(super) fn routed_call(
     })
 }
 
+/// Finds the rule and the trunk of a call. With a rule, the trunk is the one that has the calling number `from`, and
+/// `gateway` is ignored.
 fn route<'a>(
     rule_id: Option<String>,
     gateway: Deferred<Option<String>>,
@@ -253,7 +258,7 @@ fn route<'a>(
     Ok((None, trunk))
 }
 
-/// The gateway of one of the rule's numbers.
+/// The rule's trunk that has the number `from`. Fails if `from` is not a number of the rule.
 fn trunk_of<'a>(
     catalog: &'a Catalog,
     rule: &DispatchRule,
@@ -295,7 +300,8 @@ fn default_room(
         let draw = || [ROOM_PREFIX, draw_suffix().as_str()].concat();
         return Ok(rooms.draw_local(draw, |name| RoomName::try_new(name).ok()));
     };
-    // The callee enters the room, and so takes the place of the caller.
+    // Rules name a room as for an inbound call, after the party that enters it. Here the callee enters, so the two
+    // numbers are swapped.
     let attempt = Attempt {
         called: from,
         caller: to,

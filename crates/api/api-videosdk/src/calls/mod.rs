@@ -216,7 +216,7 @@ impl Calls {
         }))
     }
 
-    /// The record as the requester may see it.
+    /// This node's record of a call, without the data that the requester's role may not see.
     fn record(&self, request: &RestRequest<'_>, id: &str) -> Result<CallRecord, ApiError> {
         let id = CallId::try_new(id).ok();
         let record = id.and_then(|id| self.plane.calls().get(&id));

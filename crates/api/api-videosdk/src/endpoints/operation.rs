@@ -67,7 +67,8 @@ impl Operation {
         }
     }
 
-    /// Whether any node can carry it out: operations on calls, rooms, recordings and phones are not in the log.
+    /// Whether this is a change that does not need the leader. Changes of calls, rooms, recordings and phones are not
+    /// stored in the replicated log.
     pub(crate) fn runs_on_any_node(self) -> bool {
         matches!(
             self,

@@ -1,6 +1,6 @@
 //! Requests for gateways, and their conversion to a trunk or to a change of one.
 //!
-//! A trunk's *options* are its settings that LiveKit's API lacks.
+//! *Gateway* is VideoSDK's name for a trunk. A trunk's *options* are its settings that LiveKit's API lacks.
 
 use std::collections::BTreeMap;
 

@@ -195,6 +195,7 @@ impl Gateways {
         self.delete(request, id, exists).await
     }
 
+    /// `exists` says whether `id` names a trunk of the direction that the request's path is for.
     async fn delete(
         &self,
         request: &RestRequest<'_>,

@@ -1,4 +1,4 @@
-//! Shows a trunk as a gateway.
+//! Shows a trunk as a gateway, which is VideoSDK's name for it.
 
 use serde::Serialize;
 use tandem_control_plane::Vault;

@@ -1,4 +1,7 @@
 //! Requests for phone numbers, and their conversion to commands for trunks.
+//!
+//! *Gateway* is VideoSDK's name for a trunk. A number is not stored by itself: setting it up creates an inbound and an
+//! outbound trunk that list it.
 
 use serde::Deserialize;
 use serde_json::Value;

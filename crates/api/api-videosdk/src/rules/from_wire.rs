@@ -1,4 +1,9 @@
 //! Requests for routing rules, and their conversion to an update.
+//!
+//! A routing rule is VideoSDK's view of a dispatch rule. A new rule is also read as a `RoutingRuleUpdate`.
+//!
+//! A field of type `Option<Option<_>>` is `None` if it is absent, and `Some(None)` if it is `null`. The error of a
+//! `Deferred` field is only reported if the field is needed.
 
 use std::collections::BTreeMap;
 

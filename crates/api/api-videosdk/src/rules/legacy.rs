@@ -1,4 +1,4 @@
-//! The older form of routing rules, under `sip/routing-rules`: `dispatch` contains room and agent.
+//! VideoSDK's older form of routing rules, under `sip/routing-rules`: `dispatch` contains room and agent.
 //!
 //! A request is rewritten to the newer form before it is read. It may therefore mix both forms, and errors have the newer
 //! names of fields.

@@ -62,7 +62,7 @@ impl Webhooks {
         let page = request.query.page()?;
         let search = Search::read(&request.query);
         let catalog = self.plane.catalog();
-        // A search in the tokens would reveal them letter by letter.
+        // The secret tokens in a URL are not searched, or repeated searches would reveal them letter by letter.
         let found = catalog
             .webhooks()
             .filter(|webhook| search.matches(webhook.spec.url.without_tokens().as_str()));

@@ -35,6 +35,7 @@ impl CatalogReceivers {
         self.plane.catalog().webhooks().len() == 0
     }
 
+    /// The ids of the webhooks that receive the event with this name.
     pub fn subscribed_to(&self, event: &str) -> Vec<String> {
         let catalog = self.plane.catalog();
         let subscribed = catalog.webhooks().filter(|webhook| {

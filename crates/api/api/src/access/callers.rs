@@ -31,7 +31,8 @@ impl Callers {
             .or_else(|text| self.person(id_token(authorization, access_token).ok_or(text)?))
     }
 
-    /// Whether a refused token is no guess, as after its expiry.
+    /// Whether a refused token is authentic all the same, such as an expired one. Such tokens do not count towards a
+    /// lock-out.
     pub(super) fn is_genuine(&self, authorization: &str, access_token: &str) -> bool {
         match (&self.provider, id_token(authorization, access_token)) {
             (Some(provider), Some(token)) => !provider

@@ -76,6 +76,7 @@ impl Verifier {
                 Credentials::Forged
             };
         }
+        // The error is `false` for forged credentials, and `true` for others that cannot be used.
         let caller = if is_for_videosdk(request) {
             self.videosdk_keys
                 .caller(authorization)

@@ -1,4 +1,7 @@
 //! Counts the requests and connections of each API key, whose limits may change at any time.
+//!
+//! A key's *share* is its use of this node: a token bucket for its requests, and a semaphore with one permit for each
+//! connection that it may have.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
@@ -56,7 +59,7 @@ impl KeyShares {
         // After a panic, at worst one request is miscounted.
         let mut shares = lock(&self.shares);
         if !shares.contains_key(key) {
-            // The log remembers a bounded number of keys, and so does this map.
+            // Drops the shares of keys that no longer exist, so that this map is bounded by the number of keys.
             shares.retain(|name, _| self.limits.read(name, |_| ()).is_some());
         }
         let share = shares.entry(key.to_owned()).or_insert_with(Share::new);
@@ -85,7 +88,7 @@ impl Share {
         }
     }
 
-    /// Lets a connection count until it closes; `false` if `limit` others do.
+    /// Counts a connection for the key until it closes. Returns `false` if `limit` other connections count already.
     fn hold(&mut self, connection: &Connection, limit: usize) -> bool {
         if self.permits < limit {
             self.connections.add_permits(limit - self.permits);

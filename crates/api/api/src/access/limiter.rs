@@ -1,4 +1,8 @@
 //! The rates and connections of sources and API keys.
+//!
+//! A *source* is a client's address, or its IPv6 /64. A request with a valid token counts for its source and its key.
+//! Any other request counts for its source, at a separate rate. A source that keeps sending forged tokens is first
+//! delayed, and then locked out.
 
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};

@@ -1,4 +1,8 @@
 //! Applies the limits to the requests of all protocols.
+//!
+//! The credentials are classified as valid, missing or forged, and the `Limiter` then admits, delays or refuses the
+//! request. A *stranger* is a client without a valid token. Its request is still passed on, with a time limit, and the
+//! handler decides whether it needs a token.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -99,6 +103,7 @@ async fn serve_anonymous(request: Request, next: Next, connection: &Connection) 
             .unwrap_or_else(|_| StatusCode::REQUEST_TIMEOUT.into_response())
     };
     // Signed links and WebSockets have checked credentials of their own.
+    // `verify` keeps the connections of strangers from evicting this one.
     if response.status() == StatusCode::SWITCHING_PROTOCOLS
         || (is_download && response.status().is_success())
     {

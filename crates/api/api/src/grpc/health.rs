@@ -54,7 +54,7 @@ impl HealthService {
                 return Some(status);
             }
             tokio::select! {
-                // A dropped sender stops the server as well.
+                // An open watch would delay the shutdown of the server.
                 () = self.stopping.cancelled() => return None,
                 () = tokio::time::sleep(WATCH_INTERVAL) => {}
             }

@@ -1,4 +1,5 @@
-//! The table of methods over gRPC.
+//! Serves the API over gRPC. Unary requests go, still encoded, to the `Dispatcher`, whose table maps the name of each
+//! method to its handler. Only the two streaming methods are handled here. `Call` is an API request, not a phone call.
 
 use std::future::ready;
 use std::sync::Arc;

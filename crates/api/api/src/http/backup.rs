@@ -1,4 +1,7 @@
 //! Backups over HTTP. The file is as long as the history, so that it is streamed in parts.
+//!
+//! The file has the index entries of recordings first, and then the journal of all changes to the catalog. A *lease* on
+//! the requester's API key ends the stream if that key stops being valid.
 
 use std::pin::Pin;
 use std::task::{Context as Waker, Poll};

@@ -1,5 +1,8 @@
 //! The watches as server-sent events (WHATWG HTML §9.2). The `id` is the revision or the resume token, so that browsers
 //! resume by themselves.
+//!
+//! A *watch* is an endless response: `/v1/watch` streams the changes of the catalog, and `/v1/watch/calls` the events
+//! of calls. The event `resume` carries the error that ends a stream.
 
 use std::convert::Infallible;
 

@@ -1,4 +1,8 @@
 //! Downloads of recordings, from any node.
+//!
+//! A request is authorised by a token or by a signed link. The file is read in parts from whichever node has it, and
+//! streamed. The *actor* is the API key or person that the audit entry names. A *lease* on the actor's key ends the
+//! stream if that key stops being valid.
 
 use std::io;
 

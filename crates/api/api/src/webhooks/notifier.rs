@@ -1,4 +1,12 @@
 //! The task that converts events, and hands them to the journal of webhooks.
+//!
+//! Rooms and calls put *inputs* into the `EventQueue`. The task moves them to the `Intake`, a buffer in which rooms
+//! take turns, and converts each to one delivery for each receiver. `Webhooks` stores the deliveries in its journal on
+//! disk, and sends them.
+//!
+//! A *subject* is a room, participant, track or call whose end must be reported in any case. While it lives, the
+//! journal keeps its *final event*, such as `room_finished`. That event is sent at shutdown, or at the next start if
+//! the process was killed.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -24,7 +32,7 @@ use crate::backends::Backends;
 use crate::config::ApiConfig;
 use crate::error::ServeError;
 
-/// The most bytes of inputs that may wait for the disk in the outbox. Further ones stay in the intake.
+/// The most bytes of converted inputs that may wait to be written to the journal. Further inputs stay in the intake.
 const MAX_UNFLUSHED: usize = 8 << 20;
 /// The most bytes of inputs that are converted before other tasks, such as the writer, get this thread.
 const BATCH_OCTETS: usize = 128 << 10;

@@ -1,4 +1,8 @@
 //! Converts events of rooms and calls to LiveKit's form.
+//!
+//! These are the bodies of webhooks. A *subject* is the room, participant or track that an event is about. Its *final
+//! event*, such as `room_finished`, is prepared at its beginning, and is sent if this node stops before the subject
+//! ends.
 
 use serde::Serialize;
 use serde_json::Value;

@@ -1,4 +1,7 @@
 //! The requests to the provider that a node sends for the console and the command line. It keeps no state for them.
+//!
+//! There are two flows: `begin` and `finish` for a browser (authorization code with PKCE), and `begin_on_device` and
+//! `poll_device` for a device without one (RFC 8628). Both end in a `Session`, which only the client keeps.
 
 mod form;
 mod messages;

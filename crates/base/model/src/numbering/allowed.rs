@@ -1,3 +1,7 @@
+//! Allow-lists of destinations, against toll fraud. A *surcharged* number is a premium-rate or satellite number, and
+//! needs an entry that names its class or a prefix inside its range. The *home country* is the one in which national
+//! numbers are read.
+
 use std::fmt;
 
 use super::DialledNumber;

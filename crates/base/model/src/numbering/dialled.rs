@@ -1,3 +1,13 @@
+//! Finds out where a dial string may lead, for the checks against toll fraud.
+//!
+//! A *reading* is one interpretation of digits: a country's numbering plan and a national number. `home` is the country
+//! in which national numbers are read. A *surcharge* marks a premium-rate or satellite number. A *technical prefix* is
+//! digits before the number that a provider uses for routing or billing.
+//!
+//! The text is cleaned and split into parts that look like numbers. Each part gives its most likely reading, and all of
+//! its readings are searched for surcharges. The same is done for further numbers that a provider may find in the text,
+//! such as the parameter `rn`.
+
 use percent_encoding::percent_decode_str;
 
 use super::plan::{Plan, Reading, Surcharge};
@@ -118,6 +128,8 @@ impl DialledNumber {
         (!number.digits.is_empty()).then(|| format!("+{}", number.digits))
     }
 
+    /// Adds each premium-rate or satellite reading of `part` to `self.surcharges`. With `may_have_prefix`, a part that
+    /// has no plausible reading is also searched for an international number at its end.
     fn seek_surcharges(&mut self, part: &str, home: Option<&'static Plan>, may_have_prefix: bool) {
         let digits = part.trim_start_matches('+');
         let has_plus = digits.len() < part.len();

@@ -1,4 +1,8 @@
 //! Numbering plans, from libphonenumber's data.
+//!
+//! A *plan* describes the numbers of one calling code, such as 49. A *reading* is one interpretation of dialled digits:
+//! a plan and a national number. The *national prefix* is dialled before a national number inside the country, such as
+//! `0`. An *international prefix* is dialled in place of `+`, such as `00`.
 
 use crate::CountryCode;
 

@@ -1,4 +1,8 @@
 //! The policies that a rule sets by its attributes, and the syntax that they share.
+//!
+//! A *policy* is a group of settings that is written as attributes with one prefix, such as `tandem.wait.timeout`. The
+//! *key* of an attribute is its name without that prefix. Parsers return their error as a *remedy*: a text that tells
+//! the user what to write.
 
 mod ring;
 mod routing;
@@ -80,6 +84,7 @@ fn read_policy<Policy: Default>(
     Ok(policy)
 }
 
+/// The value of the attribute with this prefix and key. Fails if it is absent or empty.
 fn required<'a>(prefix: &str, key: &str, attributes: &'a Attributes) -> Result<&'a str, String> {
     let name = format!("{prefix}{key}");
     match attributes.get(name.as_str()) {

@@ -35,7 +35,7 @@ pub enum RingStrategy {
     One,
 }
 
-/// The part of an outbound call among several that ring for one answer. Their requester *settles* each of them: it
+/// The role of a *branch*: one of several outbound calls that ring together. Their requester *settles* each of them: it
 /// connects the first one that is answered, and ends the others.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum BranchRole {

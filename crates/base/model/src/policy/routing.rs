@@ -16,7 +16,7 @@ const NEED_HEADERS: [u16; 7] = [401, 405, 407, 420, 421, 422, 423];
 /// A rule sets it by the attributes `tandem.route.*`. With `url`, the other fields apply if the callback gives no answer.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct RoutingPolicy {
-    /// The routing callback.
+    /// The routing callback: an application's HTTP endpoint that is asked what to do with each call.
     pub url: Option<WebhookUrl>,
     /// How long the callback may take, 100 ms to 10 s; [`Self::DEFAULT_TIMEOUT`] if absent.
     pub timeout: Option<Duration>,
@@ -56,7 +56,7 @@ impl RoutingPolicy {
     /// Checks the status of a refusal.
     ///
     /// # Errors
-    /// The remedy.
+    /// A text that tells the user what to write.
     pub fn refusal_status(text: &str) -> Result<u16, String> {
         match text.parse() {
             Ok(status) if NEED_HEADERS.contains(&status) => {
@@ -87,7 +87,8 @@ impl RoutingPolicy {
         None
     }
 
-    /// A forwarded call rings like one whose rule has no accounts, and the target as its fallback.
+    /// Expresses `forward` as a ring policy that has no accounts, and has the target as its fallback. `None` without
+    /// `forward`.
     pub(crate) fn ring_policy(&self) -> Option<RingPolicy> {
         Some(RingPolicy {
             fallback: Some(self.forward.clone()?),
@@ -127,6 +128,7 @@ impl RoutingPolicy {
     }
 }
 
+/// Fails if the attribute with this prefix and key is set.
 fn excluded(prefix: &str, key: &str, attributes: &Attributes) -> Result<(), String> {
     match required(prefix, key, attributes) {
         Ok(_) => Err(format!("set either this or {prefix}{key}")),

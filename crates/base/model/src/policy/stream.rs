@@ -14,7 +14,7 @@ const DEFAULT_RATE: u32 = 8_000;
 pub struct StreamSpec {
     /// The bot's server.
     pub url: SocketUrl,
-    /// Tells the streams of a call apart; at most [`Self::MAX_NAME_LEN`] octets, and empty by default.
+    /// Tells the streams of a call apart; at most [`Self::MAX_NAME_LEN`] bytes, and empty by default.
     pub name: Box<str>,
     /// The form of the messages.
     pub format: StreamFormat,
@@ -61,7 +61,7 @@ struct Draft {
 }
 
 impl StreamSpec {
-    /// The longest name, in octets.
+    /// The longest name, in bytes.
     pub const MAX_NAME_LEN: usize = 64;
 
     /// A stream in Twilio's form whose bot talks.
@@ -102,7 +102,7 @@ impl StreamFormat {
     /// Reads `twilio` or `pcm`, and a rate in Hz. Either may be empty.
     ///
     /// # Errors
-    /// The remedy.
+    /// A text that tells the user what to write.
     pub fn parse(format: &str, rate: &str) -> Result<Self, String> {
         match (format, rate) {
             ("" | "twilio", "" | "8000") => Ok(Self::Twilio),
@@ -123,7 +123,7 @@ impl StreamSides {
     /// Reads `inbound`, `outbound` or `both`.
     ///
     /// # Errors
-    /// The remedy.
+    /// A text that tells the user what to write.
     pub fn parse(text: &str) -> Result<Self, String> {
         match text {
             "inbound" => Ok(Self::Inbound),

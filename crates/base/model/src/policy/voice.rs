@@ -92,7 +92,7 @@ impl HttpMethod {
     /// Reads `GET` or `POST`, in either case.
     ///
     /// # Errors
-    /// The remedy.
+    /// A text that tells the user what to write.
     pub fn parse(text: &str) -> Result<Self, String> {
         [Self::Get, Self::Post]
             .into_iter()
@@ -114,7 +114,7 @@ impl StatusEvent {
     /// Reads Twilio's name of an event.
     ///
     /// # Errors
-    /// The remedy.
+    /// A text that tells the user what to write.
     pub fn parse(text: &str) -> Result<Self, String> {
         match text {
             "initiated" => Ok(Self::Initiated),

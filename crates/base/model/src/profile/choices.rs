@@ -129,7 +129,7 @@ choice! {
 }
 
 choice! {
-    /// How keys are sent to a peer.
+    /// How DTMF digits are sent to a peer.
     #[derive(Default)]
     DtmfMethod {
         /// As telephone events (RFC 4733), or as tones if the peer has not agreed on events.

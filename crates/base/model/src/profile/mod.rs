@@ -36,7 +36,7 @@ pub struct TrunkProfile {
     pub always_withhold: bool,
     /// How a forwarded call names its caller.
     pub forwarding: Option<ForwardingStyle>,
-    /// How keys are sent.
+    /// How DTMF digits are sent.
     pub dtmf_method: Option<DtmfMethod>,
 }
 

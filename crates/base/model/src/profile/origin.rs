@@ -1,13 +1,13 @@
 use crate::PhoneNumber;
 
-/// The facts about an outbound call's caller that hold for every trunk.
+/// Information about the caller of an outbound call. It is the same whichever trunk carries the call.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct CallOrigin {
     /// Whether the caller has asked to withhold the calling number (RFC 3323).
     pub is_withheld: bool,
     /// Set if the call continues that of another caller.
     pub forwarded: Option<Forwarded>,
-    /// It is only sent in a forwarded call, or in an emergency call.
+    /// Parts of the original caller's INVITE. They are only sent in a forwarded call, or in an emergency call.
     pub evidence: Evidence,
 }
 

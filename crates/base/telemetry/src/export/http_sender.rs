@@ -13,7 +13,7 @@ use super::outage::Outage;
 use super::settings::TraceExport;
 use super::tls::CollectorTls;
 
-/// The most octets of a response, which has at most a count and a message.
+/// The most bytes of a response, which has at most a count and a message.
 const MAX_RESPONSE_LEN: usize = 64 << 10;
 
 pub(super) struct HttpSender {
@@ -27,7 +27,7 @@ pub(super) struct HttpSender {
 impl HttpSender {
     /// Must be called within a Tokio runtime.
     pub(super) fn new(export: &TraceExport, outage: Arc<Outage>) -> Self {
-        // Networks limit only the URLs of API clients.
+        // The allowed networks do not matter here: they only restrict URLs of API clients, and this is the operator's.
         let networks = Networks::public_and(Vec::new());
         let tls = CollectorTls::for_http(export.tls.as_ref());
         Self {

@@ -21,7 +21,7 @@ const BATCH_VARIABLES: [(&str, &str); 3] = [
     ("OTEL_BSP_MAX_EXPORT_BATCH_SIZE", "spans"),
 ];
 
-/// The queue of spans is allocated at the start, with about 400 octets for each.
+/// The queue of spans is allocated at the start, with about 400 bytes for each.
 const MAX_BATCH_VALUE: u32 = 1_000_000;
 
 /// Where spans are sent, and how. It has no `Debug`, because the headers contain keys.

@@ -20,7 +20,8 @@ pub(super) fn describe() {
     );
 }
 
-/// Sets this node's certificate. `expiry` counts from 1970, and `former` is the authority of the previous call.
+/// Sets this node's certificate. `expiry` counts from 1970, and `authority` names its CA. `former` is the CA that was
+/// reported last time, whose series is set to 0.
 pub fn certificate(expiry: Duration, authority: &str, former: Option<&str>) {
     gauge!(EXPIRY).set(expiry.as_secs_f64());
     gauge!(AUTHORITY, "authority" => authority.to_owned()).set(1.0);

@@ -1,3 +1,6 @@
+//! Metrics of call failover. The node that runs a call is its *owner*, and copies the call's state to disk or to a
+//! *standby* node, which takes the call over if the owner fails.
+
 use metrics::{Unit, counter, describe_counter, describe_gauge, gauge};
 
 const TAKE_OVERS: &str = "tandem_failover_calls_total";

@@ -1,3 +1,6 @@
+//! Metrics of pacing: outbound calls wait so that a trunk's `calls_per_second` is not exceeded. A *turn* is the
+//! permission to place one call.
+
 use metrics::{Unit, counter, describe_counter, describe_gauge, gauge};
 
 const WAITING: &str = "tandem_pacing_waiting_calls";

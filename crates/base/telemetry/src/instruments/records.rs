@@ -1,3 +1,6 @@
+//! Metrics of the storage of call records. The *outbox* is a queue on disk, in which records wait for a database or for
+//! a second node.
+
 use metrics::{Unit, counter, describe_counter, describe_gauge, gauge};
 
 const RECORDS: &str = "tandem_records_total";

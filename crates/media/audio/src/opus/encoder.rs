@@ -2,6 +2,7 @@ use opus::{Application, Bitrate, Channels, Encoder};
 
 use super::EncoderSettings;
 
+/// A mono Opus encoder that turns each frame of samples into one packet.
 pub(super) struct FrameEncoder(Encoder);
 
 impl FrameEncoder {

@@ -10,7 +10,7 @@ use crate::ROOM_RATE;
 
 /// Encoder complexity, 0 to 10: the lowest above which no step gains 0.1 in PESQ (see `docs/performance.md`).
 const COMPLEXITY: u8 = 4;
-/// The same at 8 kHz.
+/// The encoder complexity at 8 kHz, chosen in the same way.
 const NARROWBAND_COMPLEXITY: u8 = 0;
 /// The bit/s at 8 kHz with in-band FEC. At [`NARROWBAND_COMPLEXITY`], the encoder omits FEC below 25,000.
 const NARROWBAND_FEC_BITRATE: u16 = 26_000;
@@ -43,6 +43,7 @@ pub fn is_same_encoding(one: OpusPreferences, other: OpusPreferences) -> bool {
 /// Encodes packets of 20 ms. They contain two frames of 10 ms if the peer's packet time is an odd multiple of 10 ms.
 pub(crate) struct PacketEncoder {
     encoder: FrameEncoder,
+    /// Joins two frames of 10 ms into a packet. `None` if the peer gets frames of 20 ms.
     halves: Option<OpusFrames>,
 }
 

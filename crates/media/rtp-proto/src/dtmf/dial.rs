@@ -1,3 +1,5 @@
+//! Sends DTMF keys as telephone events (RFC 4733). A *tick* here is one step of 20 ms, unless it is called an RTP tick.
+
 use std::collections::VecDeque;
 use std::fmt;
 

@@ -1,3 +1,5 @@
+//! DTMF keys as telephone events in RTP (RFC 4733): `dial` sends them, and `receive` reads them.
+
 mod dial;
 mod receive;
 #[cfg(test)]

@@ -1,3 +1,6 @@
+//! Tracks the addresses that send RTP to a call, other than the *locked* one, which `SourceLatch` has accepted as the
+//! peer. Such a source is *valid* once it has sent two packets in sequence, and may then become the locked one.
+
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 

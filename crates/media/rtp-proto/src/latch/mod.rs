@@ -1,3 +1,7 @@
+//! Decides which source of RTP is the peer. The *signalled* address is the one in the peer's SDP; behind a NAT, its
+//! media comes from another. The *locked* source is the address that is currently accepted as the peer, and that our
+//! media is sent to.
+
 mod candidates;
 mod signalling;
 #[cfg(test)]
@@ -30,7 +34,8 @@ pub struct SourceLatch {
     signalled: SocketAddr,
     /// `None` where another node handles the peer's signalling.
     signalling: Option<Signalling>,
-    /// Packets sent to signalled addresses that only the description names, since the last lock.
+    /// Packets sent since the last lock to a signalled address that has sent no media, and is not the host of the
+    /// peer's SIP.
     unproven: u8,
     /// Packets are authenticated by SRTP before they get here, so that each is the peer's.
     is_encrypted: bool,
@@ -107,7 +112,8 @@ impl SourceLatch {
         self.candidates.forget_all();
     }
 
-    /// Judges a valid packet of an expected payload type that arrived at `now`.
+    /// Decides whether a packet is the peer's, and may lock its source. The packet must be valid RTP of an expected
+    /// payload type.
     pub fn judge_at(
         &mut self,
         source: SocketAddr,

@@ -1,3 +1,7 @@
+//! Turns a peer's session description into an `AudioStream`: chooses section, keys and codec from an offer (`choose`),
+//! or reads those of an answer (`read_answer`). A *section* is an `m=` line with its attributes, and a *format* is a
+//! payload type with its meaning.
+
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use super::crypto::Crypto;

@@ -131,7 +131,8 @@ impl Formats {
             .sort_by_key(|format| format.kind != Kind::Audio(codec));
     }
 
-    /// The first telephone events, with any clock. A peer that has no others accepts them with each codec.
+    /// The first format for telephone events, whatever its clock. A peer that lists no other accepts it with each
+    /// codec.
     fn any_events(&self) -> Option<Format> {
         let mut formats = self.0.iter().copied();
         formats.find(|format| matches!(format.kind, Kind::Events(_)))

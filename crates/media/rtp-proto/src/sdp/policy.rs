@@ -14,7 +14,7 @@ pub struct Policy {
     pub prefers_wideband: bool,
     /// Whether media is encrypted; [`Encryption::Disable`] by default.
     pub encryption: Encryption,
-    /// The allowed suites, best first. The peer's order decides about its offers (RFC 4568 §5.1.2).
+    /// The allowed SRTP suites, best first. In an offer of the peer, its own order decides (RFC 4568 §5.1.2).
     pub suites: Vec<Suite>,
     /// Milliseconds of audio that we ask for in a packet, 10 to 60; 20 by default.
     pub ptime_ms: u8,

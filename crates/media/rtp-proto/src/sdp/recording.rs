@@ -66,6 +66,8 @@ impl RecordingSdp {
         Some(agreed)
     }
 
+    /// Splits a description into one for each stream, with the common lines and one media section, and passes each to
+    /// `take`.
     fn take(
         &mut self,
         description: &[u8],

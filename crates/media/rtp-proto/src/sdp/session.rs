@@ -35,6 +35,7 @@ pub use saved::SavedSession;
 #[derive(Clone)]
 pub struct Session {
     policy: Policy,
+    /// The secret from which our SRTP keys, ICE credentials and session ID are derived.
     seed: Seed,
     session_id: u64,
     /// The address in `o=`, if another process has begun the session.
@@ -42,7 +43,7 @@ pub struct Session {
     version: u64,
     /// The last description that we sent, without the lines up to `o=`.
     sent: String,
-    /// The peer's side of `agreed`, from which another process restores it.
+    /// The peer's last accepted description, from which another process restores `agreed`.
     received: Box<str>,
     /// Our formats, with the payload types in use.
     formats: Formats,

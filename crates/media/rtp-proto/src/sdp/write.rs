@@ -1,3 +1,6 @@
+//! Writes our session descriptions. The *head* ends with `o=`, which has the version. The *body* is written separately,
+//! so that the session can compare it with the last one, and increase the version only after a change.
+
 use std::borrow::Cow;
 use std::fmt::Write as _;
 use std::net::{IpAddr, SocketAddr};

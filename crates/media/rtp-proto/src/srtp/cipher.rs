@@ -1,3 +1,6 @@
+//! The two ciphers of SRTP. The *source* of a packet is its SSRC, and its *index* is its position in the stream, which
+//! never repeats under one key (RFC 3711 §3.3.1).
+
 use hmac::{Hmac, Mac};
 use ring::aead::{AES_128_GCM, AES_256_GCM, Aad, LessSafeKey, Nonce, UnboundKey};
 use sha1::Sha1;

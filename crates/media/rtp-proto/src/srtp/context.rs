@@ -1,3 +1,9 @@
+//! Protects and opens SRTP and SRTCP packets (RFC 3711 §3.3, §3.4).
+//!
+//! A *source* is an SSRC. The *index* of an RTP packet is its sequence number, extended by the *roll-over counter*,
+//! which counts the wraps of that number. The *window* of a source records its latest indexes, to detect replays. An
+//! *MKI* is an optional identifier of the master key in each packet.
+
 use std::num::NonZero;
 
 use smallvec::SmallVec;
@@ -251,7 +257,8 @@ impl Unprotector {
         }
     }
 
-    /// A process that takes over a call joins a running stream, and SDP has no roll-over counter (RFC 3711 §3.3.1).
+    /// Opens a packet while none has been authentic yet, and tries further roll-over counters if 0 fails. A process
+    /// that takes over a call joins a running stream, and SDP has no roll-over counter (RFC 3711 §3.3.1).
     #[cold]
     fn unprotect_first(&mut self, packet: &mut [u8]) -> Result<usize, BadSrtp> {
         // GCM overwrites a packet that it cannot open.

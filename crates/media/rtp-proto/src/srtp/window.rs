@@ -1,7 +1,8 @@
 /// The size of the replay window in packets. RFC 3711 §3.3.2 requires at least 64.
 const SIZE: u64 = 128;
 
-/// The packets that have arrived of one source.
+/// The replay window of one SSRC: which of the latest packets have arrived. A packet is named by its index, a sequence
+/// number that does not wrap.
 #[derive(Clone, Copy, Default, Debug)]
 pub(super) struct Window {
     /// The newest index plus one; 0 before the first packet.

@@ -1,3 +1,6 @@
+//! Saves a dialog as plain data, so that another process can continue the call: another node, or this one after a
+//! restart.
+
 use std::net::{IpAddr, SocketAddr};
 
 use super::names::DialogNames;
@@ -7,7 +10,7 @@ use crate::{Flow, HostName, RefusedNetworks, Transport, Uri};
 /// The highest CSeq number that [`SavedDialog::skip`] leads to. Leaves room below 2^31 (RFC 3261 §8.1.1.5).
 const MAX_SKIPPED_SEQUENCE: u32 = (1 << 31) - 1_000;
 
-/// The state of a dialog (RFC 3261 §12) without that of the process that has it.
+/// The state of a dialog (RFC 3261 §12), without the parts that belong to one process, such as its connection.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SavedDialog {
     pub call_id: Box<[u8]>,
@@ -34,7 +37,8 @@ pub struct SavedDialog {
 }
 
 impl SavedDialog {
-    /// Skips the CSeq numbers of requests that may have been sent since. Peers must accept gaps (RFC 3261 §12.2.2).
+    /// Skips the CSeq numbers of requests that may have been sent since the dialog was saved. Peers must accept gaps
+    /// (RFC 3261 §12.2.2).
     pub fn skip(&mut self, requests: u32) {
         self.local_sequence = skipped(self.local_sequence, requests);
     }

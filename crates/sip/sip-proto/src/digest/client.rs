@@ -43,6 +43,7 @@ pub enum DigestRefusal {
 pub struct DigestClient {
     login: Login,
     realms: Vec<Realm>,
+    /// The challenges since a request was last accepted.
     rounds: usize,
 }
 
@@ -214,7 +215,8 @@ impl DigestClient {
         }
     }
 
-    /// The authorization fields for a request; empty before the first challenge. Each call increases the nonce count.
+    /// The authorization fields for a request; empty before the first challenge. Increases the nonce count of each
+    /// realm.
     /// Not for ACK and CANCEL, which cannot be challenged (RFC 3261 §22.1).
     pub fn fields(&mut self, method: Method<'_>, uri: &[u8]) -> Vec<(&'static str, Vec<u8>)> {
         let login = &self.login;

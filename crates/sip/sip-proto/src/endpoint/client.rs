@@ -1,4 +1,9 @@
 //! Client transactions of the endpoint. The *user* is the transaction user (RFC 3261 §6).
+//!
+//! Each request of ours is a `Client` in the endpoint's table: a state machine of RFC 3261 §17.1, which a response
+//! finds by its branch and method. After each change, `update_client` sets its deadline, or drops it if it has
+//! terminated. When the user *releases* a request, it gets no more events for it, and the endpoint finishes the
+//! transaction alone.
 
 mod inherited;
 mod unwanted;
@@ -72,11 +77,13 @@ struct InviteState {
     request: OutgoingRequest,
     /// The credentials of the call; set when the user releases the INVITE.
     digest: Option<DigestClient>,
+    /// Whether a CANCEL waits for the first provisional response.
     is_cancel_wanted: bool,
     /// Whether the loss of the connection fails the INVITE even after a provisional response.
     needs_connection: bool,
     /// Further header fields of the CANCEL, such as `Reason` (RFC 3326).
     cancel_fields: Vec<(String, String)>,
+    /// The response to our CANCEL, whose To tag may reveal a dialog; see `hang_up_inherited`.
     cancel_response: Option<Box<Message>>,
     forks: Vec<Fork>,
 }
@@ -587,7 +594,8 @@ impl Endpoint {
         }
     }
 
-    /// Sends an INVITE no more. A peer that recovers would otherwise ring a callee whom another peer has rung already.
+    /// Stops retransmitting an INVITE. A peer that recovers would otherwise ring a callee whom another peer has rung
+    /// already.
     pub(crate) fn stop_retransmissions(&mut self, tx: ClientTx) {
         if let Some(client) = self.clients.get_mut(&tx.0)
             && let StateMachine::Invite(state_machine, _) = &mut client.state_machine

@@ -12,7 +12,8 @@ use crate::transaction::Key;
 pub(super) struct Finished {
     /// The transaction's short key, by [`Keys::request`](crate::transaction::Keys::request).
     key_by_request: Table<u64, u64>,
-    /// In the order of insertion. An entry that a later deadline precedes stays longer, which does no harm.
+    /// The expiry of each entry, in the order of insertion. An entry behind one that expires later stays longer, which
+    /// does no harm.
     deadlines: VecDeque<(Instant, u64)>,
 }
 

@@ -1,4 +1,9 @@
 //! The transaction layer of one thread.
+//!
+//! The *transaction user* is the code above this layer, which answers requests and sends its own (RFC 3261 §6). A
+//! *flow* is the transport, the addresses and the connection that a message uses.
+//!
+//! This file has the state and the entry points. `server` handles the peer's requests, and `client` ours.
 
 mod client;
 mod finished;
@@ -34,7 +39,7 @@ use server::Server;
 
 /// The transaction layer of one thread: takes messages and time, and produces messages and [`Event`]s.
 ///
-/// After every call, drain [`Self::poll_transmit`] and [`Self::poll_event`] until both return `None`.
+/// After calling any of its methods, drain [`Self::poll_transmit`] and [`Self::poll_event`] until both return `None`.
 pub struct Endpoint {
     config: EndpointConfig,
     keys: Keys,
@@ -42,8 +47,10 @@ pub struct Endpoint {
     server_by_key: Table<Key, u64>,
     server_by_merge_key: Table<Key, u64>,
     server_by_ack_key: Table<Key, u64>,
+    /// Compact remains of server transactions that only wait for retransmissions.
     finished: Finished,
-    /// INVITEs that were refused as late.
+    /// INVITEs that got 503 because they had waited too long in an overloaded thread. Their retransmissions get 503
+    /// too.
     late: Finished,
     clients: Table<u64, Box<Client>>,
     client_by_key: Table<Key, u64>,
@@ -304,7 +311,8 @@ impl Endpoint {
         }
     }
 
-    /// The endpoint keeps these, so that each call learns from the ones before it.
+    /// The targets that did not respond recently. The endpoint keeps them, so that each outgoing call learns from the
+    /// ones before it.
     pub(crate) fn unresponsive_targets(&mut self) -> &mut UnresponsiveTargets {
         &mut self.unresponsive
     }

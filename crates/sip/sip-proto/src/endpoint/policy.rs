@@ -1,3 +1,6 @@
+//! The methods, extensions, URI schemes and bodies that this node supports, and the refusal of requests that need
+//! others.
+
 use ahash::RandomState;
 
 use super::{Endpoint, Reply};
@@ -38,7 +41,8 @@ impl Endpoint {
                 .chain(of_method)
                 .any(|own| tag.eq_ignore_ascii_case(own))
         };
-        // A recorder repeats this tag in its requests (RFC 7866 §6.2). A new call with it takes this node for a recorder.
+        // A recorder repeats `siprec` in its requests within a dialog (RFC 7866 §6.2), so the tag is accepted there. A
+        // new call that requires it mistakes this node for a recorder, and is refused.
         let required = required
             .filter(|tag| !tag.eq_ignore_ascii_case(b"siprec") || is_outside_dialog(request));
         // An emergency call must not fail because its phone insists on its location, which is passed on (RFC 6442 §4.6).

@@ -115,6 +115,7 @@ impl<'a> Reply<'a> {
         response
     }
 
+    /// Writes the To field, with our tag if it needs one.
     fn write_to(&self, builder: &mut Builder, request: &Message) {
         // A request that is refused for its missing To gets a response without To.
         let Some(to) = request.header(HeaderName::To) else {
@@ -139,7 +140,7 @@ impl<'a> Reply<'a> {
 ///
 /// A private IP address in Via that is not the source shows a NAT, which lets responses through only to the source port.
 pub(crate) fn reply_port(request: &Message, flow: Flow) -> u16 {
-    // The other node finds the connection by its source port.
+    // A relayed request came through another node, which finds the peer's connection by its source port.
     if flow.relay().is_some() {
         return flow.peer.port();
     }

@@ -1,3 +1,12 @@
+//! Server transactions of the endpoint. The *user* is the transaction user (RFC 3261 §6).
+//!
+//! `handle_request` first looks for the transaction of a request, which is then a retransmission or an ACK. Other ACKs
+//! and CANCELs look for their INVITE. Any other request is refused if it is late, merged or unsupported, or if the
+//! endpoint is full. Otherwise it gets a `Server` and is reported to the user.
+//!
+//! A request is *late* if it has waited too long in an overloaded thread. A transaction is *finished* when it only
+//! waits for retransmissions, and has been replaced by a small entry in `Finished`.
+
 mod inherited;
 
 use std::time::Instant;
@@ -125,6 +134,7 @@ impl Endpoint {
         is_late: bool,
         now: Instant,
     ) {
+        // `false` gives a CANCEL its own key, not that of its INVITE.
         let Some(key) = self.keys.server(&request, false) else {
             return;
         };
@@ -178,8 +188,8 @@ impl Endpoint {
         true
     }
 
-    /// Whether this copy of an INVITE is late, or an earlier one was. A retransmission that has crossed the 503 must not
-    /// become a call, because the caller has gone elsewhere.
+    /// Whether this copy of an INVITE is late, or an earlier one was. Records a late one for T2. A retransmission that
+    /// has crossed the 503 must not become a call, because the caller has gone elsewhere.
     fn was_ever_late(&mut self, key: Key, is_late: bool, now: Instant) -> bool {
         // The table is only read here, so it is cleaned here and needs no timer.
         self.late.handle_timeout(now);
@@ -246,6 +256,7 @@ impl Endpoint {
             && server.is_some_and(|server| Ok(server.sequence) != sequence)
     }
 
+    /// Handles a request that matches an existing transaction: a retransmission, or the ACK of an INVITE.
     fn handle_known(&mut self, id: u64, request: Message, flow: Flow, now: Instant) {
         let timing = self.config.timing;
         self.follow_connection(id, flow);
@@ -316,7 +327,7 @@ impl Endpoint {
     /// answer even after the INVITE has ended.
     fn handle_cancel(&mut self, cancel: Message, key: Key, flow: Flow, now: Instant) {
         let invite_key = self.keys.server(&cancel, true);
-        // The CANCEL names its INVITE by the same branch (RFC 3261 §9.2).
+        // The CANCEL names its INVITE by the same branch (RFC 3261 §9.2). `true` above asks for the INVITE's key.
         let id = invite_key.and_then(|key| self.server_by_key.get(&key).copied());
         let found = id.and_then(|id| Some((id, self.servers.get_mut(&id)?)));
         // CANCEL is hop by hop (§9.1), so it must come from the host that sent the INVITE.

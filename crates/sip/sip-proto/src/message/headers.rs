@@ -21,7 +21,7 @@ pub(super) struct Headers {
     pub(super) to: Parsed<NameAddrParts>,
     /// The first Contact, valid or not.
     pub(super) contact: Option<Parsed<NameAddrParts>>,
-    /// The method and the number.
+    /// The position of the method in CSeq, and the sequence number.
     pub(super) cseq: Parsed<u32>,
 }
 
@@ -115,6 +115,7 @@ impl Headers {
     }
 }
 
+/// The bit of a field in `present` and `repeated`.
 fn bit(name: HeaderName) -> u64 {
     1 << name as u8
 }

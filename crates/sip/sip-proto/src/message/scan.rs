@@ -1,3 +1,9 @@
+//! The first pass over a message: finds its start line, header lines and body, without copying unless lines are folded.
+//!
+//! The *head* is everything up to and including the empty line. It is *plain* if it has no folded lines, no NUL, and
+//! only CRLF as line ends. A syntax error has one of three results: the message is unreadable; it has a *fault*, and is
+//! kept so that it can be refused; or it is *repaired*, which means that the error is tolerated and only noted.
+
 use std::sync::{Arc, LazyLock};
 
 use bytes::{Buf as _, Bytes, BytesMut};

@@ -58,7 +58,8 @@ impl Message {
     }
 }
 
-/// The most important content that was not understood. The order is by importance.
+/// The kinds of content that was not understood, from harmless to serious. A multipart body has the most serious kind
+/// of its parts.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Debug)]
 enum Unread {
     /// Everything was understood or is optional.
@@ -73,6 +74,7 @@ enum Unread {
     Encoded,
 }
 
+/// The session description and the location that were found in a body or a part, and the kind of content left unread.
 #[derive(Default)]
 struct Reading<'a> {
     description: Option<Cow<'a, [u8]>>,

@@ -1,3 +1,8 @@
+//! Moves a registration from other nodes to this one.
+//!
+//! The first REGISTER adds our Contact and removes the former ones. If the registrar rejects it, or still lists a
+//! former Contact, each of these is removed by a REGISTER of its own, and ours is then registered alone.
+
 use std::time::Duration;
 
 use crate::{HeaderName, Message, NameAddr};
@@ -13,7 +18,8 @@ const TAKE_OVER_WAIT: Duration = Duration::from_millis(700);
 pub(super) struct TakeOver {
     /// The values of Contact that the registrar may still have.
     former: Vec<String>,
-    /// Each is removed by a request of its own, because the registrar cannot do it together with the registration.
+    /// Whether each former Contact is removed by a request of its own, because the registrar cannot do that together
+    /// with the registration.
     is_separate: bool,
     retries: u8,
 }

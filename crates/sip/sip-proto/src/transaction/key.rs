@@ -1,3 +1,5 @@
+//! The keys by which the endpoint finds the transaction of a message in its tables.
+
 use ahash::RandomState;
 use smallvec::SmallVec;
 

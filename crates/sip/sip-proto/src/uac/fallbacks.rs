@@ -30,7 +30,8 @@ pub struct InviteForm {
     pub lacks_optional: bool,
 }
 
-/// All offers are tried with the optional content, and then without it.
+/// The remaining forms of an INVITE. A *form* is one of the SDP offers, with or without the optional content. All
+/// offers are tried with the optional content, and then without it.
 #[derive(Clone, Default)]
 pub(super) struct Fallbacks {
     further_offers: Vec<Bytes>,

@@ -19,7 +19,7 @@ pub struct ForkingUac {
     tried: Vec<TriedTarget>,
     /// The highest CSeq number of the branches that have ended.
     sequence: u32,
-    /// That of the branch with the last event.
+    /// The form of the INVITE (its offer and optional content) in the branch that had the last event.
     form: InviteForm,
 }
 
@@ -34,6 +34,7 @@ pub struct ForkTarget {
     pub flow: Flow,
 }
 
+/// The call to one contact, or the only call if there are no contacts.
 struct Branch {
     uac: Uac,
     /// `None` for a call without contacts.

@@ -1,4 +1,7 @@
 //! The recordings in a backup.
+//!
+//! A backup has no audio. It has the index entries that describe the recordings in buckets, one page of the index in
+//! each part.
 
 use futures::StreamExt as _;
 use futures::stream::{self, BoxStream};

@@ -1,4 +1,8 @@
-//! Finds and erases the recordings that have certain calls.
+//! Finds and erases the recordings of phone calls.
+//!
+//! A recording *has* a call if it is of that call, or of its participant or its whole room during the call. An
+//! *erasure* deletes the recordings of one phone number for an operator. An *entry* describes a recording in the index,
+//! and its `Owner` is the state of the node that made the recording.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -15,7 +19,7 @@ use super::found::{Entry, Owner};
 use super::{SEARCH_TIMEOUT, recorded_call};
 use crate::EgressService;
 
-/// The longest delay of a request for a call. It allows for one round trip to another continent.
+/// The longest wait for the recordings of one call. It allows for one round trip to another continent.
 const LOOKUP_TIMEOUT: Duration = Duration::from_millis(750);
 /// The most calls in one request to the other nodes.
 const MAX_CALLS: usize = 100;
@@ -63,7 +67,7 @@ impl CallRecordings {
         let mut erased = ErasedRecordings::default();
         let mut requests: Vec<_> = calls.chunks(MAX_CALLS).map(request).collect();
         requests.push(self.request_for_number(number));
-        // Both searches find a recording that could not be deleted.
+        // The search by call and the search by number may both find a recording whose deletion fails. It is tried once.
         let mut tried = BTreeSet::new();
         for request in requests {
             let found = self.egress.index.find(&request, SEARCH_TIMEOUT).await;

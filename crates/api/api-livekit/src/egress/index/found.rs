@@ -1,4 +1,8 @@
-//! Merges the entries and copies that the nodes have.
+//! Merges the replies of all nodes to a search for recordings.
+//!
+//! An *entry* describes one recording. The node that made the recording stores the entry, and other nodes may hold
+//! copies. An *origin* is the random id of a node's database: a row has that of the database that wrote it, and a reply
+//! that of the database that answered. If the two differ, the row is a copy.
 
 use std::collections::BTreeMap;
 
@@ -35,7 +39,8 @@ impl Entry {
         self.owner == Owner::Present || self.is_orphan()
     }
 
-    /// A former holder may have an earlier state.
+    /// Of several rows for one recording, the highest rank wins: the owner's own row, and then one with a final status,
+    /// because a copy may be out of date.
     fn rank(&self) -> (bool, bool) {
         let is_final = self.recording.status.is_final();
         (self.owner == Owner::Present, is_final)
@@ -72,7 +77,8 @@ pub(super) fn merge(
     entries.into_values().rev().collect()
 }
 
-/// A copy counts as deleted if its origin has answered. Otherwise the origin's own row outranks it.
+/// The state of the node that wrote `row`, which came in the reply `holder`. A copy gets `Deleted` if its origin has
+/// answered. If the origin still has the entry, its own row is `Present`, and outranks the copy in `merge`.
 fn owner(
     row: &RecordingRow,
     holder: &FindRecordingsReply,

@@ -2,6 +2,10 @@
 //!
 //! A node serves its own recordings from the recorder's index. An *orphan* is a recording in a bucket whose node is away or
 //! has lost its disk. The node that a client asks serves it, from a copy of its entry at any node or in PostgreSQL.
+//!
+//! An *entry* describes one recording. A search asks this node's databases and all other nodes at once, and merges the
+//! replies to one entry for each recording. `origin` is the random id of this node's database, which tells its own
+//! entries from copies.
 
 mod backup;
 mod calls;
@@ -52,7 +56,7 @@ struct Found {
     entries: Vec<Entry>,
     /// The faults of the nodes that have answered.
     problems: Vec<String>,
-    /// The number of the others.
+    /// The number of nodes that have not answered.
     missing_nodes: u32,
 }
 
@@ -94,7 +98,7 @@ impl ClusterIndex {
         Ok(request.into())
     }
 
-    /// The recordings that this node knows to have been deleted in the absence of their own. Only other nodes ask for them.
+    /// The ids of the orphans that this node knows to be deleted. Only other nodes ask for them.
     pub(crate) async fn find_deleted_orphans(
         &self,
         _: &Context,
@@ -127,7 +131,8 @@ impl ClusterIndex {
             ..FindRecordingsRequest::default()
         };
         let mut found = self.find(&request, SEARCH_TIMEOUT).await;
-        // Beyond that, the page of some node has ended, and its entries would seem to be deleted.
+        // Each node returns at most one page. Beyond that length, copies could appear without their owner's entry, and
+        // would seem to be deleted.
         found.entries.truncate(PAGE_LENGTH);
         found
     }

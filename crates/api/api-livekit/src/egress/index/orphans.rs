@@ -1,4 +1,7 @@
-//! Lists, reads, deletes and expires the recordings whose node cannot.
+//! Lists, reads, deletes and expires *orphans*: recordings in a bucket whose node is away or has lost its disk.
+//!
+//! Other nodes know an orphan from a copy of its *entry*, the description of the recording in the index. The deletion
+//! of an orphan is noted, so that its node removes its own entry when it returns.
 
 use std::time::Duration;
 
@@ -50,7 +53,7 @@ impl Orphans {
     /// Finds an orphan after the request for its recording has failed with `error`.
     ///
     /// # Errors
-    /// `error`, unless it says that no node has the recording, and that is an orphan.
+    /// Returns `error` unchanged, unless it means that no node has the recording and the index shows an orphan.
     pub(in crate::egress) async fn find(
         &self,
         context: &Context,
@@ -93,7 +96,8 @@ impl Orphans {
         loop {
             let deleted = self.index.deleted_orphans().await;
             for id in deleted.iter().filter_map(|id| RecordingId::parse(id)) {
-                // Most are of other nodes. After a fault, the next round tries again.
+                // Most of these ids belong to other nodes, and are unknown here. After any other error, the next round
+                // tries again.
                 let _ = self.index.recorder.delete(id).await;
             }
             backoff.wait().await;

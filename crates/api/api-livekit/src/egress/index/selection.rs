@@ -1,4 +1,7 @@
 //! Decides which recordings a request of `FindRecordings` means.
+//!
+//! A request asks for one id, for *parties* (phone numbers or their pseudonyms), for calls, or else for a page of all
+//! recordings. `to_search` makes the database query, which may find too much, and `selects` filters its results.
 
 use tandem_call_log::CallRecord;
 use tandem_call_store::RecordingSearch;
@@ -7,7 +10,8 @@ use tandem_wire::internal::{FindRecordingsRequest, RecordedCall};
 
 use crate::egress::PAGE_LENGTH;
 
-/// The facts of a call that decide which recordings have it. `None` for a call without a room, which no recording can have.
+/// The id, room, identity and times of a call, by which its recordings are found. `None` for a call without a room,
+/// which cannot be in any recording.
 #[must_use]
 pub fn recorded_call(record: &CallRecord) -> Option<RecordedCall> {
     Some(RecordedCall {
@@ -56,7 +60,8 @@ pub(super) fn to_search(request: &FindRecordingsRequest) -> RecordingSearch {
     }
 }
 
-/// The database selects the recordings of a room without regard to time and participant.
+/// Whether the request means this recording. The database alone cannot tell: it returns the recordings of a room
+/// without regard to time and participant.
 pub(super) fn selects(request: &FindRecordingsRequest, recording: &Recording) -> bool {
     if !request.parties.is_empty() {
         let is_wanted = |party: &str| request.parties.iter().any(|wanted| wanted == party);

@@ -1,4 +1,7 @@
 //! Gives the recorder's entries to the store of call records.
+//!
+//! An *entry* describes one recording. The store makes it available to other nodes, which can then find the recording
+//! while this node is away.
 
 use std::io;
 

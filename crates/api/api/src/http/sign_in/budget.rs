@@ -1,4 +1,7 @@
-//! Limits the requests that strangers can make a node send to its provider.
+//! Limits the requests that strangers can make a node send to its OpenID Connect provider.
+//!
+//! A *step* is one request to `/v1/sign-in/{step}`, which needs no token. A *source* is a client's address, or its IPv6
+//! /64.
 
 use std::net::IpAddr;
 use std::sync::Mutex;

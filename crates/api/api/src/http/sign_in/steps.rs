@@ -1,4 +1,7 @@
 //! The JSON of each step of a sign-in.
+//!
+//! A *step* is one request to `/v1/sign-in/{step}`. A browser signs in with `begin` and `finish` (OpenID Connect's code
+//! flow), and a device without one with `begin-device` and `poll-device` (RFC 8628).
 
 use serde::Deserialize;
 use serde::de::DeserializeOwned;

@@ -1,6 +1,6 @@
 use super::split;
 
-/// The line types of a session, in the order of RFC 8866 §5.
+/// The line types of a session, one letter each (`v` for `v=`), in the order of RFC 8866 §5.
 const SESSION: &str = "vosiuepcbtrzka";
 /// The line types of a media section, in order.
 const MEDIA: &str = "micbka";
@@ -48,6 +48,7 @@ impl Grammar {
         self.is_followed && self.missing.is_empty()
     }
 
+    /// Whether a line of this type may come next. If so, advances past it.
     fn is_in_order(&mut self, kind: char) -> bool {
         if kind == 'm' {
             self.may_follow = &MEDIA[1..];

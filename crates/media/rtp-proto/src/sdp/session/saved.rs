@@ -1,3 +1,6 @@
+//! Saves an SDP session, so that another process can continue the call: another node, or this one after a restart. That
+//! process rebuilds the session from a saved offer, and resumes it with a new offer to the peer.
+
 use std::net::{IpAddr, SocketAddr};
 
 use super::{Exchange, Session, answered_formats, section};

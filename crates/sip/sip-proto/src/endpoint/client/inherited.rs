@@ -1,7 +1,10 @@
 //! Ends the INVITEs that another process has sent, after that process has ended.
 //!
-//! The callee sends its final response to the address in the INVITE's Via. A restarted node receives it, but another node
-//! does not. So that node cannot tell whether its CANCEL came before the answer, and must end the call in both ways.
+//! The callee sends its final response to the address in the INVITE's Via. A restarted node receives it, but another
+//! node does not. So that node cannot tell whether its CANCEL came before the answer, and must end the call in both
+//! ways: with CANCEL, and then with ACK and BYE.
+//!
+//! The *head* of such an INVITE is a copy without body, which has only the fields that a CANCEL repeats.
 
 use std::net::SocketAddr;
 use std::time::Instant;
@@ -17,7 +20,7 @@ use crate::{
 };
 
 impl Endpoint {
-    /// `None` if the transaction is gone.
+    /// An INVITE of ours, in the form that another process needs to cancel it. `None` if the transaction is gone.
     pub(crate) fn sent_invite(
         &self,
         tx: ClientTx,
