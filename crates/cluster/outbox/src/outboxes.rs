@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use futures::future::join_all;
+use futures::future::{join, join_all};
 use prost::Message as _;
 use tandem_membership::nodes::{Incarnation, Nodes};
 use tandem_model::Timestamp;
@@ -167,7 +167,11 @@ impl Outboxes {
     }
 
     pub(crate) async fn hand_over_for_removal(&self) -> ReplicaReport {
-        self.hand_over(REMOVAL_TIMEOUT).await;
+        // A voter that has just joined may lack the reports of stopped nodes, which only this node has.
+        let mut delivered = Delivered::new();
+        let inform = timeout(REMOVAL_TIMEOUT, self.inform_voters(&mut delivered));
+        // A voter that is too slow gets them with the next regular report.
+        let _ = join(self.hand_over(REMOVAL_TIMEOUT), inform).await;
         self.own_report()
     }
 

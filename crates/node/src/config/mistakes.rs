@@ -1,4 +1,4 @@
-//! SettingErrors in a configuration, with their positions in the file.
+//! Mistakes in a configuration, with their positions in the file.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;

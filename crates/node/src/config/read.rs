@@ -79,7 +79,7 @@ impl Reader<'_, '_> {
         }
     }
 
-    /// The error is about the value as a whole. SettingErrors inside its tables are reported at once.
+    /// The error is about the value as a whole. Mistakes inside its tables are reported at once.
     fn try_value<'t>(
         &mut self,
         path: &KeyPath<'_>,

@@ -4,7 +4,7 @@
 //! other form a *series*. When a lease ends, the events are *orphans*, which this node adopts and delivers itself.
 
 use std::collections::HashMap;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use prost::Message as _;
 
@@ -21,6 +21,8 @@ pub struct HeldCopies {
 struct Held {
     lease: Lease,
     outbox: Outbox,
+    /// Whether the cluster has removed the owner.
+    is_removed: bool,
 }
 
 /// The conditions under which copies are held.
@@ -63,7 +65,14 @@ impl HeldCopies {
         let records = Batch::decode(batch.records)?.records;
         if batch.is_first {
             let outbox = Outbox::default();
-            self.by_owner.insert(lease.owner, Held { lease, outbox });
+            self.by_owner.insert(
+                lease.owner,
+                Held {
+                    lease,
+                    outbox,
+                    is_removed: false,
+                },
+            );
         }
         let held = self.by_owner.get_mut(&lease.owner);
         let held = held
@@ -85,6 +94,31 @@ impl HeldCopies {
         {
             held.lease.ends_at = now;
         }
+    }
+
+    /// Shortens the leases of the owners that the cluster has removed, once. They do not simply end, so that the nearer of
+    /// two replicas still comes first.
+    pub fn note_removals(&mut self, is_member: impl Fn(u64) -> bool, shorten_by: Duration) {
+        for held in self
+            .by_owner
+            .values_mut()
+            .filter(|held| !held.is_removed && !is_member(held.lease.owner))
+        {
+            held.is_removed = true;
+            held.lease.ends_at = held
+                .lease
+                .ends_at
+                .checked_sub(shorten_by)
+                .unwrap_or(held.lease.ends_at);
+        }
+    }
+
+    /// Whether there are events of an owner that the cluster has removed.
+    #[must_use]
+    pub fn has_events_of_removed(&self) -> bool {
+        self.by_owner
+            .values()
+            .any(|held| held.is_removed && held.outbox.count() > 0)
     }
 
     /// Drops the copies of a node, because another node has them or delivers them.
@@ -186,6 +220,22 @@ mod tests {
         ];
         assert_eq!(adopted, expected);
         assert_eq!(held.count(), 0);
+    }
+
+    #[test]
+    fn removal_of_the_owner_shortens_its_lease_once() {
+        let now = Instant::now();
+        let near_lease = Duration::from_secs(5);
+        let mut held = HeldCopies::default();
+        let batch = Mirror::new(owner(&["pending"])).next_batch().unwrap();
+        held.store(lease(7, now + 2 * near_lease), batch).unwrap();
+        held.note_removals(|_| true, near_lease);
+        assert!(!held.has_events_of_removed());
+
+        held.note_removals(|_| false, near_lease);
+        held.note_removals(|_| false, near_lease);
+        assert!(held.has_events_of_removed() && held.take_orphans(now).is_empty());
+        assert_eq!(held.take_orphans(now + near_lease).len(), 1);
     }
 
     #[test]

@@ -14,6 +14,7 @@ use tandem_call_store::{CallStore, ClusterStats, Dimension, Period, RecordPeers,
 use tandem_catalog::Catalog;
 use tandem_control_plane::ControlPlane;
 use tandem_model::{DispatchRuleId, TrunkId};
+use tandem_outbox::Outboxes;
 use tandem_wire::admin as wire;
 use tandem_wire::internal::{StatsRequest, StatsRow};
 use tandem_wire::well_known::Timestamp;
@@ -27,6 +28,7 @@ const MAX_GROUPS: usize = 1_000;
 pub(crate) struct StatsService {
     plane: ControlPlane,
     records: RecordPeers,
+    outboxes: Arc<Outboxes>,
 }
 
 impl StatsService {
@@ -34,6 +36,7 @@ impl StatsService {
         Self {
             plane: handles.plane.clone(),
             records: RecordPeers::new(store, Arc::clone(&handles.membership.nodes)),
+            outboxes: Arc::clone(&handles.outboxes),
         }
     }
 
@@ -71,7 +74,15 @@ impl StatsService {
             }
             group.name = name(&catalog, by, &group.key).unwrap_or_default();
         }
-        let problems: BTreeSet<_> = total.problems.into_iter().chain(grouped.problems).collect();
+        let losses = self.outboxes.lost_records(tandem_model::Timestamp {
+            unix_nanos: period.since.saturating_mul(1_000_000_000),
+        });
+        let problems: BTreeSet<_> = total
+            .problems
+            .into_iter()
+            .chain(grouped.problems)
+            .chain(losses)
+            .collect();
         Ok(wire::GetCallStatsResponse {
             since: Some(timestamp(period.since)),
             until: Some(timestamp(period.until)),

@@ -133,6 +133,8 @@ fn last_copy_is_removed_only_by_force() {
     let text = String::from_utf8_lossy(&export.stderr);
     assert!(text.contains("node 2 has left the cluster"), "{text}");
     assert_eq!(export.status.code(), Some(1));
+    let stats = String::from_utf8_lossy(&hosts.try_tandem("stats").stderr).into_owned();
+    assert!(stats.contains("node 2 has left the cluster"), "{stats}");
 }
 
 #[test]

@@ -19,7 +19,7 @@ use super::placement::{Distance, residency_of_events};
 use crate::{HeldCopies, Lease, Webhooks};
 
 /// How often the leases are checked.
-const CHECK_INTERVAL: Duration = Duration::from_millis(500);
+const CHECK_INTERVAL: Duration = Duration::from_millis(200);
 
 pub(super) struct Replicas {
     pub(super) nodes: Arc<Nodes>,
@@ -65,7 +65,20 @@ impl Replicas {
     pub(super) async fn keep_adopting(self: Arc<Self>) {
         loop {
             sleep(CHECK_INTERVAL).await;
+            self.note_removals();
             self.adopt_orphans().await;
+        }
+    }
+
+    /// A removed node does not return, and until its events are adopted, they are only in this node's memory.
+    fn note_removals(&self) {
+        let plane = self.nodes.plane();
+        // Without the log, every node would seem to have left.
+        if plane.has_log() {
+            self.held().note_removals(
+                |owner| plane.membership_with(owner).is_some(),
+                Distance::Near.lease(),
+            );
         }
     }
 
@@ -97,7 +110,8 @@ impl Outbox for Replicas {
             self.choose(distance)
                 .is_some_and(|replica| replica.availability == Availability::Up)
         };
-        !Distance::ALL.into_iter().any(stays) && self.webhooks.has_pending()
+        let has_orphans = self.held().has_events_of_removed();
+        has_orphans || (!Distance::ALL.into_iter().any(stays) && self.webhooks.has_pending())
     }
 
     /// Adopts the events of nodes that do not run, without waiting for their leases. The senders then copy them.

@@ -1,8 +1,8 @@
 //! Keeps two processes from acting in one dialog.
 //!
-//! The danger arises while a call moves: a gateway has *offered* it to another one, which sends the peer a re-INVITE,
-//! or a stopping process has *left* it to a later one. Both continue from the call's saved state, its *copy*, so the
-//! call must not change here meanwhile.
+//! A call moves in two ways. It is *offered* to another gateway, which sends the peer a re-INVITE. Or a stopping process
+//! has *left* it to a later process. The new owner continues from the call's saved state, its *copy*, so the call must
+//! not change here meanwhile.
 
 use std::time::Instant;
 
@@ -24,14 +24,15 @@ pub(super) enum DialogOwner {
 }
 
 impl DialogOwner {
-    /// Goes on with a call that was offered. The call must be driven afterwards.
+    /// Goes on with a call that was offered. `LiveCall::drive` must follow.
     pub(super) fn reclaim(&mut self, dialog: Option<&mut Dialog>) {
         if *self != Self::Offered {
             return;
         }
         *self = Self::Own;
         // Even a peer that has refused the re-INVITE has seen its CSeq, and takes lower ones for out of order (RFC 3261
-        // §12.2.2). A re-INVITE that is still on its way becomes out of order itself.
+        // §12.2.2). A re-INVITE that is still on its way becomes out of order itself. The other gateway has skipped
+        // `SKIPPED_REQUESTS` numbers, so twice as many lead beyond its re-INVITE.
         if let Some(dialog) = dialog {
             dialog.skip(2 * SKIPPED_REQUESTS);
         }
