@@ -76,7 +76,8 @@ def lost_region():
         assert not ends.events, "the region may only be cut off, together with its callers"
 
         for node in lost:
-            world[11].cluster("remove", node.number)
+            # The two have the only copies of each other's records.
+            world[11].cluster("remove", node.number, "--force")
         ends.expect(deaf, "node-lost")
         moving.hang_up()
         ends.expect(moving, "caller-hangup")
