@@ -5,7 +5,7 @@ import {admin} from "../api/client";
 import type {Call} from "../api/messages";
 import {useQuery} from "../api/query";
 import {useTrunks} from "../catalog/objects";
-import {DAY_MS, PERIODS, ago, findPeriod} from "../figures/period";
+import {DAY_MS, PERIODS, ago, findPeriod} from "../statistics/period";
 import {bindParameter, link, route, setParameters, type Parameters} from "../shell/location";
 import {capitalized} from "../ui/format";
 import {FAIR_SCORE, GOOD_SCORE} from "./Quality";
@@ -110,7 +110,7 @@ function TimeFields() {
   );
 }
 
-/** The figures lack the refused calls of strangers, so the reasons of the listed calls are added. */
+/** The statistics lack the refused calls of strangers, so the reasons of the listed calls are added. */
 function useReasons(listed: Call[]): Options {
   const {data} = useQuery("revision", () => admin("GetCallStats", {by: "reason", since: ago(REASONS_MS)}));
   const reasons = new Set([...(data?.groups.map(({key}) => key) ?? []), ...listed.map(({reason}) => reason)]);

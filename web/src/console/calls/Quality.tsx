@@ -42,7 +42,7 @@ function Score({direction, mos}: {direction: string; mos: number}) {
     <div>
       <strong>{direction}</strong>
       <div class="hstack gap-2">
-        <strong class="figure-value text-nowrap">{score(mos)}</strong>
+        <strong class="stat-value text-nowrap">{score(mos)}</strong>
         <small class="me-auto">of {BEST_SCORE}, estimated MOS</small>
         <Badge tone={tone}>{word}</Badge>
       </div>

@@ -13,7 +13,7 @@ export function ObjectLink({kind, id, name}: {kind: string; id: string; name?: s
   );
 }
 
-/** Calls and figures name a trunk without its direction. A deleted trunk is shown as its id. */
+/** Calls and statistics name a trunk without its direction. A deleted trunk is shown as its id. */
 export function TrunkLink({id, trunks}: {id: string; trunks: Trunks}) {
   const trunk = trunks.get(id);
   return <ObjectLink kind={trunk?.kind ?? ""} id={id} name={trunk?.name} />;

@@ -5,8 +5,8 @@ import {admin, noteWrite, request} from "../api/client";
 import type {CatalogObject, TrunkHealth} from "../api/messages";
 import {useQuery} from "../api/query";
 import {may} from "../api/session";
-import {PeriodPicker} from "../figures/period";
-import {TrunkFigures} from "../figures/TrunkFigures";
+import {PeriodPicker} from "../statistics/period";
+import {TrunkStats} from "../statistics/TrunkStats";
 import {Timeline} from "../history/Timeline";
 import {link} from "../shell/location";
 import {CommentField, Confirm, DialogButton} from "../ui/dialogs";
@@ -141,7 +141,7 @@ export function ObjectPage({kind, id}: {kind: Kind; id: string}) {
     >
       {object?.account && <Phones id={id} />}
       {object?.route_set && <Targets routes={object.route_set.routes} />}
-      {object && isTrunk && <TrunkFigures id={id} />}
+      {object && isTrunk && <TrunkStats id={id} />}
       <div class="columns narrow-first">
         <div class="vstack gap-3">
           <Card title="Settings">

@@ -4,7 +4,7 @@ import {may} from "../api/session";
 import {link} from "../shell/location";
 import {Loaded} from "../ui/feedback";
 import {NONE, abridged, age, count, dateAndTime, gigabytes, number} from "../ui/format";
-import {Bar, Facts, Figure, Page, Table, type Column} from "../ui/layout";
+import {Bar, Facts, Stat, Page, Table, type Column} from "../ui/layout";
 import {DrainButton} from "./DrainButton";
 import {JoinTokens} from "./JoinTokens";
 import {VaultCard} from "./VaultCard";
@@ -92,15 +92,15 @@ function Cluster({status: {members, leader_id, term, revision, node_id}}: {statu
   const lags = members.flatMap(({lag}) => (lag == null ? [] : [Number(lag)]));
   return (
     <>
-      <div class="figures">
-        <Figure label="Ready nodes" value={readyNodes(members)} note={abridged(regions, 3)} />
-        <Figure
+      <div class="stats">
+        <Stat label="Ready nodes" value={readyNodes(members)} note={abridged(regions, 3)} />
+        <Stat
           label="Leader"
           value={leader_id ? `Node ${leader_id}` : "None"}
           note={leader_id && `In ${regionOf(leader_id)}, term ${term}`}
         />
-        <Figure label="Revision" value={number(revision)} note={`Applied by node ${node_id}`} />
-        <Figure
+        <Stat label="Revision" value={number(revision)} note={`Applied by node ${node_id}`} />
+        <Stat
           label="Largest lag"
           value={lags.length > 0 ? number(Math.max(...lags)) : NONE}
           note="Log entries behind the leader"

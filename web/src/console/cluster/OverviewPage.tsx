@@ -4,14 +4,14 @@ import type {Call, CallStats, HistoryEntry, Member} from "../api/messages";
 import {useQuery} from "../api/query";
 import {CallTable, hasFailed} from "../calls/CallTable";
 import {useLatestCalls} from "../calls/latest";
-import {PeriodPicker} from "../figures/period";
-import {PeriodCharts, PeriodFigures, useSteps} from "../figures/PeriodFigures";
-import {TroubledTrunks} from "../figures/TroubledTrunks";
+import {PeriodPicker} from "../statistics/period";
+import {PeriodCharts, PeriodStats, useSteps} from "../statistics/PeriodStats";
+import {TroubledTrunks} from "../statistics/TroubledTrunks";
 import {authorOf, summarize} from "../history/Changes";
 import {link} from "../shell/location";
 import {Loaded, Missing} from "../ui/feedback";
 import {Age, NONE, Prose, count, number} from "../ui/format";
-import {Bar, Figure, Page, Table, type Column} from "../ui/layout";
+import {Bar, Stat, Page, Table, type Column} from "../ui/layout";
 import {liveCalls, readyNodes} from "./ClusterPage";
 import {NodeState, cluster} from "./status";
 
@@ -34,13 +34,13 @@ const NODE_COLUMNS: Column<Member>[] = [
   {title: "Lag", cell: (member) => member.lag},
 ];
 
-function Figures({figures}: {figures?: CallStats}) {
+function Stats({stats}: {stats?: CallStats}) {
   const members = cluster.value?.members;
   return (
-    <div class="figures six">
-      <Figure label="Live calls" value={members ? number(liveCalls(members)) : NONE} note="On all reachable nodes" />
-      <PeriodFigures figures={figures} />
-      <Figure
+    <div class="stats six">
+      <Stat label="Live calls" value={members ? number(liveCalls(members)) : NONE} note="On all reachable nodes" />
+      <PeriodStats stats={stats} />
+      <Stat
         label="Ready nodes"
         value={members ? readyNodes(members) : NONE}
         note={members && `In ${count(new Set(members.map(({region}) => region)).size, "region")}`}
@@ -124,7 +124,7 @@ export function OverviewPage() {
         </Alert>
       )}
       <Missing gaps={stats.data?.problems?.length ? stats.data : query.data} />
-      <Figures figures={stats.data?.total?.stats} />
+      <Stats stats={stats.data?.total?.stats} />
       <TroubledTrunks latest={query} />
       <PeriodCharts query={stats} />
       <div class="columns">

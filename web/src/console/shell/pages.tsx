@@ -33,7 +33,7 @@ import {ObjectPage} from "../catalog/ObjectPage";
 import {ClusterPage} from "../cluster/ClusterPage";
 import {EventsPage} from "../cluster/EventsPage";
 import {OverviewPage} from "../cluster/OverviewPage";
-import {TrunksPage} from "../figures/TrunksPage";
+import {TrunksPage} from "../statistics/TrunksPage";
 import {DiffPage, HistoryPage} from "../history/HistoryPage";
 import {KeysPage} from "../keys/KeysPage";
 import {RecordingsPage} from "../recordings/RecordingsPage";

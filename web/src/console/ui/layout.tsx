@@ -109,11 +109,11 @@ export function Facts({facts}: {facts: Record<string, ComponentChild>}) {
   );
 }
 
-export function Figure({label, value, note}: {label: string; value: ComponentChild; note: ComponentChild}) {
+export function Stat({label, value, note}: {label: string; value: ComponentChild; note: ComponentChild}) {
   return (
     <div class="card p-3">
       <span class="text-body-secondary">{label}</span>
-      <strong class="figure-value">{value}</strong>
+      <strong class="stat-value">{value}</strong>
       <small>{note}</small>
     </div>
   );

@@ -1,4 +1,4 @@
-// The figures of a period, as totals and as charts.
+// The statistics of a period, as totals and as charts.
 import {Card, Empty} from "../../shared/components";
 import {admin} from "../api/client";
 import type {CallStats, StatsResponse} from "../api/messages";
@@ -7,38 +7,38 @@ import {BEST_SCORE} from "../calls/Quality";
 import {Chart, type Axis, type Series} from "../ui/Chart";
 import {Loaded} from "../ui/feedback";
 import {NONE, count, dayAndTime, duration, ifSet, number, percent, score, seconds} from "../ui/format";
-import {Figure} from "../ui/layout";
+import {Stat} from "../ui/layout";
 import {ago, chosenPeriod, type Period} from "./period";
 
-/** The figures of the chosen period in steps, of all calls or of one trunk. */
+/** The statistics of the chosen period in steps, of all calls or of one trunk. */
 export function useSteps(trunk_id?: string) {
   const {key, lengthMs, stepMs} = chosenPeriod();
   const load = () => admin("GetCallStats", {since: ago(lengthMs), step_seconds: stepMs / 1000, trunk_id});
   return useQuery("slow", load, [key, trunk_id]);
 }
 
-export function PeriodFigures({figures}: {figures?: CallStats}) {
-  const {attempts, minutes, asr, ner, pdd_seconds, acd_seconds, mos, packet_loss} = figures ?? {};
+export function PeriodStats({stats}: {stats?: CallStats}) {
+  const {attempts, minutes, asr, ner, pdd_seconds, acd_seconds, mos, packet_loss} = stats ?? {};
   return (
     <>
-      <Figure
+      <Stat
         label="Ended calls"
         value={attempts ? number(attempts) : NONE}
         note={ifSet(minutes, (sum) => count(Math.round(sum), "minute"))}
       />
-      <Figure
+      <Stat
         label="Answered (ASR)"
         value={ifSet(asr, percent) || NONE}
         note={
           ifSet(ner, (share) => `NER ${percent(share)}`) + ifSet(acd_seconds, (mean) => ` · ACD\u00a0${duration(mean)}`)
         }
       />
-      <Figure
+      <Stat
         label="Until ringing (PDD)"
         value={ifSet(pdd_seconds, seconds) || NONE}
         note={ifSet(pdd_seconds, () => "After the INVITE")}
       />
-      <Figure
+      <Stat
         label="Audio (MOS)"
         value={ifSet(mos, score) || NONE}
         note={ifSet(packet_loss, (share) => `${percent(share)} of packets lost`)}
@@ -63,10 +63,10 @@ function Charts({stats}: {stats: StatsResponse}) {
   const axis = axisOf(stats, chosenPeriod());
   const byStart = new Map(stats.total?.steps.map((step) => [Date.parse(step.start_time), step.stats]));
   const steps = axis.edges.slice(0, -1).map((start) => byStart.get(start));
-  const series = (label: string, read: (figures: CallStats) => number | undefined, look?: Partial<Series>): Series => ({
+  const series = (label: string, read: (stats: CallStats) => number | undefined, look?: Partial<Series>): Series => ({
     label,
     color: "blue",
-    values: steps.map((figures) => figures && read(figures)),
+    values: steps.map((step) => step && read(step)),
     ...look,
   });
   const calls = [

@@ -1,4 +1,4 @@
-// The figures of the chosen period, in groups.
+// The statistics of the chosen period, in groups.
 import type {ComponentChild} from "preact";
 import {Card} from "../../shared/components";
 import {admin} from "../api/client";
@@ -21,16 +21,16 @@ const CALL_FILTERS: Record<string, string> = {
 
 const column = (
   title: string,
-  cell: (figures: CallStats) => ComponentChild,
+  cell: (stats: CallStats) => ComponentChild,
   optional = true,
 ): Column<CallStatsGroup> => ({
   title,
   optional,
   numeric: true,
-  cell: ({stats: figures}) => cell(figures),
+  cell: ({stats}) => cell(stats),
 });
 
-const FIGURES = [
+const STATS_COLUMNS = [
   column("Calls", ({attempts}) => number(attempts), false),
   column("Minutes", ({minutes}) => number(Math.round(minutes)), false),
   column("Peak", ({peak_calls}) => peak_calls && number(peak_calls)),
@@ -51,7 +51,7 @@ function groupCell(by: string, {key, name}: CallStatsGroup) {
   );
 }
 
-/** The main figures in one line, for tables that are too narrow for their columns. */
+/** The main statistics in one line, for tables that are too narrow for their columns. */
 function summaryOf({asr, first_word_seconds, mos}: CallStats) {
   const parts = [
     ifSet(asr, (value) => `ASR\u00a0${percent(value)}`),
@@ -71,7 +71,7 @@ export function GroupTable({by, aside}: {by: string; aside: ComponentChild}) {
       <small class="narrow-only">{summaryOf(group.stats)}</small>
     </>
   );
-  const columns = [{title: capitalized(by), cell}, ...FIGURES];
+  const columns = [{title: capitalized(by), cell}, ...STATS_COLUMNS];
   const title = `Calls by ${by}`;
   const leftOut = query.data?.groups_left_out ?? 0;
   return (

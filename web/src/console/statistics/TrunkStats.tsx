@@ -2,10 +2,10 @@ import {Alert} from "../../shared/components";
 import {useLatestCalls} from "../calls/latest";
 import {Missing} from "../ui/feedback";
 import {useConditions} from "./conditions";
-import {PeriodCharts, PeriodFigures, useSteps} from "./PeriodFigures";
+import {PeriodCharts, PeriodStats, useSteps} from "./PeriodStats";
 
-/** The troubles, figures and charts on the page of a trunk. */
-export function TrunkFigures({id}: {id: string}) {
+/** The troubles, statistics and charts on the page of a trunk. */
+export function TrunkStats({id}: {id: string}) {
   const stats = useSteps(id);
   const troubles = useConditions(useLatestCalls()).data?.get(id)?.troubles ?? [];
   return (
@@ -16,8 +16,8 @@ export function TrunkFigures({id}: {id: string}) {
           {troubles.map(({text}) => text).join(" ")}
         </Alert>
       )}
-      <div class="figures">
-        <PeriodFigures figures={stats.data?.total?.stats} />
+      <div class="stats">
+        <PeriodStats stats={stats.data?.total?.stats} />
       </div>
       <PeriodCharts query={stats} />
     </>

@@ -9,7 +9,7 @@ const MIN_CALLS_TO_COMPARE = 20;
 const MIN_OTHER_TRUNKS = 2;
 /** Loss is measured in packets, so even one call can show it. A few lost ones in a short call may be chance, though. */
 const MIN_LOST_PACKETS = 5;
-/** The figures do not count packets. Nearly all calls have one every 20 ms. */
+/** The statistics do not count packets. Nearly all calls have one every 20 ms. */
 const PACKETS_PER_MINUTE = 3000;
 const BAD_LOSS = 0.03;
 
@@ -20,8 +20,8 @@ interface Check {
   /** The calls that the measure is based on. */
   basis: "attempts" | "answered";
   minCalls?: number;
-  /** Whether the figures are enough for the fixed limit even with fewer calls. */
-  isEvident?(figures: CallStats): boolean;
+  /** Whether the statistics are enough for the fixed limit even with fewer calls. */
+  isEvident?(stats: CallStats): boolean;
   /** The measure depends on who is called, so other trunks are no standard. */
   onlyOwnPast?: boolean;
   isBad(value: number): boolean;
@@ -68,36 +68,36 @@ export interface Finding {
 }
 
 /** The measure, if enough calls stand behind it. */
-function measured(check: Check, figures: CallStats | undefined, minCalls: number) {
-  return figures && Number(figures[check.basis]) >= minCalls ? (figures[check.measure] ?? undefined) : undefined;
+function measured(check: Check, stats: CallStats | undefined, minCalls: number) {
+  return stats && Number(stats[check.basis]) >= minCalls ? (stats[check.measure] ?? undefined) : undefined;
 }
 
 /** The trunk's own past, or else the median of the other trunks. */
 function standardOf(check: Check, others: CallStatsGroup[], past?: CallStats): Standard | undefined {
   const own = measured(check, past, MIN_CALLS_TO_COMPARE);
   if (own !== undefined) return {value: own, source: "past"};
-  const values = others.flatMap(({stats: figures}) => measured(check, figures, MIN_CALLS) ?? []);
+  const values = others.flatMap(({stats}) => measured(check, stats, MIN_CALLS) ?? []);
   if (check.onlyOwnPast || values.length < MIN_OTHER_TRUNKS) return undefined;
   return {value: values.sort((one, other) => one - other)[Math.floor(values.length / 2)], source: "others"};
 }
 
-function findingsOf(figures: CallStats, others: CallStatsGroup[], past?: CallStats) {
+function findingsOf(stats: CallStats, others: CallStatsGroup[], past?: CallStats) {
   return CHECKS.flatMap((check): Finding[] => {
-    const minCalls = check.isEvident?.(figures) ? 1 : (check.minCalls ?? MIN_CALLS);
-    const value = measured(check, figures, minCalls);
+    const minCalls = check.isEvident?.(stats) ? 1 : (check.minCalls ?? MIN_CALLS);
+    const value = measured(check, stats, minCalls);
     if (value === undefined) return [];
-    const calls = Number(figures[check.basis]);
+    const calls = Number(stats[check.basis]);
     const usual = standardOf(check, others, past);
     const isWorse = usual && calls >= MIN_CALLS_TO_COMPARE && check.isWorse(value, usual.value);
     return check.isBad(value) || isWorse ? [{measure: check.measure, value, calls, usual}] : [];
   });
 }
 
-/** The findings of each trunk that has any, by its id. Both arguments are figures by trunk. */
+/** The findings of each trunk that has any, by its id. Both arguments are statistics by trunk. */
 export function findWorseTrunks(present: CallStatsGroup[], past: CallStatsGroup[]) {
   // The group without a key has the calls of accounts.
   const trunks = present.filter(({key}) => key);
-  const pastOf = new Map(past.map(({key, stats: figures}) => [key, figures]));
+  const pastOf = new Map(past.map(({key, stats}) => [key, stats]));
   const found = new Map<string, Finding[]>();
   for (const trunk of trunks) {
     const others = trunks.filter((other) => other !== trunk);
@@ -113,7 +113,7 @@ export function isNews({measure, value}: Finding, lasting: Finding[]) {
   return !known || CHECKS.some((check) => check.measure === measure && check.isWorse(value, known.value));
 }
 
-/** The trunks that lose packets in these calls, by id. Figures lack live calls, which may last for hours. */
+/** The trunks that lose packets in these calls, by id. Statistics lack live calls, which may last for hours. */
 export function findLossyTrunks(calls: Call[]) {
   const sums = new Map<string, {calls: number; lost: number; received: number}>();
   for (const {trunk_id, media} of calls) {

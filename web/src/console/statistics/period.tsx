@@ -1,4 +1,4 @@
-// The period that figures describe. It is the parameter `period` of a page.
+// The period that statistics describe. It is the parameter `period` of a page.
 import {Segments} from "../../shared/components";
 import {now} from "../api/client";
 import {route, setParameters} from "../shell/location";
@@ -15,7 +15,7 @@ export interface Period {
   /** Completes "in the …". */
   words: string;
   lengthMs: number;
-  /** Whole hours for periods of more than three days, because the nodes keep no finer figures that long. */
+  /** Whole hours for periods of more than three days, because the nodes keep no finer statistics that long. */
   stepMs: number;
   /** The form of the times below a chart. */
   ticks: Intl.DateTimeFormatOptions;

@@ -1,4 +1,4 @@
-// The condition of each trunk, from its figures and its probes.
+// The condition of each trunk, from its statistics and its probes.
 import {useMemo} from "preact/hooks";
 import {Badge, type Tone} from "../../shared/components";
 import {admin, now} from "../api/client";
@@ -22,7 +22,7 @@ import {DAY_MS, HOUR_MS, PERIODS, ago, chosenPeriod, type Period} from "./period
 const MAX_GROUPS = 1000;
 /** The time before the period that counts as usual. A week has every weekday. */
 const PAST_MS = 7 * DAY_MS;
-/** An ended call is judged with the live ones for this long, so that its trouble stays until the figures are loaded again. */
+/** An ended call is judged with the live ones for this long, so that its trouble stays until the statistics are loaded again. */
 const LAST_MINUTE_MS = 60_000;
 /** Has the parameter of the shortest period, whose search finds live calls too. */
 const LAST_MINUTE = {key: PERIODS[0].key, words: "last minute"};
@@ -75,7 +75,7 @@ const byTrunk = (since: string, until?: string) =>
   admin("GetCallStats", {by: "trunk", limit: MAX_GROUPS, since, until});
 
 /** The last hour is judged by itself too, because a day of good calls would hide a fault that has just begun. */
-async function loadFigures(period: Period) {
+async function loadStats(period: Period) {
   const [present, past, lastHour] = await Promise.all([
     byTrunk(ago(period.lengthMs)),
     byTrunk(ago(period.lengthMs + PAST_MS), ago(period.lengthMs)),
@@ -97,7 +97,7 @@ async function loadFigures(period: Period) {
 
 const isOfLastMinute = ({ended_at}: Call) => !ended_at || now() - Date.parse(ended_at) < LAST_MINUTE_MS;
 
-/** Adds the loss in the latest calls to the troubles of trunks whose figures do not show it yet. */
+/** Adds the loss in the latest calls to the troubles of trunks whose statistics do not show it yet. */
 function withLatestLoss(troubles: Map<string, Trouble[]>, latest: Call[]) {
   const all = new Map(troubles);
   for (const [id, finding] of findLossyTrunks(latest.filter(isOfLastMinute))) {
@@ -109,13 +109,13 @@ function withLatestLoss(troubles: Map<string, Trouble[]>, latest: Call[]) {
 }
 
 function combine(present: StatsResponse, troubles: Map<string, Trouble[]>, probes: TrunkHealth[]) {
-  const figures = new Map(present.groups.map((group) => [group.key, group.stats]));
+  const stats = new Map(present.groups.map((group) => [group.key, group.stats]));
   const ids = new Set([...troubles.keys(), ...probes.map(({trunk_id}) => trunk_id)].filter(Boolean));
   const conditionOf = (id: string): Condition => {
     const reachability = reachabilityOf(probes.filter(({trunk_id}) => trunk_id === id));
     const outage = reachability && OUTAGES[reachability];
     return {
-      stats: figures.get(id),
+      stats: stats.get(id),
       isUp: reachability === "up",
       troubles: [outage ?? [], troubles.get(id) ?? []].flat(),
     };
@@ -126,14 +126,14 @@ function combine(present: StatsResponse, troubles: Map<string, Trouble[]>, probe
 /** The conditions of the trunks with calls or probes, by id, in the chosen period. `latest` is from `useLatestCalls`. */
 export function useConditions(latest: LatestCalls) {
   const period = chosenPeriod();
-  const figures = useQuery("slow", () => loadFigures(period), [period.key]);
+  const stats = useQuery("slow", () => loadStats(period), [period.key]);
   const health = useQuery("live", () => admin("ListTrunkHealth", {}));
   const data = useMemo(() => {
-    if (!figures.data || !health.data || !latest.data) return undefined;
-    const troubles = withLatestLoss(figures.data.troubles, latest.data.calls);
-    return combine(figures.data.present, troubles, health.data.items);
-  }, [figures.data, health.data, latest.data]);
-  return {data, error: figures.error ?? health.error ?? latest.error, gaps: figures.data?.present};
+    if (!stats.data || !health.data || !latest.data) return undefined;
+    const troubles = withLatestLoss(stats.data.troubles, latest.data.calls);
+    return combine(stats.data.present, troubles, health.data.items);
+  }, [stats.data, health.data, latest.data]);
+  return {data, error: stats.error ?? health.error ?? latest.error, gaps: stats.data?.present};
 }
 
 export function ConditionBadge({condition}: {condition?: Condition}) {

@@ -8,7 +8,7 @@ import type {Column} from "../ui/layout";
 import {ConditionBadge, useConditions, type Condition} from "./conditions";
 import {PeriodPicker} from "./period";
 
-/** The figures in one line, for tables that are too narrow for their columns. */
+/** The statistics in one line, for tables that are too narrow for their columns. */
 function summaryOf({attempts, asr, pdd_seconds, mos}: CallStats) {
   const parts = [
     count(Number(attempts), "call"),
@@ -28,24 +28,24 @@ function healthCell(condition?: Condition) {
   );
 }
 
-/** The list of trunks, with their figures. */
+/** The list of trunks, with their statistics. */
 export function TrunksPage(list: ListProps) {
   const {data: conditions, error, gaps} = useConditions(useLatestCalls());
-  const figure = (title: string, cell: Column<CallStats>["cell"]): Column<string> => ({
+  const statsColumn = (title: string, cell: Column<CallStats>["cell"]): Column<string> => ({
     title,
     optional: true,
     numeric: true,
     cell: (id) => {
-      const figures = conditions?.get(id)?.stats;
-      return figures && cell(figures);
+      const stats = conditions?.get(id)?.stats;
+      return stats && cell(stats);
     },
   });
   const columns: Column<string>[] = [
     {title: "Health", cell: (id) => conditions && healthCell(conditions.get(id))},
-    figure("Calls", ({attempts}) => number(attempts)),
-    figure("ASR", ({asr}) => ifSet(asr, percent)),
-    figure("PDD", ({pdd_seconds}) => ifSet(pdd_seconds, seconds)),
-    figure("MOS", ({mos}) => <ScoreBadge mos={mos} />),
+    statsColumn("Calls", ({attempts}) => number(attempts)),
+    statsColumn("ASR", ({asr}) => ifSet(asr, percent)),
+    statsColumn("PDD", ({pdd_seconds}) => ifSet(pdd_seconds, seconds)),
+    statsColumn("MOS", ({mos}) => <ScoreBadge mos={mos} />),
   ];
   return (
     <ListPage {...list} actions={<PeriodPicker />} more={columns}>
