@@ -74,8 +74,7 @@ impl Networks {
     }
 
     /// Whether the text of a URL shows that its host is not allowed. This only reports errors early: the client checks
-    /// the
-    /// address of each connection.
+    /// the address of each connection.
     #[must_use]
     pub fn forbids_literal(&self, url: &str) -> bool {
         match host(url) {

@@ -2,6 +2,9 @@
 //!
 //! Trunks and rules are stored under pairs of a caller and a called number, either of which may be a wildcard. The four
 //! combinations are the *shapes* of a key, so a call is found with at most four look-ups in a map.
+//!
+//! The maps are hash tries (`trie.rs`). A prefix or range of called numbers is indexed by its *stems*, the leading
+//! digits that its numbers share. The matcher repeats the look-ups with stems in place of the called number.
 
 use std::borrow::Cow;
 
@@ -34,7 +37,7 @@ impl Key {
         self.0 ^ (self.0 >> 32)
     }
 
-    /// The key of a called number within the object that has this key.
+    /// Combines a trunk's key (`self`) with a called number. The result is the key of the trunk's rules for that number.
     pub(crate) fn with_called(self, numbers: Numbers) -> Self {
         let called = numbers.called;
         Self(self.0 ^ called, self.1 ^ called.rotate_left(32))
@@ -67,7 +70,7 @@ impl Hasher {
         }
     }
 
-    /// The numbers of a call with another called number.
+    /// The numbers of a call with another called number, such as a stem of the real one.
     pub(crate) fn with_called(&self, call: Numbers, called: &str) -> Numbers {
         Numbers {
             caller: call.caller,
@@ -125,6 +128,7 @@ impl Numbers {
             Shape::Caller => (self.caller, ANY),
             Shape::Neither => (ANY, ANY),
         };
+        // `path`, `tag` and `digest` read only the first half, so it must depend on both numbers.
         Key(caller.wrapping_mul(MIX).wrapping_add(called), caller)
     }
 

@@ -41,6 +41,7 @@ pub(crate) struct Ledger {
     counts: HashMap<QuotaOwner, BTreeMap<NodeId, Count>>,
     calls: HashMap<CallId, CountedCall>,
     destinations: BTreeMap<String, BTreeSet<String>>,
+    /// The owners whose count at this node has changed since the last `take_unsent`.
     unsent: HashSet<QuotaOwner>,
     has_unsent_destinations: bool,
     changes: u64,
@@ -66,7 +67,7 @@ impl Ledger {
         }
         ledger.merge(saved, now);
         for owner in ledger.own_owners() {
-            // The other nodes may have a version that was not saved any more.
+            // An empty change raises the version, because the other nodes may have a later one than was saved.
             ledger.change(&owner, now, |_| {});
         }
         ledger
@@ -86,6 +87,7 @@ impl Ledger {
         Ok(())
     }
 
+    /// Moves an unanswered call to other budgets. It stays among the day's calls of the former ones.
     pub(crate) fn reroute(
         &mut self,
         call: &CallId,
@@ -116,6 +118,7 @@ impl Ledger {
         budgets.iter().filter(is_new).cloned().collect()
     }
 
+    /// Goes on counting an answered call that another process has admitted, without checking its quotas.
     pub(crate) fn resume(&mut self, call: &CallId, budgets: &[Budget], now: u64) {
         if !self.calls.contains_key(call) {
             // The process that admitted the call has already counted it for the day.
@@ -143,6 +146,7 @@ impl Ledger {
         }
     }
 
+    /// Takes back an admission. Unlike [`Self::end`], it also removes the call from the day's calls.
     pub(crate) fn cancel(&mut self, call: &CallId, now: u64) {
         let Some(mut call) = self.calls.remove(call) else {
             return;
@@ -195,7 +199,7 @@ impl Ledger {
         totals
     }
 
-    /// Returns whether the destination is new for the key.
+    /// Returns whether the destination is new for an owner. `key` is its `QuotaOwner::stored_name`.
     pub(crate) fn add_destination(&mut self, key: &str, destination: &str) -> bool {
         if self
             .destinations
@@ -319,6 +323,7 @@ impl Ledger {
             .collect()
     }
 
+    /// Counts a call as live. `new_calls` is added to the calls of the day and of the last second: 0 for a resumed call.
     fn add_call(&mut self, id: &CallId, budgets: &[Budget], new_calls: u32, now: u64) {
         for budget in budgets {
             self.change(&budget.owner, now, |count| {

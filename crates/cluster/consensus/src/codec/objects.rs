@@ -129,6 +129,7 @@ pub(super) fn encode_account(account: &Account) -> wire::Account {
 
 pub(super) fn decode_account(account: wire::Account) -> Parsed<Arc<Account>> {
     let settings = required(account.settings, "settings")?;
+    // An account has no deprecated field `media_encryption`, so the default stands in for it.
     check_encryption(0, settings.media.as_ref())?;
     let mut spec = read_account(settings)?;
     spec.password = account.sealed_password.map(Sealed::new);
@@ -150,6 +151,7 @@ pub(super) fn encode_route_set(set: &RouteSet) -> wire::RouteSet {
 pub(super) fn decode_route_set(set: wire::RouteSet) -> Parsed<Arc<RouteSet>> {
     let spec = read_route_set(required(set.settings, "settings")?)?;
     Ok(Arc::new(RouteSet {
+        // A route set has a `TrunkId`, so that every field that names an outbound trunk can name it.
         id: trunk_id(set.id)?,
         stamps: stamps(set.stamps)?,
         spec,
@@ -172,7 +174,8 @@ fn stamps(stamps: Option<wire::Stamps>) -> Parsed<Stamps> {
     required(stamps, "stamps").map(decode_stamps)
 }
 
-/// The API reads an unknown value as the default, as LiveKit does. In the log, it comes from a newer release.
+/// Refuses an unknown value of an enum, because in the log it comes from a newer release. The conversions of the API
+/// would read it as the default, as LiveKit does.
 fn check_known<E: TryFrom<i32>>(number: i32, field: &'static str) -> Parsed<()> {
     E::try_from(number).map(drop).map_err(|_| invalid(field))
 }

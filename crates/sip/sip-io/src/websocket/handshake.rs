@@ -15,6 +15,7 @@ const SUBPROTOCOL: &str = "sip";
 pub(crate) struct AllowedPages {
     /// Empty for all.
     pub(crate) origins: Arc<[String]>,
+    /// Set by `tandem dev`, whose keys are well known, to keep out foreign pages in the developer's browser.
     pub(crate) local_sites: Option<Arc<LocalSites>>,
 }
 

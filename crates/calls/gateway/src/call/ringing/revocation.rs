@@ -45,8 +45,8 @@ impl Revocations {
     }
 }
 
-/// Whether the peer's account, or the account that pays, may no longer call. The latter covers a call that a phone has
-/// transferred and left. An emergency call goes on.
+/// Whether the peer's account, or the account whose quota the call uses, is disabled or deleted. The latter covers a
+/// call that a phone has transferred and left. An emergency call goes on.
 fn is_revoked(call: CallProfile<'_>, catalog: &Catalog) -> bool {
     let quota_owner = match call.side {
         Side::Inbound(_) if call.built_in_rule() == Some(BuiltInRule::Emergency) => return false,
