@@ -1,4 +1,7 @@
 //! The tasks that consist of several commands. CONTRIBUTING.md says which one to run when.
+//!
+//! A *suite* is a script that `cargo xtask test NAME` runs. The step `peers` runs the Rust tests that need other programs,
+//! such as SIPp, and `tidy` checks the rules for the source code. Each task returns whether it has passed.
 
 use std::thread;
 
@@ -10,12 +13,12 @@ use crate::shell::{self, command};
 use crate::step::Step;
 use crate::tasks::suite;
 
-/// The tests that read pages, by their names.
+/// Nextest's filter for the tests that read pages of the documentation.
 const GUIDE_TESTS: &str = "test(/documented_|guide_|every_page_|reference_is_current/)";
-/// The step `tidy` has run these already.
+/// Nextest's filter that leaves out the tests that the step `tidy` has run already.
 const NOT_TIDY: &str = "not package(=tandem-tests)";
 
-/// The suites of scripts, each with the beginnings of the paths that it is made of.
+/// `check` runs each of these steps if the path of a changed file, other than a page, has one of its prefixes.
 const SUITE_SOURCES: &[(&str, &[&str])] = &[
     ("agents", &["tests/agents/", "tests/kit/"]),
     (
@@ -129,6 +132,7 @@ fn affected_steps(changes: &Changes) -> Vec<Step> {
         rust_tests(name).with_arguments(&["--fail-fast", "--no-tests=pass", "-E", filter])
     };
     let mut steps = Vec::new();
+    // The empty prefix matches every page of the documentation.
     if changes.touch_pages(&[""]) {
         steps.extend([book(), selected("guides", GUIDE_TESTS)]);
     }

@@ -8,8 +8,8 @@
 //! api-base       callers, errors, writes, forwarding, conversions
 //! ```
 //!
-//! This crate builds the services and connects them to the ports. It is compiled again after a change of any of them, so it
-//! has no method of its own. Read [`serve()`] first.
+//! This crate builds the services and connects them to the ports. It implements no API method itself, to stay small: it is
+//! compiled again whenever a service changes. Read [`serve()`] first.
 
 mod access;
 mod backends;

@@ -107,8 +107,8 @@ impl Usage {
             return Ok(());
         }
         self.admit(call, budgets)?;
-        // A call that has waited in its trunk's queue has this rate. Without further limits it is only counted, and
-        // need not wait for far nodes.
+        // `outbound` sets the rate to `u32::MAX` for a call that has passed its trunk's queue, which enforces the real rate.
+        // Without further limits such a call is only counted, and need not wait for the other nodes.
         let paced = Quota {
             calls_per_second: u32::MAX,
             ..Quota::default()

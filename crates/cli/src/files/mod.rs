@@ -1,4 +1,7 @@
 //! The files that `apply` reads and `export` writes. `docs/apply.md` describes their format.
+//!
+//! A file has one list for each kind of *object*, such as inbound trunks. A [`Section`] has the names of one kind, in
+//! files and in the API's [`admin::Object`]. In place of a secret, a file has a *reference* such as `${env:NAME}`.
 
 pub(crate) mod draft_args;
 mod loaded;
@@ -65,7 +68,8 @@ pub(crate) fn is_test(file: &Path) -> bool {
         .is_some_and(|inner| inner == "test")
 }
 
-/// The content of a file with these objects. Their secrets become references that fall back to the stored ones.
+/// The content of a file with these objects. Each secret becomes `${env:NAME|stored}`, so that `apply` keeps the
+/// cluster's secret if the variable is not set.
 pub(crate) fn document(objects: &[admin::Object]) -> Value {
     document_with(objects, &mut |name, _| references::to_variable(name))
 }
@@ -115,7 +119,10 @@ pub(crate) fn conform(section: Section, fields: &mut Value, pointer: &str) -> Ve
     violations
 }
 
-/// The check of LiveKit's message cannot suggest `options`, or a field that belongs there.
+/// Improves the remedy for an unknown field that belongs below `options`, or is a misspelling of that word. The object
+/// was checked against LiveKit's message, which has no `options`.
+///
+/// `options` is a field of [`admin::Object`], such as `trunk_options`, and `object` is the object's JSON pointer.
 fn suggest_options(options: &str, violation: &mut Violation, object: &str) {
     let key = violation
         .pointer
@@ -136,6 +143,7 @@ fn conform_field(name: &str, value: &mut Value, pointer: &str) -> Vec<Violation>
     schema::conform(value, pointer, message_of(name).full_name())
 }
 
+/// The protobuf type of the field `name` of [`admin::Object`].
 fn message_of(name: &str) -> prost_reflect::MessageDescriptor {
     let field = document::descriptor().get_field_by_name(name);
     let message = field.and_then(|field| field.kind().as_message().cloned());

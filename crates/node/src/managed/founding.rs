@@ -11,7 +11,7 @@ use super::files::{MemberFile, NodeFiles};
 use super::prepare::Managed;
 use crate::config::Config;
 
-/// Founds the cluster. After a crash, the next start with `--init` repeats all steps, and each finds what is done.
+/// Founds the cluster. After a crash, the next start with `--init` repeats all steps, and each skips work that is done.
 ///
 /// # Errors
 /// The log or the data directory cannot be written.
@@ -30,19 +30,22 @@ pub async fn found(
         .certificates
         .as_ref()
         .context("no TLS between the nodes")?;
+    // A background task (`certificates::rotation` in `membership`) creates the CA. Wait for this node's certificate.
     certificates.founded().await;
-    // After a crash, the certificate is there before the node leads again.
+    // The next steps write to the log, which only the leader can. After a crash the certificate already exists, so the
+    // wait above may end before this node is elected again.
     let mut backoff = super::invitation::RETRIES;
     while plane.lead().await.is_err() {
         backoff.wait().await;
     }
+    // Records the hash of the secret by which the cluster recognises this node, as for a node that joins.
     admission.found(managed.secret.hash()).await?;
 
     let files = NodeFiles::new(&config.storage.dir);
     if config.api.keys.is_empty() && !files.admin_key_path().exists() {
         files.store_admin_key(&first_key(config, plane).await?)?;
     }
-    // From now on the node never founds a cluster, also if it loses its log.
+    // From now on the node never founds a cluster, even if it loses its log.
     files.store_membership(&MemberFile {
         cluster: plane.cluster().context("no cluster")?.name.clone(),
         node: plane.node_id(),

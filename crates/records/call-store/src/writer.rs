@@ -39,6 +39,7 @@ pub(crate) enum Command {
 
 pub(crate) struct Append {
     pub(crate) entries: Vec<wire::RecordEntry>,
+    /// Whether the entries have come from another node, and so need no further copy.
     pub(crate) is_copy: bool,
     /// Gets the last row when all is on disk. After an error, the entries were not taken.
     pub(crate) done: oneshot::Sender<Result<u64, StoreError>>,

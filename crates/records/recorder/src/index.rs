@@ -97,6 +97,7 @@ impl Index {
     pub(crate) fn list(&self, filter: &Filter, limit: usize) -> Vec<Recording> {
         let room = filter.room.as_deref();
         let last_day = filter.before.map_or(u64::MAX, day);
+        // An id contains a hash of its room's name, so `may_be_of` skips most other rooms without reading their files.
         self.ids(filter.only_open, last_day)
             .rev()
             .filter(|id| {

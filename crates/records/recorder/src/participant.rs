@@ -88,7 +88,7 @@ pub(crate) struct Participant {
 pub(crate) struct State {
     pub(crate) timeline: Timeline,
     pub(crate) is_paused: bool,
-    /// Whether the pause came from keys, which concern the whole room.
+    /// Whether DTMF keys caused the pause. A recording of the same room that starts meanwhile then starts paused too.
     is_paused_by_keys: bool,
     pub(crate) ended_at: Option<Instant>,
     /// Only for [`Layout::Track`]; `None` until it is known.

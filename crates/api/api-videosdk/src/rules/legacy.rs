@@ -1,7 +1,7 @@
 //! VideoSDK's older form of routing rules, under `sip/routing-rules`: `dispatch` contains room and agent.
 //!
 //! A request is rewritten to the newer form before it is read. It may therefore mix both forms, and errors have the newer
-//! names of fields.
+//! names of fields. A *gateway* is VideoSDK's name for a trunk.
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

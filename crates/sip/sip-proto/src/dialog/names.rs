@@ -7,7 +7,7 @@ pub(super) struct DialogNames {
 }
 
 impl DialogNames {
-    /// `local` is given in pieces.
+    /// The pieces of `local` are concatenated, so that a UAS can append its tag to the To value without another allocation.
     pub(super) fn new(
         call_id: &[u8],
         local: &[&[u8]],
