@@ -113,6 +113,15 @@ impl Candidates {
         }
     }
 
+    /// Counts the members that drain as down. A node that leaves cannot rely on one that may be leaving too.
+    pub fn pass_over_draining(&mut self) {
+        for member in &mut self.0 {
+            if member.availability == Availability::Draining {
+                member.availability = Availability::Down;
+            }
+        }
+    }
+
     /// The replica for data that must stay within some regions; `None` if no member there runs.
     #[must_use]
     pub fn replica(&self, residency: &Residency) -> Option<NodeId> {

@@ -8,11 +8,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use futures::future::{join, join_all};
 use prost::Message as _;
-use tandem_membership::nodes::{Incarnation, Nodes};
+use tandem_membership::nodes::{Admission, Incarnation, Nodes};
 use tandem_model::Timestamp;
 use tandem_peers::NodeId;
 use tandem_tasks::{Spawner, lock};
@@ -30,6 +30,9 @@ const REPORT_TIMEOUT: Duration = Duration::from_secs(1);
 /// How long a removal lets a running node hand its data on. A forwarded write has 3 s in all.
 const REMOVAL_TIMEOUT: Duration = Duration::from_secs(1);
 
+/// A node that is still a member this long after it was asked to leave takes calls again: its removal has failed.
+const REMOVAL_DRAIN_TIME: Duration = Duration::from_secs(15);
+
 /// All data of a node that needs a replica.
 pub struct Outboxes {
     nodes: Arc<Nodes>,
@@ -38,6 +41,8 @@ pub struct Outboxes {
     /// At a voter those of all nodes, and else only this node's.
     reports: Mutex<Reports>,
     retention: Duration,
+    /// When this node began to refuse calls for its removal.
+    drained_at: Mutex<Option<Instant>>,
 }
 
 /// A member has data that no other member has.
@@ -80,6 +85,7 @@ impl Outboxes {
             nodes,
             outboxes: Mutex::default(),
             own: Mutex::new(own),
+            drained_at: Mutex::default(),
             reports: Mutex::new(read(&path).await),
             retention,
         });
@@ -172,7 +178,27 @@ impl Outboxes {
         let inform = timeout(REMOVAL_TIMEOUT, self.inform_voters(&mut delivered));
         // A voter that is too slow gets them with the next regular report.
         let _ = join(self.hand_over(REMOVAL_TIMEOUT), inform).await;
-        self.own_report()
+        let report = self.own_report();
+        // A removed node learns of that only after seconds, and the records of its new calls would reach nobody.
+        let is_last_voter = self.nodes.plane().voters().keys().eq([&report.node]);
+        if report.last_copies.is_empty() && !is_last_voter && !self.nodes.is_draining() {
+            self.nodes.set_admission(Admission::Drained);
+            *lock(&self.drained_at) = Some(Instant::now());
+        }
+        report
+    }
+
+    fn resume_after_failed_removal(&self) {
+        let plane = self.nodes.plane();
+        let has_failed = |at: &mut Instant| {
+            at.elapsed() >= REMOVAL_DRAIN_TIME
+                && plane.hears_leader()
+                && self.is_member(plane.node_id())
+        };
+        if lock(&self.drained_at).take_if(has_failed).is_some() {
+            tracing::debug!("this node is still a member, and takes calls again");
+            self.nodes.set_admission(Admission::Open);
+        }
     }
 
     /// `None` if the node does not answer.
@@ -242,6 +268,7 @@ impl Outboxes {
         loop {
             // First, so that the outboxes are added before the first report.
             sleep(REPORT_INTERVAL).await;
+            self.resume_after_failed_removal();
             let reports = self.inform_voters(&mut delivered).await;
             // A full disk is reported by the log, and the write is tried again.
             if reports != saved && save(&path, &reports).await.is_ok() {

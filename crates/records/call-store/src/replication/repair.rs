@@ -80,7 +80,7 @@ impl Repair {
         }
     }
 
-    /// Repairs each mark that is due. A node that `is_leaving` does not wait for a replica that is down.
+    /// Repairs each mark that is due. A node that `is_leaving` does not wait for a replica that is down or drains.
     async fn round(&self, is_leaving: bool) -> Result<(), RepairError> {
         let mut history = self.history.lock().await;
         self.drop_marks_for_postgres().await;
@@ -94,7 +94,14 @@ impl Repair {
         if marks.is_empty() || !self.replicator.peers.nodes().plane().has_log() {
             return Ok(());
         }
-        let candidates = self.replicator.candidates();
+        let mut candidates = self.replicator.candidates();
+        if is_leaving
+            && candidates
+                .running()
+                .any(|member| member.availability == Availability::Up)
+        {
+            candidates.pass_over_draining();
+        }
         history.follow(&candidates);
         let running: BTreeSet<u64> = candidates.running().map(|member| member.node).collect();
         for (mark, extent) in marks {
@@ -112,7 +119,7 @@ impl Repair {
                         && history.stuck.get(&mark) != Some(&running)
                 }
             };
-            if is_due && !self.repair(&mark, extent).await? {
+            if is_due && !self.repair(&mark, extent, &candidates).await? {
                 history.stuck.insert(mark, running.clone());
             }
         }
@@ -178,9 +185,14 @@ impl Repair {
 
     /// Copies the entries of a mark, and removes it. Entries that no member may take get a `Nowhere` mark. Returns
     /// `false`, and keeps the mark, if there are such entries and its replica is only down.
-    async fn repair(&self, mark: &Mark, extent: Extent) -> Result<bool, RepairError> {
+    async fn repair(
+        &self,
+        mark: &Mark,
+        extent: Extent,
+        candidates: &Candidates,
+    ) -> Result<bool, RepairError> {
         tracing::debug!(?mark, "call records are copied again");
-        let mut transfer = Transfer::new(&self.replicator);
+        let mut transfer = Transfer::new(&self.replicator, candidates.clone());
         match mark.shard {
             Shard::Origin(origin) => transfer.send_origin(origin, extent.since).await?,
             Shard::ForPostgres => transfer.send_waiting_for_postgres().await?,
@@ -278,10 +290,10 @@ struct Transfer<'a> {
 }
 
 impl<'a> Transfer<'a> {
-    fn new(replicator: &'a Replicator) -> Self {
+    fn new(replicator: &'a Replicator, candidates: Candidates) -> Self {
         Self {
             replicator,
-            candidates: replicator.candidates(),
+            candidates,
             replicas: BTreeSet::new(),
             unplaced: BTreeSet::new(),
             records: 0,
