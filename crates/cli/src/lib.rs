@@ -22,6 +22,7 @@ mod private_files;
 mod progress;
 mod style;
 mod suggest;
+mod terminal;
 mod view;
 
 pub use args::Common;
@@ -34,6 +35,7 @@ pub use error::{CliError, Exit, FileError};
 pub use output::table::record;
 pub use output::{Output, show};
 pub use progress::Progress;
+pub use terminal::Terminal;
 
 #[cfg(test)]
 mod tests;

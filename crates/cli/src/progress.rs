@@ -6,6 +6,7 @@ use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
 use crate::style::is_interactive;
+use crate::terminal::{Terminal, clear_line};
 
 /// Work that ends sooner shows nothing.
 const DELAY: Duration = Duration::from_millis(400);
@@ -54,13 +55,14 @@ fn spin(label: &str, stopped: &Receiver<()>) -> io::Result<()> {
     }
     for frame in FRAMES.chars().cycle() {
         write!(
-            io::stderr(),
-            "\r{frame} {label} {}s ",
+            Terminal::stderr(),
+            "{}{frame} {label} {}s ",
+            clear_line(),
             started.elapsed().as_secs()
         )?;
         if stops_within(FRAME_INTERVAL) {
             break;
         }
     }
-    write!(io::stderr(), "\r\x1b[K")
+    write!(Terminal::stderr(), "{}", clear_line())
 }

@@ -5,6 +5,8 @@ use std::fmt::Display;
 use std::io::{self, IsTerminal, Write};
 use std::sync::LazyLock;
 
+use crate::terminal::{Terminal, clear_line, control_sequence};
+
 // Unit tests write to buffers, whatever the terminal of their process is.
 static STDOUT_HAS_COLOURS: LazyLock<bool> =
     LazyLock::new(|| !cfg!(test) && has_colours(&io::stdout()));
@@ -27,12 +29,16 @@ impl Style {
 
     /// Writes a line such as `warning: text` to standard error, with the label in this style.
     pub(crate) fn report(self, label: &str, text: impl Display) {
-        let mut stderr = io::stderr().lock();
+        let stderr = io::stderr();
         let label = self.paint_if(has_colours(&stderr), format_args!("{label}:"));
         // A spinner may occupy the line.
-        let clear = if has_colours(&stderr) { "\r\x1b[K" } else { "" };
+        let clear = if has_colours(&stderr) {
+            clear_line()
+        } else {
+            String::new()
+        };
         // A closed standard error leaves nowhere to report to.
-        let _ = writeln!(stderr, "{clear}{label} {text}");
+        let _ = writeln!(Terminal::stderr(), "{clear}{label} {text}");
     }
 
     /// The style of a word that names the state of a call, node, trunk or event.
@@ -58,7 +64,11 @@ impl Style {
             Self::Bold => 1,
             Self::Dim => 2,
         };
-        format!("\x1b[{code}m{text}\x1b[0m")
+        format!(
+            "{}{text}{}",
+            control_sequence(&format!("{code}m")),
+            control_sequence("0m")
+        )
     }
 }
 

@@ -15,9 +15,10 @@ use crate::gaps::warn_of_problems;
 use crate::output::rows::RowFormat;
 use crate::output::{Output, show, show_item};
 use crate::style::{Style, is_interactive};
+use crate::terminal::control_sequence;
 
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
-const CLEAR_SCREEN: &str = "\x1b[H\x1b[J";
+
 /// Fields that differ in every response, and so are no change.
 const VOLATILE: [&str; 6] = [
     "round_trip_ms",
@@ -118,7 +119,8 @@ impl View {
                 show_item(output, answer.as_json(), out, |_| {
                     let text = render(output, &answer);
                     if redraws {
-                        format!("{CLEAR_SCREEN}{text}")
+                        // Moves the cursor home, and erases the screen.
+                        control_sequence("H") + &control_sequence("J") + &text
                     } else {
                         text + "\n"
                     }

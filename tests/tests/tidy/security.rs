@@ -52,3 +52,17 @@ fn every_attack_class_names_existing_tests() {
     }
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
+
+#[test]
+fn every_hostile_party_names_existing_tests() {
+    let page = fs::read_to_string(root().join("SECURITY.md")).expect("text");
+    let names = test_names();
+    for row in page.lines().filter(|line| line.starts_with("| ")).skip(1) {
+        for test in row.rsplit('|').nth(1).expect("a cell").split(',') {
+            assert!(
+                names.contains(test.trim_matches([' ', '`'])),
+                "{test} is no test"
+            );
+        }
+    }
+}

@@ -54,6 +54,14 @@ pub fn call_to_wire(record: &CallRecord) -> wire::Call {
         from: record.parties.from.as_str().to_owned(),
         to: record.parties.to.as_str().to_owned(),
         source: record.parties.source.to_string(),
+        parties: record
+            .party_numbers()
+            .iter()
+            .map(|(number, is_hidden)| wire::CallParty {
+                number: number.to_owned(),
+                is_hidden,
+            })
+            .collect(),
         state: match record.state {
             CallState::Ringing => "ringing".to_owned(),
             CallState::Active => "active".to_owned(),

@@ -5,8 +5,9 @@
 
 use prost::Message;
 use tandem_api_base::auth::{Caller, Grant};
-use tandem_api_base::hidden_numbers::{MIN_SEARCHED_LEN, masked};
-use tandem_call_log::{CallRecord, Direction};
+use tandem_api_base::hidden_numbers::{mask_of_spelling, masked};
+use tandem_call_log::CallRecord;
+use tandem_model::{MIN_SEARCHED_LEN, PhoneNumber};
 use tandem_wire::admin as wire;
 
 /// Whether the requester must not learn hidden numbers.
@@ -16,53 +17,59 @@ pub(crate) fn hides_numbers(caller: &Caller) -> bool {
 
 /// The call as the requester may see it.
 pub(crate) fn as_seen_by(caller: &Caller, call: wire::Call) -> wire::Call {
-    if !call.number_is_hidden || !hides_numbers(caller) {
-        return call;
+    let parties = call
+        .parties
+        .iter()
+        .map(|party| (&*party.number, party.is_hidden));
+    match HiddenNumbers::among(parties, call.number_is_hidden, caller) {
+        Some(hidden) => hidden.hide_in_call(call),
+        None => call,
     }
-    let hidden = if call.direction == Direction::Inbound.name() {
-        HiddenNumber::new(&call.from, Direction::Inbound)
-    } else {
-        HiddenNumber::new(&call.to, Direction::Outbound)
-    };
-    hidden.hide_in_call(&call)
 }
 
-/// The number of a call's peer, which the requester must not learn.
-pub(crate) struct HiddenNumber {
-    /// Without a leading `+`.
-    number: String,
-    direction: Direction,
-}
+/// The numbers of a call's parties that the requester must not learn.
+pub(crate) struct HiddenNumbers(Vec<PhoneNumber>);
 
-impl HiddenNumber {
-    /// `None` if the number is not hidden, or if the requester may see it.
+impl HiddenNumbers {
+    /// `None` if no number is hidden, or if the requester may see them.
     pub(crate) fn of(record: &CallRecord, caller: &Caller) -> Option<Self> {
-        let is_hidden = record.details.is_number_hidden && hides_numbers(caller);
-        is_hidden.then(|| Self::new(record.peer_number().as_str(), record.direction))
+        Self::among(
+            record.party_numbers().iter(),
+            record.details.is_number_hidden,
+            caller,
+        )
     }
 
     /// For a call without a record, of which nobody knows whether its rule would have hidden the caller's number.
     pub(crate) fn of_unrecorded(from: &str, caller: &Caller) -> Option<Self> {
-        hides_numbers(caller).then(|| Self::new(from, Direction::Inbound))
+        hides_numbers(caller).then(|| Self(vec![PhoneNumber::new(from)]))
     }
 
-    fn new(number: &str, direction: Direction) -> Self {
-        Self {
-            number: number.trim_start_matches('+').to_owned(),
-            direction,
+    fn among<'a>(
+        parties: impl Iterator<Item = (&'a str, bool)>,
+        hides_peer: bool,
+        caller: &Caller,
+    ) -> Option<Self> {
+        let hidden: Vec<_> = parties
+            .filter(|(_, is_hidden)| *is_hidden)
+            .map(|(number, _)| PhoneNumber::new(number))
+            .collect();
+        ((hides_peer || !hidden.is_empty()) && hides_numbers(caller)).then_some(Self(hidden))
+    }
+
+    fn hide_in_call(&self, call: wire::Call) -> wire::Call {
+        let mut call = allowed_fields(call);
+        let parties = call.parties.iter_mut().map(|party| &mut party.number);
+        for number in parties.chain([&mut call.from, &mut call.to]) {
+            if let Some(mask) = self
+                .0
+                .iter()
+                .find_map(|hidden| mask_of_spelling(number, hidden.as_str()))
+            {
+                *number = mask;
+            }
         }
-    }
-
-    fn hide_in_call(&self, call: &wire::Call) -> wire::Call {
-        let mut call = self.hide_in_texts(call);
-        // The URI may spell the number in another way.
-        let (number, uri) = match self.direction {
-            Direction::Inbound => (&mut call.from, &mut call.from_uri),
-            Direction::Outbound => (&mut call.to, &mut call.to_uri),
-        };
-        *number = masked(&self.number);
-        uri.clear();
-        call
+        self.hide_in_texts(&call)
     }
 
     /// Leaves only the first line and the `CSeq` of each message. Any other field may have the number in any spelling.
@@ -78,17 +85,79 @@ impl HiddenNumber {
 
     /// Masks the number in every text of a message, so that no new field can forget it.
     pub(crate) fn hide_in_texts<M: Message + Default + Clone>(&self, message: &M) -> M {
-        if self.number.len() < MIN_SEARCHED_LEN {
-            return message.clone();
-        }
         // The mask has the length of the number, so the lengths in the encoded message stay right.
         let original = message.encode_to_vec();
         let mut octets = original.clone();
-        let mask = masked(&self.number);
-        for at in memchr::memmem::find_iter(&original, &self.number) {
-            octets[at..at + mask.len()].copy_from_slice(mask.as_bytes());
+        let spellings = self.0.iter().flat_map(|number| {
+            [
+                number.as_str().trim_start_matches('+'),
+                number.significant_digits(),
+            ]
+        });
+        for digits in spellings.filter(|digits| digits.len() >= MIN_SEARCHED_LEN) {
+            for at in memchr::memmem::find_iter(&original, digits) {
+                octets[at..at + digits.len()].copy_from_slice(masked(digits).as_bytes());
+            }
         }
         M::decode(octets.as_slice()).unwrap_or_default()
+    }
+}
+
+/// The fields that a call with a hidden number shows; a new field is left out until it is listed here. The peer writes its
+/// Call-ID, its URIs and its reason, and may encode the number there in any way. Address and account identify it too.
+fn allowed_fields(call: wire::Call) -> wire::Call {
+    wire::Call {
+        call_id: call.call_id,
+        node_id: call.node_id,
+        refused_at_once: call.refused_at_once,
+        direction: call.direction,
+        from: call.from,
+        to: call.to,
+        parties: call.parties,
+        state: call.state,
+        started_at: call.started_at,
+        answered_at: call.answered_at,
+        ended_at: call.ended_at,
+        final_status: call.final_status,
+        reason: call.reason,
+        cause: call.cause,
+        remedy: call.remedy,
+        verdict: call.verdict,
+        trunk_id: call.trunk_id,
+        rule_id: call.rule_id,
+        considered: call.considered,
+        revision: call.revision,
+        room_name: call.room_name,
+        participant_identity: call.participant_identity,
+        codec: call.codec,
+        media: call.media,
+        transport: call.transport,
+        media_encryption: call.media_encryption,
+        notices: call.notices,
+        held_by: call.held_by,
+        start_time: call.start_time,
+        ring_time: call.ring_time,
+        answer_time: call.answer_time,
+        end_time: call.end_time,
+        duration_seconds: call.duration_seconds,
+        end_is_estimated: call.end_is_estimated,
+        number_is_hidden: call.number_is_hidden,
+        country: call.country,
+        api_key: call.api_key,
+        region: call.region,
+        agent_name: call.agent_name,
+        first_word_seconds: call.first_word_seconds,
+        beep_seconds: call.beep_seconds,
+        q850_cause: call.q850_cause,
+        attempts: call.attempts,
+        route_set_id: call.route_set_id,
+        transfers: call.transfers,
+        route_callback: call.route_callback,
+        attributes: call.attributes,
+        sent_quality: call.sent_quality,
+        quality: call.quality,
+        recording_ids: call.recording_ids,
+        ..wire::Call::default()
     }
 }
 
@@ -117,16 +186,13 @@ fn outline(message: &[u8]) -> String {
 mod tests {
     use super::*;
 
-    fn hidden(number: &str) -> HiddenNumber {
-        HiddenNumber {
-            number: number.to_owned(),
-            direction: Direction::Inbound,
-        }
+    fn hidden(number: &str) -> HiddenNumbers {
+        HiddenNumbers(vec![PhoneNumber::new(number)])
     }
 
     #[test]
     fn number_is_masked_in_every_text() {
-        let call = hidden("15550199").hide_in_call(&wire::Call {
+        let call = hidden("15550199").hide_in_call(wire::Call {
             from: "+15550199".to_owned(),
             from_uri: "sip:1-555-0199@carrier".to_owned(),
             to: "+15550100".to_owned(),
@@ -143,7 +209,7 @@ mod tests {
     #[test]
     fn short_number_shows_nothing() {
         let call = |from: &str| {
-            hidden(from).hide_in_call(&wire::Call {
+            hidden(from).hide_in_call(wire::Call {
                 from: from.to_owned(),
                 ..Default::default()
             })

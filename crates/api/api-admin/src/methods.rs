@@ -16,6 +16,7 @@ use crate::history::HistoryService;
 use crate::join_tokens::JoinTokenService;
 use crate::keys::{KeyList, KeyService};
 use crate::media_streams::MediaStreamService;
+use crate::records::stores::{Erase, RecentCalls};
 use crate::records::{ErasureService, Records, StatsService};
 use crate::regions::RegionService;
 use crate::route_sets::RouteSetService;
@@ -58,6 +59,18 @@ impl AdminMethods {
         webhooks: Webhooks,
         call_streams: CallStreams,
     ) -> Self {
+        // The order matters. A trace is written from memory to the database some seconds after its call, and webhooks must
+        // expect the last events of the rooms that are closed.
+        let stores: Vec<Box<dyn Erase>> = vec![
+            Box::new(RecentCalls {
+                calls: handles.plane.calls().clone(),
+                capture: capture.clone(),
+            }),
+            Box::new(call_streams),
+            Box::new(webhooks.clone()),
+            Box::new(handles.rooms.here().clone()),
+            Box::new(store.clone()),
+        ];
         let records = Records::new(handles, store.clone(), capture, recordings);
         let explain = ExplainService::new(handles, records.clone());
         Self {
@@ -65,7 +78,7 @@ impl AdminMethods {
             cluster: ClusterService::new(handles),
             authority: AuthorityService::new(handles),
             drafts: DraftService::new(handles),
-            erasure: ErasureService::new(handles, records, call_streams),
+            erasure: ErasureService::new(handles, records, stores),
             explain,
             export: ExportService::new(handles),
             history: HistoryService::new(handles),

@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 use tandem_api_base::context::Context;
 use tandem_api_base::keys::{KeyLease, KeyLeases, KeyUseError};
 use tandem_api_base::{ApiError, Code};
+use tandem_pools::{Permit, Pool, PoolKind};
 use tandem_tasks::CancellationToken;
 use tandem_tasks::lock;
 use tokio::time::{Sleep, sleep};
@@ -81,8 +82,12 @@ pub(crate) struct Readers {
     bounds: WatchBounds,
     leases: KeyLeases,
     stopping: CancellationToken,
-    slots: Arc<Mutex<Vec<Arc<Slot>>>>,
+    pool: Pool,
+    slots: Arc<Mutex<Vec<TakenSlot>>>,
 }
+
+/// The permit is kept apart from the reader, so that a stalled reader can lose it.
+type TakenSlot = (Arc<Slot>, Permit);
 
 /// The slot of one reader.
 #[derive(Default)]
@@ -108,15 +113,16 @@ impl Readers {
             bounds,
             leases,
             stopping,
+            pool: Pool::new(PoolKind::Watchers, bounds.readers),
             slots: Arc::default(),
         }
     }
 
-    /// Fails with `resource_exhausted` if no slot is free.
+    /// Fails with `resource_exhausted` if the requester's key has its share of the slots.
     pub(crate) fn admit(&self, context: &Context) -> Result<Reader, ApiError> {
         let time_left = context.caller.time_left();
         Ok(Reader {
-            slot: self.take_slot()?,
+            slot: self.take_slot(context.caller.key())?,
             readers: self.clone(),
             expires_at: time_left.and_then(|left| Instant::now().checked_add(left)),
             key: self
@@ -125,22 +131,23 @@ impl Readers {
         })
     }
 
-    fn take_slot(&self) -> Result<Arc<Slot>, ApiError> {
+    fn take_slot(&self, key: &str) -> Result<Arc<Slot>, ApiError> {
         let mut slots = lock(&self.slots);
-        if slots.len() >= self.bounds.readers {
+        let permit = self.pool.try_acquire(key).or_else(|| {
             // A stalled reader is no longer polled, so it cannot free its own slot. It is evicted once the slot is
             // needed.
-            slots.retain(|slot| !slot.revoke_if_slow(self.bounds.reader_timeout));
-        }
-        if slots.len() >= self.bounds.readers {
+            slots.retain(|(slot, _)| !slot.revoke_if_slow(self.bounds.reader_timeout));
+            self.pool.try_acquire(key)
+        });
+        let Some(permit) = permit else {
             let text = format!(
-                "{} watches are open on this node, which is the maximum: try another node, or try again later",
+                "{} watches are open on this node, and this key has its share: close one, or try another node",
                 slots.len()
             );
             return Err(ApiError::new(Code::ResourceExhausted, text));
-        }
+        };
         let slot = Arc::<Slot>::default();
-        slots.push(Arc::clone(&slot));
+        slots.push((Arc::clone(&slot), permit));
         Ok(slot)
     }
 }
@@ -192,7 +199,7 @@ impl Reader {
 impl Drop for Reader {
     fn drop(&mut self) {
         let mut slots = lock(&self.readers.slots);
-        slots.retain(|slot| !Arc::ptr_eq(slot, &self.slot));
+        slots.retain(|(slot, _)| !Arc::ptr_eq(slot, &self.slot));
     }
 }
 

@@ -12,7 +12,7 @@ use tandem_api_base::context::Context;
 use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
 use tandem_catalog::{Command, Event, Rotations, VaultEvent};
-use tandem_control_plane::{ControlPlane, NodeId, Receipt};
+use tandem_control_plane::{ControlPlane, NodeId, Receipt, Vault};
 use tandem_membership::vault_keys::{NodeKeys, VaultKeys};
 use tandem_model::VaultKeyId;
 use tandem_wire::admin as wire;
@@ -64,6 +64,10 @@ impl VaultService {
         let in_use = vault.ring().in_use().clone();
         let mut counts = wire::SecretCounts::default();
         for (kind, _, sealed) in self.plane.catalog().secrets() {
+            // A gateway cannot tell which voters' key has sealed a secret.
+            if Vault::is_sealed_for_voters(sealed) && !self.plane.is_trusted(self.plane.node_id()) {
+                continue;
+            }
             if in_use.is_current(kind, sealed) {
                 counts.current += 1;
             } else if vault.opens(kind, sealed) {

@@ -5,16 +5,17 @@ use std::sync::Arc;
 use tandem_control_plane::ControlPlane;
 use tandem_failover_io::Replication;
 use tandem_membership::Membership;
-use tandem_model::SigningKeys;
 use tandem_outbound::{Outbound, Ringer};
 use tandem_outbox::Outboxes;
 use tandem_registrar_io::phones::PhoneRegistry;
 use tandem_rooms::Cluster;
+use tandem_signing::SigningKeys;
 use tandem_sip_proto::RefusedNetworks;
 use tandem_streams::Streams;
 use tandem_usage::Usage;
 
 use crate::audit::Audit;
+use crate::call_scope::CallScope;
 use crate::commands::Commands;
 use crate::endpoints::Endpoints;
 use crate::forward::Forwarder;
@@ -72,6 +73,8 @@ pub struct Handles {
     pub key_leases: KeyLeases,
     /// Waits for API keys that this node does not have yet.
     pub key_lookup: KeyLookup,
+    /// Keeps API keys to their own calls.
+    pub call_scope: CallScope,
     /// The API keys that sign callbacks, media streams and webhooks in LiveKit's form.
     pub callback_keys: SigningKeys,
     /// Addresses that outbound trunks must not have.

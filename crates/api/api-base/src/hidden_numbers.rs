@@ -1,15 +1,13 @@
 //! Masks hidden phone numbers in call records. The number of a call's peer is *hidden* by `Privacy: id` (RFC 3325), or
 //! by `hide_phone_number`.
 
-use tandem_call_log::{CallRecord, Direction};
-use tandem_model::{PhoneNumber, Role};
+use tandem_call_log::CallRecord;
+use tandem_model::{MIN_SEARCHED_LEN, PhoneNumber, Role};
 
 use crate::auth::Caller;
 
 /// The characters at the end of a number that stay, as in the name of its participant.
 const SHOWN_CHARS: usize = 4;
-/// Shorter numbers are not looked for in other texts, where they would match parts of times and ids.
-pub const MIN_SEARCHED_LEN: usize = 7;
 
 /// Replaces all but the last four characters by `*`, and all of a short number. Pass the number without its leading
 /// `+`. The result has as many bytes as the number.
@@ -26,19 +24,28 @@ pub fn masked(number: &str) -> String {
 /// Masks a hidden number in the fields that the REST APIs show. Their credentials have no grants, so the role decides.
 #[must_use]
 pub fn for_role_of(caller: &Caller, mut record: CallRecord) -> CallRecord {
-    if !record.details.is_number_hidden || caller.role() >= Role::Editor {
+    if caller.role() >= Role::Editor {
         return record;
     }
-    let peer = match record.direction {
-        Direction::Inbound => &mut record.parties.from,
-        Direction::Outbound => &mut record.parties.to,
-    };
-    let number = peer.as_str().trim_start_matches('+');
-    let mask = masked(number);
-    // Some peers build their Call-ID from the number.
-    if number.len() >= MIN_SEARCHED_LEN {
-        record.sip_call_id = record.sip_call_id.replace(number, &mask).into();
+    let parties = record.party_numbers();
+    for (hidden, _) in parties.iter().filter(|(_, is_hidden)| *is_hidden) {
+        // Some peers build their Call-ID from the number.
+        record.sip_call_id = "".into();
+        for number in [&mut record.parties.from, &mut record.parties.to] {
+            if let Some(mask) = mask_of_spelling(number.as_str(), hidden) {
+                *number = PhoneNumber::new(&mask);
+            }
+        }
     }
-    *peer = PhoneNumber::new(&mask);
     record
+}
+
+/// The mask of `number`, if that is a spelling of the `hidden` one.
+#[must_use]
+pub fn mask_of_spelling(number: &str, hidden: &str) -> Option<String> {
+    let hidden = PhoneNumber::new(hidden);
+    let digits = hidden.significant_digits();
+    let number = number.trim_start_matches('+');
+    (number == digits || (digits.len() >= MIN_SEARCHED_LEN && number.ends_with(digits)))
+        .then(|| masked(number))
 }

@@ -3,7 +3,7 @@
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use tandem_api_base::auth::{Caller, Keys};
-use tandem_api_base::keys::KeyUseError;
+use tandem_api_base::keys::{KeyUseError, Proof};
 use tandem_api_base::{ApiError, Code};
 
 /// Why a request is not authenticated.
@@ -33,10 +33,12 @@ pub fn caller(keys: &Keys, authorization: &str) -> Result<Caller, Unauthorized> 
         })
 }
 
-/// The API key that an `Authorization` value names, whatever its secret.
+/// The API key that an `Authorization` value names, and its secret, which is not verified.
 #[must_use]
-pub fn named_key(authorization: &str) -> Option<String> {
-    Some(decode(authorization)?.split_once(':')?.0.to_owned())
+pub fn proof(authorization: &str) -> Option<(String, Proof)> {
+    let credentials = decode(authorization)?;
+    let (key, secret) = credentials.split_once(':')?;
+    Some((key.to_owned(), Proof::Secret(secret.to_owned())))
 }
 
 fn decode(authorization: &str) -> Option<String> {

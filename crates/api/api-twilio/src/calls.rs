@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 use tandem_api_base::auth::Grant;
 use tandem_api_base::call_changes::CallChanges;
+use tandem_api_base::call_scope::CallScope;
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::other_nodes::unknown_call;
 use tandem_api_base::hidden_numbers::for_role_of;
@@ -36,6 +37,7 @@ pub(crate) struct Calls {
     plane: ControlPlane,
     rooms: Cluster,
     call_changes: CallChanges,
+    scope: CallScope,
     gateway: Arc<LocalGateway>,
     service: CallService,
     key_limits: LimitsByKey,
@@ -47,6 +49,7 @@ impl Calls {
             plane: handles.plane.clone(),
             rooms: handles.rooms.clone(),
             call_changes: CallChanges::new(handles),
+            scope: handles.call_scope.clone(),
             gateway: handles.outbound.gateway().clone(),
             service: CallService::new(handles),
             key_limits: handles.key_limits.clone(),
@@ -92,6 +95,9 @@ impl Calls {
         context.caller.check(Grant::SipCall)?;
         let update = from_wire::update(form)?;
         let mut record = self.record(context, sid)?;
+        self.scope
+            .check_call(&context.caller, record.id.as_str())
+            .await?;
         match update {
             // A call that has ended here may go on at another node, which has taken it over. This error makes
             // `serve.rs` ask the other nodes.

@@ -16,7 +16,7 @@ mod from_wire;
 mod serve;
 mod to_wire;
 
-pub use auth::{Unauthorized, caller, named_key};
+pub use auth::{Unauthorized, caller, proof};
 pub use endpoint::PATH_PREFIX;
 pub use error::failure;
 pub use serve::{SERVICE, Twilio};

@@ -4,7 +4,7 @@
 //! tokens*, and not those with which a participant joins a room.
 
 use serde::Deserialize;
-use tandem_api_base::auth::{Caller, is_signed_by, unverified, verified};
+use tandem_api_base::auth::{Caller, unverified};
 use tandem_api_base::keys::KeyRing;
 use tandem_api_base::{ApiError, Code};
 use tandem_control_plane::StoredKeys;
@@ -71,10 +71,7 @@ impl VideoSdkKeys {
     /// Whether one of the keys has signed a token, which may still be invalid.
     pub fn has_signed(&self, token: &str) -> bool {
         let name = Self::named_by(token);
-        name.is_some_and(|name| {
-            self.0
-                .may_have_signed(&name, |key| is_signed_by(token, key))
-        })
+        name.is_some_and(|name| self.0.may_have_signed(&name, token))
     }
 
     /// Authenticates by an `Authorization` value, which is the token without a prefix.
@@ -91,10 +88,10 @@ impl VideoSdkKeys {
         // The token names its own key, so that claim must be read before the signature can be checked.
         let issuer: Issuer = unverified(token).map_err(refused)?;
         let role = self.0.role(&issuer.apikey)?;
-        let key = self.0.decoding_key(&issuer.apikey)?;
-        let claims: Claims = verified(token, &key).map_err(refused)?;
+
+        let claims: Claims = self.0.verify(&issuer.apikey, token).map_err(refused)?;
         claims.check()?;
-        Ok(Caller::of_video_sdk(issuer.apikey, role))
+        Ok(Caller::of_video_sdk(issuer.apikey, role).with_token(token))
     }
 }
 

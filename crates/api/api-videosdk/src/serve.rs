@@ -13,6 +13,7 @@ use bytes::Bytes;
 use futures::future::BoxFuture;
 use http::{StatusCode, Uri};
 use tandem_api_base::call::{Call, Encoding, Reply};
+use tandem_api_base::call_scope::CallScope;
 use tandem_api_base::commands::Commands;
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
@@ -39,6 +40,7 @@ pub struct VideoSdk {
     forwarder: Forwarder,
     keys: VideoSdkKeys,
     resources: Arc<Resources>,
+    scope: CallScope,
 }
 
 impl VideoSdk {
@@ -50,6 +52,7 @@ impl VideoSdk {
             forwarder: handles.forwarder.clone(),
             keys,
             resources,
+            scope: handles.call_scope.clone(),
         }
     }
 
@@ -144,6 +147,11 @@ impl VideoSdk {
         let Route { endpoint, id } = endpoints::find(method, path).map_err(no_route)?;
         spans::method(SERVICE, format_args!("{:?}", endpoint.operation));
         self.commands.wait_for_revision(&call.context).await?;
+        if method != "GET" && self.scope.limits(&call.context.caller) {
+            // The handler reports a body that is not JSON.
+            let json = serde_json::from_slice(&call.body).unwrap_or_default();
+            self.scope.check_request(&call.context, &json).await?;
+        }
         let is_write = method != "GET" && !endpoint.operation.runs_on_any_node();
         let request = RestRequest {
             name,

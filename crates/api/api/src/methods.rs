@@ -7,19 +7,25 @@ use tandem_api_accounts::AccountMethods;
 use tandem_api_admin::{AdminMethods, CallStreams};
 use tandem_api_base::ApiError;
 use tandem_api_base::audit::AuditMethods;
+use tandem_api_base::auth::Caller;
 use tandem_api_base::call::{Call, MethodName, Reply};
-use tandem_api_base::forward::answer::{EventStream, LocalMethods};
+use tandem_api_base::forward::Forwarder;
+use tandem_api_base::forward::answer::{EventStream, Hop, LocalMethods};
 use tandem_api_base::key_lookup::KeyLookup;
 use tandem_api_base::keys::KeyRing;
 use tandem_api_base::methods::dispatcher::Dispatcher;
 use tandem_api_livekit::LiveKitMethods;
 use tandem_api_twilio::Twilio;
-use tandem_api_videosdk::{SERVICE, VideoSdk};
+use tandem_api_videosdk::{SERVICE, VideoSdk, VideoSdkKeys};
+use tandem_control_plane::ControlPlane;
+use tandem_model::Role;
 use tandem_signalling::{DispatchService, Signalling};
 use tandem_wire::internal::signal_frame::Frame;
 use tandem_wire::internal::{PeerCommand, SignalFrame};
 use tokio::sync::mpsc;
 use tonic::{Status, Streaming};
+
+use crate::access::callers::Callers;
 
 /// The service and the name of every method.
 pub static METHODS: LazyLock<Vec<MethodName<'static>>> = LazyLock::new(|| {
@@ -46,6 +52,33 @@ pub(crate) struct NodeMethods {
     pub(crate) videosdk: VideoSdk,
     pub(crate) twilio: Twilio,
     pub(crate) signalling: Signalling,
+    pub(crate) plane: ControlPlane,
+    pub(crate) forwarder: Forwarder,
+    pub(crate) callers: Callers,
+    pub(crate) videosdk_keys: VideoSdkKeys,
+}
+
+impl NodeMethods {
+    /// Lowers a role that a gateway only states.
+    async fn check_stated_role(&self, caller: &mut Caller, hop: &Hop) {
+        if caller.role() < Role::Editor || self.plane.is_trusted(hop.sender) {
+            return;
+        }
+        if self.key_ring.is_at_gateway() {
+            // A gateway gets no token to check. It decides no change, and an editor reads nothing here that the sender
+            // could not have as a standby or a replica.
+            return caller.limit_role(Role::Editor);
+        }
+        if caller.is_person() {
+            self.callers.fetch_key_of("", &hop.token).await;
+        }
+        let verified = self
+            .videosdk_keys
+            .caller(&hop.token)
+            .or_else(|_| self.callers.caller("", &hop.token));
+        caller.limit_to(verified.ok().as_ref());
+        tracing::debug!(node = hop.sender, role = %caller.role(), "the role that a gateway states was checked");
+    }
 }
 
 impl LocalMethods for NodeMethods {
@@ -53,7 +86,8 @@ impl LocalMethods for NodeMethods {
         &'a self,
         service: &'a str,
         method: &'a str,
-        call: Call,
+        mut call: Call,
+        hop: Hop,
     ) -> BoxFuture<'a, Option<Result<Reply, ApiError>>> {
         Box::pin(async move {
             let caller = &call.context.caller;
@@ -61,6 +95,10 @@ impl LocalMethods for NodeMethods {
             // The other node may be behind, and a revoked key must not write through it.
             if let Err(fault) = self.key_ring.check_accepted(caller.key(), caller.role()) {
                 return Some(Err(fault.into()));
+            }
+            self.check_stated_role(&mut call.context.caller, &hop).await;
+            if let Some(node) = hop.relay_to.filter(|_| !self.key_ring.is_at_gateway()) {
+                return Some(self.forwarder.to_node(node, (service, method), &call).await);
             }
             // The REST APIs are not in the table of methods, and have service names of their own between nodes.
             if service == SERVICE {
@@ -92,6 +130,10 @@ impl LocalMethods for NodeMethods {
         commands: Streaming<PeerCommand>,
     ) -> BoxFuture<'_, Result<EventStream, Status>> {
         Box::pin(self.signalling.serve_peer(commands))
+    }
+
+    fn key_rings(&self) -> [&KeyRing; 2] {
+        [&self.key_ring, self.videosdk_keys.ring()]
     }
 }
 

@@ -10,6 +10,7 @@ use tandem_api_accounts::{AccountMethods, SipServers};
 use tandem_api_admin::{AdminMethods, CallStreams, Watchers};
 use tandem_api_base::Handles;
 use tandem_api_base::audit::{Audit, AuditMethods, AuditQueue};
+use tandem_api_base::call_scope::CallScope;
 use tandem_api_base::commands::Commands;
 use tandem_api_base::endpoints::Endpoints;
 use tandem_api_base::forward::Forwarder;
@@ -225,7 +226,7 @@ async fn start(
         twilio: twilio.clone(),
         watchers: Watchers::new(&handles, options.watch, stopping.clone()),
         call_streams,
-        callers,
+        callers: callers.clone(),
         key_leases: handles.key_leases.clone(),
         metrics,
         limits: RequestLimits {
@@ -238,6 +239,10 @@ async fn start(
     listeners.serve(&config, state, signalling.routes(), limiter, &tasks)?;
 
     let served: Arc<dyn LocalMethods> = Arc::new(NodeMethods {
+        plane: handles.plane,
+        forwarder: handles.forwarder,
+        callers,
+        videosdk_keys: config.videosdk_keys,
         key_ring: handles.key_ring,
         key_lookup: handles.key_lookup,
         dispatcher,
@@ -314,6 +319,7 @@ fn handles(
         key_ring: config.keys.ring().clone(),
         key_leases: KeyLeases::new(plane.stored_keys(), key_uses.clone()),
         key_lookup: KeyLookup::new(plane.clone(), writers.forwarder.clone(), key_limits.clone()),
+        call_scope: CallScope::new(plane.clone(), writers.forwarder.clone(), key_limits.clone()),
         callback_keys: config.callback_keys(plane.stored_keys()),
         key_uses,
         plane,

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::str::FromStr;
+use std::time::Duration;
 
 use openidconnect::IssuerUrl;
 use openidconnect::url::{Host, Url};
@@ -20,6 +21,8 @@ pub struct Settings {
     pub is_secret_in_body: bool,
     /// The scopes besides `openid`. If empty, those usual ones that the provider lists.
     pub scopes: Vec<String>,
+    /// How long after a sign-in its token may be renewed.
+    pub max_session_age: Duration,
     /// Further parameters of the authorization request.
     pub parameters: BTreeMap<String, String>,
     /// The claim with a person's name.

@@ -13,11 +13,13 @@ use hyper_util::rt::TokioIo;
 use rustls::ClientConfig;
 use rustls::pki_types::ServerName;
 use socket2::SockRef;
+use tandem_dns::lookup_host;
 use tokio::io::{AsyncRead, AsyncWrite};
-use tokio::net::{TcpStream, lookup_host};
+use tokio::net::TcpStream;
 use tokio::task::JoinSet;
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
+use url::Host;
 
 use crate::{ChosenBy, Networks, RequestError};
 
@@ -48,6 +50,8 @@ impl Server {
         let is_secure = url.scheme() == Some(&Scheme::HTTPS);
         let default_port = if is_secure { HTTPS_PORT } else { HTTP_PORT };
         let host = url.host().ok_or(io::ErrorKind::InvalidInput)?;
+        // Turns the other spellings of an IPv4 address, such as `0x7f.1`, into the usual one.
+        let host = Host::parse(host).map_err(io::Error::other)?.to_string();
         Ok(Self {
             // A URL has an IPv6 address in brackets (RFC 3986 §3.2.2), which neither the resolver nor TLS accepts.
             host: host.trim_matches(['[', ']']).to_owned(),
@@ -79,9 +83,9 @@ impl Server {
 
     /// Connects to an address that was checked. A second DNS look-up could return an address that is not allowed.
     async fn connect(&self, networks: &Networks) -> Result<TcpStream, RequestError> {
-        let mut addresses: Vec<_> = lookup_host((&*self.host, self.port)).await?.collect();
+        let mut addresses = lookup_host(&self.host).await?;
         if self.chosen_by == ChosenBy::ApiClient {
-            addresses.retain(|address| networks.allows(address.ip()));
+            addresses.retain(|address| networks.allows(*address));
             if addresses.is_empty() {
                 tracing::debug!(
                     "an HTTP request is not sent: its server is in a forbidden network"
@@ -91,7 +95,7 @@ impl Server {
         }
         let mut fault = io::Error::from(io::ErrorKind::NotFound);
         for address in addresses.into_iter().take(MAX_ADDRESSES) {
-            match timeout(CONNECT_TIMEOUT, TcpStream::connect(address)).await {
+            match timeout(CONNECT_TIMEOUT, TcpStream::connect((address, self.port))).await {
                 Ok(Ok(stream)) => {
                     stream.set_nodelay(true)?;
                     return Ok(stream);

@@ -5,7 +5,7 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::time::Duration;
 
 use ipnet::IpNet;
-use tokio::net::lookup_host;
+use tandem_dns::lookup_host;
 use tokio::time::timeout;
 use url::{Host, Url};
 
@@ -95,8 +95,8 @@ impl Networks {
         let Some(Host::Domain(name)) = host(url) else {
             return false;
         };
-        match timeout(LOOKUP_TIMEOUT, lookup_host((name, 0))).await {
-            Ok(Ok(mut found)) => !found.any(|address| self.allows(address.ip())),
+        match timeout(LOOKUP_TIMEOUT, lookup_host(&name)).await {
+            Ok(Ok(found)) => !found.into_iter().any(|address| self.allows(address)),
             Ok(Err(_)) | Err(_) => false,
         }
     }

@@ -12,6 +12,8 @@ pub struct ApiKey {
     pub spec: ApiKeySpec,
     /// `None` once the key is revoked.
     pub secret: Option<Sealed>,
+    /// Whether the revocation has also ended the key's calls and recordings.
+    pub ends_calls: bool,
 }
 
 /// The settings of an API key.
@@ -38,6 +40,8 @@ pub struct KeyLimits {
     pub trunks: Vec<String>,
     /// Refuses its changes of the catalog, by which calls could escape `usage`, its changes of the cluster, and backups.
     pub denies_changes: bool,
+    /// Lets the key change only the calls that it has placed, those of rules that name it, and their rooms.
+    pub own_calls_only: bool,
     /// Requests to each node; 0 for no limit.
     pub requests_per_second: u32,
     /// HTTP, WebSocket and gRPC connections to each node; 0 for no limit.
@@ -66,6 +70,12 @@ impl ApiKey {
         } else {
             KeyState::Active
         }
+    }
+
+    /// Whether the key is active at a time, and has at least this role.
+    #[must_use]
+    pub fn may_act_as(&self, role: Role, now: Timestamp) -> bool {
+        self.state(now) == KeyState::Active && self.spec.role >= role
     }
 
     /// Whether the key has lost its secret.

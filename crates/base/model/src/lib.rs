@@ -9,6 +9,7 @@ mod api_key;
 mod asserted;
 mod call_status;
 mod dialtone;
+mod erasure;
 mod header_rules;
 mod hold;
 mod id;
@@ -18,6 +19,7 @@ mod number_block;
 mod numbering;
 mod options;
 mod other_party;
+mod parties;
 mod pattern;
 mod place;
 mod policy;
@@ -38,6 +40,7 @@ mod signing_key;
 mod socket_url;
 mod text;
 mod trunk;
+mod url_attribute;
 mod usage_limits;
 mod vault_key;
 mod webhook;
@@ -48,6 +51,7 @@ pub use api_key::{ApiKey, ApiKeySpec, KeyLimits, KeyState};
 pub use asserted::AssertedAttribute;
 pub use call_status::{CallStatus, SEND_ONLY_ATTRIBUTE, is_listening};
 pub use dialtone::Dialtone;
+pub use erasure::Erasure;
 pub use header_rules::{HeaderRules, IncludeHeaders};
 pub use hold::Hold;
 pub use id::{
@@ -66,6 +70,7 @@ pub use options::{
     RuleDirection, RuleOptions, TrunkOptions, TrunkOptionsUpdate, international_prefix,
 };
 pub use other_party::{EARLY_MEDIA_ATTRIBUTE, OtherParty};
+pub use parties::{MIN_SEARCHED_LEN, PartyNumbers};
 pub use pattern::{CallerPattern, InvalidPattern, matches_pattern};
 pub use place::{CountryCode, InvalidPlace, Region};
 pub use policy::{
@@ -83,7 +88,7 @@ pub use reason::ReasonCode;
 pub use registration::Registration;
 pub use residency::Residency;
 pub use revision::{Revision, Stamps, Timestamp};
-pub use role::{Role, UnknownRole};
+pub use role::{PERSON_PREFIX, Role, UnknownRole};
 pub use room::{
     AGENT_DIALLED_ATTRIBUTE, ANNOUNCEMENT_ATTRIBUTE, AgentDispatch, BRIDGE_ATTRIBUTE,
     BRIDGE_WAIT_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, InvalidRoomName, OUTLASTS_BRIDGE_ATTRIBUTE,
@@ -94,15 +99,16 @@ pub use route_set::{
     FailoverPolicy, InvalidFailoverStatus, PrefixRoute, RouteSet, RouteSetSpec, RouteTarget,
 };
 pub use rule::{DispatchRule, DispatchRuleSpec, RoomOptions, RuleKind, RuleScope};
-pub use rule_attributes::RuleAttributes;
+pub use rule_attributes::{RuleAttributes, SealedUrls};
 pub use secret::{Pin, PinInput, PinTag, Sealed, SealedPin};
-pub use signing_key::{SigningKey, SigningKeyStore, SigningKeys};
+pub use signing_key::SigningKey;
 pub use socket_url::{InvalidSocketUrl, SocketUrl};
 pub use text::{Attributes, Headers};
 pub use trunk::{
     Auth, CallLimits, InboundTrunk, InboundTrunkSpec, OutboundTrunk, OutboundTrunkSpec,
     SipTransport,
 };
+pub use url_attribute::UrlAttribute;
 pub use usage_limits::{Quota, UsageLimits};
 pub use vault_key::{InvalidVaultKeyId, VaultKeyId};
 pub use webhook::{

@@ -288,6 +288,12 @@ reasons! {
     LocationRefused = "location-refused", "The provider did not accept the location or the service URN of an emergency call, so the call was placed without them.", "Ask the provider to accept PIDF-LO, or register an address for the calling number there.";
     /// The callee refused both offers of SRTP.
     EncryptionDeclined = "encryption-declined", "The callee refused both offers of SRTP, so the call is not encrypted.", "Switch SRTP on at the peer, or set media_encryption to require or to disable.";
+    /// The API key of a call or a script may no longer act.
+    KeyEnded = "key-ended", "The API key that asked for this is revoked, has expired, or has lost its role.", "Use another key.";
+    /// A request to an application could not be signed.
+    NotSigned = "not-signed", "The gateway lacks the secret of the API key that signs, and no voter has signed for it.", "Use a key with the role application, or restore the link to the voters.";
+    /// One call has dialled too many numbers.
+    TooManyDials = "too-many-dials", "The call has dialled as many numbers as one call may.", "Shorten its TwiML, or raise sip.outbound.max_dials.";
 }
 
 impl fmt::Display for ReasonCode {

@@ -1,6 +1,9 @@
 use std::fmt;
 use std::str::FromStr;
 
+/// Begins the name of a person where that of an API key would stand, as in the history. No API key may have it.
+pub const PERSON_PREFIX: &str = "oidc:";
+
 /// The most that an API key or a person may do. Each role includes those before it.
 ///
 /// A role only bounds the grants of a token, and adds none.

@@ -1,8 +1,10 @@
+use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::Deref;
 
 use crate::{
-    Attributes, InvalidAttribute, RingPolicy, RoutingPolicy, StreamSpec, VoicePolicy, WaitPolicy,
+    Attributes, InvalidAttribute, RingPolicy, RoutingPolicy, Sealed, StreamSpec, UrlAttribute,
+    VoicePolicy, WaitPolicy,
 };
 
 /// The attributes of a dispatch rule, with the policies that they set.
@@ -19,6 +21,9 @@ pub struct RuleAttributes {
     policies: Option<Box<Policies>>,
 }
 
+/// The complete values of the attributes that have `***` in place of tokens.
+pub type SealedUrls = BTreeMap<UrlAttribute, Sealed>;
+
 #[derive(Clone, PartialEq, Eq, Default)]
 struct Policies {
     wait: Option<Result<WaitPolicy, InvalidAttribute>>,
@@ -26,6 +31,7 @@ struct Policies {
     routing: Option<Result<RoutingPolicy, InvalidAttribute>>,
     stream: Option<Result<StreamSpec, InvalidAttribute>>,
     voice: Option<Result<VoicePolicy, InvalidAttribute>>,
+    sealed_urls: SealedUrls,
 }
 
 impl RuleAttributes {
@@ -79,6 +85,29 @@ impl RuleAttributes {
     pub fn to_map(&self) -> Attributes {
         self.attributes.clone()
     }
+
+    /// Adds the complete values of URLs.
+    #[must_use]
+    pub fn with_sealed_urls(mut self, urls: SealedUrls) -> Self {
+        if !urls.is_empty() {
+            self.policies.get_or_insert_default().sealed_urls = urls;
+        }
+        self
+    }
+
+    /// The complete values of the URLs that have tokens.
+    #[must_use]
+    pub fn sealed_urls(&self) -> &SealedUrls {
+        static NONE: SealedUrls = SealedUrls::new();
+        self.policies
+            .as_ref()
+            .map_or(&NONE, |policies| &policies.sealed_urls)
+    }
+
+    /// One of them, to seal it again.
+    pub fn sealed_url_mut(&mut self, attribute: UrlAttribute) -> Option<&mut Sealed> {
+        self.policies.as_mut()?.sealed_urls.get_mut(&attribute)
+    }
 }
 
 fn well_formed<Policy>(
@@ -100,6 +129,7 @@ impl From<Attributes> for RuleAttributes {
             routing,
             stream: StreamSpec::of(&attributes).transpose(),
             voice: VoicePolicy::of(&attributes).transpose(),
+            sealed_urls: SealedUrls::new(),
         };
         let has_policy = policies != Policies::default();
         Self {

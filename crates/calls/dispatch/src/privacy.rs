@@ -50,6 +50,13 @@ impl PseudonymKey {
         let first = u64::from_be_bytes(std::array::from_fn(|index| digest[index]));
         format!("{first:016x}")
     }
+
+    /// The pseudonym of a dialled number. It differs from that of a caller, or an application could test its guesses at a
+    /// hidden caller by dialling them.
+    #[must_use]
+    pub fn callee_pseudonym(&self, number: &str) -> String {
+        self.pseudonym(&format!("to {number}"))
+    }
 }
 
 /// A party whose number the room must not see. Recognises the header fields that would show it.

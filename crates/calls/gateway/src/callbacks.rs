@@ -1,22 +1,23 @@
 //! HTTP requests that calls send to the servers of applications, without blocking their SIP thread.
 
-mod places;
-
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use http::Response;
 use http::header::{HeaderValue, USER_AGENT};
-use http::{Request, Response};
+use http::uri::Authority;
 use tandem_http_client::{ChosenBy, HttpClient, RequestError};
-use tandem_model::SigningKeys;
+use tandem_pools::{Pool, PoolKind};
+use tandem_signing::{SignError, Signer, SigningKeys, UnsignedRequest};
 use tandem_tasks::Spawner;
 use tokio::task::AbortHandle;
 
-use self::places::Places;
-
 /// How often unused connections are closed.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(5);
+
+/// The most requests under way at a node. Each has a socket.
+const MAX_REQUESTS: usize = 8_192;
 
 /// Sends requests to URLs that API clients have chosen, under the network rules of webhooks. No request is repeated.
 #[derive(Clone)]
@@ -25,7 +26,7 @@ pub struct Callbacks(Arc<Inner>);
 struct Inner {
     http: Arc<HttpClient>,
     keys: SigningKeys,
-    places: Places,
+    requests: Pool,
     tasks: Spawner,
 }
 
@@ -36,7 +37,7 @@ pub struct PendingCallback(Option<AbortHandle>);
 /// Why a request has no response. The texts contain nothing of the URL or the response, so records may have them.
 #[derive(Debug, thiserror::Error)]
 pub enum CallbackError {
-    /// The request was not sent, because 2,048 requests to its server, or 8,192 in all, are under way.
+    /// The request was not sent, because its API key or its server has its share of the node's requests.
     #[error("too many requests are under way")]
     Busy,
     /// The response was not complete within this time.
@@ -45,6 +46,9 @@ pub enum CallbackError {
     /// The server's address is forbidden or unreachable, or its response is broken or too long.
     #[error("the server has failed: {0}")]
     Request(#[from] RequestError),
+    /// The request was not sent, because its API key cannot sign.
+    #[error(transparent)]
+    Unsigned(#[from] SignError),
 }
 
 impl Callbacks {
@@ -59,7 +63,7 @@ impl Callbacks {
         Self(Arc::new(Inner {
             http,
             keys,
-            places: Places::default(),
+            requests: Pool::new(PoolKind::Callbacks, MAX_REQUESTS),
             tasks: tasks.clone(),
         }))
     }
@@ -70,30 +74,37 @@ impl Callbacks {
         &self.0.keys
     }
 
-    /// Sends a request with an absolute URL. Never blocks, and works on any thread.
+    /// Signs and sends a request. Never blocks, and works on any thread.
     ///
-    /// `timeout` runs from the DNS look-up to the end of the response. A response with 2xx has its body, of at most
+    /// `timeout` runs from the signature to the end of the response. A response with 2xx has its body, of at most
     /// `max_body` octets; any other has only its status.
     ///
     /// `on_done` must not block. It runs on the runtime, except for [`CallbackError::Busy`], for which it runs before
     /// this function returns. It may still run just after the request was aborted.
     pub fn send(
         &self,
-        mut request: Request<Bytes>,
+        request: UnsignedRequest,
+        signer: Signer,
         timeout: Duration,
         max_body: usize,
         on_done: impl FnOnce(Result<Response<Bytes>, CallbackError>) + Send + 'static,
     ) -> PendingCallback {
-        let Some(place) = self.0.places.take(request.uri()) else {
+        let server = request.uri().authority().map_or("", Authority::as_str);
+        let Some(permit) = self
+            .0
+            .requests
+            .try_acquire(signer.requester().unwrap_or(server))
+        else {
             on_done(Err(CallbackError::Busy));
             return PendingCallback(None);
         };
-        let agent = HeaderValue::from_static(concat!("tandem/", env!("CARGO_PKG_VERSION")));
-        request.headers_mut().entry(USER_AGENT).or_insert(agent);
+
         let http = Arc::clone(&self.0.http);
         let task = async move {
-            let response = fetch(&http, request, timeout, max_body).await;
-            drop(place);
+            let response = tokio::time::timeout(timeout, fetch(&http, request, &signer, max_body))
+                .await
+                .unwrap_or(Err(CallbackError::Late(timeout)));
+            drop(permit);
             on_done(response);
         };
         PendingCallback(Some(self.0.tasks.spawn_graceful("callback", task)))
@@ -110,15 +121,14 @@ async fn close_idle_connections(http: Arc<HttpClient>) {
 
 async fn fetch(
     http: &HttpClient,
-    request: Request<Bytes>,
-    timeout: Duration,
+    request: UnsignedRequest,
+    signer: &Signer,
     max_body: usize,
 ) -> Result<Response<Bytes>, CallbackError> {
-    let response = http.fetch(request, ChosenBy::ApiClient, max_body);
-    match tokio::time::timeout(timeout, response).await {
-        Ok(response) => Ok(response?),
-        Err(_) => Err(CallbackError::Late(timeout)),
-    }
+    let mut request = signer.sign_request(request).await?;
+    let agent = HeaderValue::from_static(concat!("tandem/", env!("CARGO_PKG_VERSION")));
+    request.headers_mut().entry(USER_AGENT).or_insert(agent);
+    Ok(http.fetch(request, ChosenBy::ApiClient, max_body).await?)
 }
 
 impl PendingCallback {

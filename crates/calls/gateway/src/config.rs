@@ -46,6 +46,8 @@ pub struct GatewayConfig {
     pub registrar: RegistrarConfig,
     /// Which redirections of outbound calls are followed.
     pub redirects: RedirectPolicy,
+    /// The most numbers that one call dials, by TwiML and by REFER; 50 by default.
+    pub max_dials: u32,
     /// Response statuses after which an outbound call tries its next target; 503 (RFC 3263 §4.3).
     pub failover: Vec<u16>,
     /// Media addresses to advertise in place of the local address that the peer's SIP arrives at.
@@ -149,6 +151,7 @@ impl Default for GatewayConfig {
             session_interval: Some(Duration::from_secs(1800)),
             registrar: RegistrarConfig::default(),
             redirects: RedirectPolicy::default(),
+            max_dials: 50,
             failover: vec![503],
             advertised_media: Advertised::default(),
             advertised_host: HostName::default(),

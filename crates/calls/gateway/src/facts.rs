@@ -37,11 +37,19 @@ pub(crate) struct Facts {
     pub(crate) residency: Residency,
     /// The service and the location that the phone of an emergency call has sent.
     pub(crate) emergency: Option<Box<Evidence>>,
+    /// How many numbers the call has dialled, by TwiML and by REFER.
+    pub(crate) dials: u32,
 }
 
 impl Facts {
     pub(crate) fn account_id(&self) -> Option<&AccountId> {
         self.account.as_ref().map(|account| &account.id)
+    }
+
+    /// Counts a number that the call dials. Returns whether that is within `max`.
+    pub(crate) fn count_dial(&mut self, max: u32) -> bool {
+        self.dials = self.dials.saturating_add(1);
+        self.dials <= max
     }
 
     pub(crate) fn of_outbound(request: &OutboundRequest, plane: &ControlPlane) -> Self {

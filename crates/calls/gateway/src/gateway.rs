@@ -98,7 +98,7 @@ impl Gateway {
     ) -> impl FnMut(CommandSender<GatewayCommand>) -> Self {
         let config = Arc::new(config);
         let trunk_monitor = TrunkMonitor::new(&services.outbound);
-        let shared = Arc::new(Shared::new(trunk_monitor));
+        let shared = Arc::new(Shared::new(services.media.port_count(), trunk_monitor));
         let nonce_key = services.plane.vault().key().digest_nonce_key();
         let shared_auth = Arc::new(SharedAuth::new(nonce_key, config.edge.lockout));
         move |sender: CommandSender<GatewayCommand>| {

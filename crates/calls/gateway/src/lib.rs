@@ -14,6 +14,7 @@ mod callbacks;
 mod command;
 mod config;
 mod edge;
+mod emergency_ports;
 mod facts;
 mod failover;
 mod forwarders;

@@ -15,7 +15,6 @@ use tandem_http_client::Networks;
 use tandem_membership::nodes::Nodes;
 use tandem_model::{
     DispatchRuleSpec, MediaEncryption, RoomName, RoomOptions, RuleAttributes, RuleKind, RuleScope,
-    SigningKeys,
 };
 use tandem_outbound::{Outbound, Ringer};
 use tandem_peers::Peers;
@@ -26,6 +25,7 @@ use tandem_rtp_io::{
     MediaConfig, MediaOwner, PortRange, Relay, RelayConfig, RelayOwner, start as start_media,
 };
 use tandem_rtp_proto::Codec;
+use tandem_signing::SigningKeys;
 use tandem_sip_io::{Listener, SipIo};
 use tandem_sip_proto::{RefusedNetworks, Transport};
 use tandem_streams::{StreamLimits, Streams};

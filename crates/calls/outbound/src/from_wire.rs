@@ -5,8 +5,8 @@ use std::time::Duration;
 use tandem_consensus::decode_trunk;
 use tandem_model::{
     AccountId, BranchRole, CallId, CallOrigin, Dialtone, DispatchRuleId, Evidence, FailoverPolicy,
-    Forwarded, ForwardingReason, LocationObject, ParticipantSid, PhoneNumber, ReasonCode,
-    Residency, Revision, RoomName, TrunkId,
+    Forwarded, ForwardingReason, LocationObject, ParticipantSid, PartyNumbers, PhoneNumber,
+    ReasonCode, Residency, Revision, RoomName, TrunkId,
 };
 use tandem_usage::CallOwner;
 use tandem_wire::internal as wire;
@@ -98,6 +98,7 @@ pub(crate) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'
         is_emergency: request.is_emergency,
         passes_early_media: request.passes_early_media,
         correlation_id: request.correlation_id.map(Into::into),
+        other_parties: PartyNumbers::from_map(&request.other_parties),
     })
 }
 

@@ -6,8 +6,8 @@ use tandem_catalog::Catalog;
 use tandem_dispatch::account_attributes;
 use tandem_model::{
     Account, AccountId, Attributes, BranchRole, CallId, CallOrigin, CountryCode, Dialtone,
-    DispatchRuleId, MediaConfig, OutboundTrunk, OutboundTrunkSpec, ParticipantSid, PhoneNumber,
-    ReasonCode, Region, Residency, Revision, RoomName, TrunkId,
+    DispatchRuleId, MediaConfig, OutboundTrunk, OutboundTrunkSpec, ParticipantSid, PartyNumbers,
+    PhoneNumber, ReasonCode, Region, Residency, Revision, RoomName, TrunkId,
 };
 use tandem_usage::{CallOwner, Denied};
 
@@ -50,6 +50,8 @@ pub struct OutboundRequest {
     pub passes_early_media: bool,
     /// The `Call-ID` of the first call of the conversation, by which Homer links its calls.
     pub correlation_id: Option<Box<str>>,
+    /// The parties of the call that has led to this one. Its INVITE and its room may name them.
+    pub other_parties: PartyNumbers,
 }
 
 /// The callee's address, and the caller's identity that the callee sees.

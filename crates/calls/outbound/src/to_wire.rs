@@ -39,6 +39,7 @@ pub(crate) fn request(request: &OutboundRequest) -> wire::PlaceRequest {
         forwarded: dial.origin.forwarded.as_ref().map(forwarded),
         evidence: Some(evidence(&dial.origin.evidence)),
         correlation_id: text(&request.correlation_id),
+        other_parties: request.other_parties.to_map(),
         dtmf: dial.dtmf.to_string(),
         room: participant.room.as_str().to_owned(),
         identity: participant.identity.to_string(),

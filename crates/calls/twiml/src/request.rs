@@ -21,42 +21,43 @@ pub const SIGNATURE_HEADER: &str = "x-twilio-signature";
 pub fn signature(secret: &str, url: &str, fields: &[(String, String)]) -> String {
     let mut mac =
         Hmac::<Sha1>::new_from_slice(secret.as_bytes()).expect("HMAC takes keys of any length");
-    mac.update(url.as_bytes());
+    mac.update(signed_text(url, fields).as_bytes());
+    STANDARD.encode(mac.finalize().into_bytes())
+}
+
+fn signed_text(url: &str, fields: &[(String, String)]) -> String {
     let mut sorted = Vec::from_iter(fields);
     sorted.sort();
     // Twilio's validators count a repeated pair once.
     sorted.dedup();
-    for (name, value) in sorted {
-        mac.update(name.as_bytes());
-        mac.update(value.as_bytes());
-    }
-    STANDARD.encode(mac.finalize().into_bytes())
+    sorted
+        .into_iter()
+        .fold(url.to_owned(), |text, (name, value)| text + name + value)
 }
 
-/// A signed request with these fields: in the body for POST, and in the query for GET.
+/// A request with these fields, and the text that its [`signature`] covers.
 ///
 /// # Errors
-/// If the fields make the URL of a GET longer than 64 KiB.
+/// The URL is not valid for HTTP.
 pub fn form(
     target: &Target,
     fields: &[(String, String)],
-    secret: &str,
-) -> Result<Request<Bytes>, http::Error> {
+) -> Result<(Request<Bytes>, String), http::Error> {
     let url = target.url.as_str();
     let encoded = form_urlencoded::Serializer::new(String::new())
         .extend_pairs(fields)
         .finish();
     match target.method {
-        HttpMethod::Post => Request::post(url)
-            .header(CONTENT_TYPE, "application/x-www-form-urlencoded")
-            .header(SIGNATURE_HEADER, signature(secret, url, fields))
-            .body(encoded.into()),
+        HttpMethod::Post => {
+            let request = Request::post(url)
+                .header(CONTENT_TYPE, "application/x-www-form-urlencoded")
+                .body(encoded.into())?;
+            Ok((request, signed_text(url, fields)))
+        }
         HttpMethod::Get => {
             let separator = if url.contains('?') { '&' } else { '?' };
             let url = format!("{url}{separator}{encoded}");
-            Request::get(&url)
-                .header(SIGNATURE_HEADER, signature(secret, &url, &[]))
-                .body(Bytes::new())
+            Ok((Request::get(&url).body(Bytes::new())?, url))
         }
     }
 }
@@ -75,7 +76,12 @@ mod tests {
         ];
         let fields = fields.map(|(name, value)| (name.to_owned(), value.to_owned()));
         let url = WebhookUrl::try_new(url).expect("a URL");
-        form(&Target { url, method }, &fields, "12345").expect("a request")
+        let (mut request, text) = form(&Target { url, method }, &fields).expect("a request");
+        request.headers_mut().insert(
+            SIGNATURE_HEADER,
+            signature("12345", &text, &[]).parse().expect("Base64"),
+        );
+        request
     }
 
     /// The expected values are from Twilio's library for Python.

@@ -13,7 +13,7 @@ pub struct CallOwner {
     pub key: Box<str>,
     /// The account whose phone has dialled. Its limits are read from the catalog.
     pub account: Option<AccountId>,
-    /// The limits of the key.
+    /// The limits of a key in a node's configuration. Those of other keys are read from the catalog.
     pub limits: UsageLimits,
     /// The destinations of the token or account. They never allow more than trunk and key do.
     pub narrowed: AllowedDestinations,
@@ -86,10 +86,9 @@ impl Budget {
 
     /// `None` if the key has no quota.
     #[must_use]
-    pub fn of_key(owner: &CallOwner) -> Option<Self> {
-        let quota = owner.limits.quota;
+    pub fn of_key(key: &str, quota: Quota) -> Option<Self> {
         (!quota.is_unlimited()).then(|| Self {
-            owner: QuotaOwner::Key(owner.key.clone()),
+            owner: QuotaOwner::Key(key.into()),
             quota,
         })
     }

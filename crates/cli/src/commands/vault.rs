@@ -87,7 +87,7 @@ fn summary(rotated: &RotateVaultKeyResponse) -> String {
     } = rotated;
     format!(
         "vault key {key_id} replaces {former_key_id} from revision {revision} on; all secrets are sealed again\n\
-         next: on a node, print the new key with `tandem vault export {key_id} --config FILE`, and keep it safe; new backups need it\n"
+         next: on a voter, print the new key with `tandem vault export {key_id} --config FILE`, and keep it safe; new backups need it\n"
     )
 }
 

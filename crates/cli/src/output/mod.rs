@@ -6,7 +6,7 @@ pub(crate) mod table;
 pub(crate) mod yaml;
 
 use std::ffi::OsString;
-use std::io::{self, Write};
+use std::io::Write;
 
 use clap::{Args, ValueEnum};
 use serde_json::Value;
@@ -16,6 +16,7 @@ use self::table::Column;
 use crate::CliError;
 use crate::error::Exit;
 use crate::style::Style;
+use crate::terminal::Terminal;
 
 /// The commands that have the formats `csv` and `jsonl`.
 const COMMANDS_WITH_ROWS: [&str; 2] = ["tandem call list", "tandem stats"];
@@ -117,18 +118,14 @@ impl Output {
             .remedy(command)
             .unwrap_or_else(|| format!("see `{command} --help` for options and examples"));
         if self.has_text_errors() {
-            // Messages quote peers, which must not control the terminal.
-            let printable = |text: &str| {
-                text.replace(|letter: char| letter.is_control() && letter != '\n', " ")
-            };
-            Style::Bad.report("error", printable(&error.to_string()));
-            Style::Bold.report("next", printable(&remedy));
+            Style::Bad.report("error", error);
+            Style::Bold.report("next", &remedy);
         } else {
             // A closed standard error leaves nowhere to report to.
             let _ = show(
                 self,
                 &error.to_json(&remedy),
-                &mut io::stderr(),
+                &mut Terminal::stderr(),
                 Value::to_string,
             );
         }

@@ -11,8 +11,8 @@ use tandem_model::{
     AccountId, AccountSpec, AllowedAddress, CallerPattern, CountryCode, CountryRouteSpec,
     Destination, DispatchRuleId, DispatchRuleSpec, Headers, InboundTrunkSpec, IncludeHeaders,
     MediaConfig, MediaEncryption, OutboundTrunkSpec, PhoneNumber, PolicyTest, Region, RouteSetSpec,
-    RuleDirection, RuleKind, Sealed, SealedPin, SipTransport, TrunkId, TrunkOptionsUpdate,
-    WebhookId, WebhookKey, WebhookSpec,
+    RuleDirection, RuleKind, Sealed, SealedPin, SealedUrls, SipTransport, TrunkId,
+    TrunkOptionsUpdate, WebhookId, WebhookKey, WebhookSpec,
 };
 
 use crate::joining::JoinCommand;
@@ -180,6 +180,8 @@ pub struct DispatchRuleUpdate {
     pub media: Option<MediaConfig>,
     /// The regions that the rule's calls never leave.
     pub regions: Option<ListChange<Region>>,
+    /// The complete values of the URLs in `attributes`.
+    pub sealed_urls: SealedUrls,
 }
 
 /// A partial change of a routing rule; `None` keeps the field.

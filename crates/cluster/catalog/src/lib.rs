@@ -34,7 +34,9 @@ mod vault;
 pub use account_update::{AccountUpdate, QuotaUpdate};
 pub use accounts::Accounts;
 pub use actor::{Actor, Origin};
-pub use api_keys::{ApiKeys, KeyCommand, KeyEvent, KeyLimitsUpdate, KeyUpdate, OperatorKey};
+pub use api_keys::{
+    ApiKeys, KeyCommand, KeyEvent, KeyLimitsUpdate, KeyUpdate, OperatorKey, RunningCalls,
+};
 pub use audit::{AuditEntry, AuditedAction};
 pub use catalog::Catalog;
 pub use change::Change;

@@ -9,7 +9,7 @@
 
 use std::sync::Arc;
 
-use tandem_model::{DispatchRuleSpec, PinTag, Sealed, SealedPin};
+use tandem_model::{DispatchRuleSpec, PinTag, Sealed, SealedPin, UrlAttribute};
 
 use crate::catalog::secrets::{egress_mut, test_tags_mut};
 use crate::vault::{SecretKind, VaultEvent};
@@ -177,6 +177,12 @@ impl<'a> Resealing<'a> {
     fn rule(&self, spec: &mut DispatchRuleSpec) {
         self.pin(spec.pin.as_mut());
         self.secret(SecretKind::RoomEgress, egress_mut(spec));
+        for attribute in UrlAttribute::ALL {
+            self.secret(
+                SecretKind::RuleUrl(attribute),
+                spec.attributes.sealed_url_mut(attribute),
+            );
+        }
     }
 
     fn pin(&self, pin: Option<&mut SealedPin>) {

@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use tandem_model::{DispatchRuleId, PinTag, Sealed, Timestamp, VaultKeyId};
+use tandem_model::{DispatchRuleId, PinTag, Sealed, Timestamp, UrlAttribute, VaultKeyId};
 
 /// The most secrets that one envelope seals again: about 80 KB, which does not delay other writes.
 pub const RESEALED_TOGETHER: usize = 1_000;
@@ -43,11 +43,13 @@ pub enum SecretKind {
     SigningKey,
     /// The secret of an API key.
     ApiSecret,
+    /// A URL in the attributes of a rule.
+    RuleUrl(UrlAttribute),
 }
 
 impl SecretKind {
     /// Every kind.
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 14] = [
         Self::InboundPassword,
         Self::OutboundPassword,
         Self::AccountPassword,
@@ -56,6 +58,12 @@ impl SecretKind {
         Self::WebhookUrl,
         Self::SigningKey,
         Self::ApiSecret,
+        Self::RuleUrl(UrlAttribute::Route),
+        Self::RuleUrl(UrlAttribute::Stream),
+        Self::RuleUrl(UrlAttribute::StreamStatus),
+        Self::RuleUrl(UrlAttribute::Voice),
+        Self::RuleUrl(UrlAttribute::VoiceStatus),
+        Self::RuleUrl(UrlAttribute::Twiml),
     ];
 }
 

@@ -5,7 +5,7 @@ mod support;
 use support::{facts, sealed};
 use tandem_catalog::{
     Actor, ApiKeys, Catalog, Command, Event, KeyCommand, KeyLimitsUpdate, KeyUpdate, OperatorKey,
-    Refusal, decide,
+    Refusal, RunningCalls, decide,
 };
 use tandem_model::{ApiKeyId, ApiKeySpec, KeyLimits, Role, Timestamp};
 
@@ -58,7 +58,7 @@ fn admin() -> ApiKeySpec {
 }
 
 fn revoke(id: &ApiKeyId) -> KeyCommand {
-    KeyCommand::Revoke(id.clone(), NO_OPERATOR)
+    KeyCommand::Revoke(id.clone(), RunningCalls::Keep, NO_OPERATOR)
 }
 
 fn update(id: &ApiKeyId, change: impl FnOnce(&mut KeyUpdate)) -> KeyCommand {
@@ -100,7 +100,10 @@ fn last_admin_stays() {
     let renamed = update(&last, |key| key.description = Some("root".into()));
     assert_eq!(log.outcome(&last, renamed), "accepted");
     assert_eq!(
-        log.outcome(&last, KeyCommand::Revoke(last.clone(), OperatorKey::Exists)),
+        log.outcome(
+            &last,
+            KeyCommand::Revoke(last.clone(), RunningCalls::Keep, OperatorKey::Exists)
+        ),
         "accepted"
     );
 }

@@ -8,7 +8,7 @@ use tandem_catalog::joining::{
     Application, JoinCommand, JoinEvent, JoinRefusal, JoinRole, JoinStage, SecretHash, TokenSpec,
 };
 use tandem_catalog::{Catalog, Command, Event};
-use tandem_model::{JoinTokenId, Timestamp};
+use tandem_model::{JoinTokenId, Region, Timestamp};
 
 use self::support::Harness;
 
@@ -16,6 +16,8 @@ const SECRET: SecretHash = SecretHash([7; 32]);
 
 fn spec(uses: u32) -> TokenSpec {
     TokenSpec {
+        regions: Vec::new(),
+        created_by: None,
         role: JoinRole::Gateway,
         ttl: Duration::from_secs(1),
         uses,
@@ -42,6 +44,7 @@ fn application(token: &JoinTokenId, host: u16) -> Application {
     let mut node_secret = [0; 32];
     node_secret[..2].copy_from_slice(&host.to_be_bytes());
     Application {
+        region: Region::try_new("eu").expect("a region"),
         token: token.clone(),
         token_secret: SECRET,
         node_secret: SecretHash(node_secret),

@@ -62,6 +62,7 @@ pub use member::{Member, Roles};
 pub use members::Members;
 pub use pace::Distance;
 pub use peers::NoPeers;
+pub use repair::save_journal;
 pub use schema::SchemaLevel;
 pub use service::Service;
 pub use state_machine::Observer;

@@ -112,8 +112,11 @@ pub(crate) async fn make_pending(config: &ConsensusConfig) -> io::Result<()> {
     Repair::cancel(dir)
 }
 
-/// Writes a backup of the journal in `dir` beside it.
-pub(crate) fn save_journal(dir: &Path, cluster: &str) -> io::Result<SavedJournal> {
+/// Writes a backup of the journal in `dir` beside it. No node may have that journal open.
+///
+/// # Errors
+/// Those of the file system, and a damaged journal.
+pub fn save_journal(dir: &Path, cluster: &str) -> io::Result<SavedJournal> {
     let (open, _) = mpsc::channel(1);
     let journal = Arc::new(Journal::open(&dir.join("journal"), open)?);
     let gap = journal.gaps().borrow().first();

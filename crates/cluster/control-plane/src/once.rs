@@ -134,7 +134,7 @@ fn is_key_change(command: &KeyCommand, event: &Event) -> bool {
         (KeyCommand::Update(id, change, _), KeyEvent::Updated { key, before }) => {
             key.id == *id && change.applied_to(before) == key.spec
         }
-        (KeyCommand::Revoke(id, _), KeyEvent::Revoked(key)) => key.id == *id,
+        (KeyCommand::Revoke(id, ..), KeyEvent::Revoked(key)) => key.id == *id,
         _ => false,
     }
 }

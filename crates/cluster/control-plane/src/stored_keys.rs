@@ -4,9 +4,13 @@ use std::cmp::Reverse;
 use std::fmt;
 use std::sync::Arc;
 
+use futures::future::BoxFuture;
 use rand::distr::{Alphanumeric, SampleString as _};
 use tandem_catalog::ApiKeys;
-use tandem_model::{ApiKey, KeyState, Role, SigningKey, SigningKeyStore};
+use tandem_model::{ApiKey, KeyState, Role, SigningKey};
+use tandem_signing::{SigningKeyStore, Unsigned};
+use tandem_wire::internal::sign_request::Content;
+use tandem_wire::internal::{SignRequest, VerifyProofRequest};
 use tokio::sync::watch;
 
 use crate::Vault;
@@ -14,16 +18,33 @@ use crate::Vault;
 /// Letters and digits in a secret. They have 256 bits, the size of the hash in HS256 (RFC 7518 §3.2).
 const SECRET_LEN: usize = 43;
 
+/// Uses the secrets that only other nodes have. A request gives `None` if no voter answers it.
+pub(crate) trait RemoteSecrets: Send + Sync {
+    /// Whether this node has fewer secrets and rights than a voter.
+    fn is_gateway(&self) -> bool;
+    fn verify(&self, request: VerifyProofRequest) -> BoxFuture<'_, Option<bool>>;
+    fn sign(&self, request: SignRequest) -> BoxFuture<'_, Option<String>>;
+}
+
 /// The API keys of the log. Each method reads the last applied revision, so no copy can become outdated.
 #[derive(Clone)]
 pub struct StoredKeys {
     keys: watch::Receiver<ApiKeys>,
     vault: Vault,
+    voters: Arc<dyn RemoteSecrets>,
 }
 
 impl StoredKeys {
-    pub(crate) fn new(keys: watch::Receiver<ApiKeys>, vault: Vault) -> Self {
-        Self { keys, vault }
+    pub(crate) fn new(
+        keys: watch::Receiver<ApiKeys>,
+        vault: Vault,
+        voters: Arc<dyn RemoteSecrets>,
+    ) -> Self {
+        Self {
+            keys,
+            vault,
+            voters,
+        }
     }
 
     /// A random secret for a new key.
@@ -51,6 +72,31 @@ impl StoredKeys {
         Some(SigningKey::new(key.id.as_str(), &secret))
     }
 
+    /// Whether this node has fewer secrets and rights than a voter.
+    #[must_use]
+    pub fn is_at_gateway(&self) -> bool {
+        self.voters.is_gateway()
+    }
+
+    /// Whether this node must ask a voter to verify and to sign for a key.
+    #[must_use]
+    pub fn needs_voter(&self, key: &ApiKey) -> bool {
+        key.secret.as_ref().is_some_and(Vault::is_sealed_for_voters) && self.is_at_gateway()
+    }
+
+    /// Whether a voter finds a client's proof genuine; `None` if none answers.
+    pub async fn verify_at_voter(&self, request: VerifyProofRequest) -> Option<bool> {
+        self.voters.verify(request).await
+    }
+
+    /// The first key that can sign. The secrets of old keys may have been lost with a vault key.
+    fn first_signer(&self, keys: &[&Arc<ApiKey>]) -> Option<String> {
+        keys.iter()
+            .map(|key| key.id.as_str())
+            .find(|name| self.can_sign(name))
+            .map(str::to_owned)
+    }
+
     /// Waits for a change of any key that this handle has not yet waited for. After the log has closed, it waits for ever.
     pub async fn changed(&mut self) {
         if self.keys.changed().await.is_err() {
@@ -60,37 +106,50 @@ impl StoredKeys {
 }
 
 impl SigningKeyStore for StoredKeys {
-    fn has_ended(&self, name: &str) -> bool {
-        self.get(name).is_some_and(|key| !is_active(&key))
+    fn has_ended(&self, name: &str, least: Role) -> bool {
+        self.get(name)
+            .is_some_and(|key| !key.may_act_as(least, tandem_telemetry::now()))
     }
 
     fn named(&self, name: &str) -> Option<SigningKey> {
-        let key = self.get(name).filter(|key| is_active(key))?;
-        self.open(&key)
+        self.open(&*self.get(name)?)
     }
 
-    fn marked(&self) -> Option<SigningKey> {
+    fn can_sign(&self, name: &str) -> bool {
+        self.get(name).is_some_and(|key| {
+            is_active(&key) && (self.needs_voter(&key) || self.open(&key).is_some())
+        })
+    }
+
+    fn marked(&self) -> Option<String> {
         let all = self.all();
-        let mut marked: Vec<_> = all
-            .iter()
-            .filter(|key| key.spec.signs && is_active(key))
-            .collect();
+        let mut marked: Vec<_> = all.iter().filter(|key| key.spec.signs).collect();
         marked.sort_by_key(|key| Reverse(key.stamps.created_at));
-        marked.into_iter().find_map(|key| self.open(key))
+        self.first_signer(&marked)
     }
 
-    fn oldest(&self) -> Option<SigningKey> {
+    fn oldest(&self) -> Option<String> {
         let all = self.all();
-        let now = tandem_telemetry::now();
-        let mut active: Vec<_> = all
-            .iter()
-            .filter(|key| key.state(now) == KeyState::Active)
-            .collect();
+        let mut keys: Vec<_> = all.iter().collect();
         // Viewers' keys come last. Whoever has the chosen key can forge the requests that are signed with it, and a
         // viewer should change nothing.
-        active.sort_by_key(|key| (key.spec.role == Role::Viewer, key.stamps.created_at));
-        // The secrets of the oldest keys may have been lost with a vault key.
-        active.into_iter().find_map(|key| self.open(key))
+        keys.sort_by_key(|key| (key.spec.role == Role::Viewer, key.stamps.created_at));
+        self.first_signer(&keys)
+    }
+
+    fn sign_at_voter<'a>(
+        &'a self,
+        name: &'a str,
+        unsigned: &'a Unsigned,
+    ) -> BoxFuture<'a, Option<String>> {
+        let content = match unsigned {
+            Unsigned::Form(text) => Content::Form(text.clone()),
+            Unsigned::Token(claims) => Content::Claims(claims.to_string()),
+        };
+        self.voters.sign(SignRequest {
+            key: name.to_owned(),
+            content: Some(content),
+        })
     }
 }
 

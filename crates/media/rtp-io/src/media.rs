@@ -180,6 +180,18 @@ impl Media {
         }
     }
 
+    /// The number of RTP ports in the configured range.
+    #[must_use]
+    pub fn port_count(&self) -> usize {
+        self.shared.ports.size()
+    }
+
+    /// Whether more than `count` ports are neither in use nor in quarantine.
+    #[must_use]
+    pub fn has_more_free_ports_than(&self, count: usize) -> bool {
+        self.shared.ports.has_more_than(count)
+    }
+
     /// Opens a leg. Its audio starts with [`Self::start_early`] or [`Self::start`]. After [`MediaOwner::shutdown`] no
     /// leg is opened.
     #[must_use]

@@ -176,6 +176,14 @@ impl Ports {
         self.locked().in_use
     }
 
+    pub(crate) fn size(&self) -> usize {
+        self.locked().size
+    }
+
+    pub(crate) fn has_more_than(&self, count: usize) -> bool {
+        self.locked().has_more_than(count, Instant::now())
+    }
+
     fn locked(&self) -> MutexGuard<'_, Pool> {
         lock(&self.shared)
     }

@@ -37,6 +37,9 @@ pub struct BackupArgs {
     /// File to write; an existing one is replaced once the new one is complete
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
+    /// Read this node's data directory in place of asking a node; needs no voter and no API key
+    #[arg(long, value_name = "DIR")]
+    pub data_dir: Option<PathBuf>,
     /// Connection to any node of the cluster, and output options.
     #[command(flatten)]
     pub common: Common,

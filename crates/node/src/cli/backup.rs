@@ -7,6 +7,7 @@ use std::path::Path;
 
 use serde_json::{Value, json};
 use tandem_cli::{CliError, Client, Progress, record, show};
+use tandem_consensus::save_journal;
 use tandem_control_plane::{Summary, restore};
 use tandem_trust::Directory;
 use tokio::runtime::Builder;
@@ -14,7 +15,7 @@ use tokio::runtime::Builder;
 use super::args::{BackupArgs, RestoreArgs, VerifyArgs};
 use super::backup_file::BackupFile;
 use crate::config::{Config, load};
-use crate::managed::load_for_restore;
+use crate::managed::{NodeFiles, load_for_restore};
 use crate::{member, private_data, secrets};
 
 /// File extension of a backup until it is complete.
@@ -22,9 +23,8 @@ const PARTIAL_EXTENSION: &str = "new";
 
 /// Writes a backup. An existing file is replaced only after the new one is verified.
 pub(super) fn run_backup(args: &BackupArgs, out: &mut dyn Write) -> Result<(), CliError> {
-    let client = Client::new(&args.common.connection)?;
     let partial = args.file.with_added_extension(PARTIAL_EXTENSION);
-    let outcome = fetch(&client, &partial).and_then(|summary| {
+    let outcome = fetch(args, &partial).and_then(|summary| {
         fs::rename(&partial, &args.file)
             // A rename survives a power failure only once its folder is synced.
             .and_then(|()| sync_folder(&args.file))
@@ -144,7 +144,7 @@ fn remarks(config: &Config, summary: &Summary, left_out: u64) -> Vec<String> {
 }
 
 /// Downloads a backup to a file that only its owner can read, syncs it to disk, and verifies it.
-fn fetch(client: &Client, partial: &Path) -> Result<Value, CliError> {
+fn fetch(args: &BackupArgs, partial: &Path) -> Result<Value, CliError> {
     let _progress = Progress::start("backing up");
     let mut options = OpenOptions::new();
     let options = options.write(true).create(true).truncate(true).mode(0o600);
@@ -154,10 +154,34 @@ fn fetch(client: &Client, partial: &Path) -> Result<Value, CliError> {
     // A leftover file keeps its old mode when it is opened.
     file.set_permissions(Permissions::from_mode(0o600))
         .map_err(|error| file_error(partial, &error))?;
-    client.download("/v1/backup", &mut file)?;
+    if let Some(dir) = &args.data_dir {
+        read_disk(dir, &mut file).map_err(|error| file_error(dir, &error))?;
+    } else {
+        Client::new(&args.common.connection)?.download("/v1/backup", &mut file)?;
+    }
     file.sync_all()
         .map_err(|error| file_error(partial, &error))?;
     verify(partial).map_err(|error| file_error(partial, &error))
+}
+
+/// Writes a backup of the journal in a data directory. It has no index of recordings.
+fn read_disk(dir: &Path, backup: &mut File) -> io::Result<()> {
+    private_data::restrict_new_files();
+    let mut config = Config::default();
+    dir.clone_into(&mut config.storage.dir);
+    let cluster = NodeFiles::new(dir)
+        .cluster_name()
+        .map_err(io::Error::other)?;
+    // Opening a journal cuts off an incomplete write, and the node may still be running. So a copy is opened.
+    let copy = tempfile::tempdir()?;
+    let journal = copy.path().join("journal");
+    fs::create_dir(&journal)?;
+    for file in fs::read_dir(config.log_dir().join("journal"))? {
+        let file = file?;
+        fs::copy(file.path(), journal.join(file.file_name()))?;
+    }
+    let saved = save_journal(copy.path(), &cluster)?;
+    io::copy(&mut File::open(saved.file)?, backup).map(drop)
 }
 
 /// Verifies both parts of a backup, and returns its summary.

@@ -16,10 +16,10 @@ mod recording;
 mod serve;
 mod vault;
 
-use std::io::{self, Write};
+use std::io::Write;
 
 use clap::{Parser, Subcommand};
-use tandem_cli::{AdminCommand, TelephonyCommand, VersionArgs};
+use tandem_cli::{AdminCommand, TelephonyCommand, Terminal, VersionArgs};
 
 use self::args::{BackupArgs, ConfigCommand, RestoreArgs, VerifyArgs};
 pub use self::dev::DevArgs;
@@ -92,7 +92,7 @@ pub enum ClientCommand {
 /// # Errors
 /// [`CliError`], for [`invoke`] to report.
 pub fn run(command: ClientCommand) -> Result<(), CliError> {
-    let out = &mut io::stdout().lock();
+    let out = &mut Terminal::stdout();
     match command {
         ClientCommand::Config(command) => config::run(&command, out),
         ClientCommand::Telephony(command) => command.run(out),

@@ -11,6 +11,7 @@ use tandem_membership::enrolment::Secret;
 pub(super) const MEMBER_FILE: &str = "member.toml";
 pub(super) const SECRET_FILE: &str = "node-secret";
 pub(super) const ADMIN_KEY_FILE: &str = "admin.env";
+const APPLICATION_KEY_FILE: &str = "application.env";
 
 /// The node's id in its cluster. The file is written last, so it also says that the node has joined.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -44,8 +45,22 @@ impl NodeFiles {
         self.dir.join(ADMIN_KEY_FILE)
     }
 
+    /// The file with the key for applications that `--init` has created.
+    #[must_use]
+    pub fn application_key_path(&self) -> PathBuf {
+        self.dir.join(APPLICATION_KEY_FILE)
+    }
+
     pub(super) fn has_membership(&self) -> bool {
         self.member_path().exists()
+    }
+
+    /// Empty for a node that has neither founded a cluster nor joined one.
+    pub(crate) fn cluster_name(&self) -> Result<String> {
+        Ok(self
+            .membership()?
+            .map(|member| member.cluster)
+            .unwrap_or_default())
     }
 
     pub(super) fn membership(&self) -> Result<Option<MemberFile>> {
@@ -83,6 +98,10 @@ impl NodeFiles {
 
     pub(super) fn store_admin_key(&self, text: &str) -> Result<()> {
         self.write(&self.admin_key_path(), text.as_bytes())
+    }
+
+    pub(super) fn store_application_key(&self, text: &str) -> Result<()> {
+        self.write(&self.application_key_path(), text.as_bytes())
     }
 
     fn member_path(&self) -> PathBuf {

@@ -43,7 +43,7 @@ pub async fn found(
 
     let files = NodeFiles::new(&config.storage.dir);
     if config.api.keys.is_empty() && !files.admin_key_path().exists() {
-        files.store_admin_key(&first_key(config, plane).await?)?;
+        create_first_keys(config, plane, &files).await?;
     }
     // From now on the node never founds a cluster, even if it loses its log.
     files.store_membership(&MemberFile {
@@ -54,10 +54,27 @@ pub async fn found(
     })
 }
 
-/// Creates an admin key, and returns the lines for a shell. They go to a file, because the output of a service is kept
+async fn create_first_keys(config: &Config, plane: &ControlPlane, files: &NodeFiles) -> Result<()> {
+    let spec = |role| ApiKeySpec::new(role, "created by tandem serve --init");
+    // The applications of a restored cluster go on with their key, and expect its signatures.
+    let is_restored = plane
+        .stored_keys()
+        .all()
+        .iter()
+        .any(|key| key.spec.role == Role::Admin);
+    if !is_restored && !files.application_key_path().exists() {
+        let spec = ApiKeySpec {
+            signs: true,
+            ..spec(Role::Application)
+        };
+        files.store_application_key(&create_key(config, plane, spec).await?)?;
+    }
+    files.store_admin_key(&create_key(config, plane, spec(Role::Admin)).await?)
+}
+
+/// Creates an API key, and returns the lines for a shell. They go to a file, because the output of a service is kept
 /// in logs.
-async fn first_key(config: &Config, plane: &ControlPlane) -> Result<String> {
-    let spec = ApiKeySpec::new(Role::Admin, "created by tandem serve --init");
+async fn create_key(config: &Config, plane: &ControlPlane, spec: ApiKeySpec) -> Result<String> {
     let key = plane.create_api_key(Actor::new("tandem"), spec).await?;
     let scheme = if config.http.tls { "https" } else { "http" };
     let address = &plane.cluster().context("no cluster")?.own.http;

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context as _, Result};
+use tandem_cli::Terminal;
 use tandem_control_plane::Vault;
 use tandem_http_client::HttpClient;
 use tandem_membership::enrolment::{Applicant, ClusterUrl, Enrolled, JoinError, Token};
@@ -74,6 +75,7 @@ impl Invitation {
             secret: &NodeFiles::new(dir).secret()?,
             key: key.public(),
             is_returning: false,
+            region: config.node.region.as_str(),
             needs_vote,
         };
         let http = config.webhooks.http_client().context("webhooks.ca")?;
@@ -134,7 +136,7 @@ impl Invitation {
             if cause != reported {
                 // Logging starts later, because each span has the node's id, which is not known yet. A closed standard
                 // error does not stop the node.
-                let _ = writeln!(std::io::stderr(), "waiting for the cluster: {cause}");
+                let _ = writeln!(Terminal::stderr(), "waiting for the cluster: {cause}");
                 reported = cause;
             }
             backoff.wait().await;
@@ -148,7 +150,7 @@ impl Invitation {
     ) -> Result<Enrolled, JoinError> {
         let token = self.token()?;
         let mut leader = self.url.connect(http, &[token.authority]).await?;
-        leader.enrol(&token, applicant).await
+        leader.enrol(Some(&token), applicant).await
     }
 }
 

@@ -7,11 +7,12 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result, ensure};
 use tandem_cli::CliError;
+use tandem_control_plane::VaultKey;
 use tandem_membership::enrolment::Secret;
 use tandem_trust::Directory;
 
 use super::files::{MemberFile, NodeFiles};
-use super::invitation::Invitation;
+use super::invitation::{Invitation, store_vault_key};
 use super::overrides::{Overrides, advertise_own_address};
 use super::switch;
 use crate::config::sections::Role;
@@ -200,6 +201,14 @@ fn begin_founding(config: &Config) -> Result<MemberFile> {
     trust
         .create_managed()
         .context("the directory of certificates")?;
+    // A restored log needs the key that it was written with.
+    if !config.key_file().exists() && !config.log_dir().join("identity").exists() {
+        store_vault_key(
+            config,
+            &config.key_file(),
+            &VaultKey::random_for_voters().reveal(),
+        )?;
+    }
     let name = config.cluster.as_ref().map(|cluster| cluster.name.as_str());
     let name = name.filter(|name| !name.is_empty());
     Ok(MemberFile {

@@ -13,7 +13,7 @@ use tandem_membership::nodes::Nodes;
 use tandem_trust::{Fingerprint, Trust};
 use tokio::time::{Instant, sleep};
 
-use super::invitation::{Invitation, RETRIES};
+use super::invitation::RETRIES;
 use super::prepare::Managed;
 use crate::config::Config;
 
@@ -165,7 +165,9 @@ impl Presence {
         if leader.announce(node, secret, &self.own).await? == Announced::Member {
             return Ok(());
         }
-        self.enrol_again().await.map_err(explain_absence)?;
+        self.enrol_again(&mut leader)
+            .await
+            .map_err(explain_absence)?;
         match leader.announce(node, secret, &self.own).await? {
             Announced::Member => Ok(()),
             Announced::NeedsToken => Err(JoinError::Unavailable("removed again".to_owned())),
@@ -173,12 +175,7 @@ impl Presence {
     }
 
     /// The node keeps its id, its log and its calls. It fetches a newer vault key as any member does.
-    async fn enrol_again(&self) -> Result<(), JoinError> {
-        let invitation = self.managed.invitation.as_ref();
-        let no_token = || JoinError::Refused("it runs without --join and --token".to_owned());
-        let token = invitation
-            .ok_or_else(no_token)
-            .and_then(Invitation::token)?;
+    async fn enrol_again(&self, leader: &mut LeaderClient) -> Result<(), JoinError> {
         let failed =
             |error: std::io::Error| JoinError::Unavailable(format!("the data directory: {error}"));
         let applicant = Applicant {
@@ -187,11 +184,24 @@ impl Presence {
                 .map_err(failed)?
                 .public(),
             is_returning: true,
+            region: &self.own.region,
             needs_vote: self.own.roles.voter,
         };
-        // The server must satisfy the token's own pin, because the token may be that of another cluster.
-        let mut leader = self.connect(&[token.authority]).await?;
-        let enrolled = leader.enrol(&token, &applicant).await?;
+        let enrolled = match (
+            leader.enrol(None, &applicant).await,
+            &self.managed.invitation,
+        ) {
+            // The former token may be revoked, or the CA replaced.
+            (Err(JoinError::Refused(_)), Some(invitation)) if invitation.token.is_some() => {
+                let token = invitation.token()?;
+                // The server must satisfy the token's own pin, because the token may be that of another cluster.
+                self.connect(&[token.authority])
+                    .await?
+                    .enrol(Some(&token), &applicant)
+                    .await?
+            }
+            (outcome, _) => outcome?,
+        };
         tokio::task::block_in_place(|| self.trust.install(&enrolled.issued)).map_err(failed)?;
         tracing::info!("this node was removed while it was away, and has enrolled again");
         Ok(())

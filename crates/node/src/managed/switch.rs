@@ -10,6 +10,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
+use tandem_cli::Terminal;
 use tandem_control_plane::Vault;
 use tandem_trust::Directory;
 use tokio::time::timeout;
@@ -136,5 +137,5 @@ fn replace(from: &Path, to: &Path) -> io::Result<()> {
 /// Prints to standard error. Logging starts later, because each span has the node's id.
 fn say(text: &str) {
     // A closed standard error does not stop the node.
-    let _ = writeln!(io::stderr(), "{text}");
+    let _ = writeln!(Terminal::stderr(), "{text}");
 }

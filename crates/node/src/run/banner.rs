@@ -2,6 +2,7 @@
 
 use std::io::Write as _;
 
+use tandem_cli::Terminal;
 use tandem_node::config::Config;
 use tandem_node::config::{DEV_KEY, DEV_VIDEOSDK_KEY};
 use tandem_node::managed::NodeFiles;
@@ -67,6 +68,13 @@ pub(super) fn print(config: &Config, node: &Node, mode: Mode) {
             admin_key.display()
         ));
     }
+    let application_key = NodeFiles::new(&config.storage.dir).application_key_path();
+    if application_key.exists() {
+        text.push_str(&format!(
+            "# The key for agents and applications is in {}\n",
+            application_key.display()
+        ));
+    }
     // Only the well-known keys of `tandem dev` are printed, never an operator's own secret.
     if let Some((key, secret)) = config
         .api
@@ -87,7 +95,7 @@ pub(super) fn print(config: &Config, node: &Node, mode: Mode) {
         ));
     }
     // A closed standard output does not stop the node.
-    let mut out = std::io::stdout().lock();
+    let mut out = Terminal::stdout();
     let _ = out.write_all(text.as_bytes()).and_then(|()| out.flush());
 }
 

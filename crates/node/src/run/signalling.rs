@@ -273,6 +273,7 @@ pub(super) fn gateway_config(config: &Config) -> Result<GatewayConfig> {
         hide_unmatched: sip.hide_unmatched,
         edge: sip.edge(),
         retry_after_s: u32::try_from(sip.retry_after.as_secs()).unwrap_or(u32::MAX),
+        max_dials: sip.outbound.max_dials,
         redirects: RedirectPolicy {
             most: sip.outbound.redirects,
             hosts: sip.outbound.host_names(),

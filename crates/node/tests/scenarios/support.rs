@@ -346,3 +346,16 @@ pub(crate) fn refusing_callee(status: &'static str) -> (SocketAddr, JoinHandle<(
     });
     (address, called)
 }
+
+/// The files below a folder that contain a text.
+pub(crate) fn files_with(folder: &Path, text: &str) -> Vec<String> {
+    let found = Command::new("grep")
+        .args(["-rlaF", text])
+        .arg(folder)
+        .output()
+        .expect("grep runs");
+    String::from_utf8_lossy(&found.stdout)
+        .lines()
+        .map(str::to_owned)
+        .collect()
+}

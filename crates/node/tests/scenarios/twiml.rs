@@ -9,11 +9,11 @@ use axum::http::{StatusCode, Uri};
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::{Message, Method};
-use tandem_test_kit::{Phone, TIMEOUT, talk_until};
+use tandem_test_kit::{MEDIA_PORTS_PER_NODE, Phone, TIMEOUT, talk_until};
 use tokio::runtime::Runtime;
 
 use crate::hostile::{SDP, ScriptedAgent, ended, notices};
-use crate::support::{Node, token_for_room};
+use crate::support::{Node, files_with, reserve_rtp_ports, token_for_room};
 
 const RINGBACK_HERTZ: f32 = 425.0;
 /// The requests that a test may leave unread.
@@ -196,6 +196,8 @@ struct Dialling {
 impl Dialling {
     fn start(pages: &[(&str, &str)]) -> Self {
         let data = tempfile::tempdir().expect("a folder");
+        // Each dial leaves a port in quarantine.
+        reserve_rtp_ports(data.path(), 2 * MEDIA_PORTS_PER_NODE);
         let node = Node::start(data.path(), &[]);
         let application = Application::start(pages);
         let carrier = ScriptedAgent::new();
@@ -287,4 +289,60 @@ fn answered_caller_hears_ringback_during_a_dial() {
     talk_until("the ringback", &mut [&mut call.caller], |phones| {
         phones[0].power(RINGBACK_HERTZ) > 1e6
     });
+}
+
+#[test]
+fn script_dials_a_bounded_number() {
+    let mut call = Dialling::start(&[("/voice", &"<Dial>+4930111</Dial>".repeat(60))]);
+    for _ in 0..50 {
+        call.respond(486);
+    }
+    let refusal = call.caller.expect_status(480);
+    call.caller.acknowledge(&refusal, 1);
+    assert!(
+        String::from_utf8_lossy(refusal.header_by_text(b"Reason").expect("a reason"))
+            .contains("too-many-dials")
+    );
+}
+
+#[test]
+fn tokens_in_urls_are_sealed() {
+    const TOKEN: &str = "/0123456789abcdefgh";
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), &[]);
+    let application = Application::start(&[(TOKEN, "<Reject/>")]);
+    let mut shown = node.sip_api(
+        "CreateSIPDispatchRule",
+        &rule("100", &json!({"tandem.voice.url": application.url(TOKEN)})),
+    );
+    assert_eq!(
+        shown["attributes"]["tandem.voice.url"],
+        application.url("/***")
+    );
+
+    // The URL is sent back as it was shown.
+    shown["name"] = json!("renamed");
+    let id = &shown["sip_dispatch_rule_id"];
+    node.sip_api(
+        "UpdateSIPDispatchRule",
+        &json!({"sip_dispatch_rule_id": id, "replace": shown}),
+    );
+    node.sip_api(
+        "UpdateSIPDispatchRule",
+        &json!({"sip_dispatch_rule_id": id, "update": {"attributes": shown["attributes"]}}),
+    );
+    for method in ["RotateVaultKey", "ListHistory", "Export"] {
+        let (status, answer) = node.post(
+            &format!("/twirp/tandem.admin.v1.Admin/{method}"),
+            &json!({}),
+        );
+        assert!(
+            status == 200 && !answer.to_string().contains(TOKEN),
+            "{method}: {answer}"
+        );
+    }
+    assert_eq!(files_with(data.path(), TOKEN), [""; 0]);
+    let caller = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
+    caller.invite(1, "");
+    application.expect(TOKEN);
 }

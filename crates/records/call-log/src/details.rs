@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use tandem_model::{CountryCode, Residency, Timestamp, TrunkId};
+use tandem_model::{CountryCode, PartyNumbers, Residency, Timestamp, TrunkId};
 
 /// The fields of a call's record beyond its routing and its state. Values that do not apply are `None` or empty.
 #[derive(Clone, PartialEq, Default, Debug)]
@@ -13,6 +13,8 @@ pub struct CallDetails {
     pub to_uri: Option<Box<str>>,
     /// Whether the peer's number is hidden, by `Privacy: id` (RFC 3325) or by `hide_phone_number`.
     pub is_number_hidden: bool,
+    /// The parties that no other field names: those in header fields, and those of the call that has led to this one.
+    pub other_parties: PartyNumbers,
     /// The country of the peer's number.
     pub country: Option<CountryCode>,
     /// The API key that asked for an outbound call.

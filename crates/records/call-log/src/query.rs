@@ -3,7 +3,9 @@
 use std::cmp::Reverse;
 use std::ops::RangeInclusive;
 
-use tandem_model::{DispatchRuleId, ReasonCode, RoomName, Timestamp, TrunkId};
+use tandem_model::{
+    DispatchRuleId, PartyNumbers, PhoneNumber, ReasonCode, RoomName, Timestamp, TrunkId,
+};
 
 use crate::{CallDetails, CallRecord, CallState, Direction, Times, VerdictRecord};
 
@@ -130,17 +132,66 @@ impl<'a> CallSummary<'a> {
 }
 
 impl CallSummary<'_> {
-    /// Whether either party has this whole number, which has no leading `+`.
+    /// Whether a party has this whole number, which has no leading `+`.
     pub(crate) fn has_number(&self, number: &str) -> bool {
         [self.from, self.to]
             .iter()
             .any(|party| party.trim_start_matches('+') == number)
+            || self.party_numbers().contains(number)
+    }
+
+    fn party_numbers(&self) -> PartyNumbers {
+        let details = self.details;
+        let (peer, own) = match self.direction {
+            Direction::Inbound => (self.from, self.to),
+            Direction::Outbound => (self.to, self.from),
+        };
+        // A carrier writes national numbers as in the country of the line.
+        let home = PhoneNumber::new(own).country().or(details.country);
+        let mut parties = PartyNumbers::default();
+        parties.add(peer, home, details.is_number_hidden);
+        parties.add(own, home, false);
+        for (number, is_hidden) in details.other_parties.iter() {
+            // A rule that hides its caller also hides the numbers that the carrier asserts.
+            let is_of_hidden_caller = details.is_number_hidden
+                && self.direction == Direction::Inbound
+                && !parties.contains(number.trim_start_matches('+'));
+            parties.add(number, home, is_hidden || is_of_hidden_caller);
+        }
+        let transfers = details.transfers.iter().map(|transfer| &*transfer.target);
+        let forwards = details
+            .route
+            .iter()
+            .flat_map(|route| &route.answer)
+            .map(|(_, value)| &**value)
+            .filter(|value| value.starts_with("number:"));
+        for text in transfers.chain(forwards).chain([self.room]) {
+            parties.add_from_text(text, home);
+        }
+        parties
+    }
+}
+
+impl CallRecord {
+    /// Everybody whom the call concerns.
+    #[must_use]
+    pub fn party_numbers(&self) -> PartyNumbers {
+        CallSummary::of(self).party_numbers()
+    }
+
+    /// Whether a party has this whole number, which has no leading `+`.
+    #[must_use]
+    pub fn has_party(&self, number: &str) -> bool {
+        CallSummary::of(self).has_number(number)
     }
 }
 
 impl CallQuery<'_> {
     fn matches(&self, call: &CallSummary<'_>) -> bool {
         let is = |wanted: &str, value: Option<&str>| wanted.is_empty() || value == Some(wanted);
+        // A search for a Call-ID that is built from a hidden number would test a guess.
+        let sip_call_id =
+            (!self.hides_numbers || !call.details.is_number_hidden).then_some(call.sip_call_id);
         let trunk = call.verdict.and_then(|verdict| verdict.trunk.as_ref());
         let rule = call.verdict.and_then(|verdict| verdict.rule.as_ref());
         (self.states.is_empty() || self.states.contains(&call.state))
@@ -156,7 +207,7 @@ impl CallQuery<'_> {
             && is(self.trunk, trunk.map(TrunkId::as_str))
             && is(self.rule, rule.map(DispatchRuleId::as_str))
             && is(self.room, Some(call.room))
-            && is(self.sip_call_id, Some(call.sip_call_id))
+            && is(self.sip_call_id, sip_call_id)
             && is(self.agent, call.details.agent.as_deref())
             && self.matches_outcome(call)
             && self.matches_numbers(call)

@@ -71,8 +71,8 @@ pub(crate) struct Circumstances {
     pub(crate) must_reopen: bool,
     /// Whether so much waits for the outbox or in it that refused calls and traces are left out.
     pub(crate) is_backlogged: bool,
-    /// Whether the node stops, so that traces are stored without their usual delay.
-    pub(crate) is_last: bool,
+    /// Whether traces are written before they are due: at a stop, and before an erasure.
+    pub(crate) takes_all_traces: bool,
 }
 
 impl Entries {
@@ -117,7 +117,7 @@ impl Entries {
             opened.extend(self.peaks.calls().map(|record| record.id.clone()));
         }
         entries.extend(self.open_calls(&opened, now));
-        entries.extend(self.due_traces(circumstances.is_last, now));
+        entries.extend(self.due_traces(circumstances.takes_all_traces, now));
         let peaks = self.peaks.take_risen().into_iter().map(Change::Peak);
         entries.extend(peaks.map(|peak| self.author.entry(Some(peak), &Residency::ANYWHERE, now)));
         entries.extend(self.heartbeat(now));
@@ -174,8 +174,8 @@ impl Entries {
             })
     }
 
-    fn due_traces(&mut self, is_last: bool, now: Timestamp) -> Vec<wire::RecordEntry> {
-        let due = self.traces.take_due(is_last).into_iter();
+    fn due_traces(&mut self, takes_all_traces: bool, now: Timestamp) -> Vec<wire::RecordEntry> {
+        let due = self.traces.take_due(takes_all_traces).into_iter();
         due.map(|due| {
             let change = Change::Trace(due.trace);
             self.author.entry(Some(change), &due.residency, now)

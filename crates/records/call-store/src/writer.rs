@@ -120,7 +120,8 @@ impl Writer {
         // Copies need no order with this node's calls, and each flush is a write to the disk. After a failure only the
         // regular flush tries again, because each attempt may wait for a lock.
         if !append.is_copy && self.failure().is_none() {
-            self.flush(false);
+            // An erasure cleans the files only of what has come before it.
+            self.flush(has_erasure(&append.entries));
         }
         let written = match self.failure() {
             Some(error) => Err(error),
@@ -131,12 +132,12 @@ impl Writer {
         let _ = append.done.send(written.map(|()| head));
     }
 
-    /// `is_last` says that the node stops, so that traces are written before they are due.
-    fn flush(&mut self, is_last: bool) {
+    /// `takes_all_traces` also writes the traces that are not due yet.
+    fn flush(&mut self, takes_all_traces: bool) {
         let circumstances = Circumstances {
             must_reopen: self.progress.take_reopening(),
             is_backlogged: self.progress.state().is_backlogged || !self.unsaved.is_empty(),
-            is_last,
+            takes_all_traces,
         };
         let mut entries = std::mem::take(&mut self.unsaved);
         entries.extend(self.entries.make(self.intake.take(), circumstances));
@@ -166,6 +167,12 @@ impl Writer {
 fn count_records(entries: &[wire::RecordEntry]) -> u64 {
     let is_record = |entry: &&wire::RecordEntry| matches!(entry.change, Some(Change::Ended(_)));
     entries.iter().filter(is_record).count() as u64
+}
+
+fn has_erasure(entries: &[wire::RecordEntry]) -> bool {
+    entries
+        .iter()
+        .any(|entry| matches!(entry.change, Some(Change::ErasedNumber(_))))
 }
 
 /// The outbox, which is opened again after each error.
@@ -228,10 +235,7 @@ impl OpenFile {
         let head = self.outbox()?.write(entries, is_copy, positions)?;
         self.saved = Some(Positions { head, ..positions });
         self.progress.advance(|positions| positions.head = head);
-        if entries
-            .iter()
-            .any(|entry| matches!(entry.change, Some(Change::ErasedNumber(_))))
-        {
+        if has_erasure(entries) {
             self.erasure = Some(head);
         }
         // The entries are on disk, so a failure of the upkeep must not make the caller repeat them.

@@ -7,6 +7,7 @@ use bytes::Bytes;
 use http::header::{HeaderValue, USER_AGENT};
 use http::{Request, StatusCode};
 use tandem_http_client::{HttpClient, RequestError};
+use tandem_signing::UnsignedRequest;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
@@ -42,8 +43,14 @@ impl Attempt {
         let target = signed
             .unwrap_or_else(|error| Err(error.to_string()))
             .map_err(Failure::Temporary)?;
-        let request = request(&target, self.delivery.body.clone())
+        let mut request = request(&target, self.delivery.body.clone())
             .map_err(|error| Failure::Permanent(format!("its URL is invalid: {error}")))?;
+        if let Some(signer) = &target.signer {
+            request = signer
+                .sign_request(UnsignedRequest::livekit(request))
+                .await
+                .map_err(|error| Failure::Temporary(error.to_string()))?;
+        }
         let response = timeout(limit, http.send(request, target.chosen_by)).await;
         match response
             .map_err(|_| Failure::Temporary(format!("it does not answer within {limit:?}")))?

@@ -1,4 +1,5 @@
 use bytes::Bytes;
+use tandem_model::Erasure;
 
 /// One event for one receiver. The field numbers are part of the journal's format.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
@@ -24,6 +25,20 @@ pub struct Delivery {
     /// The body of the request.
     #[prost(bytes = "bytes", tag = "7")]
     pub body: Bytes,
+}
+
+impl Delivery {
+    pub(crate) fn is_covered_by(&self, erasure: &Erasure) -> bool {
+        erasure.covers(
+            &String::from_utf8_lossy(&self.body),
+            self.room.iter().chain(&self.call),
+        )
+    }
+
+    /// For an event after the erasure. The number alone does not count, because the person may have called again.
+    pub(crate) fn has_id_of(&self, erasure: &Erasure) -> bool {
+        erasure.has_id_in(&String::from_utf8_lossy(&self.body))
+    }
 }
 
 /// The progress of a delivery.

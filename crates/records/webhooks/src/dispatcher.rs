@@ -110,12 +110,19 @@ impl Dispatcher {
 
     fn cancel_displaced(&mut self) {
         let displaced = self.shared.outbox().take_displaced();
-        for Displaced { receiver, sequence } in displaced {
-            tracing::debug!(
-                receiver,
-                "a webhook event of the largest room was set aside for another room"
-            );
-            instruments::webhooks(WebhookOutcome::Failed, 1);
+        for Displaced {
+            receiver,
+            sequence,
+            is_erased,
+        } in displaced
+        {
+            if !is_erased {
+                tracing::debug!(
+                    receiver,
+                    "a webhook event of the largest room was set aside for another room"
+                );
+                instruments::webhooks(WebhookOutcome::Failed, 1);
+            }
             if let Some(state) = self.state_by_receiver.get_mut(&receiver) {
                 state.schedule.cancel(sequence);
             }

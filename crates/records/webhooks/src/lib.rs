@@ -13,6 +13,7 @@ mod backlog;
 mod config;
 mod delivery;
 mod dispatcher;
+mod erasures;
 mod group;
 mod held;
 mod mirror;

@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, HashMap};
 use std::ops::RangeBounds;
 
 use prost::Message as _;
+use tandem_model::Erasure;
 
 pub(crate) use self::followers::FollowerId;
 use self::followers::Followers;
@@ -46,6 +47,8 @@ pub(crate) struct Outbox {
 pub(crate) struct Displaced {
     pub(crate) receiver: String,
     pub(crate) sequence: u64,
+    /// Whether it is gone, and not only set aside.
+    pub(crate) is_erased: bool,
 }
 
 impl Outbox {
@@ -112,6 +115,32 @@ impl Outbox {
                 count += 1;
             }
         }
+        count
+    }
+
+    /// Removes the deliveries and subjects of an erasure, in any state. Returns the number of deliveries.
+    pub(crate) fn erase(&mut self, erasure: &Erasure) -> usize {
+        let erased: Vec<_> = self
+            .entries(..)
+            .filter(|(_, delivery, _)| delivery.is_covered_by(erasure))
+            .map(|(sequence, delivery, status)| {
+                (
+                    sequence,
+                    (status.state() == DeliveryState::Pending).then(|| delivery.receiver.clone()),
+                )
+            })
+            .collect();
+        let count = erased.len();
+        for (sequence, waiting_for) in erased {
+            self.record(sequence, Change::Removed(()));
+            self.displaced.extend(waiting_for.map(|receiver| Displaced {
+                receiver,
+                sequence,
+                is_erased: true,
+            }));
+        }
+        self.subject_by_id
+            .retain(|_, (_, subject)| !subject.is_covered_by(erasure));
         count
     }
 
@@ -203,7 +232,11 @@ impl Outbox {
                 Admission::Displaces(sequence) => {
                     self.set_aside(sequence);
                     let receiver = delivery.receiver.clone();
-                    self.displaced.push(Displaced { receiver, sequence });
+                    self.displaced.push(Displaced {
+                        receiver,
+                        sequence,
+                        is_erased: false,
+                    });
                 }
             }
         }

@@ -1,6 +1,7 @@
 use http::HeaderMap;
 use tandem_http_client::ChosenBy;
 use tandem_model::WebhookUrl;
+use tandem_signing::Signer;
 
 use crate::Delivery;
 
@@ -21,4 +22,6 @@ pub struct Target {
     pub headers: HeaderMap,
     /// Decides which networks the URL may lead to.
     pub chosen_by: ChosenBy,
+    /// Signs the request in LiveKit's form; `None` if `headers` has the signature.
+    pub signer: Option<Signer>,
 }

@@ -1,6 +1,7 @@
 //! The format of the journal. Stored records must stay readable, so field numbers never change.
 
 use bytes::Bytes;
+use tandem_model::Erasure;
 
 use crate::{Delivery, DeliveryStatus};
 
@@ -51,4 +52,12 @@ pub struct Subject {
     /// The data for reporting its end; not interpreted. `None` once the subject has ended.
     #[prost(bytes = "bytes", optional, tag = "2")]
     pub final_event: Option<Bytes>,
+}
+
+impl Subject {
+    pub(crate) fn is_covered_by(&self, erasure: &Erasure) -> bool {
+        self.final_event
+            .as_ref()
+            .is_some_and(|event| erasure.has_id_in(&String::from_utf8_lossy(event)))
+    }
 }

@@ -4,6 +4,7 @@ use tandem_tasks::lock;
 use tokio::sync::{Notify, watch};
 
 use crate::WebhooksConfig;
+use crate::erasures::Erasures;
 use crate::outbox::Outbox;
 
 /// The state that the senders, the writer and the dispatcher share.
@@ -11,6 +12,8 @@ pub(crate) struct Shared {
     pub(crate) config: WebhooksConfig,
     /// Never locked during I/O.
     outbox: Mutex<Outbox>,
+    /// Locked only while `outbox` is.
+    erasures: Mutex<Erasures>,
     /// Wakes the writer.
     pub(crate) changed: Notify,
     /// The last sequence number that the writer has tried to store in the journal. Later deliveries are not sent yet.
@@ -25,12 +28,17 @@ impl Shared {
             config,
             released: watch::Sender::new(outbox.last_sequence()),
             outbox: Mutex::new(outbox),
+            erasures: Mutex::default(),
             changed: Notify::new(),
         }
     }
 
     pub(crate) fn outbox(&self) -> MutexGuard<'_, Outbox> {
         lock(&self.outbox)
+    }
+
+    pub(crate) fn erasures(&self) -> MutexGuard<'_, Erasures> {
+        lock(&self.erasures)
     }
 
     /// Changes the outbox, and wakes the writer.

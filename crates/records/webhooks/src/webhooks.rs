@@ -3,10 +3,12 @@
 //! A *delivery* is one event for one receiver. A *subject* is a room, call or other object whose end must be reported
 //! even after a crash. Both are kept in the *outbox* in memory, and in a journal on disk.
 
+use std::collections::HashSet;
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
+use tandem_model::Erasure;
 use tandem_tasks::TaskGroup;
 use tandem_telemetry::instruments::{self, WebhookOutcome};
 use tokio::task::spawn_blocking;
@@ -59,9 +61,13 @@ impl Webhooks {
 
     /// Queues the deliveries of an event, and stores the new state of its subject in the same write. Does not wait for the
     /// disk; a sender that could outrun it calls [`Self::flush`] regularly.
-    pub fn send(&self, deliveries: Vec<Delivery>, subject: Option<Subject>) {
+    pub fn send(&self, mut deliveries: Vec<Delivery>, subject: Option<Subject>) {
         self.shared.change(|outbox| {
-            if let Some(subject) = subject {
+            let mut erasures = self.shared.erasures();
+            deliveries.retain(|delivery| !erasures.any(|erasure| delivery.has_id_of(erasure)));
+            if let Some(subject) = subject
+                && !erasures.any(|erasure| subject.is_covered_by(erasure))
+            {
                 outbox.set_subject(subject);
             }
             for delivery in deliveries {
@@ -91,14 +97,14 @@ impl Webhooks {
         let _ = released.wait_for(|released| *released >= last).await;
     }
 
-    /// Whether a delivery waits for its receiver.
-    pub(crate) fn has_pending(&self) -> bool {
+    /// Whether a delivery waits for its receiver, or for an operator to resend it.
+    pub(crate) fn has_undelivered(&self) -> bool {
         // Searches from the newest, because the oldest are mostly delivered.
         self.shared
             .outbox()
             .entries(..)
             .rev()
-            .any(|(_, _, status)| status.state() == DeliveryState::Pending)
+            .any(|(_, _, status)| status.state() != DeliveryState::Delivered)
     }
 
     /// Begins a copy of the undelivered events for another node.
@@ -115,8 +121,22 @@ impl Webhooks {
             "a node does not answer: this node takes over its undelivered webhook events"
         );
         self.shared.change(|outbox| {
+            // The lost node may have adopted this node's own events.
+            let key = |delivery: &Delivery| (delivery.receiver.clone(), delivery.body.clone());
+            let known: HashSet<_> = outbox
+                .entries(..)
+                .filter(|(.., status)| status.state() == DeliveryState::Pending)
+                .map(|(_, delivery, _)| key(delivery))
+                .collect();
             for (delivery, status) in orphans.entries {
-                outbox.adopt(delivery, status);
+                if !known.contains(&key(&delivery))
+                    && !self
+                        .shared
+                        .erasures()
+                        .any(|erasure| delivery.has_id_of(erasure))
+                {
+                    outbox.adopt(delivery, status);
+                }
             }
         });
     }
@@ -160,6 +180,23 @@ impl Webhooks {
         tracing::debug!(count, "webhook events are queued again");
         self.flush().await;
         count
+    }
+
+    /// Removes a person's deliveries from memory and from the journal, and returns their number. Pending ones are not sent.
+    ///
+    /// # Errors
+    /// The journal cannot be written. The writer goes on trying.
+    pub async fn erase(&self, erasure: &Erasure) -> io::Result<usize> {
+        let (count, rewritten) = self.shared.change(|outbox| {
+            (
+                outbox.erase(erasure),
+                self.shared.erasures().add(erasure.clone()),
+            )
+        });
+        rewritten
+            .await
+            .map_err(|_| io::Error::other("the journal cannot be written: check storage.dir"))?;
+        Ok(count)
     }
 }
 

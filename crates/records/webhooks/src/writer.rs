@@ -98,6 +98,7 @@ impl Writer {
         let mut outbox = self.shared.outbox();
         let records = outbox.take_unwritten();
         let last = outbox.last_sequence();
+        let erasures = self.shared.erasures().take_waiting();
         drop(outbox);
         let mut result = Ok(());
         // After a failure the journal has a gap, which only a snapshot can close.
@@ -107,17 +108,30 @@ impl Writer {
         }
         // Also after a failure: events that cannot be stored are still delivered.
         self.shared.released.send_replace(last);
-        result
+        if erasures.is_empty() {
+            return result;
+        }
+        self.write_snapshot()?;
+        self.needs_sync = true;
+        for erasure in erasures {
+            // The requester may have disconnected.
+            let _ = erasure.send(());
+        }
+        Ok(())
     }
 
     /// Replaces the journal by a snapshot, if it lacks changes or is mostly obsolete.
     fn compact(&mut self) -> io::Result<()> {
-        let mut outbox = self.shared.outbox();
         // A long queue is no reason to write it again.
-        let slack = 2 * outbox.octets() + COMPACTION_SLACK;
+        let slack = 2 * self.shared.outbox().octets() + COMPACTION_SLACK;
         if !self.has_failed && !self.journal.needs_snapshot(slack) {
             return Ok(());
         }
+        self.write_snapshot()
+    }
+
+    fn write_snapshot(&mut self) -> io::Result<()> {
+        let mut outbox = self.shared.outbox();
         // The snapshot includes these changes.
         outbox.take_unwritten();
         let snapshot = outbox.snapshot();

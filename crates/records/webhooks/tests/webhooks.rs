@@ -157,6 +157,7 @@ impl Receivers for ByUrl {
         headers.insert("videosdk-signature", HeaderValue::from_static("signed"));
         let url = WebhookUrl::try_new(&delivery.receiver).expect("a URL");
         Ok(Target {
+            signer: None,
             chosen_by: match url.target().as_str() {
                 "/trusted" => ChosenBy::Operator,
                 _ => ChosenBy::ApiClient,

@@ -14,6 +14,8 @@ pub struct RecordingRequest {
     pub method: Box<str>,
     /// The encoded request. It may contain the password of a bucket.
     pub message: Bytes,
+    /// The API key or person that has sent it.
+    pub key: Box<str>,
 }
 
 /// The recordings that a room takes along in a planned move. Automatic ones follow from its settings.

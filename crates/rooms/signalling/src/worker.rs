@@ -14,6 +14,8 @@ use axum::extract::ws::{Message as Frame, WebSocket, WebSocketUpgrade};
 use axum::extract::{Query, State};
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
+use futures::StreamExt;
+use futures::stream::FuturesOrdered;
 use http::{HeaderMap, StatusCode};
 use prost::Message as _;
 use serde::Deserialize;
@@ -229,15 +231,18 @@ impl WorkerSocket {
         tracing::info!(worker = %registration.id, agent = registration.request.agent_name, "a worker has registered");
         self.connect_nodes(registration, &sender);
         let mut pings = tokio::time::interval(PING_INTERVAL);
+        let agents = self.workers.agents.clone();
+        // A far voter may sign the tokens of jobs, which must not wait for one another.
+        let mut signing = FuturesOrdered::new();
         while self.heard_at.elapsed() < SILENCE_TIMEOUT {
             tokio::select! {
                 frame = receive(&mut self.socket) => if let Some(message) = self.handle_frame(frame?).await {
                     worker.handle(message);
                 },
-                Some(octets) = outgoing.recv() => {
-                    let octets = self.workers.agents.complete_token(octets, &registration.key);
-                    self.send(Frame::Binary(octets)).await?;
+                Some(octets) = outgoing.recv(), if signing.len() < MESSAGE_BOUND => {
+                    signing.push_back(agents.complete_token(octets, &registration.key));
                 }
+                Some(octets) = signing.next() => self.send(Frame::Binary(octets)).await?,
                 _ = pings.tick() => {
                     self.send(Frame::Ping(Bytes::new())).await?;
                     self.connect_nodes(registration, &sender);

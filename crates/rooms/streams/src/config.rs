@@ -1,10 +1,10 @@
 use std::time::Duration;
 
 use tandem_http_client::HttpClient;
-use tandem_model::SigningKeys;
+use tandem_pools::Pool;
 use tandem_rooms::Cluster;
 use tandem_rtp_io::Media;
-use tokio::sync::Semaphore;
+use tandem_signing::SigningKeys;
 
 /// The limits of a node's streams.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -42,6 +42,5 @@ pub(crate) struct Context {
     pub(crate) keys: SigningKeys,
     pub(crate) rooms: Cluster,
     pub(crate) media: Media,
-    /// Has a permit for each stream that may still start.
-    pub(crate) capacity: Semaphore,
+    pub(crate) capacity: Pool,
 }

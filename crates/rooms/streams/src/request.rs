@@ -2,7 +2,9 @@
 //!
 //! A *stream* connects a call or a room to a *bot*, a server that exchanges audio over a WebSocket.
 
-use tandem_model::{CallId, ReasonCode, Residency, RoomName, StreamSides, StreamSpec};
+use tandem_model::{
+    CallId, DispatchRuleId, ReasonCode, Residency, RoomName, StreamSides, StreamSpec,
+};
 use tandem_rtp_io::LegId;
 use tandem_stream_proto::{CallInfo, StreamInfo};
 
@@ -37,6 +39,8 @@ pub struct StreamCall {
     pub is_outbound: bool,
     /// Whether a former gateway of the call has had this stream. The bot gets the parameter `continued`.
     pub is_continued: bool,
+    /// The rule of an inbound call. Its streams count together, whichever servers its TwiML names.
+    pub rule: Option<DispatchRuleId>,
 }
 
 /// An event of a stream. All but the first variant end it. A stream that is stopped by its handle or by a shutdown has no
@@ -59,6 +63,19 @@ impl StreamRequest {
     pub(crate) fn api_keys(&self) -> Vec<Box<str>> {
         let keys = self.key.iter().chain(&self.spec.added_by);
         keys.cloned().collect()
+    }
+
+    /// The API key or person that has asked for the stream; `None` for the stream of a rule.
+    #[must_use]
+    pub fn requester(&self) -> Option<&str> {
+        self.spec.added_by.as_deref().or(self.key.as_deref())
+    }
+
+    /// The owner of the stream in the node's pool.
+    pub(crate) fn pool_owner(&self) -> &str {
+        self.requester()
+            .or_else(|| Some(self.call.as_ref()?.rule.as_ref()?.as_str()))
+            .unwrap_or_default()
     }
 
     pub(crate) fn info(&self, sid: &str, account: &str) -> StreamInfo {

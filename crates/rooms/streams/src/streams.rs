@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use tandem_http_client::HttpClient;
-use tandem_model::SigningKeys;
+use tandem_pools::{Pool, PoolKind};
 use tandem_rooms::Cluster;
 use tandem_rtp_io::Media;
+use tandem_signing::SigningKeys;
 use tandem_stream_proto::Session;
 use tandem_tasks::Spawner;
-use tokio::sync::Semaphore;
 
 use crate::config::Context;
 use crate::pipe::Pipe;
@@ -35,7 +35,7 @@ impl Streams {
         tasks: &Spawner,
     ) -> Self {
         let context = Context {
-            capacity: Semaphore::new(limits.max_streams),
+            capacity: Pool::new(PoolKind::Streams, limits.max_streams),
             limits,
             http,
             keys,
@@ -60,11 +60,18 @@ impl Streams {
         on_event: Box<dyn Fn(StreamEvent) + Send + Sync>,
     ) -> StreamHandle {
         let sid: Box<str> = format!("MZ{:032x}", rand::random::<u128>()).into();
-        let account = self.context.keys.choose(request.key.as_deref());
-        let pipe = Arc::new(Pipe::new(Session::new(request.info(&sid, account.name()))));
+        let signer = self.context.keys.signer(request.requester());
+        let pipe = Arc::new(Pipe::new(Session::new(request.info(&sid, signer.name()))));
         let (handle, dropped) = StreamHandle::new(sid.clone(), Arc::clone(&pipe));
         let stop = Stop::new(dropped, self.tasks.stopping());
-        let task = StreamTask::new(sid, request, pipe, on_event, Arc::clone(&self.context));
+        let task = StreamTask::new(
+            sid,
+            request,
+            signer,
+            pipe,
+            on_event,
+            Arc::clone(&self.context),
+        );
         self.tasks.spawn_graceful("media stream", task.run(stop));
         handle
     }

@@ -9,12 +9,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use http::{HeaderMap, HeaderValue};
-use tandem_model::{ReasonCode, SigningKeys, StreamSides};
+use tandem_model::{ReasonCode, StreamSides};
 use tandem_rtp_io::{FrameSink, LegId, TapSide};
+use tandem_signing::{Signer, SigningKeys, Unsigned};
 use tandem_stream_proto::Track;
 use tandem_tasks::CancellationToken;
 use tandem_telemetry::instruments::{self, ActiveStream};
-use tandem_twiml::{SIGNATURE_HEADER, signature};
+use tandem_twiml::SIGNATURE_HEADER;
 use tokio::sync::oneshot;
 use tokio::time::{sleep, timeout};
 use tracing::debug;
@@ -37,6 +38,7 @@ const KEY_CHECK_INTERVAL: Duration = Duration::from_millis(250);
 pub(crate) struct StreamTask {
     sid: Box<str>,
     request: StreamRequest,
+    signer: Signer,
     pipe: Arc<Pipe>,
     on_event: Box<dyn Fn(StreamEvent) + Send + Sync>,
     context: Arc<Context>,
@@ -62,6 +64,7 @@ impl StreamTask {
     pub(crate) fn new(
         sid: Box<str>,
         request: StreamRequest,
+        signer: Signer,
         pipe: Arc<Pipe>,
         on_event: Box<dyn Fn(StreamEvent) + Send + Sync>,
         context: Arc<Context>,
@@ -69,6 +72,7 @@ impl StreamTask {
         Self {
             sid,
             request,
+            signer,
             pipe,
             on_event,
             context,
@@ -79,7 +83,8 @@ impl StreamTask {
 
     pub(crate) async fn run(mut self, stop: Stop) {
         let context = Arc::clone(&self.context);
-        let Ok(_permit) = context.capacity.try_acquire() else {
+
+        let Some(_permit) = context.capacity.try_acquire(self.request.pool_owner()) else {
             return self.report_end(Some(StreamEvent::Failed(ReasonCode::TooManyStreams)));
         };
         let _active = ActiveStream::begin();
@@ -116,7 +121,7 @@ impl StreamTask {
         let connecting = connect_with(
             &self.context.http,
             &spec.url,
-            self.signed_headers(),
+            self.signed_headers().await?,
             Some(limits.ack_timeout()),
         );
         // Boxed, because the state of TLS would otherwise stay in the task for the whole call.
@@ -133,15 +138,17 @@ impl StreamTask {
         ))
     }
 
-    fn signed_headers(&self) -> HeaderMap {
-        let key = self.context.keys.choose(self.request.key.as_deref());
-        let signature = signature(key.secret(), self.request.spec.url.as_str(), &[]);
+    async fn signed_headers(&self) -> Result<HeaderMap, ReasonCode> {
+        let url = Unsigned::Form(self.request.spec.url.as_str().to_owned());
+        let signature = self.signer.sign(&url).await.map_err(|error| {
+            debug!(call = self.call(), stream = %self.sid, %error, "the handshake of a stream is not signed");
+ReasonCode::NotSigned })?;
         let mut headers = HeaderMap::new();
         headers.insert(
             SIGNATURE_HEADER,
-            HeaderValue::try_from(signature).expect("Base64 is ASCII"),
+            HeaderValue::try_from(signature).map_err(|_| ReasonCode::NotSigned)?,
         );
-        headers
+        Ok(headers)
     }
 
     async fn attach(&self) -> Result<Attachment, StreamEvent> {
@@ -217,7 +224,7 @@ impl StreamTask {
     }
 }
 
-/// Waits until one of the named API keys is revoked or has expired.
+/// Waits until one of the named API keys is revoked, has expired, or has lost its role.
 async fn end_of_any(names: &[Box<str>], keys: &SigningKeys) {
     if names.is_empty() {
         return pending().await;

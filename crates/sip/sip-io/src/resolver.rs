@@ -6,9 +6,8 @@ use std::thread::JoinHandle;
 use std::time::Duration;
 
 use hickory_resolver::TokioResolver;
-use hickory_resolver::config::{ConnectionConfig, NameServerConfig, ProtocolConfig};
-use hickory_resolver::net::runtime::TokioRuntimeProvider;
 use hickory_resolver::proto::rr::{Name, RData, RecordType};
+use tandem_pools::{Pool, PoolKind};
 use tandem_sip_proto::locate::{Answers, Destination, Located, Naptr, Question, Srv, Target};
 use tandem_sip_proto::{Flow, RefusedNetworks};
 use tokio::sync::mpsc;
@@ -19,11 +18,9 @@ use crate::Locals;
 /// The most look-ups at the same time. Further ones fail with [`LookupError::Busy`].
 const LOOKUPS_BOUND: usize = 1024;
 /// The most rounds of queries for one destination: NAPTR, SRV, addresses, and one in reserve.
-const ROUNDS: usize = 4;
+const MAX_ROUNDS: usize = 4;
 /// The most queries for one destination: a foreign name server chooses how many names its answers have.
-const QUESTIONS: usize = 48;
-/// The most cached answers. Each is kept for its time to live.
-const CACHE: u64 = 4096;
+const MAX_QUESTIONS: usize = 48;
 
 /// Configuration of the [`Resolver`].
 #[derive(Clone, Debug)]
@@ -78,6 +75,7 @@ type Reply = Box<dyn FnOnce(LookupResult) + Send>;
 #[derive(Clone)]
 pub struct Resolver {
     sender: mpsc::Sender<Query>,
+    lookups: Pool,
     search: Arc<Search>,
     /// Whether results may include this node's own addresses.
     reaches_own: bool,
@@ -111,7 +109,7 @@ impl Resolver {
         let runtime = tokio::runtime::Builder::new_current_thread()
             .enable_all()
             .build()?;
-        let dns = dns(&config)?;
+        let dns = tandem_dns::resolver(&config.name_servers, config.timeout)?;
         let (sender, receiver) = mpsc::channel(LOOKUPS_BOUND);
         let stop = Arc::new(tokio::sync::Notify::new());
         let search = Arc::new(Search {
@@ -125,6 +123,7 @@ impl Resolver {
             .name("sip-dns".to_owned())
             .spawn(move || runtime.block_on(serve(searching, receiver, &stopped)))?;
         let resolver = Self {
+            lookups: Pool::new(PoolKind::SipLookups, LOOKUPS_BOUND),
             sender,
             search,
             reaches_own: false,
@@ -158,10 +157,16 @@ impl Resolver {
         if let Some(found) = self.search.without_query(&destination, self.reaches_own) {
             return reply(found);
         }
+        let Some(permit) = self.lookups.try_acquire(&destination.host) else {
+            return reply(Err(LookupError::Busy));
+        };
         let query = Query {
             destination,
             reaches_own: self.reaches_own,
-            reply: Box::new(reply),
+            reply: Box::new(move |found| {
+                drop(permit);
+                reply(found);
+            }),
         };
         if let Err(error) = self.sender.try_send(query) {
             (error.into_inner().reply)(Err(LookupError::Busy));
@@ -177,37 +182,6 @@ impl ResolverOwner {
             tracing::error!("the resolver thread panicked");
         }
     }
-}
-
-fn dns(config: &ResolverConfig) -> io::Result<TokioResolver> {
-    let provider = TokioRuntimeProvider::default();
-    let with_servers = |addresses: &[SocketAddr]| {
-        let server = |address: &SocketAddr| {
-            let connections = [ProtocolConfig::Udp, ProtocolConfig::Tcp].map(|protocol| {
-                let mut connection = ConnectionConfig::new(protocol);
-                connection.port = address.port();
-                connection
-            });
-            NameServerConfig::new(address.ip(), true, connections.into())
-        };
-        let servers = addresses.iter().map(server).collect();
-        let servers = hickory_resolver::config::ResolverConfig::from_parts(None, vec![], servers);
-        TokioResolver::builder_with_config(servers, provider.clone())
-    };
-    let mut builder = if config.name_servers.is_empty() {
-        TokioResolver::builder(provider.clone()).unwrap_or_else(|error| {
-            // The default of resolv.conf(5). Trunks with IP addresses need no name server at all.
-            tracing::warn!(%error, "/etc/resolv.conf is unusable; using the name server on this machine");
-            with_servers(&[SocketAddr::from(([127, 0, 0, 1], 53))])
-        })
-    } else {
-        with_servers(&config.name_servers)
-    };
-    let options = builder.options_mut();
-    options.timeout = config.timeout;
-    options.attempts = 2;
-    options.cache_size = CACHE;
-    builder.build().map_err(io::Error::other)
 }
 
 async fn serve(
@@ -293,13 +267,13 @@ impl Search {
         let mut answers = Answers::default();
         let mut question_count = 0;
         let random = rand::random();
-        for _ in 0..ROUNDS {
+        for _ in 0..MAX_ROUNDS {
             let questions = match destination.locate(&abilities, &answers, random) {
                 Located::Found(targets) => return Ok(targets),
                 Located::Ask(questions) => questions,
             };
             question_count += questions.len();
-            if question_count > QUESTIONS {
+            if question_count > MAX_QUESTIONS {
                 return Err(LookupError::NoAddress);
             }
             let all = questions.into_iter().map(|question| self.ask(question));

@@ -137,6 +137,22 @@ impl Capture {
         }
     }
 
+    /// Like [`Self::withhold`], for all traces with a selected message. It reads them all, so call it on a thread that may block.
+    pub fn withhold_where(&self, selects: impl Fn(&[u8]) -> bool) {
+        let ids = self.store().call_ids();
+        for id in ids {
+            let copies: Vec<_> = self
+                .store()
+                .get(&id)
+                .into_iter()
+                .flat_map(|(trace, arena)| messages(trace, arena))
+                .collect();
+            if copies.iter().any(|(_, message)| selects(&message.octets)) {
+                self.withhold(&id);
+            }
+        }
+    }
+
     /// The records of a `Call-ID`, with masked secrets.
     #[must_use]
     pub fn read(&self, sip_call_id: &[u8]) -> Option<Captured> {

@@ -242,6 +242,10 @@ impl Store {
         self.write(call_id, 0, CallTrace::withhold);
     }
 
+    pub(crate) fn call_ids(&self) -> Vec<Arc<[u8]>> {
+        self.by_call_id.keys().cloned().collect()
+    }
+
     /// Marks a call as ended, so that its trace may be dropped.
     pub(crate) fn end_call(&mut self, call_id: &[u8]) {
         if let Some(index) = self.by_call_id.get(call_id) {

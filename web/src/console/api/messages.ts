@@ -428,7 +428,8 @@ export interface VaultStatus {
 export interface JoinToken {
   id: string;
   role: string;
-  state: "valid" | "used-up" | "expired" | "revoked" | "superseded";
+  state: "valid" | "used-up" | "expired" | "revoked" | "key-ended" | "superseded";
+  regions: string[];
   uses: number;
   used: number;
   expires_at: string;
@@ -439,6 +440,7 @@ export interface KeyLimits {
   allowed_destinations: string[];
   allowed_trunks: string[];
   deny_changes: boolean;
+  own_calls_only: boolean;
   calls_per_day: number;
   minutes_per_day: number;
   concurrent_calls: number;

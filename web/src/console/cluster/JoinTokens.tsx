@@ -18,9 +18,10 @@ const LIFETIMES: [string, string][] = [
 ];
 
 function CreateDialog({onCreated, onClose}: {onCreated(token: string): void; onClose(): void}) {
-  const create = async ({role, ttl, uses, description}: Record<string, string>) => {
+  const create = async ({role, ttl, uses, regions, description}: Record<string, string>) => {
     if (!/^\d{1,7}$/.test(uses)) throw new Error("Uses must be a whole number from 1 to 1,000,000.");
-    onCreated((await admin("CreateJoinToken", {role, ttl, uses: Number(uses), description})).token);
+    const request = {role, ttl, uses: Number(uses), regions: regions.split(/[\s,]+/).filter(Boolean), description};
+    onCreated((await admin("CreateJoinToken", request)).token);
     pollNow();
   };
   return (
@@ -28,6 +29,7 @@ function CreateDialog({onCreated, onClose}: {onCreated(token: string): void; onC
       <Field label="Role" name="role" options={ROLES} />
       <Field label="Valid for" name="ttl" options={LIFETIMES} />
       <Field label="Uses" name="uses" defaultValue="1" hint="How many nodes may join with it." required />
+      <Field label="Regions" name="regions" hint="Separated by commas. Empty admits all." />
       <Field label="Description" name="description" maxLength={256} />
     </Confirm>
   );
@@ -39,7 +41,7 @@ function CommandDialog({token, onClose}: {token: string; onClose(): void}) {
       <code class="text-break user-select-all">
         tandem serve --join {location.origin} --token {token} --region REGION
       </code>
-      <Alert tone="warning">The token is shown only now. A node that has it can read all secrets of the cluster.</Alert>
+      <Alert tone="warning">The token is shown only now. A node that has it can read the passwords of trunks.</Alert>
       <div class="actions justify-content-end">
         <Button onClick={onClose}>Close</Button>
       </div>
@@ -61,13 +63,14 @@ function RevokeButton({id}: JoinToken) {
   );
 }
 
-/** A node that has used a token up can still return with it. */
-const admitsNodes = ({state}: JoinToken) => state === "valid" || state === "used-up";
+/** A node can still return with a token that admits no new one. */
+const admitsNodes = ({state}: JoinToken) => state !== "revoked" && state !== "superseded";
 
 const COLUMNS: Column<JoinToken>[] = [
   {title: "Id", cell: ({id}) => <code>{id}</code>},
   {title: "Description", cell: ({description}) => description},
   {title: "Role", cell: ({role}) => role},
+  {title: "Regions", cell: ({regions}) => regions.join(", ") || "all"},
   {title: "State", cell: ({state}) => <Badge tone={state === "valid" ? "success" : "secondary"}>{state}</Badge>},
   {title: "Used", cell: ({used, uses}) => `${number(used)} of ${number(uses)}`},
   {title: "Expires", cell: ({expires_at}) => dateAndTime(expires_at)},

@@ -31,6 +31,7 @@ export function KeyDialog({title, verb, initial, onSave, onClose}: Props) {
         <summary>Limits</summary>
         <div class="vstack gap-3 pt-3">
           <Checkbox label="Deny changes and backups" checked={settings.deny_changes} {...bind("deny_changes")} />
+          <Checkbox label="Change only its own calls" checked={settings.own_calls_only} {...bind("own_calls_only")} />
           {Object.entries(LISTS).map((entry) => limit(entry, "Separated by commas."))}
           {Object.entries(COUNTS).map((entry) => limit(entry))}
         </div>

@@ -31,14 +31,15 @@ function EditDialog({apiKey, onClose}: {apiKey: Key; onClose(): void}) {
 }
 
 function RevokeDialog({apiKey: {id}, onClose}: {apiKey: Key; onClose(): void}) {
-  const revoke = async ({comment}: Record<string, string>) => {
-    await admin("RevokeKey", {id}, commented(comment));
+  const revoke = async ({comment, calls}: Record<string, string>) => {
+    await admin("RevokeKey", {id, end_calls: calls === "end"}, commented(comment));
     toast(`Revoked ${id}.`);
     pollNow();
   };
   return (
     <Confirm title={`Revoke ${id}?`} verb="Revoke" destructive onConfirm={revoke} onClose={onClose}>
-      Its tokens fail at once, and its workers and clients are disconnected. Phone calls go on. This cannot be undone.
+      Its tokens fail at once, and its workers and clients are disconnected. This cannot be undone.
+      <Field label="Its calls and recordings" name="calls" options={{keep: "Go on", end: "End now"}} />
       <CommentField />
     </Confirm>
   );

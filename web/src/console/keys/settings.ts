@@ -21,6 +21,7 @@ type Limit = keyof typeof LISTS | keyof typeof COUNTS;
 export type Settings = Record<Limit | "description" | "role" | "expires", string> & {
   signs: boolean;
   deny_changes: boolean;
+  own_calls_only: boolean;
 };
 
 const LIST_NAMES = Object.keys(LISTS) as (keyof typeof LISTS)[];
@@ -43,6 +44,7 @@ export function settingsOf(key?: Key): Settings {
     expires: key?.expires_at ? localTime(key.expires_at) : "",
     signs: key?.signs ?? false,
     deny_changes: key?.limits.deny_changes ?? false,
+    own_calls_only: key?.limits.own_calls_only ?? false,
   };
 }
 
@@ -56,10 +58,10 @@ function countOf(name: keyof typeof COUNTS, text: string) {
 
 /** The CreateKeyRequest. */
 export function creationOf(settings: Settings) {
-  const {description, role, expires, signs, deny_changes} = settings;
+  const {description, role, expires, signs, deny_changes, own_calls_only} = settings;
   const lists = LIST_NAMES.map((name) => [name, listOf(settings[name])]);
   const counts = COUNT_NAMES.map((name) => [name, countOf(name, settings[name])]);
-  const limits = {...Object.fromEntries([...lists, ...counts]), deny_changes};
+  const limits = {...Object.fromEntries([...lists, ...counts]), deny_changes, own_calls_only};
   return {description, role, signs, limits, expires_at: timeOf(expires)};
 }
 
@@ -74,7 +76,11 @@ export function updateOf(id: string, before: Settings, after: Settings) {
     description: ifChanged("description"),
     role: ifChanged("role"),
     signs: ifChanged("signs"),
-    limits: {...Object.fromEntries([...lists, ...counts]), deny_changes: ifChanged("deny_changes")},
+    limits: {
+      ...Object.fromEntries([...lists, ...counts]),
+      deny_changes: ifChanged("deny_changes"),
+      own_calls_only: ifChanged("own_calls_only"),
+    },
     expires_at: isChanged("expires") ? timeOf(after.expires) : undefined,
     never_expires: isChanged("expires") && !after.expires,
   };

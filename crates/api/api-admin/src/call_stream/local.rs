@@ -78,11 +78,14 @@ impl LocalEvents {
 
     /// Removes all but the call's id from the events of the ended calls from or to a phone number. `number` is
     /// complete, without its leading `+`. The events stay in the ring, because positions count them.
-    pub(super) fn erase(&self, number: &str) {
-        let Some(ring) = self.ring.get() else { return };
+    pub(super) fn erase(&self, number: &str) -> usize {
+        let Some(ring) = self.ring.get() else {
+            return 0;
+        };
+        let mut count = 0;
         let mut ids = HashSet::new();
         for call in ring.borrow().events().filter_map(|event| event.call()) {
-            if has_number(call, number) {
+            if call.has_party(number) {
                 ids.insert(call.id.clone());
             }
         }
@@ -92,10 +95,12 @@ impl LocalEvents {
             for event in ring.events_mut() {
                 if let Some(id) = event.call().and_then(|call| ids.get(&call.id)) {
                     *event = Arc::new(event.erased(id.clone()));
+                    count += 1;
                 }
             }
             false
         });
+        count
     }
 
     fn ring(&self) -> &SharedRing {
@@ -146,11 +151,4 @@ impl CallObserver for Collector {
                 .send_modify(|ring| ring.push(recorded, Instant::now()));
         }
     }
-}
-
-fn has_number(call: &CallRecord, number: &str) -> bool {
-    let parties = [&call.parties.from, &call.parties.to];
-    parties
-        .iter()
-        .any(|party| party.as_str().trim_start_matches('+') == number)
 }

@@ -76,8 +76,8 @@ impl CallStreams {
 
     /// Removes all but the ids from this node's events of the ended calls of a phone number. `number` is complete,
     /// without its leading `+`.
-    pub(crate) fn erase(&self, number: &str) {
-        self.local.erase(number);
+    pub(crate) fn erase_number(&self, number: &str) -> usize {
+        self.local.erase(number)
     }
 
     async fn read_call_events(

@@ -9,6 +9,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use tandem_api_base::auth::Grant;
 use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::context::Context;
+use tandem_api_base::error::Code;
 use tandem_api_base::time::rfc3339;
 use tandem_api_base::{ApiError, Outcome};
 use tandem_call_log::CallKey;
@@ -22,7 +23,7 @@ use tandem_wire::admin as wire;
 use super::CallLogService;
 use super::list::unix_nanos;
 use crate::call_to_wire::unknown;
-use crate::hidden_numbers::HiddenNumber;
+use crate::hidden_numbers::HiddenNumbers;
 use crate::records::FoundCall;
 
 impl CallLogService {
@@ -39,6 +40,7 @@ impl CallLogService {
         let found = self.find(context, &request).await;
         let here = match &found {
             Ok(Some(found)) => Some(self.trace_of(context, found).await),
+            Err(error) if error.code == Code::NotFound => None,
             Ok(None) | Err(_) => self.trace_without_record(context, &request.call),
         };
         let is_complete = matches!(&found, Ok(Some(found)) if found.is_complete);
@@ -86,7 +88,8 @@ impl CallLogService {
             node_id: found.call.node_id,
             ..found.trace.clone().map(entries).unwrap_or_default()
         };
-        if let Some(hidden) = HiddenNumber::of(record, &context.caller) {
+        if let Some(hidden) = HiddenNumbers::of(record, &context.caller) {
+            trace.sip_call_id.clear();
             hidden.hide_in_trace(&mut trace);
         }
         trace
@@ -104,7 +107,7 @@ impl CallLogService {
             node_id: self.plane.node_id(),
             ..entries(captured)
         };
-        if let Some(hidden) = HiddenNumber::of_unrecorded("", &context.caller) {
+        if let Some(hidden) = HiddenNumbers::of_unrecorded("", &context.caller) {
             hidden.hide_in_trace(&mut trace);
         }
         Some(trace)

@@ -4,7 +4,7 @@
 //! revision, and a *draft*: changes of trunks and rules that are not stored. A request with a `call_id` is about a real
 //! call, and goes to `recorded.rs`.
 
-use tandem_api_base::auth::Grant;
+use tandem_api_base::auth::{Caller, Grant};
 use tandem_api_base::blocking::on_blocking_thread;
 use tandem_api_base::context::Context;
 use tandem_api_base::{ApiError, Outcome};
@@ -17,6 +17,7 @@ use tandem_wire::admin as wire;
 
 use super::numbers::{reading_text, requested_user};
 use super::{ExplainService, from_wire, to_wire};
+use crate::hidden_numbers::hides_numbers;
 
 impl ExplainService {
     pub(crate) async fn explain(
@@ -35,9 +36,10 @@ impl ExplainService {
             return Ok(self.explain_call(context, &request).await?.into());
         }
         let routing = self.routing_at(request.revision.map(Revision)).await?;
+        let caller = context.caller.clone();
         on_blocking_thread(self, move |this| {
             let routing = this.drafted(&routing, request.draft.take())?;
-            Ok(this.dry_run(&routing, &request)?.into())
+            Ok(this.dry_run(&routing, &request, &caller)?.into())
         })
         .await?
     }
@@ -46,6 +48,7 @@ impl ExplainService {
         &self,
         routing: &Routing,
         request: &wire::ExplainRequest,
+        caller: &Caller,
     ) -> Result<wire::ExplainResponse, ApiError> {
         let account = account(routing, &request.account)?;
         let call = Attempt {
@@ -67,7 +70,12 @@ impl ExplainService {
         let mut answer = to_wire::explanation(&routed, routing.explain(&call, &routed));
         answer.cause.insert_str(0, &reading);
         answer.sip_account_id = call.account.map(ToString::to_string).unwrap_or_default();
-        let key = &self.plane.vault().pseudonym_key();
+        // The real pseudonym of a number would confirm a guess at a hidden caller.
+        let key = &if hides_numbers(caller) {
+            PseudonymKey::new(&[0; 32])
+        } else {
+            self.plane.vault().pseudonym_key()
+        };
         add_participant(&mut answer, &routed, &call, account, request, key);
         let residency = residency::of_decision(&routed.decision, account, routing.catalog());
         add_residency(&mut answer, residency);

@@ -9,6 +9,7 @@ use tandem_api_base::auth::Caller;
 use tandem_api_base::blocking::on_blocking_thread;
 use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::context::Context;
+use tandem_api_base::error::Code;
 use tandem_call_log::{CallKey, CallRecord, Direction, RouteRecord};
 use tandem_call_store::CallName;
 use tandem_dispatch::explain::quoted;
@@ -23,7 +24,7 @@ use super::numbers::recorded_request;
 use super::replay::{attempt, changes};
 use super::{ExplainService, to_wire};
 use crate::call_to_wire::{call_to_wire, quality_to_wire, unknown};
-use crate::hidden_numbers::{HiddenNumber, as_seen_by};
+use crate::hidden_numbers::{HiddenNumbers, as_seen_by};
 use crate::records::FoundCall;
 
 const UNKNOWN_CALL_REMEDY: &str = "Take an id from `tandem call list`. If the call is not listed, its record has expired or \
@@ -44,6 +45,7 @@ impl ExplainService {
                 return self.explain_found(context, found).await;
             }
             Ok(Some(found)) => Some(self.explain_found(context, found).await?),
+            Err(error) if error.code == Code::NotFound => None,
             Ok(None) | Err(_) => {
                 let name = name.clone();
                 let caller = context.caller.clone();
@@ -63,10 +65,12 @@ impl ExplainService {
             (!answer.call_id.is_empty(), !is_lost, answer.cause.len())
         };
         let unknown = || unknown().with("remedy", UNKNOWN_CALL_REMEDY);
-        answers
-            .chain(here)
-            .max_by_key(rank)
-            .ok_or_else(|| found.err().unwrap_or_else(unknown))
+        answers.chain(here).max_by_key(rank).ok_or_else(|| {
+            found
+                .err()
+                .filter(|error| error.code != Code::NotFound)
+                .unwrap_or_else(unknown)
+        })
     }
 
     /// The record of a call, with its explanation in place of the general texts.
@@ -103,7 +107,7 @@ impl ExplainService {
         let answer = self
             .explain_record(record.clone(), found.trace.clone())
             .await?;
-        Ok(match HiddenNumber::of(record, &context.caller) {
+        Ok(match HiddenNumbers::of(record, &context.caller) {
             Some(hidden) => hidden.hide_in_texts(&answer),
             None => answer,
         })
@@ -116,12 +120,12 @@ impl ExplainService {
         caller: &Caller,
     ) -> Option<wire::ExplainResponse> {
         let request = Evidence::read(self.records.capture(), sip_call_id).challenged_call()?;
-        let mut answer = self.dry_run(&self.plane.routing(), &request).ok()?;
+        let mut answer = self.dry_run(&self.plane.routing(), &request, caller).ok()?;
         answer.cause.insert_str(
             0,
             "The peer did not answer the digest challenge. At the latest revision: ",
         );
-        Some(match HiddenNumber::of_unrecorded(&request.from, caller) {
+        Some(match HiddenNumbers::of_unrecorded(&request.from, caller) {
             Some(hidden) => hidden.hide_in_texts(&answer),
             None => answer,
         })

@@ -19,7 +19,7 @@ use tandem_catalog::{Command, Event};
 use tandem_membership::Membership;
 use tandem_membership::enrolment::{Secret, Token};
 use tandem_model::JoinTokenId;
-use tandem_settings::read_duration;
+use tandem_settings::{read_duration, read_region};
 use tandem_wire::admin as wire;
 
 const DEFAULT_TTL: Duration = Duration::from_hours(24);
@@ -54,6 +54,18 @@ impl JoinTokenService {
             description: request.description.into(),
             secret: secret.hash(),
             authority: authority.0,
+            regions: request
+                .regions
+                .iter()
+                .map(|name| read_region(name))
+                .collect::<Result<_, _>>()?,
+            created_by: self
+                .membership
+                .nodes
+                .plane()
+                .stored_keys()
+                .get(context.caller.key())
+                .map(|key| key.id.clone()),
         };
         let command = Command::Joining(JoinCommand::CreateToken(Box::new(spec)));
         let receipt = self.commands.execute(context, command).await?;
@@ -109,7 +121,8 @@ impl JoinTokenService {
 
     fn info(&self, token: &JoinToken) -> wire::JoinTokenInfo {
         let is_superseded = tandem_membership::enrolment::is_superseded(token, self.authority());
-        to_wire::info(token, tandem_telemetry::now(), is_superseded)
+        let keys = self.membership.nodes.plane().stored_keys().all();
+        to_wire::info(token, &keys, tandem_telemetry::now(), is_superseded)
     }
 
     fn authority(&self) -> Option<Fingerprint> {

@@ -3,15 +3,22 @@
 use serde_json::Value;
 use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::time::rfc3339;
+use tandem_catalog::ApiKeys;
 use tandem_catalog::joining::{Enrolment, JoinEvent, JoinToken, TokenState};
 use tandem_model::Timestamp;
 use tandem_wire::admin as wire;
 
 /// `is_superseded` means that the token names another certificate authority than the one that signs now.
-pub(super) fn info(token: &JoinToken, now: Timestamp, is_superseded: bool) -> wire::JoinTokenInfo {
+pub(super) fn info(
+    token: &JoinToken,
+    keys: &ApiKeys,
+    now: Timestamp,
+    is_superseded: bool,
+) -> wire::JoinTokenInfo {
     let state = match token.state(now) {
         TokenState::Revoked => "revoked",
         TokenState::Expired => "expired",
+        _ if token.has_lost_its_key(keys, now) => "key-ended",
         _ if is_superseded => "superseded",
         TokenState::UsedUp => "used-up",
         TokenState::Valid => "valid",
@@ -25,6 +32,7 @@ pub(super) fn info(token: &JoinToken, now: Timestamp, is_superseded: bool) -> wi
         created_at: Some(timestamp(token.created_at)),
         expires_at: Some(timestamp(token.expires_at())),
         description: token.spec.description.to_string(),
+        regions: regions(token),
     }
 }
 
@@ -43,13 +51,20 @@ pub(crate) fn join_change(event: &JoinEvent) -> wire::ObjectChange {
 }
 
 fn created(token: &JoinToken) -> wire::ObjectChange {
-    let fields = vec![
+    let mut fields = vec![
         field("role", token.spec.role.name()),
         field("uses", token.spec.uses),
         field("expires_at", rfc3339(Some(token.expires_at()))),
         field("description", &*token.spec.description),
     ];
+    if !token.spec.regions.is_empty() {
+        fields.push(field("regions", regions(token)));
+    }
     change("create", "join_token", &token.id, fields)
+}
+
+fn regions(token: &JoinToken) -> Vec<String> {
+    token.spec.regions.iter().map(ToString::to_string).collect()
 }
 
 fn updated(token: &JoinToken) -> wire::ObjectChange {

@@ -64,6 +64,7 @@ fn limits(limits: wire::KeyLimits) -> Result<KeyLimits, ApiError> {
         },
         trunks: limits.allowed_trunks,
         denies_changes: limits.deny_changes,
+        own_calls_only: limits.own_calls_only,
         requests_per_second: limits.requests_per_second,
         connections: limits.connections,
     })
@@ -75,6 +76,7 @@ fn limits_update(limits: wire::KeyLimitsUpdate) -> Result<KeyLimitsUpdate, ApiEr
         destinations: allowed.map(|list| destinations(&list.values)).transpose()?,
         trunks: limits.allowed_trunks.map(|list| list.values),
         denies_changes: limits.deny_changes,
+        own_calls_only: limits.own_calls_only,
         calls_per_day: limits.calls_per_day,
         minutes_per_day: limits.minutes_per_day,
         concurrent_calls: limits.concurrent_calls,

@@ -14,7 +14,8 @@ use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::{Answer, Handles, Outcome};
 use tandem_control_plane::ControlPlane;
-use tandem_model::{KeyLimits, KeyState, Role, SigningKeys};
+use tandem_model::{KeyLimits, KeyState, Role};
+use tandem_signing::SigningKeys;
 use tandem_wire::admin as wire;
 
 use super::to_wire;
@@ -101,7 +102,7 @@ impl KeyList {
             key.last_used_at = self.uses.last(&key.id).map(timestamp);
         }
         let signer = self.callback_keys.default_key();
-        if let Some(key) = signer.and_then(|signer| keys.get_mut(signer.name())) {
+        if let Some(key) = signer.and_then(|signer| keys.get_mut(&signer)) {
             key.signing_at_nodes.push(self.plane.node_id());
         }
         keys

@@ -8,9 +8,9 @@ use tandem_api_base::commands::{Commands, recorded_or_stored};
 use tandem_api_base::context::Context;
 use tandem_api_base::keys::{KeyRing, LimitsByKey};
 use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
-use tandem_catalog::{Command, Event, KeyCommand, OperatorKey};
-use tandem_control_plane::{ControlPlane, ExecuteError, Receipt, StoredKeys};
-use tandem_model::{ApiKey, ApiKeyId};
+use tandem_catalog::{Command, Event, KeyCommand, OperatorKey, RunningCalls};
+use tandem_control_plane::{ControlPlane, ExecuteError, Receipt, StoredKeys, Vault};
+use tandem_model::{ApiKey, ApiKeyId, Role};
 use tandem_wire::admin as wire;
 
 use super::{from_wire, to_wire};
@@ -42,7 +42,8 @@ impl KeyService {
         self.commands.check_operator(&context.caller)?;
         let spec = Box::new(from_wire::spec(request)?);
         let drawn = StoredKeys::new_secret();
-        let command = KeyCommand::Create(spec, self.plane.vault().seal_api_secret(&drawn));
+        let sealed = self.plane.vault().seal_api_secret(&drawn, spec.role);
+        let command = KeyCommand::Create(spec, sealed);
         let receipt = self.execute(context, command).await?;
         let key = self.key_after(&receipt, None)?;
         // An earlier attempt may have been recorded, whose answer was lost between two nodes.
@@ -68,6 +69,9 @@ impl KeyService {
         self.commands.check_operator(&context.caller)?;
         let id = self.id_of_log(&request.id)?;
         let update = Box::new(from_wire::update(request)?);
+        if let Some(role) = update.role {
+            self.check_promotion(&id, role)?;
+        }
         let command = KeyCommand::Update(id.clone(), update, self.operator_key(&context.caller));
         self.change(context, &id, command).await
     }
@@ -79,7 +83,12 @@ impl KeyService {
     ) -> Outcome<wire::Key> {
         self.commands.check_operator(&context.caller)?;
         let id = self.id_of_log(&request.id)?;
-        let command = KeyCommand::Revoke(id.clone(), self.operator_key(&context.caller));
+        let calls = if request.end_calls {
+            RunningCalls::End
+        } else {
+            RunningCalls::Keep
+        };
+        let command = KeyCommand::Revoke(id.clone(), calls, self.operator_key(&context.caller));
         self.change(context, &id, command).await
     }
 
@@ -134,6 +143,24 @@ impl KeyService {
             );
         }
         from_wire::id(text)
+    }
+
+    /// Refuses to make an editor or admin of a key whose secret the gateways know.
+    fn check_promotion(&self, id: &ApiKeyId, role: Role) -> Result<(), ApiError> {
+        let is_exposed = self
+            .plane
+            .stored_keys()
+            .get(id.as_str())
+            .is_some_and(|key| {
+                key.spec.role < role && !key.secret.as_ref().is_none_or(Vault::is_sealed_for_voters)
+            });
+        if role >= Role::Editor && is_exposed && self.plane.vault().key().is_for_voters() {
+            let text = format!(
+                "role is {role}, but the gateways know the secret of {id}: create a new key with `tandem key create --role {role}`"
+            );
+            return Err(ApiError::new(Code::FailedPrecondition, text).with("field", "role"));
+        }
+        Ok(())
     }
 
     /// Whether a key in a configuration still gives admin access, so that the last admin key of the log may end. A

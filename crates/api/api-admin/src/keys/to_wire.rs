@@ -30,6 +30,7 @@ pub(super) fn limits(limits: &KeyLimits) -> wire::KeyLimits {
         allowed_destinations: limits.usage.destinations.to_texts(),
         allowed_trunks: limits.trunks.clone(),
         deny_changes: limits.denies_changes,
+        own_calls_only: limits.own_calls_only,
         calls_per_day: quota.calls_per_day,
         minutes_per_day: quota.minutes_per_day,
         concurrent_calls: quota.concurrent_calls,

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
+use tandem_api_base::messages::url_tokens;
 use tandem_catalog::Object;
 use tandem_control_plane::Vault;
 use tandem_wire::admin as wire;
@@ -63,7 +64,13 @@ fn shown(values: &Values, path: &str) -> String {
 
 fn values(vault: &Vault, object: Option<&Object>) -> Values {
     let mut values = Values::new();
-    let fields = object.and_then(|object| document::fields(&with_secrets(vault, object)));
+    let fields = object.and_then(|object| {
+        let mut message = with_secrets(vault, object);
+        if let Some(wire::object::Kind::DispatchRule(rule)) = &mut message.kind {
+            url_tokens::hide(rule);
+        }
+        document::fields(&message)
+    });
     for (name, value) in fields.into_iter().flat_map(|(_, fields)| fields) {
         flatten(name, value, &mut values);
     }
@@ -75,6 +82,12 @@ fn values(vault: &Vault, object: Option<&Object>) -> Values {
     {
         let url = vault.open_webhook_url(sealed).unwrap_or_default();
         values.insert(URL_TOKENS.to_owned(), url);
+    }
+    if let Some(Object::DispatchRule(rule)) = object {
+        for sealed in rule.spec.attributes.sealed_urls().values() {
+            *values.entry(URL_TOKENS.to_owned()).or_default() +=
+                &vault.open_webhook_url(sealed).unwrap_or_default();
+        }
     }
     values
 }

@@ -7,6 +7,7 @@ use std::collections::HashMap;
 use std::mem;
 
 use tandem_api_base::ApiError;
+use tandem_api_base::messages::url_tokens;
 use tandem_wire::admin as wire;
 use tandem_wire::admin::object::Kind;
 use tandem_wire::document::{EGRESS, STORED, is_secret, visit_texts};
@@ -17,6 +18,9 @@ use super::problems::wrong;
 
 pub(super) fn hide(object: &mut wire::Object) {
     visit(object, |_, secret| STORED.clone_into(secret));
+    if let Some(Kind::DispatchRule(rule)) = &mut object.kind {
+        url_tokens::hide(rule);
+    }
 }
 
 /// Fills the placeholders of `object` from the stored object, which has its secrets in clear text.
@@ -27,8 +31,14 @@ pub(super) fn restore(
     object: &mut wire::Object,
     stored: Option<wire::Object>,
 ) -> Result<(), ApiError> {
+    let mut stored = stored.unwrap_or_default();
+    if let (Some(Kind::DispatchRule(rule)), Some(Kind::DispatchRule(stored))) =
+        (&mut object.kind, &stored.kind)
+    {
+        url_tokens::restore(rule, stored);
+    }
     let mut known = HashMap::new();
-    visit(&mut stored.unwrap_or_default(), |path, secret| {
+    visit(&mut stored, |path, secret| {
         known.insert(path.to_owned(), mem::take(secret));
     });
     let mut result = Ok(());

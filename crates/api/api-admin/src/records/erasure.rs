@@ -1,7 +1,7 @@
 //! Erases the calls of one person at all nodes.
 //!
 //! The person is given by a phone number. The node that the client has asked finds the calls at all nodes, records an
-//! audit entry, erases the recordings, and only then has every node erase its records and traces. If a recording cannot
+//! audit entry, erases the recordings, and only then has every node erase its other stores. If a recording cannot
 //! be erased, the records stay, so that the request can be repeated.
 
 use std::cmp::Reverse;
@@ -15,31 +15,32 @@ use tandem_api_base::forward::Forwarder;
 use tandem_api_base::{ApiError, Handles, Outcome};
 use tandem_catalog::AuditedAction;
 use tandem_control_plane::ControlPlane;
-use tandem_model::PhoneNumber;
+use tandem_model::{Erasure, PhoneNumber};
+use tandem_rooms::{ParticipantKind, Rooms};
 use tandem_wire::admin as wire;
 
 use super::Records;
 use super::recordings::RecordingErasure;
-use crate::CallStreams;
+use super::stores::{Erase, STORED_RECORDS};
 
 /// The most ids in an answer.
 const MAX_LISTED: usize = 10_000;
 const RECORDS_STAY: &str =
     "the call records were kept, so that a repeat finds the remaining recordings";
 
-#[derive(Clone)]
 pub(crate) struct ErasureService {
     plane: ControlPlane,
     commands: Commands,
     audit: Audit,
     forwarder: Forwarder,
     records: Records,
-    call_streams: CallStreams,
+    rooms: Rooms,
+    stores: Vec<Box<dyn Erase>>,
     pub(crate) recordings: RecordingErasure,
 }
 
 impl ErasureService {
-    pub(crate) fn new(handles: &Handles, records: Records, call_streams: CallStreams) -> Self {
+    pub(crate) fn new(handles: &Handles, records: Records, stores: Vec<Box<dyn Erase>>) -> Self {
         Self {
             plane: handles.plane.clone(),
             commands: handles.commands.clone(),
@@ -47,19 +48,20 @@ impl ErasureService {
             forwarder: handles.forwarder.clone(),
             recordings: RecordingErasure::new(handles, records.clone()),
             records,
-            call_streams,
+            rooms: handles.rooms.here().clone(),
+            stores,
         }
     }
 
     pub(crate) async fn erase_calls(
         &self,
         context: &Context,
-        request: wire::EraseCallsRequest,
+        mut request: wire::EraseCallsRequest,
     ) -> Outcome<wire::EraseCallsResponse> {
         self.commands.check_operator(&context.caller)?;
         let number = number(&request)?;
         if context.is_forwarded {
-            return Ok(self.erase_here(number).await.into());
+            return Ok(self.erase_here(&number, &request.call_ids).await.into());
         }
         // All nodes are asked before any erases, because an erasure also reaches the node that has the copies.
         let mut answer = self.find_here(context, &number).await;
@@ -70,14 +72,21 @@ impl ErasureService {
             merge(&mut answer, found);
         }
         let found: BTreeSet<_> = answer.call_ids.iter().collect();
-        let action = AuditedAction::CallsErased(found.len() as u64);
+        // Events without an id in this list are still found by the number.
+        request.call_ids = found.iter().copied().take(MAX_LISTED).cloned().collect();
+        let records = count(found.len());
+        let action = AuditedAction::CallsErased(records.into());
         self.audit.record(context.actor(), action).await?;
         // Recordings come first, because only the records lead to those of whole rooms.
         let recordings = self.recordings.erase(context, &number).await;
+        answer
+            .stores
+            .insert("recordings".to_owned(), count(recordings.ids.len()));
         answer.recording_ids = recordings.ids;
         if recordings.problems.is_empty() {
+            answer.stores.insert(STORED_RECORDS.to_owned(), records);
             let (here, others) = tokio::join!(
-                self.erase_here(number),
+                self.erase_here(&number, &request.call_ids),
                 self.ask_other_nodes(context, "EraseCalls", &request)
             );
             for erased in others.into_iter().chain([here]) {
@@ -118,36 +127,62 @@ impl ErasureService {
         let mut calls = reader.calls_of_number(number.to_owned()).await;
         calls.sort_by_key(|call| Reverse(call.started_unix_nanos));
         wire::EraseCallsResponse {
-            call_ids: calls.into_iter().map(|call| call.call_id).collect(),
-            live_calls: self
-                .plane
-                .calls()
-                .live_with(number)
-                .try_into()
-                .unwrap_or(u32::MAX),
+            call_ids: calls
+                .into_iter()
+                .map(|call| call.call_id)
+                .chain(self.plane.calls().ended_with(number))
+                .collect(),
+            live_calls: count(self.plane.calls().live_with(number).len()),
             problems: reader.problems().to_vec(),
             ..Default::default()
         }
     }
 
-    async fn erase_here(&self, number: String) -> wire::EraseCallsResponse {
+    async fn erase_here(&self, number: &str, calls: &[String]) -> wire::EraseCallsResponse {
+        let erasure = self.erasure(number, calls);
+        let node = self.plane.node_id();
         let mut answer = wire::EraseCallsResponse::default();
-        // Memory is erased first, because a trace is written from memory to the database some seconds after its call
-        // has ended.
-        for record in self.plane.calls().erase(&number) {
-            for id in record.sip_call_ids() {
-                self.records.capture().withhold(id.as_bytes());
+        for store in &self.stores {
+            let name = store.name();
+            match store.erase(&erasure).await {
+                Ok(erased) => {
+                    answer.stores.insert(name.to_owned(), count(erased));
+                }
+                Err(error) => answer.problems.push(format!(
+                    "node {node} has not erased all {name} yet: {error}"
+                )),
             }
-            answer.call_ids.push(record.id.to_string());
-        }
-        self.call_streams.erase(&number);
-        if let Err(error) = self.records.store().erase(number).await {
-            let node = self.plane.node_id();
-            answer.problems.push(format!(
-                "node {node} has not erased all stored records yet: {error}"
-            ));
         }
         answer
+    }
+
+    /// Adds the rooms that are named after the person and have no call any more, and spares the live calls.
+    fn erasure(&self, number: &str, calls: &[String]) -> Erasure {
+        let mut erasure = Erasure::new(number);
+        for call in calls {
+            erasure.add_id(call);
+        }
+        for call in self.plane.calls().live_with(number) {
+            erasure.spare(call.id.as_str());
+            if let Some(room) = call.room {
+                erasure.spare(room.as_str());
+            }
+        }
+        for room in self.rooms.list_rooms(&[]) {
+            let mut phones = self.rooms.list_participants(&room.name);
+            phones.retain(|participant| participant.kind == ParticipantKind::Sip);
+            let is_named = erasure.has_number_in(room.name.as_str());
+            if is_named && phones.is_empty() {
+                erasure.add_id(room.sid.as_str());
+            } else if is_named
+                || phones
+                    .iter()
+                    .any(|phone| erasure.has_number_in(&phone.identity))
+            {
+                erasure.spare(room.name.as_str());
+            }
+        }
+        erasure
     }
 
     async fn ask_other_nodes(
@@ -186,4 +221,11 @@ fn merge(answer: &mut wire::EraseCallsResponse, part: wire::EraseCallsResponse) 
     answer.recording_ids.extend(part.recording_ids);
     answer.live_calls += part.live_calls;
     answer.problems.extend(part.problems);
+    for (store, erased) in part.stores {
+        *answer.stores.entry(store).or_default() += erased;
+    }
+}
+
+fn count(len: usize) -> u32 {
+    len.try_into().unwrap_or(u32::MAX)
 }

@@ -7,6 +7,7 @@
 mod erasure;
 mod recordings;
 mod stats;
+pub(crate) mod stores;
 
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -14,7 +15,7 @@ use std::sync::Arc;
 use tandem_api_base::context::Context;
 use tandem_api_base::{ApiError, Code, Handles};
 use tandem_api_livekit::CallRecordings;
-use tandem_call_log::{CallFilter, CallPosition, CallQuery, CallRecord, CallState};
+use tandem_call_log::{CallFilter, CallKey, CallPosition, CallQuery, CallRecord, CallState};
 use tandem_call_store::{
     CallName, CallStore, Reader, RecordPeers, Scope, Search, StoredCall, Table,
 };
@@ -23,6 +24,9 @@ use tandem_model::{CallId, Timestamp};
 use tandem_outbox::Outboxes;
 use tandem_sip_trace::{Capture, Captured};
 use tandem_wire::internal::RecordKey;
+
+use crate::call_to_wire::unknown;
+use crate::hidden_numbers::HiddenNumbers;
 
 pub(crate) use self::erasure::ErasureService;
 pub(crate) use self::stats::StatsService;
@@ -74,10 +78,6 @@ impl Records {
         &self.capture
     }
 
-    pub(crate) fn store(&self) -> &CallStore {
-        &self.store
-    }
-
     /// Only the asking node reads PostgreSQL, because all nodes share it.
     pub(crate) async fn reader(&self, context: &Context) -> Reader {
         let scope = if context.is_forwarded {
@@ -91,7 +91,8 @@ impl Records {
     /// Finds a call by the first of `names` that matches, in memory and then in the databases.
     ///
     /// # Errors
-    /// `unavailable` if none is found while a database fails, because that one may have the call.
+    /// `unavailable` if none is found while a database fails, because that one may have the call. `not_found` for the Call-ID
+    /// of a call whose number is hidden from the requester; its captured messages must not be shown either.
     pub(crate) async fn find(
         &self,
         context: &Context,
@@ -116,6 +117,12 @@ impl Records {
                 (None, Some(problem)) => return Err(ApiError::new(Code::Unavailable, problem)),
                 (None, None) => {}
             }
+        }
+        if found
+            .as_ref()
+            .is_some_and(|call| tests_a_guess(&call.record, names, context))
+        {
+            return Err(unknown());
         }
         Ok(found.map(|call| FoundCall {
             is_complete: !call.record.is_end_estimated()
@@ -251,4 +258,14 @@ impl Records {
             origin: self.store.origin(),
         }
     }
+}
+
+/// Some peers build their Call-ID from the number, so finding a call by it would confirm a guess at a hidden one.
+fn tests_a_guess(record: &CallRecord, names: &[CallName<'_>], context: &Context) -> bool {
+    let is_named = |id: &str| {
+        names
+            .iter()
+            .any(|name| matches!(name, CallName::Key(CallKey::SipCallId(wanted)) if *wanted == id))
+    };
+    record.sip_call_ids().any(is_named) && HiddenNumbers::of(record, &context.caller).is_some()
 }

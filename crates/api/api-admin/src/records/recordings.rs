@@ -29,6 +29,7 @@ impl RecordingErasure {
     pub(super) async fn erase(&self, context: &Context, number: &str) -> ErasedRecordings {
         let request = wire::EraseCallsRequest {
             number: number.to_owned(),
+            call_ids: Vec::new(),
         };
         let asked = Call::protobuf(context, &request);
         let method = (ADMIN_SERVICE, "FindRecordedCalls");

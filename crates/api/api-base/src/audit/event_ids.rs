@@ -12,11 +12,21 @@ use tandem_model::{EventId, Timestamp};
 /// An entry stands for the repeats in its own period and in the next one: for 5 to 10 minutes.
 const PERIOD: Duration = Duration::from_secs(5 * 60);
 
+/// The periods of a day.
+const PERIODS_PER_DAY: u64 = 24 * 12;
+
+/// The number of the period of five minutes that has this time.
+pub(super) fn period_of(now: Timestamp) -> u64 {
+    Duration::from_nanos(now.unix_nanos).as_secs() / PERIOD.as_secs()
+}
+
 /// The ids under which an action may be recorded.
 pub(super) struct EventIds {
     pub(super) own: EventId,
     /// The id of the same action in the period before; `None` if each action gets its own entry.
     pub(super) earlier: Option<EventId>,
+    /// The id that stands for all subjects of the key on this day; `None` if each action gets its own entry.
+    pub(super) of_day: Option<EventId>,
 }
 
 impl EventIds {
@@ -29,6 +39,7 @@ impl EventIds {
                 return Self {
                     own: EventId::from_random(rand::random()),
                     earlier: None,
+                    of_day: None,
                 };
             }
         };
@@ -39,10 +50,12 @@ impl EventIds {
         let id_in = |period: u64| {
             once::event_id(&[kind, recording, &actor.key, identity, &period.to_string()])
         };
-        let period = Duration::from_nanos(now.unix_nanos).as_secs() / PERIOD.as_secs();
+        let period = period_of(now);
+        let day = (period / PERIODS_PER_DAY).to_string();
         Self {
             own: id_in(period),
             earlier: period.checked_sub(1).map(id_in),
+            of_day: Some(once::event_id(&[kind, recording, &actor.key, &day])),
         }
     }
 

@@ -7,21 +7,24 @@
 //! A request needs only the queue. So it is also served without a quorum, and while an older member cannot read audit
 //! entries. The entries then go to the queue of a second node too, and the log recognises the repeat.
 
+mod budget;
 mod event_ids;
 mod queue;
 mod replica;
 mod sender;
 mod service;
 
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use budget::{AuditBudget, Grouping};
 use futures::future::BoxFuture;
 use tandem_catalog::{Actor, AuditEntry, AuditedAction, Envelope, Event};
 use tandem_control_plane::ControlPlane;
 use tandem_membership::nodes::Nodes;
-use tandem_model::EventId;
+use tandem_model::{EventId, Timestamp};
 use tandem_outbox::{Content, Outbox};
+use tandem_tasks::lock;
 use tokio::sync::watch;
 
 use crate::blocking::on_blocking_thread;
@@ -47,6 +50,7 @@ pub struct Audit {
     queue: Arc<AuditQueue>,
     progress: watch::Receiver<Progress>,
     replica: Replica,
+    budget: Arc<Mutex<AuditBudget>>,
 }
 
 impl Audit {
@@ -71,6 +75,7 @@ impl Audit {
             queue,
             progress,
             replica,
+            budget: Arc::default(),
         };
         (audit, Box::pin(task))
     }
@@ -103,12 +108,22 @@ impl Audit {
     /// node's disk. A repeat for the same recording within 5 minutes makes no entry.
     ///
     /// # Errors
-    /// `unavailable` if the queue is full. The action must not be done then.
+    /// `unavailable` if the queue is full, and `resource_exhausted` if the key has caused too many entries.
+    /// The action must not be done then.
     pub async fn record(&self, actor: Actor, action: AuditedAction) -> Result<(), ApiError> {
         let now = tandem_telemetry::now();
-        let ids = EventIds::of(&actor, &action, now);
-        if ids.all().any(|id| self.plane.has_recorded(id)) {
+        let mut ids = EventIds::of(&actor, &action, now);
+        if ids
+            .all()
+            .chain(&ids.of_day)
+            .any(|id| self.plane.has_recorded(id))
+        {
             return Ok(());
+        }
+        if let Some(of_day) = ids.of_day.take()
+            && self.count_entry(&actor, now)? == Grouping::ByKey
+        {
+            ids.own = of_day;
         }
         let bound = bound_for(&action);
         let entry = AuditEntry {
@@ -131,6 +146,14 @@ impl Audit {
         };
         self.wait_for_history(&waiting).await;
         Ok(())
+    }
+
+    fn count_entry(&self, actor: &Actor, now: Timestamp) -> Result<Grouping, ApiError> {
+        let text =
+            "this key has read or deleted too many recordings in five minutes: try again later";
+        lock(&self.budget)
+            .take(&actor.key, event_ids::period_of(now))
+            .ok_or_else(|| ApiError::new(Code::ResourceExhausted, text))
     }
 
     async fn wait_for_history(&self, id: &EventId) {

@@ -3,23 +3,19 @@
 //! A *caller* here is a client of the API, not a party of a phone call. Its token claims *grants*, such as `sip.admin`,
 //! and its API key has a *role*. A request needs both the grant and a role that allows it.
 
+use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
 use jsonwebtoken::get_current_timestamp;
 use serde::Deserialize;
-use tandem_model::{KeyLimits, Role};
+use tandem_model::{KeyLimits, PERSON_PREFIX, Role};
 use tandem_wire::internal as wire;
 
 use super::grant::{Grant, MISSING_GRANT, SipGrant, VideoGrant, check_role};
+use crate::jwt::LEEWAY_S;
 use crate::keys::LimitsByKey;
 use crate::{ApiError, Code};
-
-/// The tolerated clock difference between nodes and clients, in seconds.
-pub(super) const LEEWAY_S: u64 = 60;
-
-/// Begins the key of a person, in forwarded requests and in the history. No API key may have it.
-pub const PERSON_PREFIX: &str = "oidc:";
 
 /// The claims of a LiveKit token that the methods of the API read.
 #[derive(Deserialize)]
@@ -48,6 +44,17 @@ pub struct Caller {
     pub(super) expires: Option<u64>,
     /// The limits of the key in the configuration of the node that has forwarded the request.
     pub(crate) forwarded_limits: Option<Arc<KeyLimits>>,
+    token: ClientToken,
+}
+
+/// The token of an editor or admin, which a gateway shows to a voter. `Debug` hides it.
+#[derive(Clone, PartialEq, Eq, Default)]
+struct ClientToken(Option<Arc<str>>);
+
+impl fmt::Debug for ClientToken {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str("[token]")
+    }
 }
 
 impl Caller {
@@ -61,6 +68,7 @@ impl Caller {
             sip: claims.sip,
             expires: Some(claims.exp as u64),
             forwarded_limits: None,
+            token: ClientToken::default(),
         }
     }
 
@@ -114,6 +122,34 @@ impl Caller {
             key: Some(key),
             role,
             ..Self::default()
+        }
+    }
+
+    /// Keeps the verified token, if the caller's role is one that a gateway must prove.
+    pub fn with_token(mut self, token: &str) -> Self {
+        self.token = ClientToken((self.role >= Role::Editor).then(|| token.into()));
+        self
+    }
+
+    pub(crate) fn token(&self) -> Option<&str> {
+        self.token.0.as_deref()
+    }
+
+    /// Lowers the role to at most `role`.
+    pub fn limit_role(&mut self, role: Role) {
+        self.role = self.role.min(role);
+    }
+
+    /// Lowers the rights that a gateway has stated to those of the client's own token. Without one, the caller is at most an
+    /// application, whose secrets the gateway has anyway.
+    pub fn limit_to(&mut self, verified: Option<&Self>) {
+        match verified.filter(|verified| verified.key == self.key) {
+            Some(verified) => {
+                self.limit_role(verified.role);
+                // An admin's key also signs tokens that only join a room.
+                self.sip.admin &= verified.sip.admin;
+            }
+            None => self.limit_role(Role::Application),
         }
     }
 
@@ -247,6 +283,7 @@ impl Caller {
             key: Some(claims.key).filter(|key| !key.is_empty()),
             expires: None,
             forwarded_limits: None,
+            token: ClientToken::default(),
             identity: String::new(),
             role,
             video: VideoGrant {
@@ -285,5 +322,26 @@ mod tests {
             claims.role.clear();
             assert_eq!(Caller::from_wire(claims).role(), Role::Viewer);
         }
+    }
+
+    #[test]
+    fn stated_role_needs_its_token() {
+        let admin = |key: &str| Caller::with_all_grants(key.to_owned(), Role::Admin, 0);
+        let may_change = |verified: Option<Caller>| {
+            let mut stated = admin("key");
+            stated.limit_to(verified.as_ref());
+            stated.check(Grant::SipAdmin).is_ok()
+        };
+        assert!(may_change(Some(admin("key"))));
+        assert!(!may_change(None));
+        assert!(!may_change(Some(admin("other"))));
+        assert!(!may_change(Some(Caller::without_grants(
+            "key".to_owned(),
+            Role::Admin
+        ))));
+        assert!(!may_change(Some(Caller::of_video_sdk(
+            "key".to_owned(),
+            Role::Application
+        ))));
     }
 }

@@ -3,17 +3,17 @@
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard};
 
-use jsonwebtoken::{EncodingKey, Header, encode, get_current_timestamp};
-use ring::digest::{SHA256, digest};
+use jsonwebtoken::get_current_timestamp;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use tandem_control_plane::StoredKeys;
 use tandem_model::Role;
+use tandem_signing::Unsigned;
 use tandem_tasks::lock;
 
-use super::caller::{Caller, LEEWAY_S, TokenClaims};
-use super::jwt::{is_signed_by, token, unverified, verified};
-use crate::keys::{KeyRing, KeyUseError};
+use super::caller::{Caller, TokenClaims};
+use crate::jwt::{LEEWAY_S, token, unverified};
+use crate::keys::{KeyRing, KeyUseError, Proof};
 
 /// The most cached tokens: enough for some hundred clients that each reuse one token. A full cache is cleared.
 const MAX_CACHED_TOKENS: usize = 1_024;
@@ -83,13 +83,14 @@ impl Keys {
     /// # Errors
     /// [`KeyUseError::Unknown`] also for a wrong secret.
     pub fn caller_by_secret(&self, key: &str, secret: &str) -> Result<Caller, KeyUseError> {
-        // Hashes are compared, so that the time of the comparison reveals nothing about the secret.
-        let given = digest(&SHA256, secret.as_bytes());
-        let wanted = digest(&SHA256, self.ring.open(key)?.secret().as_bytes());
-        if given.as_ref() != wanted.as_ref() {
+        let role = self.ring.role(key);
+        // A revoked key has no secret left to compare.
+        if role != Err(KeyUseError::Revoked)
+            && !self.ring.proves(key, &Proof::Secret(secret.to_owned()))
+        {
             return Err(KeyUseError::Unknown);
         }
-        Ok(Caller::of_secret(key.to_owned(), self.ring.role(key)?))
+        Ok(Caller::of_secret(key.to_owned(), role?))
     }
 
     /// The role of a key; `None` for an unknown, expired or revoked one.
@@ -113,14 +114,15 @@ impl Keys {
         }
         let issuer: Issuer = unverified(token)?;
         self.ring.role(&issuer.iss)?;
-        verified(token, &self.ring.decoding_key(&issuer.iss)?).map(Some)
+        self.ring.verify(&issuer.iss, token).map(Some)
     }
 
-    /// The API key that a token names. The token is passed as to [`Self::caller`], and is not verified.
+    /// The API key that a token names, and the token. It is passed as to [`Self::caller`], and is not verified.
     #[must_use]
-    pub fn named_by(authorization: &str, access_token: &str) -> Option<String> {
+    pub fn proof(authorization: &str, access_token: &str) -> Option<(String, Proof)> {
         let token = token(authorization, access_token).ok()?;
-        unverified(token).ok().map(|issuer: Issuer| issuer.iss)
+        let issuer: Issuer = unverified(token).ok()?;
+        Some((issuer.iss, Proof::Token(token.to_owned())))
     }
 
     /// Whether one of the keys has signed a token. The token is passed as to [`Self::caller`], and may still be
@@ -128,20 +130,19 @@ impl Keys {
     pub fn has_signed(&self, authorization: &str, access_token: &str) -> bool {
         let token = token(authorization, access_token).unwrap_or_default();
         let issuer = unverified::<Issuer>(token);
-        issuer.is_ok_and(|issuer| {
-            self.ring
-                .may_have_signed(&issuer.iss, |key| is_signed_by(token, key))
-        })
+        issuer.is_ok_and(|issuer| self.ring.may_have_signed(&issuer.iss, token))
     }
 
-    /// Signs claims with the key that `iss` names; `None` if that is unknown, expired or revoked.
+    /// Signs claims with the key that `iss` names; `None` unless that is active, and this node has its secret.
     pub fn sign(&self, claims: &impl Serialize) -> Option<String> {
-        let claims = serde_json::to_value(claims).expect("claims have a JSON form");
-        let issuer = claims.get("iss")?.as_str()?;
-        self.role(issuer)?;
-        let key = self.ring.open(issuer).ok()?;
-        let key = EncodingKey::from_secret(key.secret().as_bytes()).ok()?;
-        encode(&Header::default(), &claims, &key).ok()
+        let (issuer, token) = unsigned(claims)?;
+        self.ring.sign(&issuer, &token)
+    }
+
+    /// Like [`Self::sign`], but a gateway asks a voter to sign for an editor or admin.
+    pub async fn sign_anywhere(&self, claims: &impl Serialize) -> Option<String> {
+        let (issuer, token) = unsigned(claims)?;
+        self.ring.sign_anywhere(&issuer, &token).await
     }
 
     /// The caller of a cached token that has not expired, and whose key is as it was. `nbf` was checked before it was
@@ -161,8 +162,8 @@ impl Keys {
     fn verify(&self, token: &str) -> Result<Caller, String> {
         let issuer: Issuer = unverified(token)?;
         let role = self.ring.role(&issuer.iss)?;
-        let claims: TokenClaims = verified(token, &self.ring.decoding_key(&issuer.iss)?)?;
-        Ok(Caller::of_token(issuer.iss, role, claims))
+        let claims: TokenClaims = self.ring.verify(&issuer.iss, token)?;
+        Ok(Caller::of_token(issuer.iss, role, claims).with_token(token))
     }
 }
 
@@ -170,6 +171,15 @@ impl Keys {
 struct Issuer {
     #[serde(default)]
     iss: String,
+}
+
+/// The issuer of claims, and the token to sign.
+fn unsigned(claims: &impl Serialize) -> Option<(String, Unsigned)> {
+    let claims = serde_json::to_value(claims).expect("claims have a JSON form");
+    Some((
+        claims.get("iss")?.as_str()?.to_owned(),
+        Unsigned::Token(claims),
+    ))
 }
 
 #[cfg(test)]

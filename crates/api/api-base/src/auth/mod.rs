@@ -5,10 +5,11 @@
 
 mod caller;
 mod grant;
-mod jwt;
+
 mod keys;
 
-pub use caller::{Caller, PERSON_PREFIX};
+pub use crate::jwt::unverified;
+pub use caller::Caller;
 pub use grant::{Grant, MISSING_GRANT, REQUIRED_ROLE, check_role};
-pub use jwt::{is_signed_by, unverified, verified};
 pub use keys::Keys;
+pub use tandem_model::PERSON_PREFIX;

@@ -14,7 +14,18 @@ use tonic::{Status, Streaming};
 use super::message::{answer, read_request, unreadable};
 use crate::ApiError;
 use crate::call::{Call, Reply};
+use crate::keys::KeyRing;
 use crate::traced::traced;
+
+/// The way on which a request has come from another node.
+pub struct Hop {
+    /// The node that has sent it.
+    pub sender: u64,
+    /// The client's own token; empty unless a gateway sends it to a voter.
+    pub token: String,
+    /// The gateway that a voter is to pass the request on to.
+    pub relay_to: Option<u64>,
+}
 
 /// The methods of this node. The trait keeps the forwarding independent of the protocols that use it.
 ///
@@ -26,6 +37,7 @@ pub trait LocalMethods: Send + Sync {
         service: &'a str,
         method: &'a str,
         call: Call,
+        hop: Hop,
     ) -> BoxFuture<'a, Option<Result<Reply, ApiError>>>;
 
     /// Serves a WebRTC client or an agent worker that is connected to the node `sender`.
@@ -48,29 +60,39 @@ pub trait LocalMethods: Send + Sync {
         &self,
         commands: Streaming<wire::PeerCommand>,
     ) -> BoxFuture<'_, Result<EventStream, Status>>;
+
+    /// The API keys of LiveKit's API and of VideoSDK's.
+    fn key_rings(&self) -> [&KeyRing; 2];
 }
 
 /// Serves a forwarded request. A node that is stopping refuses it.
 pub(super) async fn serve(
     methods: &Weak<dyn LocalMethods>,
+    sender: u64,
     request: wire::CallRequest,
 ) -> wire::CallResponse {
     answer(match methods.upgrade() {
-        Some(methods) => call(&*methods, request).await,
+        Some(methods) => call(&*methods, sender, request).await,
         None => Err(ApiError::not_applied("the leader is shutting down")),
     })
 }
 
 async fn call(
     methods: &dyn LocalMethods,
+    sender: u64,
     mut request: wire::CallRequest,
 ) -> Result<Reply, ApiError> {
     let service = std::mem::take(&mut request.service);
     let method = std::mem::take(&mut request.method);
     let traceparent = request.headers.remove(TRACEPARENT).unwrap_or_default();
+    let hop = Hop {
+        sender,
+        token: std::mem::take(&mut request.token),
+        relay_to: request.relay_to,
+    };
     let call = read_request(request)?;
     traced(spans::request(&traceparent), async {
-        let served = methods.call_locally(&service, &method, call).await;
+        let served = methods.call_locally(&service, &method, call, hop).await;
         served.unwrap_or_else(|| Err(unreadable("method")))
     })
     .await

@@ -10,6 +10,7 @@ use tandem_usage::CallOwner;
 
 const CALL_LIMITS: &str = "tandem-call-limits";
 const DENY_CHANGES: &str = "tandem-deny-changes";
+const OWN_CALLS_ONLY: &str = "tandem-own-calls-only";
 
 /// The header with the limits cannot be decoded.
 pub(super) struct Malformed;
@@ -28,6 +29,9 @@ pub(super) fn write(limits: &KeyLimits, headers: &mut BTreeMap<String, String>) 
         CALL_LIMITS.to_owned(),
         BASE64_STANDARD.encode(owner.encode()),
     );
+    if limits.own_calls_only {
+        headers.insert(OWN_CALLS_ONLY.to_owned(), String::new());
+    }
     if limits.denies_changes {
         headers.insert(DENY_CHANGES.to_owned(), String::new());
     }
@@ -45,6 +49,7 @@ pub(super) fn read(headers: &BTreeMap<String, String>) -> Result<Option<KeyLimit
         usage: owner.limits,
         trunks: owner.trunks,
         denies_changes: headers.contains_key(DENY_CHANGES),
+        own_calls_only: headers.contains_key(OWN_CALLS_ONLY),
         ..KeyLimits::default()
     }))
 }

@@ -1,7 +1,7 @@
 //! Requests and answers as the nodes exchange them.
 //!
 //! A *call* here is a remote procedure call, not a phone call. The sending node has verified the client's token, and
-//! passes on only its claims. The request's metadata travels as headers.
+//! passes on its claims. The request's metadata travels as headers.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -45,6 +45,8 @@ pub(super) fn request(
         body: call.body.clone(),
         claims: Some(call.context.caller.to_wire()),
         headers: headers(&call.context),
+        token: String::new(),
+        relay_to: None,
     };
     Ok((encoding, request))
 }

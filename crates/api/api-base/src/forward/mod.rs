@@ -33,6 +33,7 @@ use tandem_model::KeyLimits;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::forward_client::ForwardClient;
 
+use crate::auth::REQUIRED_ROLE;
 use crate::call::{Call, Encoding, MethodName, Reply};
 use crate::error::{Applied, UPGRADE_NEEDED};
 use crate::missing_nodes::MissingNodes;
@@ -141,7 +142,7 @@ impl Forwarder {
         method: MethodName<'_>,
         call: &Call,
     ) -> Result<Reply, ApiError> {
-        let (encoding, request) = self.forwarded(method, call)?;
+        let (encoding, request) = self.forwarded(node, method, call)?;
         let response = if request.body.len() <= MAX_BATCHED_LEN {
             self.leader_client.send(node, request).await?
         } else {
@@ -157,20 +158,50 @@ impl Forwarder {
         method: MethodName<'_>,
         call: &Call,
     ) -> Result<Reply, ApiError> {
-        let (encoding, request) = self.forwarded(method, call)?;
-        let response = self.call_unary(node, request).await?;
-        read_answer(encoding, response)
+        let (encoding, request) = self.forwarded(node, method, call)?;
+        let answer = read_answer(encoding, self.call_unary(node, request).await?);
+        let lacks_role = answer
+            .as_ref()
+            .is_err_and(|error| error.meta.contains_key(REQUIRED_ROLE));
+        // One gateway believes no other the role admin, so a voter checks the token and passes the request on.
+        if lacks_role
+            && self.is_gateway()
+            && !self.plane.is_trusted(node)
+            && let Some(voter) = self.running_voter()
+        {
+            let (encoding, mut request) = self.forwarded(voter, method, call)?;
+            request.relay_to = Some(node);
+            return read_answer(encoding, self.call_unary(voter, request).await?);
+        }
+        answer
+    }
+
+    fn is_gateway(&self) -> bool {
+        !self.plane.is_trusted(self.plane.node_id())
+    }
+
+    fn running_voter(&self) -> Option<NodeId> {
+        let members = self.other_members();
+        self.plane
+            .voters()
+            .into_keys()
+            .find(|voter| members.get(voter) == Some(&true))
     }
 
     /// The forwarded form of a request with the limits of its key, and the encoding of its answer.
     fn forwarded(
         &self,
+        node: NodeId,
         method: MethodName<'_>,
         call: &Call,
     ) -> Result<(Encoding, wire::CallRequest), ApiError> {
         let (encoding, mut request) = request(method, call)?;
         if let Some(limits) = self.configured_limits.get(call.context.caller.key()) {
             key_limits::write(limits, &mut request.headers);
+        }
+        // The token never goes to a gateway, which could use it for requests of its own.
+        if self.is_gateway() && self.plane.is_trusted(node) {
+            request.token = call.context.caller.token().unwrap_or_default().to_owned();
         }
         Ok((encoding, request))
     }

@@ -2,15 +2,17 @@
 //!
 //! `call` serves one forwarded API request, and `calls` a stream of batches of them. `signal` relays the signalling of
 //! a WebRTC client or an agent worker that is connected to the other node. `peer` serves a WebRTC connection of this
-//! node for the node that has its room.
+//! node for the node that has its room. `verify_proof` and `sign` use the secrets that a gateway lacks.
 
-use std::sync::Weak;
+use std::sync::{Arc, Weak};
 
 use futures::StreamExt as _;
 use futures::stream::BoxStream;
 use tandem_peers::Sender;
+use tandem_signing::Unsigned;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::forward_server::Forward;
+use tandem_wire::internal::sign_request::Content;
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status, Streaming};
@@ -33,6 +35,12 @@ impl ForwardService {
     pub fn new(methods: Weak<dyn LocalMethods>) -> Self {
         Self { methods }
     }
+
+    fn running(&self) -> Result<Arc<dyn LocalMethods>, Status> {
+        self.methods
+            .upgrade()
+            .ok_or_else(|| Status::unavailable("this node is shutting down"))
+    }
 }
 
 impl Forward for ForwardService {
@@ -40,8 +48,49 @@ impl Forward for ForwardService {
         &self,
         request: Request<wire::CallRequest>,
     ) -> Result<Response<wire::CallResponse>, Status> {
-        let answer = serve(&self.methods, request.into_inner()).await;
+        let answer = serve(
+            &self.methods,
+            Sender::of(&request)?.node,
+            request.into_inner(),
+        )
+        .await;
         Ok(Response::new(answer))
+    }
+
+    async fn verify_proof(
+        &self,
+        request: Request<wire::VerifyProofRequest>,
+    ) -> Result<Response<wire::VerifyProofResponse>, Status> {
+        let wire::VerifyProofRequest { key, proof } = request.into_inner();
+        let methods = self.running()?;
+        let is_genuine = proof.is_some_and(|proof| {
+            methods
+                .key_rings()
+                .iter()
+                .any(|ring| ring.proves(&key, &proof))
+        });
+        Ok(Response::new(wire::VerifyProofResponse { is_genuine }))
+    }
+
+    async fn sign(
+        &self,
+        request: Request<wire::SignRequest>,
+    ) -> Result<Response<wire::SignResponse>, Status> {
+        let wire::SignRequest { key, content } = request.into_inner();
+        let unsigned = content
+            .and_then(|content| match content {
+                Content::Form(text) => Some(Unsigned::Form(text)),
+                Content::Claims(json) => json.parse().ok().map(Unsigned::Token),
+            })
+            .filter(|unsigned| !unsigned.may_allow_changes())
+            .ok_or_else(|| Status::permission_denied("only requests and room tokens are signed"))?;
+        let signature = self
+            .running()?
+            .key_rings()
+            .iter()
+            .find_map(|ring| ring.sign(&key, &unsigned))
+            .ok_or_else(|| Status::not_found("this node has no such active API key"))?;
+        Ok(Response::new(wire::SignResponse { signature }))
     }
 
     type SignalStream = ReceiverStream<Result<wire::SignalFrame, Status>>;
@@ -85,7 +134,11 @@ impl Forward for ForwardService {
         &self,
         request: Request<Streaming<wire::CallBatch>>,
     ) -> Result<Response<Self::CallsStream>, Status> {
-        let answers = stream::serve(self.methods.clone(), request.into_inner());
+        let answers = stream::serve(
+            self.methods.clone(),
+            Sender::of(&request)?.node,
+            request.into_inner(),
+        );
         Ok(Response::new(answers.boxed()))
     }
 }

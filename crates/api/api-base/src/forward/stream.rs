@@ -20,6 +20,7 @@ const MAX_BATCHED: usize = 256;
 /// One stream of forwarded requests.
 struct ForwardStream {
     methods: Weak<dyn LocalMethods>,
+    sender: u64,
     /// `None` after the end of the stream.
     calls: Option<Streaming<wire::CallBatch>>,
     served: FuturesUnordered<BoxFuture<'static, wire::NumberedAnswer>>,
@@ -28,10 +29,12 @@ struct ForwardStream {
 /// Serves requests until the other node ends the stream and all of them are answered.
 pub(crate) fn serve(
     methods: Weak<dyn LocalMethods>,
+    sender: u64,
     calls: Streaming<wire::CallBatch>,
 ) -> impl Stream<Item = Result<wire::AnswerBatch, Status>> {
     let state = ForwardStream {
         methods,
+        sender,
         calls: Some(calls),
         served: FuturesUnordered::new(),
     };
@@ -61,8 +64,9 @@ impl ForwardStream {
     fn begin(&mut self, batch: wire::CallBatch) {
         for wire::NumberedCall { number, call } in batch.calls {
             let methods = self.methods.clone();
+            let sender = self.sender;
             let served = async move {
-                let answer = Some(answer(&methods, call.unwrap_or_default()).await);
+                let answer = Some(answer(&methods, sender, call.unwrap_or_default()).await);
                 wire::NumberedAnswer { number, answer }
             };
             self.served.push(served.boxed());

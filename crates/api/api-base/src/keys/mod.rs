@@ -6,6 +6,7 @@
 //! A key *of the log*, or *stored* key, is created through the API and replicated to all nodes. A *configured* key is
 //! in the configuration file of one node.
 
+mod confirmations;
 mod lease;
 mod limits;
 mod ring;
@@ -14,4 +15,5 @@ mod uses;
 pub use lease::{KeyLease, KeyLeases};
 pub use limits::LimitsByKey;
 pub use ring::{KeyRing, KeyUseError};
+pub use tandem_wire::internal::verify_proof_request::Proof;
 pub use uses::KeyUses;

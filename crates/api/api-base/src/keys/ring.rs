@@ -4,12 +4,21 @@
 //! in the configuration file of one node.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
+use std::time::Instant;
 
 use jsonwebtoken::DecodingKey;
+use ring::digest::{SHA256, digest};
+use serde::de::DeserializeOwned;
 use tandem_control_plane::StoredKeys;
 use tandem_model::{ApiKey, KeyState, Role, SigningKey};
+use tandem_signing::{SigningKeyStore, Unsigned};
+use tandem_tasks::lock;
+use tandem_wire::internal::VerifyProofRequest;
+use tandem_wire::internal::verify_proof_request::Proof;
 
+use super::confirmations::Confirmations;
+use crate::jwt::{is_signed_by, verified, verified_by_voter};
 use crate::{ApiError, Code};
 
 /// Why an API key cannot be used.
@@ -58,6 +67,7 @@ impl From<KeyUseError> for ApiError {
 pub struct KeyRing {
     configured: Arc<BTreeMap<String, SigningKey>>,
     stored: Option<StoredKeys>,
+    confirmations: Arc<Mutex<Confirmations>>,
 }
 
 impl KeyRing {
@@ -72,6 +82,7 @@ impl KeyRing {
         Self {
             configured: Arc::new(configured),
             stored: None,
+            confirmations: Arc::default(),
         }
     }
 
@@ -95,15 +106,19 @@ impl KeyRing {
         self.configured.contains_key(name)
     }
 
-    /// The role of a key. The keys of the configuration are the operator's, and have the role admin.
+    /// The role of a key. The keys of the configuration are the operator's, and have the role admin. At a gateway,
+    /// that needs a voter with the same key; until then the key is an application's.
     ///
     /// # Errors
     /// The key is unknown, expired or revoked.
     pub fn role(&self, name: &str) -> Result<Role, KeyUseError> {
         match self.stored_key(name) {
             Some(key) => KeyUseError::check(&key, Role::Viewer).map(|()| key.spec.role),
-            None if self.is_configured(name) => Ok(Role::Admin),
-            None => Err(KeyUseError::Unknown),
+            None if !self.is_configured(name) => Err(KeyUseError::Unknown),
+            None if self.is_at_gateway() && !lock(&self.confirmations).has_key(name) => {
+                Ok(Role::Application)
+            }
+            None => Ok(Role::Admin),
         }
     }
 
@@ -116,31 +131,114 @@ impl KeyRing {
         key.map_or(Ok(()), |key| KeyUseError::check(&key, role))
     }
 
-    /// The secret of a key, to verify its tokens. Ask [`Self::role`] whether the key has expired.
+    /// Whether this node has fewer secrets and rights than a voter.
+    #[must_use]
+    pub fn is_at_gateway(&self) -> bool {
+        self.stored.as_ref().is_some_and(StoredKeys::is_at_gateway)
+    }
+
+    /// At a gateway, gets the voters' answer that the other methods need for a client's proof.
     ///
     /// # Errors
-    /// The key is unknown or revoked.
-    pub fn decoding_key(&self, name: &str) -> Result<DecodingKey, KeyUseError> {
+    /// `unavailable` if only voters can check the proof, and none answers.
+    pub async fn consult_voters(&self, name: &str, proof: Proof) -> Result<(), ApiError> {
+        let Some(stored) = &self.stored else {
+            return Ok(());
+        };
+        let request = proof_of(name, proof.clone());
+        if self.needs_voter(name) && !self.proves(name, &proof) {
+            if stored
+                .verify_at_voter(request.clone())
+                .await
+                .ok_or_else(|| no_voter(name))?
+            {
+                lock(&self.confirmations).add_proof(&request);
+            }
+        } else if self.awaits_confirmation(name) && self.proves(name, &proof) {
+            let is_confirmed = stored.verify_at_voter(request).await == Some(true);
+            tracing::debug!(
+                key = name,
+                is_confirmed,
+                "the voters were asked for a configured key"
+            );
+            lock(&self.confirmations).note_key(name, is_confirmed, Instant::now());
+        }
+        Ok(())
+    }
+
+    /// Whether a client has the secret of a key. Ask [`Self::role`] whether the key has expired.
+    #[must_use]
+    pub fn proves(&self, name: &str, proof: &Proof) -> bool {
+        if self.needs_voter(name) {
+            return lock(&self.confirmations).has_proof(&proof_of(name, proof.clone()));
+        }
+        // Hashes are compared, so that the time of the comparison reveals nothing about the secret.
+        let hash = |secret: &str| digest(&SHA256, secret.as_bytes());
+        match proof {
+            Proof::Token(token) => self
+                .decoding_key(name)
+                .is_ok_and(|key| is_signed_by(token, &key)),
+            Proof::Secret(secret) => self
+                .open(name)
+                .is_ok_and(|key| hash(key.secret()).as_ref() == hash(secret).as_ref()),
+        }
+    }
+
+    /// Verifies the signature and the times of a key's token, and returns its claims.
+    ///
+    /// # Errors
+    /// The text of the 401 response.
+    pub fn verify<T: DeserializeOwned>(&self, name: &str, token: &str) -> Result<T, String> {
+        if self.needs_voter(name) {
+            return verified_by_voter(token, self.proves(name, &Proof::Token(token.to_owned())));
+        }
+        verified(token, &self.decoding_key(name)?)
+    }
+
+    /// `None` unless the key is active, and this node has its secret.
+    #[must_use]
+    pub fn sign(&self, name: &str, unsigned: &Unsigned) -> Option<String> {
+        self.role(name).ok()?;
+        unsigned.sign(self.open(name).ok()?.secret())
+    }
+
+    /// Like [`Self::sign`], but a voter signs if this node lacks the secret.
+    pub(crate) async fn sign_anywhere(&self, name: &str, unsigned: &Unsigned) -> Option<String> {
+        if self.needs_voter(name) {
+            return self.stored.as_ref()?.sign_at_voter(name, unsigned).await;
+        }
+        self.sign(name, unsigned)
+    }
+
+    /// Whether a token that names this key should not count as a guess at its secret: its signature is right, or the
+    /// key is revoked. A revoked key has no secret left to guess, and its users must not get their address locked out.
+    #[must_use]
+    pub fn may_have_signed(&self, name: &str, token: &str) -> bool {
+        self.role(name) == Err(KeyUseError::Revoked)
+            || self.proves(name, &Proof::Token(token.to_owned()))
+    }
+
+    fn needs_voter(&self, name: &str) -> bool {
+        self.stored
+            .as_ref()
+            .zip(self.stored_key(name))
+            .is_some_and(|(stored, key)| stored.needs_voter(&key))
+    }
+
+    fn awaits_confirmation(&self, name: &str) -> bool {
+        self.is_configured(name)
+            && self.stored_key(name).is_none()
+            && lock(&self.confirmations).should_ask_for_key(name, Instant::now())
+    }
+
+    fn decoding_key(&self, name: &str) -> Result<DecodingKey, KeyUseError> {
         let key = self.open(name)?;
         // This fails only for an empty secret, which no key has.
         DecodingKey::from_secret(key.secret().as_bytes()).map_err(|_| KeyUseError::Unknown)
     }
 
-    /// Whether a token that names this key should not count as a guess at its secret: its signature is right, or the
-    /// key is revoked. A revoked key has no secret left to guess, and its users must not get their address locked out.
-    pub fn may_have_signed(
-        &self,
-        name: &str,
-        is_signed_by: impl FnOnce(&DecodingKey) -> bool,
-    ) -> bool {
-        match self.decoding_key(name) {
-            Ok(key) => is_signed_by(&key),
-            Err(fault) => fault == KeyUseError::Revoked,
-        }
-    }
-
     /// The key with its secret in clear text, even if it has expired.
-    pub(crate) fn open(&self, name: &str) -> Result<SigningKey, KeyUseError> {
+    fn open(&self, name: &str) -> Result<SigningKey, KeyUseError> {
         let opened = match self.stored_key(name) {
             Some(key) if key.is_revoked() => return Err(KeyUseError::Revoked),
             Some(key) => self.stored.as_ref().and_then(|stored| stored.open(&key)),
@@ -152,4 +250,18 @@ impl KeyRing {
     fn stored_key(&self, name: &str) -> Option<Arc<ApiKey>> {
         self.stored.as_ref()?.get(name)
     }
+}
+
+fn proof_of(name: &str, proof: Proof) -> VerifyProofRequest {
+    VerifyProofRequest {
+        key: name.to_owned(),
+        proof: Some(proof),
+    }
+}
+
+fn no_voter(name: &str) -> ApiError {
+    let text = format!(
+        "only voters can verify the API key {name}, and none answers this gateway: try another node, or create a key with the role application"
+    );
+    ApiError::new(Code::Unavailable, text).with("reason", "no-voter")
 }

@@ -7,4 +7,5 @@ pub mod egress_secrets;
 pub mod from_wire;
 pub mod limits;
 pub mod to_wire;
+pub mod url_tokens;
 pub mod webhook;

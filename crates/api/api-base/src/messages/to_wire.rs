@@ -72,6 +72,9 @@ impl Writer<'_> {
         if let Some(field) = info.rule.as_mut().and_then(pin_of) {
             *field = self.pin(rule.spec.pin.as_ref());
         }
+        if self.shows == ShownSecrets::All {
+            info.attributes = write_map(&self.vault.open_urls(&rule.spec.attributes));
+        }
         if let Some(shown) = &mut info.room_config {
             shown.egress = rule
                 .spec

@@ -11,6 +11,7 @@ use tandem_telemetry::spans;
 
 use super::{Invocation, Method, MethodTable, ServedBy, Serving, json};
 use crate::call::{Call, MethodName, Reply};
+use crate::call_scope::CallScope;
 use crate::commands::Commands;
 use crate::forward::Forwarder;
 use crate::rooms::check_own_rooms;
@@ -23,6 +24,7 @@ pub struct Dispatcher {
     commands: Commands,
     forwarder: Forwarder,
     rooms: Cluster,
+    scope: CallScope,
 }
 
 /// A method, and the part of the table that has it.
@@ -41,6 +43,7 @@ impl Dispatcher {
             commands: handles.commands.clone(),
             forwarder: handles.forwarder.clone(),
             rooms: handles.rooms.clone(),
+            scope: handles.call_scope.clone(),
         }
     }
 
@@ -104,7 +107,9 @@ impl Dispatcher {
         }
         // The method consumes the context. Its clone shares `is_decided`, which `decide_here` reads afterwards.
         let write_context = is_write.then(|| call.context.clone());
+        let is_limited = !only_reads(row.method) && self.scope.limits(&call.context.caller);
         let invocation = Invocation {
+            scope: is_limited.then_some(&self.scope),
             call,
             amend: amendment(method),
             commands: &self.commands,
@@ -128,6 +133,12 @@ fn needs_own_rooms(service: &str, method: &str) -> bool {
         "livekit.RoomService" | "livekit.AgentDispatchService" | "livekit.Egress"
     );
     (is_of_rooms && method != "MoveParticipant") || method == "ListAgents"
+}
+
+fn only_reads(method: Method) -> bool {
+    ["List", "Get", "Trace", "Explain"]
+        .iter()
+        .any(|verb| method.name.1.starts_with(verb))
 }
 
 /// The function that rewrites the JSON body of a method before it is decoded.

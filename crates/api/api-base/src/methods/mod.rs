@@ -15,6 +15,7 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use crate::call::{Call, Encoding, MethodName, Reply};
+use crate::call_scope::CallScope;
 use crate::commands::Commands;
 use crate::context::Context;
 use crate::{Answer, ApiError, Code, Outcome};
@@ -97,6 +98,8 @@ pub struct Invocation<'a> {
     /// Rewrites a JSON body before it is decoded.
     amend: fn(Value) -> Value,
     commands: &'a Commands,
+    /// `Some` if the request may concern only the calls of its own key.
+    scope: Option<&'a CallScope>,
 }
 
 impl Invocation<'_> {
@@ -109,7 +112,7 @@ impl Invocation<'_> {
         method: impl FnOnce(Context, Req) -> Fut,
     ) -> Result<Reply, ApiError>
     where
-        Req: Message + Default + DeserializeOwned,
+        Req: Message + Default + DeserializeOwned + Serialize,
         Res: Message + Serialize,
         Fut: Future<Output = Outcome<Res>>,
     {
@@ -121,6 +124,11 @@ impl Invocation<'_> {
         let encoding = encoding?;
         let request = encoding.read(body, self.amend)?;
         self.commands.wait_for_revision(&context).await?;
+        if let Some(scope) = self.scope {
+            let json = serde_json::to_value(&request)
+                .map_err(|error| ApiError::invalid(error.to_string()))?;
+            Box::pin(scope.check_request(&context, &json)).await?;
+        }
         encoding.write(&method(context, request).await?)
     }
 }

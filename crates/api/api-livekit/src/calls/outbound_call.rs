@@ -20,8 +20,8 @@ use tandem_dispatch::placement::Unplaced;
 use tandem_dispatch::residency;
 use tandem_model::{
     ACCOUNTS_TRUNK, Account, Attributes, CallId, CallOrigin, CountryCode, DispatchRuleId,
-    IncludeHeaders, MediaConfig, MediaEncryption, OutboundTrunkSpec, PhoneNumber, ReasonCode,
-    Region, Residency, Revision, StreamSpec, TrunkId, VoicePolicy, WaitPolicy,
+    IncludeHeaders, MediaConfig, MediaEncryption, OutboundTrunkSpec, PartyNumbers, PhoneNumber,
+    ReasonCode, Region, Residency, Revision, StreamSpec, TrunkId, VoicePolicy, WaitPolicy,
     international_prefix,
 };
 use tandem_outbound::{Dial, OutboundLimits, OutboundParticipant, OutboundRequest};
@@ -186,7 +186,7 @@ impl CallService {
             ("", true) => {
                 // The default identity would show the hidden number to the room.
                 let key = self.plane.vault().pseudonym_key();
-                format!("sip_{}", key.pseudonym(called.as_str()))
+                format!("sip_{}", key.callee_pseudonym(called.as_str()))
             }
             ("", false) => format!("sip_{}", called.as_str()),
             (identity, _) => identity.to_owned(),
@@ -199,6 +199,7 @@ impl CallService {
         let dialtone = wanted.choose(&called, trunk.home_country());
         Ok(OutboundRequest {
             correlation_id: None,
+            other_parties: PartyNumbers::default(),
             call: call_id(context),
             rule: None,
             owner: self.call_owner(&context.caller, request.headers.keys())?,

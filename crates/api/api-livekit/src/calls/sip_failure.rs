@@ -31,6 +31,7 @@ pub(super) fn not_placed(unplaced: &Unplaced) -> ApiError {
         ReasonCode::PremiumDestination,
         ReasonCode::DestinationNotAllowed,
         ReasonCode::TrunkNotAllowed,
+        ReasonCode::KeyEnded,
     ]) {
         Code::PermissionDenied
     } else if is(&[

@@ -20,6 +20,7 @@ use wire::participant_egress_request::Options as ParticipantOptions;
 use super::config::{CallLayout, RecordingsConfig};
 use super::from_wire::Plan;
 use super::requested::plan_again;
+use super::requesters::Requesters;
 
 /// Starts the recordings that calls and the settings of rooms request.
 pub(super) struct Automatic {
@@ -28,6 +29,7 @@ pub(super) struct Automatic {
     pub(super) rooms: Rooms,
     pub(super) vault: Vault,
     pub(super) endpoints: Endpoints,
+    pub(super) requesters: Requesters,
 }
 
 impl Automatic {
@@ -83,6 +85,7 @@ impl Automatic {
         };
         match (started, kept) {
             (Ok(id), Some(kept)) => {
+                self.requesters.add(id, &kept.key);
                 self.rooms
                     .keep_recording(&room.name, &id.to_string(), kept.clone())
             }

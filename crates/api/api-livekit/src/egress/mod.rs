@@ -13,6 +13,7 @@ pub(crate) mod index;
 mod links;
 mod refused_methods;
 mod requested;
+mod requesters;
 mod start_request;
 mod subjects;
 mod to_wire;
@@ -25,6 +26,7 @@ use tandem_api_base::audit::Audit;
 use tandem_api_base::auth::Grant;
 use tandem_api_base::call::Call;
 use tandem_api_base::call_changes::CallChanges;
+use tandem_api_base::call_scope::CallScope;
 use tandem_api_base::context::Context;
 use tandem_api_base::endpoints::Endpoints;
 use tandem_api_base::events::queue::EventQueue;
@@ -46,6 +48,7 @@ use events::EgressWebhooks;
 use index::{ClusterIndex, Orphans, StoredIndex};
 use links::Links;
 use requested::StartRequest;
+use requesters::Requesters;
 use to_wire::{egress_info, recording_failed};
 
 const SERVICE: &str = "livekit.Egress";
@@ -66,6 +69,8 @@ pub struct EgressService {
     links: Arc<Links>,
     pub(crate) index: ClusterIndex,
     orphans: Orphans,
+    requesters: Requesters,
+    scope: CallScope,
 }
 
 impl EgressService {
@@ -97,7 +102,10 @@ impl EgressService {
             Recorder::new(config.recorder.clone(), keys, rooms.clone(), events, shared);
         let index = ClusterIndex::new(handles, recorder.clone(), store);
         let orphans = Orphans::new(index.clone());
+        let requesters = Requesters::new(handles.plane.stored_keys());
+        let revocations = requesters.clone().stop_revoked(recorder.clone());
         let automatic = Automatic {
+            requesters: requesters.clone(),
             config: config.clone(),
             recorder: recorder.clone(),
             rooms: rooms.clone(),
@@ -114,6 +122,8 @@ impl EgressService {
             links,
             index,
             orphans: orphans.clone(),
+            requesters,
+            scope: handles.call_scope.clone(),
         };
         let retention = config.recorder.retention;
         let task = async move {
@@ -121,6 +131,7 @@ impl EgressService {
                 () = owner.run(automatic.run(stopping.cancelled_owned())) => {}
                 () = orphans.expire(retention) => {}
                 () = orphans.follow_deletions() => {}
+                () = revocations => {}
             }
         };
         (service, Box::pin(task))
@@ -180,7 +191,7 @@ impl EgressService {
     ) -> Outcome {
         let stopped = self
             .recorder
-            .stop(permitted_id(context, &request.egress_id)?)
+            .stop(self.changeable_id(context, &request.egress_id).await?)
             .await;
         let stopped = self.flushed(context, stopped).await?;
         self.or_other_node(context, "StopEgress", &request, stopped)
@@ -192,11 +203,24 @@ impl EgressService {
         context: &Context,
         request: wire::PauseEgressRequest,
     ) -> Outcome {
-        let id = permitted_id(context, &request.egress_id)?;
+        let id = self.changeable_id(context, &request.egress_id).await?;
         let paused = self.recorder.set_paused(id, !request.resume).await;
         let paused = self.flushed(context, paused).await?;
         self.or_other_node(context, "PauseEgress", &request, paused)
             .await
+    }
+
+    /// Like [`permitted_id`], but a key with `own_calls_only` must also own the room of the recording.
+    async fn changeable_id(&self, context: &Context, id: &str) -> Result<RecordingId, ApiError> {
+        let id = permitted_id(context, id)?;
+        if self.scope.limits(&context.caller)
+            && let Ok(recording) = self.recorder.get(id).await
+        {
+            self.scope
+                .check_room(context.caller.key(), &recording.room)
+                .await?;
+        }
+        Ok(id)
     }
 
     /// The outcome of a pause or a stop at this node, once a take-over cannot undo it. The outer error means that the
@@ -221,6 +245,11 @@ impl EgressService {
         request: wire::DeleteEgressRequest,
     ) -> Outcome {
         let id = permitted_id(context, &request.egress_id)?;
+        // A recording outlives the record that says whose call it was.
+        if self.scope.limits(&context.caller) {
+            let text = "own_calls_only is set for this API key: delete recordings with another one";
+            return Err(ApiError::new(Code::PermissionDenied, text));
+        }
         // The node that the client has asked makes the audit entry.
         if !context.is_forwarded && has_ended(&self.get_egress(context, &request.egress_id).await?)
         {
@@ -363,10 +392,11 @@ impl EgressService {
                 .to_room_node(context, (SERVICE, R::METHOD), request)
                 .await;
         };
-        let kept = request.to_kept();
+        let kept = request.to_kept(context.caller.key());
         let request = request.plan(&room)?.strict()?;
         self.endpoints.check_request(&request).await?;
         let id = self.recorder.start(request).map_err(recording_failed)?;
+        self.requesters.add(id, context.caller.key());
         self.rooms
             .here()
             .keep_recording(&name, &id.to_string(), kept);

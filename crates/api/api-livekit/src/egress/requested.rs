@@ -21,8 +21,9 @@ pub(super) trait StartRequest: Message + Default {
     fn plan(&self, room: &RoomSnapshot) -> Result<Plan, ApiError>;
 
     /// The form that a room keeps.
-    fn to_kept(&self) -> RecordingRequest {
+    fn to_kept(&self, key: &str) -> RecordingRequest {
         RecordingRequest {
+            key: key.into(),
             method: Self::METHOD.into(),
             message: self.encode_to_vec().into(),
         }

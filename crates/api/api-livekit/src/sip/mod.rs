@@ -11,6 +11,7 @@ use tandem_api_base::commands::{Commands, recorded_or_stored};
 use tandem_api_base::context::Context;
 use tandem_api_base::messages::egress_secrets::with_stored_secrets;
 use tandem_api_base::messages::to_wire::{ShownSecrets, Writer, legacy_inbound, legacy_outbound};
+use tandem_api_base::messages::url_tokens;
 use tandem_api_base::secrets::Secrets;
 use tandem_api_base::warnings::RuleWarnings;
 use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
@@ -353,7 +354,7 @@ impl SipService {
                     texts::RULE_ID_DIFFERS,
                 )?;
                 if let Some(stored) = self.plane.catalog().dispatch_rule(&id) {
-                    keep_egress_secrets(&mut rule, stored, self.plane.vault());
+                    keep_secrets(&mut rule, stored, self.plane.vault());
                 }
                 // As for trunks: a replace keeps the options that the request does not name.
                 let named = DispatchRuleUpdate {
@@ -428,11 +429,12 @@ impl SipService {
 
 /// Fills in the stored secrets of a rule's recording buckets. A client that reads a rule and writes it back has never
 /// seen them.
-fn keep_egress_secrets(rule: &mut wire::SipDispatchRuleInfo, stored: &DispatchRule, vault: &Vault) {
+fn keep_secrets(rule: &mut wire::SipDispatchRuleInfo, stored: &DispatchRule, vault: &Vault) {
     let writer = Writer {
         vault,
         shows: ShownSecrets::All,
     };
+    url_tokens::restore(rule, &writer.dispatch_rule(stored));
     if let Some(egress) = rule
         .room_config
         .as_mut()

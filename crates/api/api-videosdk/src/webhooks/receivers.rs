@@ -84,6 +84,7 @@ impl Receivers for CatalogReceivers {
             headers: headers(self.signer()?, &delivery.body)
                 .ok_or("the request cannot be signed")?,
             chosen_by: ChosenBy::ApiClient,
+            signer: None,
         })
     }
 }

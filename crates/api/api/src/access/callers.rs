@@ -44,7 +44,7 @@ impl Callers {
 
     /// Waits for the provider's keys if a refused ID token may have a new one. Returns whether the token is worth
     /// another check.
-    pub(super) async fn fetch_key_of(&self, authorization: &str, access_token: &str) -> bool {
+    pub(crate) async fn fetch_key_of(&self, authorization: &str, access_token: &str) -> bool {
         let (Some(provider), Some(token)) = (&self.provider, id_token(authorization, access_token))
         else {
             return false;
@@ -57,12 +57,10 @@ impl Callers {
         let person = provider
             .verify(token)
             .map_err(|refusal| refusal.to_string())?;
-        Ok(Caller::of_person(
-            &person.name,
-            person.subject,
-            person.role,
-            person.expires,
-        ))
+        Ok(
+            Caller::of_person(&person.name, person.subject, person.role, person.expires)
+                .with_token(token),
+        )
     }
 }
 

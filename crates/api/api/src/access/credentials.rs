@@ -3,6 +3,8 @@
 use axum::extract::Request;
 use ring::digest::{Digest, SHA256, digest};
 use tandem_api_base::auth::Keys;
+use tandem_api_base::error::ApiError;
+use tandem_api_base::keys::Proof;
 use tandem_api_base::request::{access_token, header};
 use tandem_api_twilio::{PATH_PREFIX, Unauthorized};
 use tandem_api_videosdk::VideoSdkKeys;
@@ -46,18 +48,32 @@ impl Verifier {
         self.metrics_authorization.is_some() && request.uri().path() == "/metrics"
     }
 
-    /// Like [`Self::credentials`], but waits for the identity provider's keys if an ID token has a new one.
-    pub(super) async fn current_credentials(&self, request: &mut Request) -> Credentials {
+    /// Like [`Self::credentials`], but waits for the identity provider's keys if an ID token has a new one. A gateway
+    /// may also wait for a voter, and fails with `unavailable` if it needs one in vain.
+    pub(super) async fn current_credentials(
+        &self,
+        request: &mut Request,
+    ) -> Result<Credentials, ApiError> {
+        let ring = if is_for_videosdk(request) {
+            self.videosdk_keys.ring()
+        } else {
+            self.keys.ring()
+        };
+        if ring.is_at_gateway()
+            && let Some((key, proof)) = proof(request)
+        {
+            ring.consult_voters(&key, proof).await?;
+        }
         let credentials = self.credentials(request);
         if matches!(credentials, Credentials::Valid(_)) {
-            return credentials;
+            return Ok(credentials);
         }
         let authorization = header(request.headers(), "authorization");
         let in_query = access_token(request.uri());
         if self.callers.fetch_key_of(authorization, &in_query).await {
-            return self.credentials(request);
+            return Ok(self.credentials(request));
         }
-        credentials
+        Ok(credentials)
     }
 
     fn credentials(&self, request: &Request) -> Credentials {
@@ -98,15 +114,18 @@ impl Verifier {
     }
 }
 
-/// The API key that the credentials of a request name, whether they are genuine or not.
-pub(super) fn named_key(request: &Request) -> Option<String> {
+/// The API key that the credentials of a request name, and their proof, whether that is genuine or not.
+pub(super) fn proof(request: &Request) -> Option<(String, Proof)> {
     let authorization = header(request.headers(), "authorization");
     if is_for_videosdk(request) {
-        VideoSdkKeys::named_by(authorization)
+        Some((
+            VideoSdkKeys::named_by(authorization)?,
+            Proof::Token(authorization.to_owned()),
+        ))
     } else if is_for_twilio(request) {
-        tandem_api_twilio::named_key(authorization)
+        tandem_api_twilio::proof(authorization)
     } else {
-        Keys::named_by(authorization, &access_token(request.uri()))
+        Keys::proof(authorization, &access_token(request.uri()))
     }
 }
 

@@ -19,7 +19,7 @@ use tandem_tcp_io::Connection;
 use tandem_telemetry::instruments;
 use tokio::time::{sleep, timeout};
 
-use super::credentials::{Credentials, is_for_twilio, is_for_videosdk, named_key};
+use super::credentials::{Credentials, is_for_twilio, is_for_videosdk, proof};
 use super::limiter::{Limited, Limiter};
 
 /// The delay of a stranger's refusal. An immediate one would only bring its next request sooner.
@@ -45,18 +45,14 @@ pub(crate) async fn limit(
     request
         .extensions_mut()
         .insert(ClientAddress(connection.peer().ip().to_canonical()));
-    let mut credentials = limiter.verifier.current_credentials(&mut request).await;
-    if matches!(credentials, Credentials::Forged)
-        && let Some(key) = named_key(&request).filter(|key| ApiKeyId::is_generated(key))
-    {
-        // The key may be new, and on its way to this node. Until that is known, its token is not counted as forged.
-        if let Err(error) = limiter.key_lookup.for_client(&key).await {
+    let credentials = match authenticate(&limiter, &mut request).await {
+        Ok(credentials) => credentials,
+        Err(error) => {
             let response = in_protocol(&request, error);
             discard(request.body_mut()).await;
             return response;
         }
-        credentials = limiter.verifier.current_credentials(&mut request).await;
-    }
+    };
     let is_valid = matches!(credentials, Credentials::Valid(_));
     match limiter.admit(&credentials, &connection) {
         Ok(Duration::ZERO) => {}
@@ -84,6 +80,19 @@ pub(crate) async fn limit(
             .into_response();
     }
     serve_anonymous(request, next, &connection).await
+}
+
+async fn authenticate(limiter: &Limiter, request: &mut Request) -> Result<Credentials, ApiError> {
+    let credentials = limiter.verifier.current_credentials(request).await?;
+    if matches!(credentials, Credentials::Forged)
+        && let Some((key, _)) = proof(request)
+        && ApiKeyId::is_generated(&key)
+    {
+        // The key may be new, and on its way to this node. Until that is known, its token is not counted as forged.
+        limiter.key_lookup.for_client(&key).await?;
+        return limiter.verifier.current_credentials(request).await;
+    }
+    Ok(credentials)
 }
 
 async fn serve_anonymous(request: Request, next: Next, connection: &Connection) -> Response {

@@ -7,7 +7,7 @@ use tandem_model::WebhookUrl;
 pub struct LiveKitWebhooks {
     /// Each URL receives all selected events.
     pub urls: Vec<WebhookUrl>,
-    /// The API key whose secret signs the requests; `None` for the default of [`tandem_model::SigningKeys`].
+    /// The API key whose secret signs the requests; `None` for the default of [`tandem_signing::SigningKeys`].
     pub api_key: Option<String>,
     /// The selected names of [`Self::EVENTS`].
     pub events: Vec<&'static str>,

@@ -56,7 +56,10 @@ pub(crate) fn router(
         .route("/console/", get(console::index))
         .route("/assets/{name}", get(console::asset))
         .merge(signalling.with_state(()))
-        .merge(sign_in::routes(http.callers.provider().cloned()).with_state(()))
+        .merge(
+            sign_in::routes(http.callers.provider().cloned(), http.plane.vault().clone())
+                .with_state(()),
+        )
         .route("/v1/whoami", get(whoami::whoami))
         .route("/v1/watch", get(events::watch))
         .route("/v1/watch/calls", get(events::watch_calls))

@@ -2,24 +2,18 @@
 
 use std::collections::BTreeMap;
 
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
-use http::header::{AUTHORIZATION, CONTENT_TYPE, HeaderMap, HeaderValue};
+use http::header::{CONTENT_TYPE, HeaderMap, HeaderValue};
 use ring::digest::{SHA256, digest};
-use serde::Serialize;
-use tandem_api_base::auth::Keys;
 use tandem_api_base::events::event::{Event, Format};
-use tandem_api_base::messages::to_wire::seconds;
 use tandem_api_videosdk::CatalogReceivers;
 use tandem_control_plane::ControlPlane;
 use tandem_http_client::ChosenBy;
-use tandem_model::{SigningKeys, WebhookUrl};
+use tandem_model::WebhookUrl;
+use tandem_signing::SigningKeys;
 use tandem_webhooks::{Delivery, Receivers, Target};
 
 use crate::config::ApiConfig;
 
-/// The lifetime of a request's token in seconds, as in LiveKit.
-const TOKEN_LIFETIME_S: i64 = 5 * 60;
 /// Not `application/json`, so that web frameworks leave the body unparsed for its verification.
 const LIVEKIT_CONTENT_TYPE: HeaderValue = HeaderValue::from_static("application/webhook+json");
 
@@ -28,18 +22,8 @@ pub(super) struct Subscribers {
     url_by_name: BTreeMap<String, WebhookUrl>,
     events: Vec<&'static str>,
     signers: SigningKeys,
-    keys: Keys,
-    catalog: CatalogReceivers,
-}
 
-/// The token of a request in LiveKit's form. The hash binds it to the body.
-#[derive(Serialize)]
-struct RequestClaims<'a> {
-    iss: &'a str,
-    iat: i64,
-    nbf: i64,
-    exp: i64,
-    sha256: String,
+    catalog: CatalogReceivers,
 }
 
 impl Subscribers {
@@ -53,7 +37,7 @@ impl Subscribers {
                 .collect(),
             events: livekit.events,
             signers: config.callback_keys(plane.stored_keys()),
-            keys: config.keys.clone(),
+
             catalog: CatalogReceivers::new(plane),
         }
     }
@@ -75,19 +59,6 @@ impl Subscribers {
             Format::VideoSdk => self.catalog.subscribed_to(&event.name),
         }
     }
-
-    fn token(&self, body: &[u8]) -> Option<HeaderValue> {
-        let now = seconds(tandem_telemetry::now());
-        let key = self.signers.default_key()?;
-        let claims = RequestClaims {
-            iss: key.name(),
-            iat: now,
-            nbf: now,
-            exp: now + TOKEN_LIFETIME_S,
-            sha256: STANDARD.encode(digest(&SHA256, body)),
-        };
-        self.keys.sign(&claims)?.try_into().ok()
-    }
 }
 
 impl Receivers for Subscribers {
@@ -95,17 +66,12 @@ impl Receivers for Subscribers {
         let Some(url) = self.url_by_name.get(&delivery.receiver) else {
             return self.catalog.target(delivery);
         };
-        // Signed for each attempt, because a retry may come after the first token has expired.
-        let token = self
-            .token(&delivery.body)
-            .ok_or("this node has no API key to sign with: run `tandem key create --sign`")?;
+
         Ok(Target {
             url: url.clone(),
-            headers: HeaderMap::from_iter([
-                (CONTENT_TYPE, LIVEKIT_CONTENT_TYPE),
-                (AUTHORIZATION, token),
-            ]),
+            headers: HeaderMap::from_iter([(CONTENT_TYPE, LIVEKIT_CONTENT_TYPE)]),
             chosen_by: ChosenBy::Operator,
+            signer: Some(self.signers.signer(None)),
         })
     }
 }

@@ -11,6 +11,7 @@ use tandem_consensus::SchemaLevel;
 use tandem_control_plane::{
     ClusterConfig, Config, ControlPlane, Leader, Member, Roles, Timing, Vault,
 };
+use tandem_peers::Peers;
 use tandem_test_kit::{TIMEOUT, wait_until_async};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::call_response::Outcome;
@@ -536,8 +537,9 @@ async fn membership_changes_through_any_node() {
 async fn forwarded_requests_are_not_forwarded_again() {
     let nodes = Nodes::start(2).await;
     let follower = nodes.at(nodes.follower());
-    let address = format!("http://{}", follower.own.address);
-    let mut client = ForwardClient::connect(address).await.expect("connects");
+    let sender = Peers::new("test", nodes.leader().expect("a leader"), None);
+    sender.set_members(|| [(nodes.follower(), follower.own.address.clone())].into());
+    let mut client = ForwardClient::new(sender.channel(nodes.follower()).expect("a member"));
     let request = wire::CallRequest {
         service: "livekit.SIP".to_owned(),
         method: "CreateSIPInboundTrunk".to_owned(),

@@ -24,7 +24,7 @@ use tandem_failover_io::Replication;
 use tandem_http_client::Networks;
 use tandem_membership::Membership;
 use tandem_membership::nodes::Nodes;
-use tandem_model::{IdSuffix, Residency, RoomName, SigningKeys};
+use tandem_model::{IdSuffix, Residency, RoomName};
 use tandem_outbound::{Outbound, Ringer};
 use tandem_outbox::Outboxes;
 use tandem_recorder::{Format, PauseKeys, RecorderConfig, SampleRate};
@@ -34,6 +34,7 @@ use tandem_rooms::{
     RoomEvent, Rooms,
 };
 use tandem_rtp_io::{LegId, MediaConfig, MediaEvent, MediaEvents, MediaOwner, MixId};
+use tandem_signing::SigningKeys;
 use tandem_sip_proto::RefusedNetworks;
 use tandem_streams::{StreamLimits, Streams};
 use tandem_tasks::TaskGroup;

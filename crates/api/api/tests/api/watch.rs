@@ -316,7 +316,8 @@ async fn heartbeats() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn reader_limit() {
     let bounds = WatchBounds {
-        readers: 2,
+        // The last slot is kept for another key.
+        readers: 3,
         heartbeat: Duration::from_millis(5),
         ..WatchBounds::default()
     };

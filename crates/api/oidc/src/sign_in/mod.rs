@@ -6,6 +6,8 @@
 mod form;
 mod messages;
 
+use std::time::Duration;
+
 use openidconnect::core::{
     CoreAuthenticationFlow, CoreClient, CoreDeviceAuthorizationResponse, CoreTokenResponse,
 };
@@ -24,7 +26,9 @@ use crate::verifier::unix_seconds;
 /// The scope that asks for a refresh token (OpenID Connect Core §11).
 const OFFLINE_ACCESS: &str = "offline_access";
 /// Without configured scopes, those of these that the provider lists are requested. Some refuse any other.
-const USUAL_SCOPES: [&str; 4] = ["email", "profile", "groups", OFFLINE_ACCESS];
+///
+/// `offline_access` is not among them, because Keycloak's offline tokens outlive the company's session policy.
+const USUAL_SCOPES: [&str; 3] = ["email", "profile", "groups"];
 const DEVICE_GRANT: &str = "urn:ietf:params:oauth:grant-type:device_code";
 
 /// A client whose endpoints come from the metadata.
@@ -51,6 +55,12 @@ impl SignIn {
     #[must_use]
     pub fn issuer(&self) -> &str {
         self.0.settings().issuer.as_str()
+    }
+
+    /// How long after a sign-in its token may be renewed.
+    #[must_use]
+    pub fn max_session_age(&self) -> Duration {
+        self.0.settings().max_session_age
     }
 
     /// Begins the authorization code flow. The provider checks that `redirect_uri` is registered.

@@ -23,6 +23,7 @@ fn verifier(groups_claim: &str) -> Verifier {
         ("erin@example.com", Role::Admin),
     ];
     let settings = Settings {
+        max_session_age: std::time::Duration::MAX,
         issuer: ISSUER.parse().expect("an issuer"),
         client_id: "tandem".to_owned(),
         client_secret: Some(CLIENT_SECRET.to_owned()),

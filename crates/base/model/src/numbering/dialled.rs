@@ -185,6 +185,15 @@ impl PhoneNumber {
         };
         CountryCode::try_new(reading.country()).ok()
     }
+
+    /// The digits after the country code, which every spelling of an international number has. All of any other number.
+    #[must_use]
+    pub fn significant_digits(&self) -> &str {
+        let digits = self.as_str().trim_start_matches('+');
+        Reading::international(digits)
+            .filter(|reading| self.country().is_some() && reading.national.len() >= LOCAL_DIGITS)
+            .map_or(digits, |reading| reading.national)
+    }
 }
 
 /// Removes escapes, separators and parameters, and puts a global `phone-context` in front (RFC 3966 §5.1.5).

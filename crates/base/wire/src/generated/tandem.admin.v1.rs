@@ -1299,6 +1299,9 @@ pub struct JoinTokenInfo {
     pub expires_at: ::core::option::Option<crate::well_known::Timestamp>,
     #[prost(string, tag = "8")]
     pub description: ::prost::alloc::string::String,
+    /// The regions of the nodes that it admits; empty for all.
+    #[prost(string, repeated, tag = "9")]
+    pub regions: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CreateJoinTokenRequest {
@@ -1314,6 +1317,9 @@ pub struct CreateJoinTokenRequest {
     /// One line of at most 256 bytes.
     #[prost(string, tag = "4")]
     pub description: ::prost::alloc::string::String,
+    /// The regions of the nodes that it admits; empty for all.
+    #[prost(string, repeated, tag = "5")]
+    pub regions: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CreateJoinTokenResponse {
@@ -1414,6 +1420,9 @@ pub struct KeyLimits {
     /// HTTP, WebSocket and gRPC connections at each node.
     #[prost(uint32, tag = "9")]
     pub connections: u32,
+    /// Lets the key change only the calls that it has placed, those of rules that name it in options.api_key, and their rooms.
+    #[prost(bool, tag = "10")]
+    pub own_calls_only: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CreateKeyRequest {
@@ -1502,6 +1511,8 @@ pub struct KeyLimitsUpdate {
     pub requests_per_second: ::core::option::Option<u32>,
     #[prost(uint32, optional, tag = "9")]
     pub connections: ::core::option::Option<u32>,
+    #[prost(bool, optional, tag = "10")]
+    pub own_calls_only: ::core::option::Option<bool>,
 }
 /// Replaces a list. An empty one removes the limit.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1513,6 +1524,9 @@ pub struct KeyLimitList {
 pub struct RevokeKeyRequest {
     #[prost(string, tag = "1")]
     pub id: ::prost::alloc::string::String,
+    /// Also ends the calls that the key has placed, and stops the recordings that it has started.
+    #[prost(bool, tag = "2")]
+    pub end_calls: bool,
 }
 /// Only between nodes: a node that lacks a key asks the leader how far it has to catch up.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1697,8 +1711,11 @@ pub struct EraseCallsRequest {
     /// The whole number or SIP user. A leading "+" does not matter.
     #[prost(string, tag = "1")]
     pub number: ::prost::alloc::string::String,
+    /// Only between nodes: the calls that all nodes have found.
+    #[prost(string, repeated, tag = "2")]
+    pub call_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct EraseCallsResponse {
     /// The ids of the erased calls, at most the latest 10,000. Their SIP traces are erased too.
     #[prost(string, repeated, tag = "1")]
@@ -1715,6 +1732,12 @@ pub struct EraseCallsResponse {
     /// Why something could not be erased. Repeat the request when that is mended.
     #[prost(string, repeated, tag = "5")]
     pub problems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// For each store, the number of items that all nodes have erased from it.
+    #[prost(btree_map = "string, uint32", tag = "6")]
+    pub stores: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        u32,
+    >,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct AddStreamRequest {
@@ -2170,6 +2193,9 @@ pub struct Call {
     /// The ids of the recordings that have this call, for Egress/ListEgress. Only GetCall and TraceCall have them.
     #[prost(string, repeated, tag = "64")]
     pub recording_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Everybody whom the call concerns, such as asserted and forwarding numbers. An erasure finds the call by each of them.
+    #[prost(message, repeated, tag = "111")]
+    pub parties: ::prost::alloc::vec::Vec<CallParty>,
 }
 /// One event for one receiver.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -3114,6 +3140,15 @@ pub struct AgentWorker {
     pub load_percent: u32,
     #[prost(uint32, tag = "7")]
     pub jobs: u32,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CallParty {
+    /// In international form, if the country is known.
+    #[prost(string, tag = "1")]
+    pub number: ::prost::alloc::string::String,
+    /// Roles below editor see only the end of a hidden number.
+    #[prost(bool, tag = "2")]
+    pub is_hidden: bool,
 }
 /// Generated client implementations.
 pub mod admin_client {

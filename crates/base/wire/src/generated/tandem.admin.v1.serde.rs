@@ -969,6 +969,9 @@ impl serde::Serialize for Call {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Call", len)?;
         if true {
             struct_ser.serialize_field("call_id", &self.call_id)?;
@@ -1125,6 +1128,9 @@ impl serde::Serialize for Call {
         if true {
             struct_ser.serialize_field("recording_ids", &self.recording_ids)?;
         }
+        if true {
+            struct_ser.serialize_field("parties", &self.parties)?;
+        }
         struct_ser.end()
     }
 }
@@ -1224,6 +1230,7 @@ impl<'de> serde::Deserialize<'de> for Call {
             "quality",
             "recording_ids",
             "recordingIds",
+            "parties",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -1283,6 +1290,7 @@ impl<'de> serde::Deserialize<'de> for Call {
             SentQuality,
             Quality,
             RecordingIds,
+            Parties,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -1360,6 +1368,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                             "sentQuality" | "sent_quality" => Ok(GeneratedField::SentQuality),
                             "quality" => Ok(GeneratedField::Quality),
                             "recordingIds" | "recording_ids" => Ok(GeneratedField::RecordingIds),
+                            "parties" => Ok(GeneratedField::Parties),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -1434,6 +1443,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                 let mut sent_quality__ = None;
                 let mut quality__ = None;
                 let mut recording_ids__ = None;
+                let mut parties__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::CallId => {
@@ -1782,6 +1792,12 @@ impl<'de> serde::Deserialize<'de> for Call {
                             }
                             recording_ids__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Parties => {
+                            if parties__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("parties"));
+                            }
+                            parties__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -1843,6 +1859,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                     sent_quality: sent_quality__,
                     quality: quality__.unwrap_or_default(),
                     recording_ids: recording_ids__.unwrap_or_default(),
+                    parties: parties__.unwrap_or_default(),
                 })
             }
         }
@@ -2378,6 +2395,119 @@ impl<'de> serde::Deserialize<'de> for CallPart {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.CallPart", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for CallParty {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.CallParty", len)?;
+        if true {
+            struct_ser.serialize_field("number", &self.number)?;
+        }
+        if true {
+            struct_ser.serialize_field("is_hidden", &self.is_hidden)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for CallParty {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "number",
+            "is_hidden",
+            "isHidden",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Number,
+            IsHidden,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "number" => Ok(GeneratedField::Number),
+                            "isHidden" | "is_hidden" => Ok(GeneratedField::IsHidden),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = CallParty;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.CallParty")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<CallParty, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut number__ = None;
+                let mut is_hidden__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Number => {
+                            if number__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("number"));
+                            }
+                            number__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::IsHidden => {
+                            if is_hidden__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("isHidden"));
+                            }
+                            is_hidden__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(CallParty {
+                    number: number__.unwrap_or_default(),
+                    is_hidden: is_hidden__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.CallParty", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for CallRouting {
@@ -6715,6 +6845,9 @@ impl serde::Serialize for CreateJoinTokenRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.CreateJoinTokenRequest", len)?;
         if true {
             struct_ser.serialize_field("role", &self.role)?;
@@ -6725,6 +6858,9 @@ impl serde::Serialize for CreateJoinTokenRequest {
         }
         if true {
             struct_ser.serialize_field("description", &self.description)?;
+        }
+        if true {
+            struct_ser.serialize_field("regions", &self.regions)?;
         }
         struct_ser.end()
     }
@@ -6740,6 +6876,7 @@ impl<'de> serde::Deserialize<'de> for CreateJoinTokenRequest {
             "ttl",
             "uses",
             "description",
+            "regions",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -6748,6 +6885,7 @@ impl<'de> serde::Deserialize<'de> for CreateJoinTokenRequest {
             Ttl,
             Uses,
             Description,
+            Regions,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -6774,6 +6912,7 @@ impl<'de> serde::Deserialize<'de> for CreateJoinTokenRequest {
                             "ttl" => Ok(GeneratedField::Ttl),
                             "uses" => Ok(GeneratedField::Uses),
                             "description" => Ok(GeneratedField::Description),
+                            "regions" => Ok(GeneratedField::Regions),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -6797,6 +6936,7 @@ impl<'de> serde::Deserialize<'de> for CreateJoinTokenRequest {
                 let mut ttl__ = None;
                 let mut uses__ = None;
                 let mut description__ = None;
+                let mut regions__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Role => {
@@ -6825,6 +6965,12 @@ impl<'de> serde::Deserialize<'de> for CreateJoinTokenRequest {
                             }
                             description__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Regions => {
+                            if regions__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("regions"));
+                            }
+                            regions__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -6835,6 +6981,7 @@ impl<'de> serde::Deserialize<'de> for CreateJoinTokenRequest {
                     ttl: ttl__,
                     uses: uses__,
                     description: description__.unwrap_or_default(),
+                    regions: regions__.unwrap_or_default(),
                 })
             }
         }
@@ -8591,9 +8738,15 @@ impl serde::Serialize for EraseCallsRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.EraseCallsRequest", len)?;
         if true {
             struct_ser.serialize_field("number", &self.number)?;
+        }
+        if true {
+            struct_ser.serialize_field("call_ids", &self.call_ids)?;
         }
         struct_ser.end()
     }
@@ -8606,11 +8759,14 @@ impl<'de> serde::Deserialize<'de> for EraseCallsRequest {
     {
         const FIELDS: &[&str] = &[
             "number",
+            "call_ids",
+            "callIds",
         ];
 
         #[allow(clippy::enum_variant_names)]
         enum GeneratedField {
             Number,
+            CallIds,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -8634,6 +8790,7 @@ impl<'de> serde::Deserialize<'de> for EraseCallsRequest {
                     {
                         match value {
                             "number" => Ok(GeneratedField::Number),
+                            "callIds" | "call_ids" => Ok(GeneratedField::CallIds),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -8654,6 +8811,7 @@ impl<'de> serde::Deserialize<'de> for EraseCallsRequest {
                     V: serde::de::MapAccess<'de>,
             {
                 let mut number__ = None;
+                let mut call_ids__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Number => {
@@ -8662,6 +8820,12 @@ impl<'de> serde::Deserialize<'de> for EraseCallsRequest {
                             }
                             number__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::CallIds => {
+                            if call_ids__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("callIds"));
+                            }
+                            call_ids__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -8669,6 +8833,7 @@ impl<'de> serde::Deserialize<'de> for EraseCallsRequest {
                 }
                 Ok(EraseCallsRequest {
                     number: number__.unwrap_or_default(),
+                    call_ids: call_ids__.unwrap_or_default(),
                 })
             }
         }
@@ -8683,6 +8848,9 @@ impl serde::Serialize for EraseCallsResponse {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -8714,6 +8882,9 @@ impl serde::Serialize for EraseCallsResponse {
         if true {
             struct_ser.serialize_field("problems", &self.problems)?;
         }
+        if true {
+            struct_ser.serialize_field("stores", &self.stores)?;
+        }
         struct_ser.end()
     }
 }
@@ -8733,6 +8904,7 @@ impl<'de> serde::Deserialize<'de> for EraseCallsResponse {
             "unreachable_nodes",
             "unreachableNodes",
             "problems",
+            "stores",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -8742,6 +8914,7 @@ impl<'de> serde::Deserialize<'de> for EraseCallsResponse {
             LiveCalls,
             UnreachableNodes,
             Problems,
+            Stores,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -8769,6 +8942,7 @@ impl<'de> serde::Deserialize<'de> for EraseCallsResponse {
                             "liveCalls" | "live_calls" => Ok(GeneratedField::LiveCalls),
                             "unreachableNodes" | "unreachable_nodes" => Ok(GeneratedField::UnreachableNodes),
                             "problems" => Ok(GeneratedField::Problems),
+                            "stores" => Ok(GeneratedField::Stores),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -8793,6 +8967,7 @@ impl<'de> serde::Deserialize<'de> for EraseCallsResponse {
                 let mut live_calls__ = None;
                 let mut unreachable_nodes__ = None;
                 let mut problems__ = None;
+                let mut stores__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::CallIds => {
@@ -8829,6 +9004,15 @@ impl<'de> serde::Deserialize<'de> for EraseCallsResponse {
                             }
                             problems__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Stores => {
+                            if stores__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("stores"));
+                            }
+                            stores__ = Some(
+                                map_.next_value::<std::collections::BTreeMap<_, ::pbjson::private::NumberDeserialize<u32>>>()?
+                                    .into_iter().map(|(k,v)| (k, v.0)).collect()
+                            );
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -8840,6 +9024,7 @@ impl<'de> serde::Deserialize<'de> for EraseCallsResponse {
                     live_calls: live_calls__.unwrap_or_default(),
                     unreachable_nodes: unreachable_nodes__.unwrap_or_default(),
                     problems: problems__.unwrap_or_default(),
+                    stores: stores__.unwrap_or_default(),
                 })
             }
         }
@@ -13471,6 +13656,9 @@ impl serde::Serialize for JoinTokenInfo {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.JoinTokenInfo", len)?;
         if true {
             struct_ser.serialize_field("id", &self.id)?;
@@ -13492,6 +13680,9 @@ impl serde::Serialize for JoinTokenInfo {
         if true {
             struct_ser.serialize_field("description", &self.description)?;
         }
+        if true {
+            struct_ser.serialize_field("regions", &self.regions)?;
+        }
         struct_ser.end()
     }
 }
@@ -13512,6 +13703,7 @@ impl<'de> serde::Deserialize<'de> for JoinTokenInfo {
             "expires_at",
             "expiresAt",
             "description",
+            "regions",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -13524,6 +13716,7 @@ impl<'de> serde::Deserialize<'de> for JoinTokenInfo {
             CreatedAt,
             ExpiresAt,
             Description,
+            Regions,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -13554,6 +13747,7 @@ impl<'de> serde::Deserialize<'de> for JoinTokenInfo {
                             "createdAt" | "created_at" => Ok(GeneratedField::CreatedAt),
                             "expiresAt" | "expires_at" => Ok(GeneratedField::ExpiresAt),
                             "description" => Ok(GeneratedField::Description),
+                            "regions" => Ok(GeneratedField::Regions),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -13581,6 +13775,7 @@ impl<'de> serde::Deserialize<'de> for JoinTokenInfo {
                 let mut created_at__ = None;
                 let mut expires_at__ = None;
                 let mut description__ = None;
+                let mut regions__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Id => {
@@ -13635,6 +13830,12 @@ impl<'de> serde::Deserialize<'de> for JoinTokenInfo {
                             }
                             description__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Regions => {
+                            if regions__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("regions"));
+                            }
+                            regions__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -13649,6 +13850,7 @@ impl<'de> serde::Deserialize<'de> for JoinTokenInfo {
                     created_at: created_at__,
                     expires_at: expires_at__,
                     description: description__.unwrap_or_default(),
+                    regions: regions__.unwrap_or_default(),
                 })
             }
         }
@@ -14086,6 +14288,9 @@ impl serde::Serialize for KeyLimits {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.KeyLimits", len)?;
         if true {
             struct_ser.serialize_field("allowed_destinations", &self.allowed_destinations)?;
@@ -14114,6 +14319,9 @@ impl serde::Serialize for KeyLimits {
         if true {
             struct_ser.serialize_field("connections", &self.connections)?;
         }
+        if true {
+            struct_ser.serialize_field("own_calls_only", &self.own_calls_only)?;
+        }
         struct_ser.end()
     }
 }
@@ -14141,6 +14349,8 @@ impl<'de> serde::Deserialize<'de> for KeyLimits {
             "requests_per_second",
             "requestsPerSecond",
             "connections",
+            "own_calls_only",
+            "ownCallsOnly",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -14154,6 +14364,7 @@ impl<'de> serde::Deserialize<'de> for KeyLimits {
             CallsPerSecond,
             RequestsPerSecond,
             Connections,
+            OwnCallsOnly,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -14185,6 +14396,7 @@ impl<'de> serde::Deserialize<'de> for KeyLimits {
                             "callsPerSecond" | "calls_per_second" => Ok(GeneratedField::CallsPerSecond),
                             "requestsPerSecond" | "requests_per_second" => Ok(GeneratedField::RequestsPerSecond),
                             "connections" => Ok(GeneratedField::Connections),
+                            "ownCallsOnly" | "own_calls_only" => Ok(GeneratedField::OwnCallsOnly),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -14213,6 +14425,7 @@ impl<'de> serde::Deserialize<'de> for KeyLimits {
                 let mut calls_per_second__ = None;
                 let mut requests_per_second__ = None;
                 let mut connections__ = None;
+                let mut own_calls_only__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::AllowedDestinations => {
@@ -14281,6 +14494,12 @@ impl<'de> serde::Deserialize<'de> for KeyLimits {
                                 Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
                             ;
                         }
+                        GeneratedField::OwnCallsOnly => {
+                            if own_calls_only__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("ownCallsOnly"));
+                            }
+                            own_calls_only__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -14296,6 +14515,7 @@ impl<'de> serde::Deserialize<'de> for KeyLimits {
                     calls_per_second: calls_per_second__.unwrap_or_default(),
                     requests_per_second: requests_per_second__.unwrap_or_default(),
                     connections: connections__.unwrap_or_default(),
+                    own_calls_only: own_calls_only__.unwrap_or_default(),
                 })
             }
         }
@@ -14310,6 +14530,9 @@ impl serde::Serialize for KeyLimitsUpdate {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -14361,6 +14584,9 @@ impl serde::Serialize for KeyLimitsUpdate {
         if let Some(v) = self.connections.as_ref() {
             struct_ser.serialize_field("connections", v)?;
         }
+        if let Some(v) = self.own_calls_only.as_ref() {
+            struct_ser.serialize_field("own_calls_only", v)?;
+        }
         struct_ser.end()
     }
 }
@@ -14388,6 +14614,8 @@ impl<'de> serde::Deserialize<'de> for KeyLimitsUpdate {
             "requests_per_second",
             "requestsPerSecond",
             "connections",
+            "own_calls_only",
+            "ownCallsOnly",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -14401,6 +14629,7 @@ impl<'de> serde::Deserialize<'de> for KeyLimitsUpdate {
             CallsPerSecond,
             RequestsPerSecond,
             Connections,
+            OwnCallsOnly,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -14432,6 +14661,7 @@ impl<'de> serde::Deserialize<'de> for KeyLimitsUpdate {
                             "callsPerSecond" | "calls_per_second" => Ok(GeneratedField::CallsPerSecond),
                             "requestsPerSecond" | "requests_per_second" => Ok(GeneratedField::RequestsPerSecond),
                             "connections" => Ok(GeneratedField::Connections),
+                            "ownCallsOnly" | "own_calls_only" => Ok(GeneratedField::OwnCallsOnly),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -14460,6 +14690,7 @@ impl<'de> serde::Deserialize<'de> for KeyLimitsUpdate {
                 let mut calls_per_second__ = None;
                 let mut requests_per_second__ = None;
                 let mut connections__ = None;
+                let mut own_calls_only__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::AllowedDestinations => {
@@ -14528,6 +14759,12 @@ impl<'de> serde::Deserialize<'de> for KeyLimitsUpdate {
                                 map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
                             ;
                         }
+                        GeneratedField::OwnCallsOnly => {
+                            if own_calls_only__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("ownCallsOnly"));
+                            }
+                            own_calls_only__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -14543,6 +14780,7 @@ impl<'de> serde::Deserialize<'de> for KeyLimitsUpdate {
                     calls_per_second: calls_per_second__,
                     requests_per_second: requests_per_second__,
                     connections: connections__,
+                    own_calls_only: own_calls_only__,
                 })
             }
         }
@@ -22259,9 +22497,15 @@ impl serde::Serialize for RevokeKeyRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.RevokeKeyRequest", len)?;
         if true {
             struct_ser.serialize_field("id", &self.id)?;
+        }
+        if true {
+            struct_ser.serialize_field("end_calls", &self.end_calls)?;
         }
         struct_ser.end()
     }
@@ -22274,11 +22518,14 @@ impl<'de> serde::Deserialize<'de> for RevokeKeyRequest {
     {
         const FIELDS: &[&str] = &[
             "id",
+            "end_calls",
+            "endCalls",
         ];
 
         #[allow(clippy::enum_variant_names)]
         enum GeneratedField {
             Id,
+            EndCalls,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -22302,6 +22549,7 @@ impl<'de> serde::Deserialize<'de> for RevokeKeyRequest {
                     {
                         match value {
                             "id" => Ok(GeneratedField::Id),
+                            "endCalls" | "end_calls" => Ok(GeneratedField::EndCalls),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -22322,6 +22570,7 @@ impl<'de> serde::Deserialize<'de> for RevokeKeyRequest {
                     V: serde::de::MapAccess<'de>,
             {
                 let mut id__ = None;
+                let mut end_calls__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Id => {
@@ -22330,6 +22579,12 @@ impl<'de> serde::Deserialize<'de> for RevokeKeyRequest {
                             }
                             id__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::EndCalls => {
+                            if end_calls__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("endCalls"));
+                            }
+                            end_calls__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -22337,6 +22592,7 @@ impl<'de> serde::Deserialize<'de> for RevokeKeyRequest {
                 }
                 Ok(RevokeKeyRequest {
                     id: id__.unwrap_or_default(),
+                    end_calls: end_calls__.unwrap_or_default(),
                 })
             }
         }

@@ -51,6 +51,12 @@ pub struct PlaceRequest {
     /// The Call-ID of the first call of the conversation, for Homer.
     #[prost(string, optional, tag = "83")]
     pub correlation_id: ::core::option::Option<::prost::alloc::string::String>,
+    /// The parties of the call that has led to this one, each with whether its number is hidden.
+    #[prost(btree_map = "string, bool", tag = "130")]
+    pub other_parties: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        bool,
+    >,
     #[prost(string, tag = "8")]
     pub room: ::prost::alloc::string::String,
     #[prost(string, tag = "9")]
@@ -1294,6 +1300,9 @@ pub struct EnrolRequest {
     /// The number of fields of tandem.events.v1 that the node can read.
     #[prost(uint32, tag = "7")]
     pub schema_level: u32,
+    /// The node's region.
+    #[prost(string, tag = "8")]
+    pub region: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct EnrolReply {
@@ -2009,6 +2018,12 @@ pub struct StoredDetails {
     pub quality: ::prost::alloc::vec::Vec<StoredQualitySample>,
     #[prost(message, optional, tag = "20")]
     pub route: ::core::option::Option<StoredRoute>,
+    /// The numbers of further parties, each with whether it is hidden.
+    #[prost(btree_map = "string, bool", tag = "111")]
+    pub other_parties: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        bool,
+    >,
 }
 /// The outcome of a routing callback.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -3071,6 +3086,9 @@ pub struct SavedCall {
     /// Whether a caller without a participant has dialled the right PIN.
     #[prost(bool, tag = "81")]
     pub has_passed_pin: bool,
+    /// How many numbers the call has dialled, by TwiML and by REFER.
+    #[prost(uint32, tag = "82")]
+    pub dials: u32,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SavedScript {
@@ -4179,6 +4197,12 @@ pub struct CallRequest {
         ::prost::alloc::string::String,
         ::prost::alloc::string::String,
     >,
+    /// The client's own token, by which a voter checks the role that a gateway states. Never sent to a gateway.
+    #[prost(string, tag = "7")]
+    pub token: ::prost::alloc::string::String,
+    /// Asks a voter to pass the request on to this gateway, which believes no other gateway the role admin.
+    #[prost(uint64, optional, tag = "8")]
+    pub relay_to: ::core::option::Option<u64>,
 }
 /// The claims of the caller's token, which the forwarding node has verified.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -4252,6 +4276,55 @@ pub struct Error {
         ::prost::alloc::string::String,
         ::prost::alloc::string::String,
     >,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct VerifyProofRequest {
+    #[prost(string, tag = "1")]
+    pub key: ::prost::alloc::string::String,
+    #[prost(oneof = "verify_proof_request::Proof", tags = "2, 3")]
+    pub proof: ::core::option::Option<verify_proof_request::Proof>,
+}
+/// Nested message and enum types in `VerifyProofRequest`.
+pub mod verify_proof_request {
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Proof {
+        /// A JWT. Only its signature is checked.
+        #[prost(string, tag = "2")]
+        Token(::prost::alloc::string::String),
+        /// The secret itself, as Twilio's clients send it.
+        #[prost(string, tag = "3")]
+        Secret(::prost::alloc::string::String),
+    }
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct VerifyProofResponse {
+    #[prost(bool, tag = "1")]
+    pub is_genuine: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SignRequest {
+    #[prost(string, tag = "1")]
+    pub key: ::prost::alloc::string::String,
+    #[prost(oneof = "sign_request::Content", tags = "2, 3")]
+    pub content: ::core::option::Option<sign_request::Content>,
+}
+/// Nested message and enum types in `SignRequest`.
+pub mod sign_request {
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Content {
+        /// The text for X-Twilio-Signature.
+        #[prost(string, tag = "2")]
+        Form(::prost::alloc::string::String),
+        /// The claims of a JWT, as JSON.
+        #[prost(string, tag = "3")]
+        Claims(::prost::alloc::string::String),
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SignResponse {
+    /// The value of X-Twilio-Signature, or the whole JWT.
+    #[prost(string, tag = "1")]
+    pub signature: ::prost::alloc::string::String,
 }
 /// Generated client implementations.
 pub mod forward_client {
@@ -4443,6 +4516,53 @@ pub mod forward_client {
                 .insert(GrpcMethod::new("tandem.internal.v1.Forward", "Peer"));
             self.inner.streaming(req, path, codec).await
         }
+        /// Tells a gateway whether a client has the secret of an API key.
+        pub async fn verify_proof(
+            &mut self,
+            request: impl tonic::IntoRequest<super::VerifyProofRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::VerifyProofResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Forward/VerifyProof",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Forward", "VerifyProof"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Signs for a node that lacks the secret of an API key. PERMISSION_DENIED for a token that would allow changes.
+        pub async fn sign(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SignRequest>,
+        ) -> std::result::Result<tonic::Response<super::SignResponse>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Forward/Sign",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Forward", "Sign"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -4497,6 +4617,19 @@ pub mod forward_server {
             &self,
             request: tonic::Request<tonic::Streaming<super::PeerCommand>>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<Self::PeerStream>, tonic::Status>> + Send;
+        /// Tells a gateway whether a client has the secret of an API key.
+        fn verify_proof(
+            &self,
+            request: tonic::Request<super::VerifyProofRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<super::VerifyProofResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Signs for a node that lacks the secret of an API key. PERMISSION_DENIED for a token that would allow changes.
+        fn sign(
+            &self,
+            request: tonic::Request<super::SignRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::SignResponse>, tonic::Status>> + Send;
     }
     #[derive(Debug)]
     pub struct ForwardServer<T> {
@@ -4745,6 +4878,94 @@ pub mod forward_server {
                                 max_encoding_message_size,
                             );
                         let res = grpc.streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Forward/VerifyProof" => {
+                    #[allow(non_camel_case_types)]
+                    struct VerifyProofSvc<T: Forward>(pub Arc<T>);
+                    impl<
+                        T: Forward,
+                    > tonic::server::UnaryService<super::VerifyProofRequest>
+                    for VerifyProofSvc<T> {
+                        type Response = super::VerifyProofResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::VerifyProofRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Forward>::verify_proof(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = VerifyProofSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Forward/Sign" => {
+                    #[allow(non_camel_case_types)]
+                    struct SignSvc<T: Forward>(pub Arc<T>);
+                    impl<T: Forward> tonic::server::UnaryService<super::SignRequest>
+                    for SignSvc<T> {
+                        type Response = super::SignResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SignRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Forward>::sign(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SignSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -5553,6 +5774,9 @@ pub struct RecordingState {
     pub method: ::prost::alloc::string::String,
     #[prost(bytes = "bytes", tag = "2")]
     pub request: ::prost::bytes::Bytes,
+    /// The API key or person that has requested it.
+    #[prost(string, tag = "3")]
+    pub key: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RoomSettings {

@@ -142,7 +142,7 @@ impl LiveCall {
                 return;
             } else if let Some(inputs) = responses::next_inputs(self, cx) {
                 self.handle_inputs(inputs, cx.now);
-            } else if let Some(action) = script::poll_action(self, cx.now) {
+            } else if let Some(action) = script::poll_action(self, cx.services, cx.now) {
                 let input = carry_out_action(self, action, cx);
                 self.handle_inputs(input, cx.now);
             } else {

@@ -177,6 +177,14 @@ impl<'a> CallProfile<'a> {
         }
     }
 
+    /// The API key that has placed the call, or one that has led to it; empty for other calls.
+    pub(super) fn api_key(&self) -> &'a str {
+        match self.side {
+            Side::Inbound(_) => "",
+            Side::Outbound(outbound) => &outbound.request().owner.key,
+        }
+    }
+
     /// The limits of the calls that the fallback of a wait policy places. The requester of an outbound call has chosen that
     /// fallback, and must not reach more through it than with a call of its own.
     pub(super) fn fallback_owner(&self) -> CallOwner {
@@ -209,13 +217,16 @@ impl<'a> CallProfile<'a> {
 
     /// The limits for this call, or for a transfer of it that `owner` requests.
     pub(super) fn toll_policy(&self, owner: &'a CallOwner, services: &Services) -> TollPolicy<'a> {
+        let catalog = services.plane.catalog();
         match self.side {
-            Side::Inbound(inbound) => {
-                TollPolicy::of_inbound(inbound.trunk.as_deref(), &self.facts.called, owner)
-            }
+            Side::Inbound(inbound) => TollPolicy::of_inbound(
+                inbound.trunk.as_deref(),
+                &self.facts.called,
+                owner,
+                &catalog,
+            ),
             Side::Outbound(outbound) => {
-                TollPolicy::of_request(outbound.request(), &services.plane.catalog())
-                    .with_owner(owner)
+                TollPolicy::of_request(outbound.request(), &catalog).with_owner(owner, &catalog)
             }
         }
     }

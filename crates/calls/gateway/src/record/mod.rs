@@ -1,6 +1,7 @@
 //! Fills in the records of calls.
 
 pub(crate) mod attributes;
+mod parties;
 pub(crate) mod quality;
 pub(crate) mod steps;
 pub(crate) mod texts;
@@ -34,6 +35,7 @@ pub(crate) fn record(
         from_uri: invite.from().ok().map(|from| texts::uri(from.uri().raw())),
         to_uri: Some(texts::uri(invite.request_uri())),
         is_number_hidden: facts.is_private,
+        other_parties: parties::of_invite(invite, facts),
         country: parties.from.country(),
         residency: facts.residency.clone(),
         ..CallDetails::default()
@@ -113,6 +115,7 @@ pub(crate) fn unplaced(request: &OutboundRequest) -> CallRecord {
             is_number_hidden: request.participant.hide_phone_number,
             country: parties.to.country().or(request.country()),
             api_key: name(&request.owner.key),
+            other_parties: request.other_parties.clone(),
             route_set: request.dial.route.as_ref().map(|route| route.set.clone()),
             residency: request.residency.clone(),
             ..CallDetails::default()

@@ -18,11 +18,13 @@ use super::answer::{Answer, BadAnswer, FORWARD, wrong};
 const AGENTS: &str = "tandem.route.agents";
 const REFUSE: &str = "tandem.route.refuse";
 const RING_ACCOUNTS: &str = "tandem.ring.accounts";
+const ROUTE_TRUNK: &str = "tandem.route.trunk";
 const STREAM: &str = "tandem.stream.";
 const STREAM_URL: &str = "tandem.stream.url";
 const STREAM_LISTEN: &str = "tandem.stream.listen";
 const VOICE_URL: &str = "tandem.voice.url";
 const VOICE_TWIML: &str = "tandem.voice.twiml";
+const VOICE_TRUNK: &str = "tandem.voice.trunk";
 const VOICE_METHOD: &str = "tandem.voice.method";
 
 /// The rule with the changes of an answer.
@@ -126,7 +128,32 @@ fn attributes(of_rule: &Attributes, answer: &Answer) -> RuleAttributes {
             attributes.insert(name.clone(), value.clone());
         }
     }
+    replace_trunks(&mut attributes, answer);
     attributes.into()
+}
+
+/// Makes the numbers that a callback has chosen leave only over `tandem.route.trunk`. The rule has its other trunks for
+/// its own numbers.
+fn replace_trunks(attributes: &mut Attributes, answer: &Answer) {
+    for (name, value) in &answer.attributes {
+        let Some(policy) = name
+            .strip_suffix(".fallback")
+            .filter(|policy| policy.starts_with("tandem."))
+        else {
+            continue;
+        };
+        let trunk: Box<str> = format!("{policy}.trunk").into();
+        attributes.remove(&trunk);
+        if value.starts_with("number:")
+            && let Some(allowed) = attributes.get(ROUTE_TRUNK).cloned()
+        {
+            attributes.insert(trunk, allowed);
+        }
+    }
+    // Without this attribute, `<Dial>` uses the trunk of the callback.
+    if has(&answer.attributes, VOICE_URL) || has(&answer.attributes, VOICE_TWIML) {
+        attributes.remove(VOICE_TRUNK);
+    }
 }
 
 /// Whether the answer says whom the caller talks to: an agent, a bot, accounts, a forwarding or a TwiML script. The

@@ -3,18 +3,12 @@
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
-use bytes::Bytes;
 use http::Request;
-use http::header::{AUTHORIZATION, CONTENT_TYPE};
-use jsonwebtoken::{EncodingKey, Header};
-use ring::digest::{SHA256, digest};
+use http::header::CONTENT_TYPE;
 use serde::Serialize;
-use tandem_model::{SigningKey, Timestamp, WebhookUrl};
+use tandem_model::{Timestamp, WebhookUrl};
+use tandem_signing::UnsignedRequest;
 
-/// The lifetime of the token in seconds, as in webhooks.
-const TOKEN_LIFETIME_S: u64 = 5 * 60;
 /// Not `application/json`, so that web frameworks leave the body unparsed for its verification.
 const WEBHOOK_JSON: &str = "application/webhook+json";
 
@@ -44,23 +38,12 @@ struct Body<'a> {
     call: &'a CallInfo<'a>,
 }
 
-/// The hash binds the token to the body.
-#[derive(Serialize)]
-struct Claims<'a> {
-    iss: &'a str,
-    iat: u64,
-    nbf: u64,
-    exp: u64,
-    sha256: String,
-}
-
 /// Fails for a URL that HTTP cannot carry.
-pub(crate) fn signed(
+pub(crate) fn unsigned(
     url: &WebhookUrl,
     call: &CallInfo<'_>,
-    key: &SigningKey,
     now: Timestamp,
-) -> http::Result<Request<Bytes>> {
+) -> http::Result<UnsignedRequest> {
     let now_s = now.unix_nanos / 1_000_000_000;
     let body = Body {
         event: "call_routing",
@@ -72,19 +55,6 @@ pub(crate) fn signed(
     let scheme = if url.is_secure() { "https" } else { "http" };
     Request::post(format!("{scheme}://{}{}", url.authority(), url.target()))
         .header(CONTENT_TYPE, WEBHOOK_JSON)
-        .header(AUTHORIZATION, token(&body, key, now_s))
         .body(body.into())
-}
-
-fn token(body: &[u8], key: &SigningKey, now_s: u64) -> String {
-    let claims = Claims {
-        iss: key.name(),
-        iat: now_s,
-        nbf: now_s,
-        exp: now_s + TOKEN_LIFETIME_S,
-        sha256: STANDARD.encode(digest(&SHA256, body)),
-    };
-    EncodingKey::from_secret(key.secret().as_bytes())
-        .and_then(|secret| jsonwebtoken::encode(&Header::default(), &claims, &secret))
-        .expect("no API key has an empty secret")
+        .map(UnsignedRequest::livekit)
 }

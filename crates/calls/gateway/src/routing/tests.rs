@@ -205,3 +205,35 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn callback_dials_only_over_its_own_trunk() {
+    let mut attributes = vec![
+        ("route.url", "https://app.test"),
+        ("wait.timeout", "5s"),
+        ("wait.fallback", "number:+4930111"),
+        ("wait.trunk", "ST_wait"),
+        ("voice.trunk", "ST_voice"),
+    ];
+    let number = json!({"attributes": {"tandem.wait.fallback": "number:+4930222"}});
+    assert!(derived(&rule(&attributes), &number).is_err());
+    attributes.push(("route.trunk", "ST_route"));
+    let trunk = |answer: &Value, name: &str| {
+        derived(&rule(&attributes), answer)
+            .expect("valid")
+            .spec
+            .attributes
+            .get(name)
+            .cloned()
+    };
+    assert_eq!(
+        trunk(&number, "tandem.wait.trunk").as_deref(),
+        Some("ST_route")
+    );
+    let twiml = json!({"voice_url": "https://app.test/voice"});
+    assert_eq!(
+        trunk(&twiml, "tandem.wait.trunk").as_deref(),
+        Some("ST_wait")
+    );
+    assert_eq!(trunk(&twiml, "tandem.voice.trunk"), None);
+}

@@ -50,6 +50,7 @@ mod tests {
     fn details() -> CallDetails {
         let started = Timestamp { unix_nanos: 7 };
         CallDetails {
+            other_parties: tandem_model::PartyNumbers::from_map([(&"+4930777".to_owned(), &true)]),
             from_uri: Some("sip:+4930111@a".into()),
             to_uri: Some("sip:+4930222@b".into()),
             is_number_hidden: false,

@@ -65,6 +65,7 @@ pub(crate) fn call(id: &CallId, facts: Bytes) -> Option<SavedCall> {
             called: call.called.into(),
             route_answer: call.route_answer,
             emergency: None,
+            dials: call.dials,
             caller_host: call.caller_host.into(),
             is_private: call.record?.is_private,
             from_headers: pairs(call.header_attributes),

@@ -44,6 +44,7 @@ pub(crate) fn call(call: SavedCall) -> Bytes {
         script,
     } = call;
     let Facts {
+        dials,
         caller,
         called,
         caller_host,
@@ -70,6 +71,7 @@ pub(crate) fn call(call: SavedCall) -> Bytes {
         Some(_) => (None, account),
     };
     let message = wire::SavedCall {
+        dials,
         record: self::record(&record),
         dialog: Some(self::dialog(dialog)),
         media: Some(media(session, trust)),

@@ -3,10 +3,9 @@
 //! All its fields come from the call's record. So a process that takes a call over goes on with the right sequence number,
 //! and one that cannot continue it can still report its end.
 
-use bytes::Bytes;
-use http::Request;
 use tandem_call_log::{CallRecord, Direction};
-use tandem_model::{SigningKey, StatusEvent, VoicePolicy};
+use tandem_model::{StatusEvent, VoicePolicy};
+use tandem_signing::UnsignedRequest;
 use tandem_twiml::{Target, end_status};
 
 /// Stands for a number that the call hides, as in the voice webhook.
@@ -17,8 +16,8 @@ pub(super) fn request(
     event: StatusEvent,
     policy: &VoicePolicy,
     record: &CallRecord,
-    key: &SigningKey,
-) -> Option<Request<Bytes>> {
+    key: &str,
+) -> Option<UnsignedRequest> {
     let target = Target {
         url: policy
             .status_url
@@ -27,7 +26,7 @@ pub(super) fn request(
         method: policy.status_method,
     };
     let mut fields = vec![
-        field("AccountSid", key.name()),
+        field("AccountSid", key),
         field("ApiVersion", "2010-04-01"),
         field("CallbackSource", "call-progress-events"),
         field("CallSid", record.id.as_str()),
@@ -49,7 +48,7 @@ pub(super) fn request(
         let status = record.final_status.filter(|status| *status != 0);
         fields.extend(status.map(|status| field("SipResponseCode", &status.to_string())));
     }
-    tandem_twiml::form(&target, &fields, key.secret()).ok()
+    UnsignedRequest::twilio(&target, &fields).ok()
 }
 
 fn is_chosen(event: StatusEvent, policy: &VoicePolicy) -> bool {

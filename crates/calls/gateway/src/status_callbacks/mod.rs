@@ -6,11 +6,10 @@ use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
-use bytes::Bytes;
-use http::Request;
 use tandem_call_log::{CallRecord, Direction};
 use tandem_model::{CallId, StatusEvent, VoicePolicy};
 use tandem_outbound::OutboundRequest;
+use tandem_signing::{Signer, UnsignedRequest};
 use tandem_tasks::lock;
 
 use crate::callbacks::Callbacks;
@@ -33,7 +32,12 @@ struct Queue {
     call: CallId,
     callbacks: Callbacks,
     /// At most one request for each event; `None` while no request is under way.
-    waiting: Mutex<Option<VecDeque<Request<Bytes>>>>,
+    waiting: Mutex<Option<VecDeque<Callback>>>,
+}
+
+struct Callback {
+    request: UnsignedRequest,
+    signer: Signer,
 }
 
 impl StatusCallbacks {
@@ -48,8 +52,8 @@ impl StatusCallbacks {
         if self.last.replace(event) == Some(event) {
             return;
         }
-        let key = callbacks.keys().choose(record.details.api_key.as_deref());
-        let Some(request) = form::request(event, policy, record, &key) else {
+        let signer = callbacks.keys().signer(record.details.api_key.as_deref());
+        let Some(request) = form::request(event, policy, record, signer.name()) else {
             return;
         };
         tracing::debug!(call = %record.id, ?event, "a call sends a status callback");
@@ -60,7 +64,7 @@ impl StatusCallbacks {
                 waiting: Mutex::default(),
             })
         });
-        queue.push(request);
+        queue.push(Callback { request, signer });
     }
 }
 
@@ -89,36 +93,47 @@ pub(crate) fn report_loss(
 fn policy_of_rule(record: &CallRecord, services: &Services) -> Option<VoicePolicy> {
     let catalog = services.plane.catalog();
     let rule = catalog.dispatch_rule(record.verdict.as_ref()?.rule.as_ref()?)?;
-    rule.spec.attributes.voice_policy().cloned()
+    services
+        .plane
+        .vault()
+        .open_rule(rule)
+        .spec
+        .attributes
+        .voice_policy()
+        .cloned()
 }
 
 impl Queue {
-    fn push(self: &Arc<Self>, request: Request<Bytes>) {
+    fn push(self: &Arc<Self>, callback: Callback) {
         let mut waiting = self.waiting();
         if let Some(waiting) = &mut *waiting {
-            return waiting.push_back(request);
+            return waiting.push_back(callback);
         }
         *waiting = Some(VecDeque::new());
         // Unlocked first, because a refused request completes at once.
         drop(waiting);
-        self.send(request);
+        self.send(callback);
     }
 
-    fn send(self: &Arc<Self>, request: Request<Bytes>) {
+    fn send(self: &Arc<Self>, callback: Callback) {
         let queue = Arc::clone(self);
-        let pending = self
-            .callbacks
-            .send(request, TIMEOUT, MAX_RESPONSE_LEN, move |response| {
+        let pending = self.callbacks.send(
+            callback.request,
+            callback.signer,
+            TIMEOUT,
+            MAX_RESPONSE_LEN,
+            move |response| {
                 let outcome = response.map(|response| response.status());
                 tracing::debug!(call = %queue.call, ?outcome, "a status callback is over");
                 if let Some(next) = queue.take_next() {
                     queue.send(next);
                 }
-            });
+            },
+        );
         pending.detach();
     }
 
-    fn take_next(&self) -> Option<Request<Bytes>> {
+    fn take_next(&self) -> Option<Callback> {
         let mut waiting = self.waiting();
         let next = waiting.as_mut()?.pop_front();
         if next.is_none() {
@@ -127,7 +142,7 @@ impl Queue {
         next
     }
 
-    fn waiting(&self) -> MutexGuard<'_, Option<VecDeque<Request<Bytes>>>> {
+    fn waiting(&self) -> MutexGuard<'_, Option<VecDeque<Callback>>> {
         lock(&self.waiting)
     }
 }

@@ -19,7 +19,7 @@ use tandem_sip_proto::locate::Destination;
 use tandem_telemetry::instruments;
 use tandem_usage::{Budget, CallOwner, Denied, NewDestination, QuotaOwner, Usage};
 
-use self::policy::{TollPolicy, check_trunk};
+use self::policy::TollPolicy;
 use crate::record;
 use crate::services::Services;
 use crate::sip::next_hop::destination;
@@ -212,7 +212,9 @@ fn check_request(
     let own = &request.dial.own;
     if dial.phones.is_some() {
         // Registered phones cost nothing, whatever their numbers.
-        return check_trunk(policy.owner, Some(ACCOUNTS_TRUNK)).map(|()| Vec::new());
+        return policy
+            .check_key(&[Some(ACCOUNTS_TRUNK)])
+            .map(|()| Vec::new());
     }
     policy.check_trunk()?;
     check_host(request)?;

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use tandem_catalog::Catalog;
 use tandem_model::{
-    Account, AllowedDestinations, CountryCode, DialledNumber, InboundTrunk, PhoneNumber,
-    ReasonCode, TrunkId, TrunkOptions, international, international_prefix,
+    Account, AllowedDestinations, ApiKey, CountryCode, DialledNumber, InboundTrunk, PhoneNumber,
+    ReasonCode, Role, TrunkId, TrunkOptions, UsageLimits, international, international_prefix,
 };
 use tandem_outbound::OutboundRequest;
 use tandem_sip_proto::NameAddr;
@@ -22,6 +22,8 @@ pub(crate) struct TollPolicy<'a> {
     pub(super) owner: &'a CallOwner,
     /// The owner's account, as it is now.
     pub(super) account: Option<Arc<Account>>,
+    /// The owner's API key, as it is now; `None` unless the log has it.
+    pub(super) key: Option<Arc<ApiKey>>,
     /// The country of national numbers.
     pub(super) home: Option<CountryCode>,
     /// The country of the calling number. Some providers read national numbers by it.
@@ -45,6 +47,7 @@ impl<'a> TollPolicy<'a> {
                 .account
                 .as_ref()
                 .and_then(|id| catalog.accounts().by_id(id.as_str()).cloned()),
+            key: key_of(&request.owner, catalog),
             home: home.or(caller_country),
             caller_country,
             is_emergency: request.is_emergency,
@@ -58,7 +61,7 @@ impl<'a> TollPolicy<'a> {
         let of_trunk = self.trunk.and_then(|id| Budget::of_trunk(id, self.options));
         of_trunk
             .into_iter()
-            .chain(Budget::of_key(self.owner))
+            .chain(Budget::of_key(&self.owner.key, self.key_limits().quota))
             .chain(self.account.as_deref().map(Budget::of_account))
             .collect()
     }
@@ -77,8 +80,29 @@ impl<'a> TollPolicy<'a> {
             });
         }
         // An owner that may use a route set may use the trunks that the set chooses.
-        check_trunk(self.owner, self.route_set.map(TrunkId::as_str))
-            .or_else(|_| check_trunk(self.owner, self.trunk.map(TrunkId::as_str)))
+        self.check_key(&[self.route_set, self.trunk].map(|id| id.map(TrunkId::as_str)))
+    }
+
+    /// Checks that the owner's API key may still place calls, over one of these trunks.
+    pub(super) fn check_key(&self, trunks: &[Option<&str>]) -> Result<(), Denied> {
+        if let Some(key) = &self.key
+            && !self.is_emergency
+        {
+            if !key.may_act_as(Role::Application, tandem_telemetry::now()) {
+                return Err(Denied {
+                    reason: ReasonCode::KeyEnded,
+                    text: format!("the API key {} may no longer place calls", key.id),
+                });
+            }
+            check_trunks(&key.spec.limits.trunks, trunks)?;
+        }
+        check_trunks(&self.owner.trunks, trunks)
+    }
+
+    fn key_limits(&self) -> &UsageLimits {
+        self.key
+            .as_ref()
+            .map_or(&self.owner.limits, |key| &key.spec.limits.usage)
     }
 
     /// Checks a number against every list, and returns its destination if it has one.
@@ -112,7 +136,7 @@ impl<'a> TollPolicy<'a> {
             return Ok(());
         }
         let default = AllowedDestinations::default();
-        let of_key = &self.owner.limits.destinations;
+        let of_key = &self.key_limits().destinations;
         let of_trunk = self
             .options
             .map_or(&default, |options| &options.limits.destinations);
@@ -146,12 +170,14 @@ impl<'a> TollPolicy<'a> {
         trunk: Option<&'a InboundTrunk>,
         called: &str,
         owner: &'a CallOwner,
+        catalog: &Catalog,
     ) -> Self {
         Self {
             trunk: trunk.map(|trunk| &trunk.id),
             route_set: None,
             options: trunk.and_then(|trunk| trunk.spec.options.as_deref()),
             owner,
+            key: key_of(owner, catalog),
             account: None,
             home: PhoneNumber::new(called).country(),
             caller_country: None,
@@ -160,19 +186,23 @@ impl<'a> TollPolicy<'a> {
     }
 
     /// The same policy with the limits of another owner, for a further call. That is no emergency call.
-    pub(crate) fn with_owner(self, owner: &'a CallOwner) -> Self {
+    pub(crate) fn with_owner(self, owner: &'a CallOwner, catalog: &Catalog) -> Self {
         Self {
             owner,
+            key: key_of(owner, catalog),
             is_emergency: false,
             ..self
         }
     }
 }
 
-/// Checks that an owner may use the trunk with this id.
-pub(crate) fn check_trunk(owner: &CallOwner, id: Option<&str>) -> Result<(), Denied> {
-    let allowed = &owner.trunks;
-    if allowed.is_empty() || allowed.iter().any(|one| Some(one.as_str()) == id) {
+fn key_of(owner: &CallOwner, catalog: &Catalog) -> Option<Arc<ApiKey>> {
+    catalog.api_keys().get(&owner.key).cloned()
+}
+
+/// Checks that a list has one of these ids. An empty list allows all.
+fn check_trunks(allowed: &[String], ids: &[Option<&str>]) -> Result<(), Denied> {
+    if allowed.is_empty() || allowed.iter().any(|id| ids.contains(&Some(id))) {
         return Ok(());
     }
     Err(Denied {

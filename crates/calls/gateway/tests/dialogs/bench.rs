@@ -19,13 +19,14 @@ use tandem_http_client::Networks;
 use tandem_membership::nodes::Nodes;
 use tandem_model::{
     AllowedAddress, Auth, CallId, DispatchRuleSpec, InboundTrunkSpec, MediaEncryption, Pin,
-    RoomName, RoomOptions, RuleAttributes, RuleKind, RuleScope, SigningKeys,
+    RoomName, RoomOptions, RuleAttributes, RuleKind, RuleScope,
 };
 use tandem_outbound::{Outbound, Ringer};
 use tandem_registrar_io::phones::PhoneRegistry;
 use tandem_registrar_io::sip_relay::SipRelay;
 use tandem_rooms::{Cluster, ParticipantInfo, RoomDefaults, Rooms};
 use tandem_rtp_io::{Media, MediaConfig, MediaOwner, PortRange, start as start_media};
+use tandem_signing::SigningKeys;
 use tandem_sip_io::{
     CommandSender, Listener, Resolver, ResolverConfig, ResolverOwner, SipIo, TransactionUser,
 };

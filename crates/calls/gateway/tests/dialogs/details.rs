@@ -10,8 +10,8 @@ use tandem_catalog::Command;
 use tandem_membership::nodes::NodeInfo;
 use tandem_model::{
     AgentDispatch, Attributes, CallId, CallOrigin, CountryCode, DispatchRuleSpec,
-    OutboundTrunkSpec, PhoneNumber, Pin, ReasonCode, Region, Residency, Revision, RoomConfig,
-    RoomName, RuleOptions,
+    OutboundTrunkSpec, PartyNumbers, PhoneNumber, Pin, ReasonCode, Region, Residency, Revision,
+    RoomConfig, RoomName, RuleOptions,
 };
 use tandem_outbound::{
     Dial, Originate as _, OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses,
@@ -382,6 +382,7 @@ fn place(bench: &Bench, callee: &ScriptedDialog, number: &str) -> CallId {
         is_emergency: false,
         passes_early_media: false,
         correlation_id: None,
+        other_parties: PartyNumbers::default(),
         revision: Revision(1),
         role: None,
     };

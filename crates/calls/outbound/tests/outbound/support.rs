@@ -14,8 +14,8 @@ use tandem_control_plane::{
 use tandem_membership::nodes::{NodeInfo, Nodes};
 use tandem_model::{
     Auth, CallId, CallOrigin, CountryCode, CountryRouteSpec, Destination, DispatchRuleId,
-    MediaConfig, OutboundTrunkSpec, ParticipantSid, PhoneNumber, Region, Revision, RoomName,
-    RoutePolicy, Sealed, SipTransport, TrunkId,
+    MediaConfig, OutboundTrunkSpec, ParticipantSid, PartyNumbers, PhoneNumber, Region, Revision,
+    RoomName, RoutePolicy, Sealed, SipTransport, TrunkId,
 };
 use tandem_outbound::Outbound;
 use tandem_outbound::{
@@ -386,6 +386,7 @@ pub(crate) fn call(id: &str, country: &str) -> OutboundRequest {
         is_emergency: false,
         passes_early_media: false,
         correlation_id: None,
+        other_parties: PartyNumbers::default(),
         role: None,
         revision: Revision(1),
     }

@@ -159,6 +159,33 @@ impl Script {
         }
     }
 
+    /// The author of the verbs has lost its rights, so they end. The call stays in its room, with a callee that has answered.
+    pub fn handle_revocation(&mut self) {
+        let mut has_work = !self.verbs.is_empty();
+        if let Step::Dialling {
+            dial,
+            answered_at: Some(_),
+        } = &mut self.step
+        {
+            dial.action = None;
+            self.verbs.clear();
+        } else {
+            has_work |= !matches!(self.step, Step::None);
+            self.interrupt();
+        }
+        self.actions
+            .retain(|action| !matches!(action, Action::Fetch { .. } | Action::Dial(_)));
+        if has_work {
+            self.actions.push_back(Action::Notice(ReasonCode::KeyEnded));
+        }
+    }
+
+    /// [`Action::Dial`] is refused, and so would all later ones be.
+    pub fn handle_dial_limit(&mut self) {
+        self.interrupt();
+        self.fail(ReasonCode::TooManyDials);
+    }
+
     /// The result of [`Action::Fetch`].
     pub fn handle_document(&mut self, document: Result<Vec<Verb>, ReasonCode>) {
         if !matches!(self.step, Step::Fetching(_)) {

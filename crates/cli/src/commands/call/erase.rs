@@ -31,6 +31,7 @@ pub(super) fn run(args: &EraseArgs, out: &mut dyn Write) -> Result<(), CliError>
     let client = Client::new(&args.common.connection)?;
     let request = EraseCallsRequest {
         number: args.number.clone(),
+        call_ids: Vec::new(),
     };
     let erased = Progress::during("erasing", || client.call(&methods::ERASE_CALLS, &request))?;
     let shown = show(&args.common.output, erased.json(), out, |_| render(&erased));
@@ -56,6 +57,9 @@ fn render(erased: &EraseCallsResponse) -> String {
     }
     for id in &erased.recording_ids {
         text += &format!("erased recording {}\n", plain(id));
+    }
+    for (store, items) in &erased.stores {
+        text += &format!("{store}: {items} erased\n");
     }
     text += &summary(erased);
     if erased.live_calls > 0 {

@@ -24,6 +24,7 @@ const TOKENS: &[Column<JoinTokenInfo>] = &[
     ("USED", |token| {
         Cell::Text(format!("{}/{}", token.used, token.uses))
     }),
+    ("REGIONS", |token| Cell::text(&token.regions.join(","))),
     ("EXPIRES", |token| Cell::time(&token.expires_at)),
     ("DESCRIPTION", |token| Cell::text(&token.description)),
 ];
@@ -59,6 +60,9 @@ pub struct CreateArgs {
     /// How many nodes may join with it, 1 to 1000000
     #[arg(long, value_name = "N", default_value_t = 1)]
     uses: u32,
+    /// Admit only nodes of these regions, such as eu,us; all by default
+    #[arg(long, alias = "region", value_name = "LIST", value_delimiter = ',')]
+    regions: Vec<String>,
     /// What it is for
     #[arg(long, value_name = "TEXT")]
     description: Option<String>,
@@ -88,6 +92,7 @@ fn create(args: &CreateArgs, out: &mut dyn Write) -> Result<(), CliError> {
             nanos: args.ttl.subsec_nanos().cast_signed(),
         }),
         uses: Some(args.uses),
+        regions: args.regions.clone(),
         description: args.description.clone().unwrap_or_default(),
     };
     let created = args

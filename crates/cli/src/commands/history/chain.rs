@@ -12,6 +12,8 @@ use std::io::{self, BufRead, Read as _, Write};
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 
+use crate::terminal::escape_controls;
+
 const FIRST: &[u8] = br#"{"format":"tandem-history/1"}"#;
 const LAST: &[u8] = br#"{"end":true}"#;
 
@@ -55,7 +57,8 @@ impl Chain {
 
     /// Takes the JSON that the node sent, so that the hash also covers fields that this release does not know.
     pub(super) fn append(&mut self, entry: &Value, out: &mut dyn Write) -> io::Result<()> {
-        let (head, line) = self.link(entry.to_string().as_bytes());
+        // Standard output escapes control characters, and the hash must be that of the written line.
+        let (head, line) = self.link(escape_controls(&entry.to_string()).as_bytes());
         self.revision = revision_of(entry);
         self.head = head;
         out.write_all(&line)

@@ -23,6 +23,7 @@ use crate::output::{Output, show, yaml};
 use crate::private_file;
 use crate::progress::Progress;
 use crate::style::Style;
+use crate::terminal::Terminal;
 
 /// Lists the findings, and the objects that were left out. `apply` skips files with this extension.
 const REPORT: &str = "import-report.txt";
@@ -102,9 +103,9 @@ pub(crate) fn run(
         fs::write(&path, yaml::to_string(&report)).map_err(|error| unwritable(&path, &error))?;
     }
     // The report goes to standard error, because standard output may be the file for `apply`.
-    show(&args.output, &report, &mut io::stderr(), |_| {
+    show(&args.output, &report, &mut Terminal::stderr(), |_| {
         for finding in &findings {
-            Style::Warn.report("warning", finding.replace(char::is_control, " "));
+            Style::Warn.report("warning", finding);
         }
         let path = args
             .target

@@ -29,7 +29,7 @@ pub enum KeyCommand {
     List(ListArgs),
     /// Change the description, role, limits or expiry of a key; other settings stay
     Update(Box<UpdateArgs>),
-    /// Revoke a key for ever, and end its streams and WebSockets; phone calls go on
+    /// Revoke a key for ever, and end its scripts, streams and WebSockets
     Revoke(RevokeArgs),
 }
 
@@ -74,6 +74,9 @@ pub struct UpdateArgs {
 pub struct RevokeArgs {
     /// The key, as in `tandem key list`
     id: String,
+    /// Also end the calls that it has placed, and stop its recordings
+    #[arg(long)]
+    end_calls: bool,
     #[command(flatten)]
     write: WriteArgs,
 }
@@ -125,7 +128,10 @@ fn update(args: UpdateArgs, out: &mut dyn Write) -> Result<(), CliError> {
 }
 
 fn revoke(args: RevokeArgs, out: &mut dyn Write) -> Result<(), CliError> {
-    let request = RevokeKeyRequest { id: args.id };
+    let request = RevokeKeyRequest {
+        id: args.id,
+        end_calls: args.end_calls,
+    };
     let key = args.write.client()?.call(&methods::REVOKE_KEY, &request)?;
     show(&args.write.common.output, key.json(), out, |_| {
         format!("revoked {}\n", key.id)

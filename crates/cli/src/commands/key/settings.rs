@@ -32,6 +32,9 @@ pub(super) struct Settings {
     /// Refuse its changes and backups, whatever its role
     #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true", help_heading = LIMITS)]
     deny_changes: Option<bool>,
+    /// Let it change only the calls that it has placed, and those of rules that name it
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true", help_heading = LIMITS)]
+    own_calls_only: Option<bool>,
     /// Calls that begin in a day, in the whole cluster
     #[arg(long, value_name = "COUNT", help_heading = LIMITS)]
     calls_per_day: Option<u32>,
@@ -68,6 +71,7 @@ impl Settings {
                 .values,
             allowed_trunks: self.allowed_trunks.map(list).unwrap_or_default().values,
             deny_changes: self.deny_changes.unwrap_or_default(),
+            own_calls_only: self.own_calls_only.unwrap_or_default(),
             calls_per_day: self.calls_per_day.unwrap_or_default(),
             minutes_per_day: self.minutes_per_day.unwrap_or_default(),
             concurrent_calls: self.concurrent_calls.unwrap_or_default(),
@@ -89,6 +93,7 @@ impl Settings {
             allowed_destinations: self.allowed_destinations.map(list),
             allowed_trunks: self.allowed_trunks.map(list),
             deny_changes: self.deny_changes,
+            own_calls_only: self.own_calls_only,
             calls_per_day: self.calls_per_day,
             minutes_per_day: self.minutes_per_day,
             concurrent_calls: self.concurrent_calls,

@@ -15,7 +15,16 @@ pub enum KeyCommand {
     /// Changes the fields that the update sets.
     Update(ApiKeyId, Box<KeyUpdate>, OperatorKey),
     /// Revokes a key for ever. Revoking it again succeeds.
-    Revoke(ApiKeyId, OperatorKey),
+    Revoke(ApiKeyId, RunningCalls, OperatorKey),
+}
+
+/// What a revocation does to the calls and recordings of its key.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum RunningCalls {
+    /// They go on.
+    Keep,
+    /// Each node ends them as soon as it has the revocation.
+    End,
 }
 
 /// Whether a node has a key in its configuration that may manage keys. The log does not know such keys.
@@ -54,6 +63,8 @@ pub struct KeyLimitsUpdate {
     pub trunks: Option<Vec<String>>,
     /// Refuses the key's changes.
     pub denies_changes: Option<bool>,
+    /// Keeps the key from the calls of others.
+    pub own_calls_only: Option<bool>,
     /// Calls that begin in a day.
     pub calls_per_day: Option<u32>,
     /// Minutes of all calls in a day.
@@ -87,6 +98,7 @@ impl KeyLimitsUpdate {
         set(&mut limits.usage.destinations, self.destinations.as_ref());
         set(&mut limits.trunks, self.trunks.as_ref());
         set(&mut limits.denies_changes, self.denies_changes.as_ref());
+        set(&mut limits.own_calls_only, self.own_calls_only.as_ref());
         set(
             &mut limits.requests_per_second,
             self.requests_per_second.as_ref(),

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use tandem_model::{ApiKey, ApiKeyId, ApiKeySpec};
 
-pub use command::{KeyCommand, KeyLimitsUpdate, KeyUpdate, OperatorKey};
+pub use command::{KeyCommand, KeyLimitsUpdate, KeyUpdate, OperatorKey, RunningCalls};
 
 /// A change of one API key, with its new state.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -50,6 +50,12 @@ impl ApiKeys {
     #[must_use]
     pub fn get(&self, id: &str) -> Option<&Arc<ApiKey>> {
         self.0.get(id)
+    }
+
+    /// Whether this key was revoked together with its calls and recordings.
+    #[must_use]
+    pub fn ends_calls_of(&self, id: &str) -> bool {
+        self.get(id).is_some_and(|key| key.ends_calls)
     }
 
     /// The keys in all states, by ascending id.

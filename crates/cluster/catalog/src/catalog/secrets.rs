@@ -22,6 +22,12 @@ impl Event {
             SecretKind::AccountPassword => self.account()?.spec.password.as_ref(),
             SecretKind::Pin => Some(&self.dispatch_rule()?.spec.pin.as_ref()?.sealed),
             SecretKind::RoomEgress => egress(&self.dispatch_rule()?.spec),
+            SecretKind::RuleUrl(attribute) => self
+                .dispatch_rule()?
+                .spec
+                .attributes
+                .sealed_urls()
+                .get(&attribute),
             SecretKind::WebhookUrl => self.webhook()?.spec.sealed_url.as_ref(),
             SecretKind::ApiSecret => {
                 let Self::ApiKey(event) = self else {
@@ -57,10 +63,11 @@ impl Event {
             }
             Self::DispatchRuleCreated(rule) | Self::DispatchRuleUpdated(rule) => {
                 let spec = &mut Arc::make_mut(rule).spec;
-                if kind == SecretKind::Pin {
-                    return Some(&mut spec.pin.as_mut()?.sealed);
+                match kind {
+                    SecretKind::Pin => Some(&mut spec.pin.as_mut()?.sealed),
+                    SecretKind::RuleUrl(attribute) => spec.attributes.sealed_url_mut(attribute),
+                    _ => egress_mut(spec),
                 }
-                egress_mut(spec)
             }
             Self::WebhookCreated(webhook) | Self::WebhookUpdated(webhook) => {
                 Arc::make_mut(webhook).spec.sealed_url.as_mut()
@@ -100,6 +107,13 @@ impl Catalog {
                 egress(&rule.spec)?,
             ))
         });
+        let rule_urls = self.dispatch_rules().flat_map(|rule| {
+            rule.spec
+                .attributes
+                .sealed_urls()
+                .iter()
+                .map(|(attribute, url)| (SecretKind::RuleUrl(*attribute), rule.id.as_str(), url))
+        });
         let urls = self.webhooks().filter_map(|webhook| {
             let url = webhook.spec.sealed_url.as_ref()?;
             Some((SecretKind::WebhookUrl, webhook.id.as_str(), url))
@@ -114,6 +128,7 @@ impl Catalog {
         passwords
             .chain(pins)
             .chain(egress)
+            .chain(rule_urls)
             .chain(urls)
             .chain(signing_key)
             .chain(api_keys)
@@ -143,7 +158,7 @@ impl Catalog {
             SecretKind::AccountPassword => {
                 Event::AccountUpdated(Arc::clone(self.accounts().by_id(owner)?))
             }
-            SecretKind::Pin | SecretKind::RoomEgress => {
+            SecretKind::Pin | SecretKind::RoomEgress | SecretKind::RuleUrl(_) => {
                 let rule = self.dispatch_rule(&DispatchRuleId::try_new(owner).ok()?)?;
                 Event::DispatchRuleUpdated(Arc::clone(rule))
             }

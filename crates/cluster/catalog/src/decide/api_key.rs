@@ -8,6 +8,7 @@ use std::sync::Arc;
 use tandem_model::{ApiKey, ApiKeyId, ApiKeySpec, KeyState, Role, Sealed, Timestamp};
 
 use super::{Facts, first_free};
+use crate::api_keys::RunningCalls;
 use crate::object::stamps;
 use crate::validate::{check_api_key, check_key_expiry};
 use crate::{ApiKeys, Event, KeyCommand, KeyEvent, KeyUpdate, OperatorKey, Refusal};
@@ -30,7 +31,9 @@ pub(super) fn decide(
         KeyCommand::Update(id, change, operator_key) => {
             (update(stored(keys, id)?, change, now)?, operator_key)
         }
-        KeyCommand::Revoke(id, operator_key) => (revoke(stored(keys, id)?, now), operator_key),
+        KeyCommand::Revoke(id, calls, operator_key) => {
+            (revoke(stored(keys, id)?, *calls, now), operator_key)
+        }
     };
     let Some(event) = event else {
         return Ok(Vec::new());
@@ -78,6 +81,7 @@ fn create(
         stamps: stamps(None, facts.recorded_at),
         spec: spec.clone(),
         secret: Some(secret.clone()),
+        ends_calls: false,
     })))
 }
 
@@ -112,13 +116,15 @@ fn update(
     }))
 }
 
-fn revoke(stored: &ApiKey, now: Timestamp) -> Option<KeyEvent> {
-    if stored.is_revoked() {
+fn revoke(stored: &ApiKey, calls: RunningCalls, now: Timestamp) -> Option<KeyEvent> {
+    let ends_calls = stored.ends_calls || calls == RunningCalls::End;
+    if stored.is_revoked() && ends_calls == stored.ends_calls {
         return None;
     }
     Some(KeyEvent::Revoked(Arc::new(ApiKey {
         stamps: stamps(Some(stored.stamps), now),
         secret: None,
+        ends_calls,
         ..stored.clone()
     })))
 }

@@ -6,7 +6,8 @@
 use std::sync::Arc;
 
 use tandem_model::{
-    DispatchRule, DispatchRuleId, DispatchRuleSpec, RuleDirection, RuleScope, SealedPin, Timestamp,
+    DispatchRule, DispatchRuleId, DispatchRuleSpec, RuleAttributes, RuleDirection, RuleScope,
+    SealedPin, Timestamp,
 };
 
 use super::first_free;
@@ -163,7 +164,11 @@ fn updated(stored: &DispatchRuleSpec, update: &DispatchRuleUpdate) -> DispatchRu
     set(&mut spec.metadata, update.metadata.as_ref());
     let mut attributes = spec.attributes.to_map();
     merge_attributes(&mut attributes, &update.attributes);
-    spec.attributes = attributes.into();
+    // A URL that is sent back as it was shown keeps its tokens.
+    let mut urls = stored.attributes.sealed_urls().clone();
+    urls.retain(|url, _| attributes.get(url.name()) == stored.attributes.get(url.name()));
+    urls.extend(update.sealed_urls.clone());
+    spec.attributes = RuleAttributes::from(attributes).with_sealed_urls(urls);
     set(&mut spec.media_encryption, update.media_encryption.as_ref());
     if update.media.is_some() {
         spec.media.clone_from(&update.media);

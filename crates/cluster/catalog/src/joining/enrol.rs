@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use tandem_model::{JoinTokenId, Timestamp};
+use tandem_model::{JoinTokenId, Region, Timestamp};
 
 use super::enrolment::{Enrolment, JoinStage};
 use super::state::{JoinEvent, Joining};
@@ -32,6 +32,8 @@ pub struct Application {
     pub schema_level: u32,
     /// The highest id in the cluster's membership, which the catalog does not have.
     pub last_member: u64,
+    /// The region that the node states.
+    pub region: Region,
 }
 
 /// Why a node is not admitted. The texts are for the operator of that node.
@@ -66,6 +68,21 @@ pub enum JoinRefusal {
     /// The cluster is full.
     #[error("{MAX_ENROLLED} nodes have joined by token, which is the most: remove some first")]
     Full,
+    /// The token, or the node's first enrolment, names other regions.
+    #[error(
+        "the region is {stated}, but this node is admitted only in {allowed}: set --region, or join with an empty data directory and a token for {stated}"
+    )]
+    OtherRegion {
+        /// The region of the node.
+        stated: Region,
+        /// The regions that it may have, separated by commas.
+        allowed: String,
+    },
+    /// The admin that has created the token is none any more.
+    #[error(
+        "the API key that created the join token {0} has ended: create another token with `tandem cluster token create`"
+    )]
+    KeyEnded(JoinTokenId),
 }
 
 impl Joining {
@@ -106,6 +123,10 @@ impl Joining {
         if (application.needs_vote || is_voter) && token.spec.role == JoinRole::Gateway {
             return Err(JoinRefusal::NoVote(token.id.clone()));
         }
+        check_region(&application.region, &token.spec.regions)?;
+        if let Some(known) = known {
+            check_region(&application.region, known.region.as_slice())?;
+        }
         if has_used && present.is_some() {
             return Ok(Vec::new());
         }
@@ -124,6 +145,7 @@ impl Joining {
             role: present.map_or(token.spec.role, |present| present.role),
             stage: present.map_or(JoinStage::Admitted, |present| present.stage),
             schema_level: application.schema_level,
+            region: (token.spec.role == JoinRole::Gateway).then(|| application.region.clone()),
         };
         let mut events = vec![JoinEvent::EnrolmentSet(Arc::new(enrolment))];
         if !has_used {
@@ -146,6 +168,16 @@ impl Joining {
         let last = self.last_node_id().max(last_member);
         last.checked_add(1).ok_or(JoinRefusal::Full)
     }
+
+    /// Checks the region that an enrolled node announces.
+    ///
+    /// # Errors
+    /// [`JoinRefusal::OtherRegion`].
+    pub fn check_region(&self, enrolment: &Enrolment, stated: &Region) -> Result<(), JoinRefusal> {
+        check_region(stated, enrolment.region.as_slice())?;
+        let token = enrolment.token.as_ref().and_then(|id| self.token(id));
+        token.map_or(Ok(()), |token| check_region(stated, &token.spec.regions))
+    }
 }
 
 /// A node takes one use of a token, however often it shows it. So a lost answer does not use the token up.
@@ -158,4 +190,16 @@ fn check_state(token: &JoinToken, has_used: bool, now: Timestamp) -> Result<(), 
         TokenState::Expired => Err(JoinRefusal::Expired(id)),
         TokenState::Revoked => Err(JoinRefusal::Revoked(id)),
     }
+}
+
+/// An empty list allows all regions.
+fn check_region(stated: &Region, allowed: &[Region]) -> Result<(), JoinRefusal> {
+    if allowed.is_empty() || allowed.contains(stated) {
+        return Ok(());
+    }
+    let names: Vec<_> = allowed.iter().map(Region::as_str).collect();
+    Err(JoinRefusal::OtherRegion {
+        stated: stated.clone(),
+        allowed: names.join(", "),
+    })
 }

@@ -1,6 +1,6 @@
 //! The record of a node that has joined with a token, or has founded the cluster.
 
-use tandem_model::JoinTokenId;
+use tandem_model::{JoinTokenId, Region};
 
 use super::token::{JoinRole, SecretHash};
 
@@ -20,6 +20,8 @@ pub struct Enrolment {
     /// The node's `SchemaLevel` when it enrolled: how much of the log's format its release can read. This value is used
     /// until the running node reports one.
     pub schema_level: u32,
+    /// The region in which a gateway has first joined, and must stay; `None` for a voter.
+    pub region: Option<Region>,
 }
 
 impl Enrolment {
@@ -39,7 +41,7 @@ pub enum JoinStage {
     AwaitsVote,
     /// It has joined. If it is missing from the membership, an operator has removed it.
     Joined,
-    /// It was removed because it stayed away. It may return with a valid token.
+    /// It was removed because it stayed away. It may return, unless its token is revoked.
     Absent,
 }
 

@@ -4,14 +4,16 @@ use std::fmt;
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
-use tandem_model::{JoinTokenId, Timestamp};
+use tandem_model::{ApiKeyId, JoinTokenId, Region, Role, Timestamp};
 
 use crate::Refusal;
+use crate::api_keys::ApiKeys;
 
 const TTL: RangeInclusive<Duration> = Duration::from_secs(1)..=Duration::from_hours(365 * 24);
 const USES: RangeInclusive<u32> = 1..=1_000_000;
 /// In bytes. The journal keeps the description for ever.
 const MAX_DESCRIPTION_LEN: usize = 256;
+const MAX_REGIONS: usize = 100;
 
 /// The SHA-256 of a random secret. A comparison need not take constant time, because the hash does not reveal the secret.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -59,6 +61,10 @@ pub struct TokenSpec {
     /// The fingerprint of the cluster's certificate authority (CA). The token carries it, so that a joining node can
     /// authenticate the cluster.
     pub authority: [u8; 32],
+    /// The regions of the nodes that it admits; empty for all. At most 100.
+    pub regions: Vec<Region>,
+    /// The API key of the log that has created it; `None` for other requesters.
+    pub created_by: Option<ApiKeyId>,
 }
 
 impl TokenSpec {
@@ -70,6 +76,13 @@ impl TokenSpec {
         if !USES.contains(&self.uses) {
             let text = format!("uses is {}: write 1 to {}", self.uses, USES.end());
             return Err(Refusal::invalid("uses", text));
+        }
+        if self.regions.len() > MAX_REGIONS {
+            let text = format!(
+                "regions has {} entries: write at most {MAX_REGIONS}",
+                self.regions.len()
+            );
+            return Err(Refusal::invalid("regions", text));
         }
         let description = &self.description;
         if description.len() > MAX_DESCRIPTION_LEN || description.contains(char::is_control) {
@@ -119,6 +132,16 @@ impl JoinToken {
         Timestamp {
             unix_nanos: self.created_at.unix_nanos.saturating_add(ttl),
         }
+    }
+
+    /// Whether the API key that has created the token is no longer that of an admin. It then admits no new node.
+    #[must_use]
+    pub fn has_lost_its_key(&self, keys: &ApiKeys, now: Timestamp) -> bool {
+        self.spec.created_by.as_ref().is_some_and(|id| {
+            !keys
+                .get(id.as_str())
+                .is_some_and(|key| key.may_act_as(Role::Admin, now))
+        })
     }
 
     /// The state at a time.

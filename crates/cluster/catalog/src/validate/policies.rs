@@ -4,7 +4,9 @@
 //! `tandem.ring.*`, `tandem.route.*` or `tandem.voice.*`. Each may name an outbound trunk over which it calls phone
 //! numbers.
 
-use tandem_model::{DispatchRuleSpec, Fallback, RuleAttributes, RuleDirection, TrunkId};
+use tandem_model::{
+    DispatchRuleSpec, Fallback, RuleAttributes, RuleDirection, TrunkId, UrlAttribute,
+};
 use tandem_twiml::check_inline;
 
 use crate::{Catalog, Refusal};
@@ -27,6 +29,27 @@ pub(crate) fn check(catalog: &Catalog, attributes: &RuleAttributes) -> Result<()
 
 /// Checks the policies without looking for the trunks that they name.
 pub(crate) fn check_syntax(attributes: &RuleAttributes) -> Result<(), Refusal> {
+    check_tokens(attributes)?;
+
+    /// Refuses a URL that was copied from an answer, and has lost its tokens.
+    fn check_tokens(attributes: &RuleAttributes) -> Result<(), Refusal> {
+        let lacks_token = |url: &UrlAttribute| {
+            !attributes.sealed_urls().contains_key(url)
+                && attributes
+                    .get(url.name())
+                    .is_some_and(|value| UrlAttribute::lacks_token(value))
+        };
+        match UrlAttribute::ALL.into_iter().find(lacks_token) {
+            Some(url) => Err(Refusal::invalid(
+                FIELD,
+                format!(
+                    "attribute {} has *** in place of a token: write the whole URL",
+                    url.name()
+                ),
+            )),
+            None => Ok(()),
+        }
+    }
     attributes
         .check()
         .map_err(|fault| Refusal::invalid(FIELD, fault.to_string()))?;

@@ -38,6 +38,7 @@ fn encode_key(key: &ApiKey) -> wire::ApiKey {
         id: key.id.to_string(),
         stamps: Some(encode_stamps(key.stamps)),
         spec: Some(encode_spec(&key.spec)),
+        ends_calls: key.ends_calls,
         sealed_secret: key.secret.as_ref().map(|sealed| sealed.0.to_vec().into()),
     }
 }
@@ -48,6 +49,7 @@ fn decode_key(key: wire::ApiKey) -> Result<Arc<ApiKey>, DecodeError> {
         id: ApiKeyId::try_new(key.id).map_err(|_| invalid("api_key.id"))?,
         stamps: decode_stamps(stamps),
         spec: decode_spec(key.spec)?,
+        ends_calls: key.ends_calls,
         secret: key.sealed_secret.map(Sealed::new),
     }))
 }
@@ -62,6 +64,7 @@ fn encode_spec(spec: &ApiKeySpec) -> wire::ApiKeySpec {
         usage: write_limits(&limits.usage),
         allowed_trunks: limits.trunks.clone(),
         deny_changes: limits.denies_changes,
+        own_calls_only: limits.own_calls_only,
         requests_per_second: limits.requests_per_second,
         connections: limits.connections,
     }
@@ -79,6 +82,7 @@ fn decode_spec(spec: Option<wire::ApiKeySpec>) -> Result<ApiKeySpec, DecodeError
             usage,
             trunks: spec.allowed_trunks,
             denies_changes: spec.deny_changes,
+            own_calls_only: spec.own_calls_only,
             requests_per_second: spec.requests_per_second,
             connections: spec.connections,
         },

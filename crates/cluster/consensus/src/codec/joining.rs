@@ -9,7 +9,7 @@ use bytes::Bytes;
 use tandem_catalog::joining::{
     Enrolment, JoinEvent, JoinRole, JoinStage, JoinToken, SecretHash, TokenSpec,
 };
-use tandem_model::{JoinTokenId, Timestamp};
+use tandem_model::{ApiKeyId, JoinTokenId, Region, Timestamp};
 
 use super::DecodeError;
 use crate::generated::events as wire;
@@ -51,6 +51,12 @@ fn token_to_wire(token: &JoinToken) -> wire::JoinToken {
         used: token.used,
         is_revoked: token.is_revoked,
         description: spec.description.to_string(),
+        regions: spec.regions.iter().map(ToString::to_string).collect(),
+        created_by: spec
+            .created_by
+            .as_ref()
+            .map(ToString::to_string)
+            .unwrap_or_default(),
     }
 }
 
@@ -62,6 +68,13 @@ fn token(token: wire::JoinToken) -> Result<Arc<JoinToken>, DecodeError> {
             ttl: Duration::from_nanos(token.ttl_nanos),
             uses: token.uses,
             description: token.description.into(),
+            regions: token
+                .regions
+                .iter()
+                .map(|name| Region::try_new(name))
+                .collect::<Result<_, _>>()
+                .map_err(|_| invalid("regions"))?,
+            created_by: optional("created_by", &token.created_by, ApiKeyId::try_new)?,
             secret: SecretHash(hash("secret_hash", &token.secret_hash)?),
             authority: hash("authority", &token.authority)?,
         },
@@ -87,6 +100,11 @@ fn enrolment_to_wire(enrolment: &Enrolment) -> wire::Enrolment {
         token_id: token.map(ToString::to_string).unwrap_or_default(),
         allows_vote: enrolment.role == JoinRole::Voter,
         stage: stage.into(),
+        region: enrolment
+            .region
+            .as_ref()
+            .map(ToString::to_string)
+            .unwrap_or_default(),
         schema_level: enrolment.schema_level,
     }
 }
@@ -99,11 +117,12 @@ fn enrolment(enrolment: &wire::Enrolment) -> Result<Arc<Enrolment>, DecodeError>
         wire::JoinStage::Absent => JoinStage::Absent,
         wire::JoinStage::Unspecified => return Err(invalid("stage")),
     };
-    let token = Some(enrolment.token_id.as_str()).filter(|id| !id.is_empty());
+
     Ok(Arc::new(Enrolment {
         node: enrolment.node,
         secret: SecretHash(hash("secret_hash", &enrolment.secret_hash)?),
-        token: token.map(token_id).transpose()?,
+        token: optional("token_id", &enrolment.token_id, JoinTokenId::try_new)?,
+        region: optional("region", &enrolment.region, Region::try_new)?,
         role: role(enrolment.allows_vote),
         stage,
         schema_level: enrolment.schema_level,
@@ -120,6 +139,17 @@ fn role(allows_vote: bool) -> JoinRole {
 
 fn token_id(text: &str) -> Result<JoinTokenId, DecodeError> {
     JoinTokenId::try_new(text).map_err(|_| invalid("token_id"))
+}
+
+/// `None` for an empty text.
+fn optional<'a, T, E>(
+    field: &'static str,
+    text: &'a str,
+    parse: fn(&'a str) -> Result<T, E>,
+) -> Result<Option<T>, DecodeError> {
+    (!text.is_empty())
+        .then(|| parse(text).map_err(|_| invalid(field)))
+        .transpose()
 }
 
 fn hash(field: &'static str, bytes: &[u8]) -> Result<[u8; 32], DecodeError> {

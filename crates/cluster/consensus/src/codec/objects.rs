@@ -5,7 +5,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use tandem_model::{
     Account, DispatchRule, InboundTrunk, OutboundTrunk, OutboundTrunkSpec, PinTag, RouteSet,
-    Sealed, SealedPin, Stamps,
+    Sealed, SealedPin, Stamps, UrlAttribute,
 };
 use tandem_settings::{
     add_rule_options, add_trunk_options, read_account, read_inbound_trunk, read_outbound_trunk,
@@ -87,6 +87,15 @@ pub(super) fn encode_rule(rule: &DispatchRule) -> wire::DispatchRule {
         stamps: Some(encode_stamps(rule.stamps)),
         settings: Some(write_rule(spec)),
         options: write_rule_options(spec),
+        sealed_urls: spec
+            .attributes
+            .sealed_urls()
+            .iter()
+            .map(|(attribute, url)| wire::SealedUrl {
+                attribute: attribute.name().to_owned(),
+                sealed: sealed_bytes(url),
+            })
+            .collect(),
         pin: spec.pin.as_ref().map(|pin| wire::SealedPin {
             tag: pin.tag.0.to_vec().into(),
             sealed: sealed_bytes(&pin.sealed),
@@ -108,6 +117,15 @@ pub(super) fn decode_rule(rule: wire::DispatchRule) -> Parsed<Arc<DispatchRule>>
     let mut spec = read_rule(settings)?;
     add_rule_options(&mut spec, options)?;
     spec.pin = rule.pin.map(decode_pin).transpose()?;
+    let urls = rule.sealed_urls.into_iter().map(|url| {
+        Some((
+            UrlAttribute::named(&url.attribute)?,
+            Sealed::new(url.sealed),
+        ))
+    });
+    spec.attributes = spec
+        .attributes
+        .with_sealed_urls(required(urls.collect(), "sealed_urls")?);
     if let Some(config) = &mut spec.room.config {
         config.egress = rule.sealed_egress.map(Sealed::new);
     }

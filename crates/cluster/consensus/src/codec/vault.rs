@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use tandem_catalog::{Rotation, SecretId, SecretKind, VaultEvent};
-use tandem_model::{DispatchRuleId, PinTag, Sealed, Timestamp, VaultKeyId};
+use tandem_model::{DispatchRuleId, PinTag, Sealed, Timestamp, UrlAttribute, VaultKeyId};
 
 use super::DecodeError;
 use crate::generated::events as wire;
@@ -101,6 +101,12 @@ fn kind_to_wire(kind: SecretKind) -> wire::SecretKind {
         SecretKind::WebhookUrl => wire::SecretKind::WebhookUrl,
         SecretKind::SigningKey => wire::SecretKind::SigningKey,
         SecretKind::ApiSecret => wire::SecretKind::ApiSecret,
+        SecretKind::RuleUrl(UrlAttribute::Route) => wire::SecretKind::RouteUrl,
+        SecretKind::RuleUrl(UrlAttribute::Stream) => wire::SecretKind::StreamUrl,
+        SecretKind::RuleUrl(UrlAttribute::StreamStatus) => wire::SecretKind::StreamStatusUrl,
+        SecretKind::RuleUrl(UrlAttribute::Voice) => wire::SecretKind::VoiceUrl,
+        SecretKind::RuleUrl(UrlAttribute::VoiceStatus) => wire::SecretKind::VoiceStatusUrl,
+        SecretKind::RuleUrl(UrlAttribute::Twiml) => wire::SecretKind::TwimlUrls,
     }
 }
 

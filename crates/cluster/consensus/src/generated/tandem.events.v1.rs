@@ -47,6 +47,12 @@ pub struct JoinToken {
     pub is_revoked: bool,
     #[prost(string, tag = "10")]
     pub description: ::prost::alloc::string::String,
+    /// The regions of the nodes that it admits; empty for all.
+    #[prost(string, repeated, tag = "11")]
+    pub regions: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The API key of the log that has created it; empty for other requesters.
+    #[prost(string, tag = "12")]
+    pub created_by: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Enrolment {
@@ -64,6 +70,9 @@ pub struct Enrolment {
     pub stage: i32,
     #[prost(uint32, tag = "6")]
     pub schema_level: u32,
+    /// The region that a gateway must stay in; empty for a voter.
+    #[prost(string, tag = "7")]
+    pub region: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -176,6 +185,9 @@ pub struct DispatchRule {
     /// A livekit.RoomEgress.
     #[prost(bytes = "bytes", optional, tag = "6")]
     pub sealed_egress: ::core::option::Option<::prost::bytes::Bytes>,
+    /// The complete URLs of the attributes whose tokens `settings` hides.
+    #[prost(message, repeated, tag = "7")]
+    pub sealed_urls: ::prost::alloc::vec::Vec<SealedUrl>,
 }
 /// The credentials and settings of phones.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -291,6 +303,15 @@ pub struct PolicyTest {
     #[prost(string, tag = "12")]
     pub room: ::prost::alloc::string::String,
 }
+/// A URL with its tokens.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SealedUrl {
+    /// The name of the rule's attribute.
+    #[prost(string, tag = "1")]
+    pub attribute: ::prost::alloc::string::String,
+    #[prost(bytes = "bytes", tag = "2")]
+    pub sealed: ::prost::bytes::Bytes,
+}
 /// The next step if no gateway in a country route's regions is available.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -355,6 +376,9 @@ pub struct ApiKey {
     /// Absent once the key is revoked.
     #[prost(bytes = "bytes", optional, tag = "4")]
     pub sealed_secret: ::core::option::Option<::prost::bytes::Bytes>,
+    /// Whether the revocation also ends the key's calls and recordings.
+    #[prost(bool, tag = "5")]
+    pub ends_calls: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ApiKeySpec {
@@ -377,6 +401,8 @@ pub struct ApiKeySpec {
     pub requests_per_second: u32,
     #[prost(uint32, tag = "9")]
     pub connections: u32,
+    #[prost(bool, tag = "10")]
+    pub own_calls_only: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct VaultEvent {
@@ -448,6 +474,12 @@ pub enum SecretKind {
     WebhookUrl = 6,
     SigningKey = 7,
     ApiSecret = 8,
+    RouteUrl = 9,
+    StreamUrl = 10,
+    StreamStatusUrl = 11,
+    VoiceUrl = 12,
+    VoiceStatusUrl = 13,
+    TwimlUrls = 14,
 }
 impl SecretKind {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -465,6 +497,12 @@ impl SecretKind {
             Self::WebhookUrl => "SECRET_KIND_WEBHOOK_URL",
             Self::SigningKey => "SECRET_KIND_SIGNING_KEY",
             Self::ApiSecret => "SECRET_KIND_API_SECRET",
+            Self::RouteUrl => "SECRET_KIND_ROUTE_URL",
+            Self::StreamUrl => "SECRET_KIND_STREAM_URL",
+            Self::StreamStatusUrl => "SECRET_KIND_STREAM_STATUS_URL",
+            Self::VoiceUrl => "SECRET_KIND_VOICE_URL",
+            Self::VoiceStatusUrl => "SECRET_KIND_VOICE_STATUS_URL",
+            Self::TwimlUrls => "SECRET_KIND_TWIML_URLS",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -479,6 +517,12 @@ impl SecretKind {
             "SECRET_KIND_WEBHOOK_URL" => Some(Self::WebhookUrl),
             "SECRET_KIND_SIGNING_KEY" => Some(Self::SigningKey),
             "SECRET_KIND_API_SECRET" => Some(Self::ApiSecret),
+            "SECRET_KIND_ROUTE_URL" => Some(Self::RouteUrl),
+            "SECRET_KIND_STREAM_URL" => Some(Self::StreamUrl),
+            "SECRET_KIND_STREAM_STATUS_URL" => Some(Self::StreamStatusUrl),
+            "SECRET_KIND_VOICE_URL" => Some(Self::VoiceUrl),
+            "SECRET_KIND_VOICE_STATUS_URL" => Some(Self::VoiceStatusUrl),
+            "SECRET_KIND_TWIML_URLS" => Some(Self::TwimlUrls),
             _ => None,
         }
     }

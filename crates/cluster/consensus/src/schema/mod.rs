@@ -16,7 +16,7 @@ pub struct SchemaLevel(u32);
 
 impl SchemaLevel {
     /// The level that every release can read. A member counts with it until it has reported its own.
-    pub const FIRST: Self = Self(526);
+    pub const FIRST: Self = Self(540);
 
     /// A reported level; at least [`Self::FIRST`].
     #[must_use]

@@ -1,8 +1,11 @@
 //! Reads and creates the API keys of the log.
 
+use std::sync::Arc;
+
 use tandem_catalog::{Actor, Command, Event, KeyCommand};
 use tandem_model::{ApiKeySpec, SigningKey};
 
+use super::voters::Voters;
 use super::{ControlPlane, ExecuteError};
 use crate::StoredKeys;
 
@@ -10,7 +13,11 @@ impl ControlPlane {
     /// A handle to the API keys, which follows the log.
     #[must_use]
     pub fn stored_keys(&self) -> StoredKeys {
-        StoredKeys::new(self.inner.view.api_keys(), self.vault().clone())
+        StoredKeys::new(
+            self.inner.view.api_keys(),
+            self.vault().clone(),
+            Arc::new(Voters::of(self)),
+        )
     }
 
     /// Creates an API key on behalf of this node, which must lead, and returns it with its secret.
@@ -23,7 +30,8 @@ impl ControlPlane {
         spec: ApiKeySpec,
     ) -> Result<SigningKey, ExecuteError> {
         let secret = StoredKeys::new_secret();
-        let command = KeyCommand::Create(Box::new(spec), self.vault().seal_api_secret(&secret));
+        let sealed = self.vault().seal_api_secret(&secret, spec.role);
+        let command = KeyCommand::Create(Box::new(spec), sealed);
         let receipt = self.execute(actor, Command::ApiKey(command)).await?;
         let Some(Event::ApiKey(created)) = receipt.envelope.events.first() else {
             unreachable!("an accepted creation records its key");

@@ -5,6 +5,7 @@ mod cluster;
 mod commands;
 mod history;
 mod trust;
+mod voters;
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};

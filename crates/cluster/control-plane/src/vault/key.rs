@@ -3,6 +3,9 @@
 //! A *vault key* is the secret from which all nodes derive the keys that *seal* (encrypt and authenticate) passwords
 //! and other secrets. A *PIN tag* is a keyed hash of a PIN, by which PINs are compared without opening them. A rotation
 //! replaces the vault key, and derives each new tag from the former tag.
+//!
+//! In a cluster that nodes join by token, the vault key is itself derived from the *voters' key*. Gateways get only the
+//! derived key, and so cannot open the secrets of editors and admins. Both forms have the same id.
 
 use std::fmt;
 use std::str::FromStr;
@@ -18,6 +21,10 @@ use tandem_model::{IdSuffix, PinTag, Sealed, VaultKeyId};
 
 /// The version of the layout, in the first byte of each ciphertext.
 const LAYOUT: u8 = 1;
+/// The same for a ciphertext that only the voters' key opens. [`Sealed::with_version`] uses 2.
+const LAYOUT_FOR_VOTERS: u8 = 3;
+/// Begins the text of a voters' key.
+const VOTERS_PREFIX: &str = "voters-";
 
 const NONCE_BYTES: usize = 12;
 
@@ -36,6 +43,7 @@ pub(super) enum Purpose {
     ApiSecret,
     Calls,
     Phones,
+    Session,
     VaultKey,
 }
 
@@ -51,6 +59,7 @@ impl Purpose {
             Self::ApiSecret => b"tandem api secret",
             Self::Calls => b"tandem calls",
             Self::Phones => b"tandem phones",
+            Self::Session => b"tandem session",
             Self::VaultKey => b"tandem vault key",
         }
     }
@@ -69,7 +78,7 @@ impl From<SecretKind> for Purpose {
             | SecretKind::AccountPassword => Self::Password,
             SecretKind::Pin => Self::Pin,
             SecretKind::RoomEgress => Self::RoomEgress,
-            SecretKind::WebhookUrl => Self::WebhookUrl,
+            SecretKind::WebhookUrl | SecretKind::RuleUrl(_) => Self::WebhookUrl,
             SecretKind::SigningKey => Self::SigningKey,
             SecretKind::ApiSecret => Self::ApiSecret,
         }
@@ -78,7 +87,15 @@ impl From<SecretKind> for Purpose {
 
 /// A key of 256 random bits. Clones share it, and `Debug` shows only its id.
 #[derive(Clone)]
-pub struct VaultKey(Arc<Derived>);
+pub struct VaultKey {
+    derived: Arc<Derived>,
+    voters: Option<Arc<VotersKey>>,
+}
+
+struct VotersKey {
+    key: [u8; 32],
+    sealing: Aes256GcmSiv,
+}
 
 struct Derived {
     key: [u8; 32],
@@ -104,12 +121,42 @@ impl VaultKey {
         Self::new(rand::random())
     }
 
+    /// A new voters' key from the system's randomness.
+    #[must_use]
+    pub fn random_for_voters() -> Self {
+        Self::for_voters(rand::random())
+    }
+
+    fn for_voters(key: [u8; 32]) -> Self {
+        let derived = |label: &[u8]| digest(&mac(&key), label);
+        let sealing = Aes256GcmSiv::new(&derived(b"tandem voters sealing 1").into());
+        Self {
+            voters: Some(Arc::new(VotersKey { key, sealing })),
+            ..Self::new(derived(b"tandem voters vault key 1"))
+        }
+    }
+
+    /// Whether this is a voters' key.
+    #[must_use]
+    pub fn is_for_voters(&self) -> bool {
+        self.voters.is_some()
+    }
+
+    /// The part of this key that a gateway may have.
+    #[must_use]
+    pub fn for_gateway(&self) -> Self {
+        Self {
+            derived: Arc::clone(&self.derived),
+            voters: None,
+        }
+    }
+
     pub(super) fn new(key: [u8; 32]) -> Self {
         // Each purpose has its own key, so a key that is handed to another crate reveals nothing about the others. The
         // labels must never change: stored secrets could no longer be opened.
         let derived = |label: &[u8]| digest(&mac(&key), label);
         let check = derived(b"tandem vault key check 1");
-        Self(Arc::new(Derived {
+        let derived = Arc::new(Derived {
             key,
             id: VaultKeyId(u64::from_le_bytes(prefix(&check))),
             sealing: Aes256GcmSiv::new(&derived(b"tandem vault sealing 1").into()),
@@ -119,67 +166,82 @@ impl VaultKey {
             pseudonyms: PseudonymKey::new(&derived(b"tandem vault pseudonyms 1")),
             digest: derived(b"tandem vault digest nonces 1"),
             recordings: derived(b"tandem vault recordings 1"),
-        }))
+        });
+        Self {
+            derived,
+            voters: None,
+        }
     }
 
     /// Equal for equal keys.
     #[must_use]
     pub fn id(&self) -> VaultKeyId {
-        self.0.id
+        self.derived.id
     }
 
-    /// The key itself, as the 64 hexadecimal digits of a key file.
+    /// The key itself, as in a key file: 64 hexadecimal digits, after `voters-` for a voters' key.
     #[must_use]
     pub fn reveal(&self) -> String {
-        hex(&self.0.key)
+        match &self.voters {
+            Some(voters) => format!("{VOTERS_PREFIX}{}", hex(&voters.key)),
+            None => hex(&self.derived.key),
+        }
     }
 
     /// Makes and checks the nonces of SIP digests. All nodes have the same, so that a caller can answer the challenge of
     /// one node to another.
     #[must_use]
     pub fn digest_nonce_key(&self) -> [u8; 32] {
-        self.0.digest
+        self.derived.digest
     }
 
     /// The secret part of our tag in the dialogs of a call. It is the same on all nodes, and after a restart.
     #[must_use]
     pub fn dialog_secret(&self, call_id: &str) -> IdSuffix {
-        let digest = digest(&self.0.dialogs, call_id.as_bytes());
+        let digest = digest(&self.derived.dialogs, call_id.as_bytes());
         IdSuffix::from_random(u128::from_le_bytes(prefix(&digest)))
     }
 
     /// The key for the identities of callers with a hidden number.
     #[must_use]
     pub fn pseudonym_key(&self) -> &PseudonymKey {
-        &self.0.pseudonyms
+        &self.derived.pseudonyms
     }
 
     /// The key that encrypts recordings and signs the links to them.
     #[must_use]
     pub fn recording_key(&self) -> [u8; 32] {
-        self.0.recordings
+        self.derived.recordings
     }
 
-    /// Seals another key with this one.
+    /// Seals another key with this one. The gateways' part of this key opens only the gateways' part of the other.
     #[must_use]
     pub fn seal_key(&self, other: &Self) -> Sealed {
-        self.seal(Purpose::VaultKey, &other.0.key)
+        let mut parts = other.derived.key.to_vec();
+        if let Some(voters) = &other.voters {
+            parts.extend_from_slice(&self.seal_for_voters(Purpose::VaultKey, &voters.key).0);
+        }
+        self.seal(Purpose::VaultKey, &parts)
     }
 
     pub(super) fn open_key(&self, sealed: &Sealed) -> Option<Self> {
-        let key = self.open(Purpose::VaultKey, sealed)?.try_into().ok()?;
-        Some(Self::new(key))
+        let parts = self.open(Purpose::VaultKey, sealed)?;
+        let (key, of_voters) = parts.split_first_chunk()?;
+        match self.open(Purpose::VaultKey, &Sealed::new(of_voters)) {
+            Some(key) => key.try_into().ok().map(Self::for_voters),
+            None => Some(Self::new(*key)),
+        }
     }
 
     /// The tag of a PIN, if this is the first key of its cluster.
     pub(super) fn first_tag(&self, pin: &str) -> PinTag {
-        PinTag(prefix(&digest(&self.0.tagging, pin.as_bytes())))
+        PinTag(prefix(&digest(&self.derived.tagging, pin.as_bytes())))
     }
 
     /// Converts a tag of the former key to this key. The PIN itself is not used, because policy tests and call records
     /// keep tags without their PINs.
     pub(super) fn next_tag(&self, former: PinTag) -> PinTag {
-        let mut tag: [u8; 16] = prefix(&digest(&self.0.tagging, &former.0));
+        let mut tag: [u8; 16] = prefix(&digest(&self.derived.tagging, &former.0));
         tag[..TAG_MARK_BYTES].copy_from_slice(&self.tag_mark());
         PinTag(tag)
     }
@@ -190,11 +252,16 @@ impl VaultKey {
     }
 
     fn tag_mark(&self) -> [u8; TAG_MARK_BYTES] {
-        prefix(&self.0.id.0.to_be_bytes())
+        prefix(&self.derived.id.0.to_be_bytes())
     }
 
     pub(super) fn seal(&self, purpose: Purpose, secret: &[u8]) -> Sealed {
-        self.seal_with(rand::random(), purpose, secret)
+        self.seal_with(LAYOUT, rand::random(), purpose, secret)
+    }
+
+    /// Like [`Self::seal`] unless this is a voters' key.
+    pub(super) fn seal_for_voters(&self, purpose: Purpose, secret: &[u8]) -> Sealed {
+        self.seal_with(LAYOUT_FOR_VOTERS, rand::random(), purpose, secret)
     }
 
     /// Opens a secret with the `former` key, and seals it with this one. It keeps the nonce, so that equal ciphertexts
@@ -206,45 +273,69 @@ impl VaultKey {
         sealed: &Sealed,
     ) -> Option<Sealed> {
         let secret = former.open(purpose, sealed)?;
-        Some(self.seal_with(*split(sealed)?.0, purpose, &secret))
+        let (layout, nonce, _) = split(sealed)?;
+        Some(self.seal_with(layout, *nonce, purpose, &secret))
     }
 
     pub(super) fn open(&self, purpose: Purpose, sealed: &Sealed) -> Option<Vec<u8>> {
-        let (nonce, ciphertext) = split(sealed)?;
+        let (layout, nonce, ciphertext) = split(sealed)?;
         let payload = Payload {
             msg: ciphertext,
             aad: purpose.label(),
         };
-        self.0
-            .sealing
+        self.cipher(layout)?
             .decrypt(Nonce::from_slice(nonce), payload)
             .ok()
     }
 
-    fn seal_with(&self, mut nonce: [u8; NONCE_BYTES], purpose: Purpose, secret: &[u8]) -> Sealed {
+    fn cipher(&self, layout: u8) -> Option<&Aes256GcmSiv> {
+        match layout {
+            LAYOUT => Some(&self.derived.sealing),
+            LAYOUT_FOR_VOTERS => Some(&self.voters.as_ref()?.sealing),
+            _ => None,
+        }
+    }
+
+    fn seal_with(
+        &self,
+        layout: u8,
+        mut nonce: [u8; NONCE_BYTES],
+        purpose: Purpose,
+        secret: &[u8],
+    ) -> Sealed {
+        let Some(cipher) = self.cipher(layout) else {
+            return self.seal_with(LAYOUT, nonce, purpose, secret);
+        };
         // A repeated nonce with GCM-SIV reveals only that two secrets are equal (RFC 8452 §9).
         if purpose.is_deterministic() {
             // No label contains a zero, so that marks where the secret begins.
             let text = [purpose.label(), &[0], secret].concat();
-            nonce = prefix(&digest(&self.0.nonces, &text));
+            nonce = prefix(&digest(&self.derived.nonces, &text));
         }
         let payload = Payload {
             msg: secret,
             aad: purpose.label(),
         };
-        let sealed = self.0.sealing.encrypt(Nonce::from_slice(&nonce), payload);
+        let sealed = cipher.encrypt(Nonce::from_slice(&nonce), payload);
         let sealed = sealed.expect("a secret is far below the cipher's bound of 64 GiB");
-        Sealed([&[LAYOUT][..], &nonce, &sealed].concat().into())
+        Sealed([&[layout][..], &nonce, &sealed].concat().into())
     }
 }
 
 impl FromStr for VaultKey {
     type Err = InvalidKey;
 
-    /// Reads 64 hexadecimal digits. White space around them is ignored.
+    /// Reads the output of [`Self::reveal`]. White space around it is ignored.
     fn from_str(text: &str) -> Result<Self, InvalidKey> {
-        let key = from_hex(text.trim()).and_then(|octets| octets.try_into().ok());
-        key.map(Self::new).ok_or(InvalidKey)
+        let bytes = |digits| {
+            from_hex(digits)
+                .and_then(|bytes| bytes.try_into().ok())
+                .ok_or(InvalidKey)
+        };
+        match text.trim().strip_prefix(VOTERS_PREFIX) {
+            Some(digits) => bytes(digits).map(Self::for_voters),
+            None => bytes(text.trim()).map(Self::new),
+        }
     }
 }
 
@@ -254,12 +345,15 @@ impl fmt::Debug for VaultKey {
     }
 }
 
-/// The nonce of a ciphertext, and the bytes after it.
-fn split(sealed: &Sealed) -> Option<(&[u8; NONCE_BYTES], &[u8])> {
-    sealed
-        .ciphertext()
-        .strip_prefix(&[LAYOUT])?
-        .split_first_chunk()
+/// The layout of a ciphertext, its nonce, and the bytes after that.
+fn split(sealed: &Sealed) -> Option<(u8, &[u8; NONCE_BYTES], &[u8])> {
+    let (layout, rest) = sealed.ciphertext().split_first()?;
+    let (nonce, rest) = rest.split_first_chunk()?;
+    Some((*layout, nonce, rest))
+}
+
+pub(super) fn is_sealed_for_voters(sealed: &Sealed) -> bool {
+    sealed.ciphertext().starts_with(&[LAYOUT_FOR_VOTERS])
 }
 
 pub(super) fn hex(octets: &[u8]) -> String {

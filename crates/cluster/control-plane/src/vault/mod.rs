@@ -19,7 +19,10 @@ use std::sync::Arc;
 use arc_swap::Guard;
 use tandem_catalog::{Catalog, Resealer as _, Resealing, SecretKind};
 use tandem_dispatch::PseudonymKey;
-use tandem_model::{Pin, PinTag, Sealed, SealedPin, VaultKeyId};
+use tandem_model::{
+    Attributes, DispatchRule, Pin, PinTag, Role, RuleAttributes, Sealed, SealedPin, SealedUrls,
+    UrlAttribute, VaultKeyId,
+};
 
 pub use self::holder::KeyHolder;
 use self::key::Purpose;
@@ -72,7 +75,7 @@ impl Vault {
         }
     }
 
-    /// The key in use, as 64 hexadecimal digits.
+    /// The key in use, as [`VaultKey::reveal`] writes it.
     #[must_use]
     pub fn export(&self) -> String {
         self.key().reveal()
@@ -124,10 +127,13 @@ impl Vault {
         self.ring().keys().map(VaultKey::recording_key).collect()
     }
 
-    /// Whether the key in use opens any secret of a catalog; `None` if the catalog has no secrets.
+    /// Whether the key in use opens any secret of a catalog; `None` if the catalog has none for this node.
     #[must_use]
     pub fn opens_any(&self, catalog: &Catalog) -> Option<bool> {
-        catalog.secrets().next()?;
+        let has_voters_key = self.key().is_for_voters();
+        catalog
+            .secrets()
+            .find(|(.., sealed)| has_voters_key || !Self::is_sealed_for_voters(sealed))?;
         Some(ring::opens_any(&self.key(), catalog))
     }
 
@@ -221,10 +227,21 @@ impl Vault {
         self.open_text(Purpose::SigningKey, sealed)
     }
 
-    /// Seals the secret of an API key.
+    /// Seals the secret of an API key with this role. That of an editor or admin needs the voters' key, if there is one.
     #[must_use]
-    pub fn seal_api_secret(&self, secret: &str) -> Sealed {
+    pub fn seal_api_secret(&self, secret: &str, role: Role) -> Sealed {
+        if role >= Role::Editor {
+            return self
+                .key()
+                .seal_for_voters(Purpose::ApiSecret, secret.as_bytes());
+        }
         self.seal_for(Purpose::ApiSecret, secret.as_bytes())
+    }
+
+    /// Whether gateways cannot open a secret.
+    #[must_use]
+    pub fn is_sealed_for_voters(sealed: &Sealed) -> bool {
+        key::is_sealed_for_voters(sealed)
     }
 
     /// Opens the secret of an API key.
@@ -247,6 +264,49 @@ impl Vault {
     /// [`Unopened`] if it was sealed with another key or has changed.
     pub fn open_webhook_url(&self, sealed: &Sealed) -> Result<String, Unopened> {
         self.open_text(Purpose::WebhookUrl, sealed)
+    }
+
+    /// Puts `***` in place of the tokens in a rule's URLs, and returns their complete values. A value that has `***` already
+    /// is not complete, and is not returned.
+    pub fn seal_urls(&self, attributes: &mut Attributes) -> SealedUrls {
+        let mut sealed = SealedUrls::new();
+        for attribute in UrlAttribute::ALL {
+            let Some(value) = attributes
+                .get_mut(attribute.name())
+                .filter(|value| !UrlAttribute::lacks_token(value))
+            else {
+                continue;
+            };
+            let shown = attribute.without_tokens(value);
+            if UrlAttribute::lacks_token(&shown) {
+                sealed.insert(attribute, self.seal_webhook_url(value));
+                *value = shown.into();
+            }
+        }
+        sealed
+    }
+
+    /// The attributes with their complete URLs. One whose vault key is lost keeps its `***`, and its server refuses it.
+    #[must_use]
+    pub fn open_urls(&self, attributes: &RuleAttributes) -> Attributes {
+        let mut opened = attributes.to_map();
+        for (attribute, sealed) in attributes.sealed_urls() {
+            if let Ok(url) = self.open_webhook_url(sealed) {
+                opened.insert(attribute.name().into(), url.into());
+            }
+        }
+        opened
+    }
+
+    /// The rule as a call follows it: with its complete URLs.
+    #[must_use]
+    pub fn open_rule(&self, rule: &Arc<DispatchRule>) -> Arc<DispatchRule> {
+        let mut opened = Arc::clone(rule);
+        if !rule.spec.attributes.sealed_urls().is_empty() {
+            Arc::make_mut(&mut opened).spec.attributes =
+                self.open_urls(&rule.spec.attributes).into();
+        }
+        opened
     }
 
     /// Seals a room's egress settings, an encoded message. Equal messages have equal sealed bytes.
@@ -289,6 +349,20 @@ impl Vault {
     /// [`Unopened`] if it was sealed with another key or has changed.
     pub fn open_phones(&self, sealed: &Sealed) -> Result<Vec<u8>, Unopened> {
         self.open_octets(Purpose::Phones, sealed)
+    }
+
+    /// Seals the refresh token of a person.
+    #[must_use]
+    pub fn seal_session(&self, text: &str) -> Sealed {
+        self.seal_for(Purpose::Session, text.as_bytes())
+    }
+
+    /// Opens the output of [`Self::seal_session`].
+    ///
+    /// # Errors
+    /// [`Unopened`] if it was sealed with another key or has changed.
+    pub fn open_session(&self, sealed: &Sealed) -> Result<String, Unopened> {
+        self.open_text(Purpose::Session, sealed)
     }
 
     fn seal_for(&self, purpose: Purpose, secret: &[u8]) -> Sealed {

@@ -87,3 +87,40 @@ fn keys_in_hexadecimal_are_checked() {
         assert!(Vault::from_hex(wrong).is_err(), "{wrong}");
     }
 }
+
+#[test]
+fn gateway_key_opens_no_admin_secret() {
+    let former = VaultKey::random_for_voters();
+    let voter = Vault::from_hex(&former.reveal()).unwrap();
+    let gateway = Vault::from_hex(&former.for_gateway().reveal()).unwrap();
+    for role in Role::ALL {
+        let sealed = voter.seal_api_secret("secret", role);
+        assert_eq!(voter.open_api_secret(&sealed).unwrap(), "secret");
+        assert_eq!(
+            gateway.open_api_secret(&sealed).is_ok(),
+            role < Role::Editor
+        );
+    }
+
+    // A rotation puts the former key into the log, and seals each secret again.
+    let next = VaultKey::random_for_voters();
+    let in_log = next.seal_key(&former);
+    assert_eq!(next.open_key(&in_log).unwrap().reveal(), voter.export());
+    assert_eq!(
+        next.for_gateway().open_key(&in_log).unwrap().reveal(),
+        gateway.export()
+    );
+    let resealed = next
+        .reseal(
+            &former,
+            Purpose::ApiSecret,
+            &voter.seal_api_secret("secret", Role::Admin),
+        )
+        .unwrap();
+    assert!(next.open(Purpose::ApiSecret, &resealed).is_some());
+    assert!(
+        next.for_gateway()
+            .open(Purpose::ApiSecret, &resealed)
+            .is_none()
+    );
+}

@@ -90,7 +90,7 @@ impl KeyClient<'_> {
             tracing::warn!(node, key = %key.id(), "a vault key is sent without TLS, because of cluster.insecure");
         }
         let request = wire::StoreVaultKeyRequest {
-            key: key.reveal(),
+            key: self.0.reveal_to(node, key),
             node_id: node,
         };
         self.call(node, REQUEST_TIMEOUT, |mut client| async move {

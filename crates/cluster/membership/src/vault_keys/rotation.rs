@@ -67,7 +67,12 @@ pub(super) async fn stage_new_key<'a>(
         return Err(NotStaged::KeyMissing(missing));
     }
     let former = plane.vault().key();
-    let key = VaultKey::random();
+    let joins_by_token = plane.catalog().joining().enrolments().next().is_some();
+    let key = if joins_by_token || former.is_for_voters() {
+        VaultKey::random_for_voters()
+    } else {
+        VaultKey::random()
+    };
     let warnings = stage(plane, &key).await?;
     let rotation = Rotation {
         key: key.id(),

@@ -31,8 +31,15 @@ impl VaultKeys for VaultKeysService {
         request: Request<wire::StoreVaultKeyRequest>,
     ) -> Result<Response<wire::StoreVaultKeyResponse>, Status> {
         let plane = self.plane()?;
+        let sender = Sender::of(&request)?.node;
         let request = request.into_inner();
         let own = plane.node_id();
+        // A gateway's key has the id of the voters' key, and would take its place.
+        if plane.is_trusted(own) && !plane.is_trusted(sender) {
+            return Err(Status::permission_denied(
+                "a voter takes no key from a gateway",
+            ));
+        }
         if request.node_id != own {
             return Err(Status::failed_precondition(format!(
                 "node {own} has its address"

@@ -38,6 +38,8 @@ pub(super) struct Pool {
     /// When a search last found no free port.
     exhausted_at: Option<Instant>,
     pub(super) in_use: usize,
+    /// The ports of the range, in any state.
+    pub(super) size: usize,
     /// The DSCP of new sockets. It is kept here, because every leg has a handle of the pool.
     pub(super) dscp: u8,
 }
@@ -52,6 +54,7 @@ impl Pool {
         Self {
             quarantine,
             max_open,
+            size: ports.len(),
             closed: ports.into_iter().map(|port| (port, None)).collect(),
             ..Self::default()
         }
@@ -91,6 +94,26 @@ impl Pool {
             }
             self.noisy.push_back((socket, since));
         }
+    }
+
+    /// Whether [`Self::take`] would succeed more than `count` times.
+    pub(super) fn has_more_than(&self, count: usize, now: Instant) -> bool {
+        let is_over = |since: Instant| now - since >= self.quarantine;
+        let rested = self
+            .closed
+            .partition_point(|(_, since)| since.is_none_or(is_over))
+            + self.noisy.partition_point(|(_, since)| is_over(*since));
+        let Some(lacking) = count.checked_sub(rested) else {
+            return true;
+        };
+        self.open
+            .iter()
+            .take_while(|(_, since)| now - *since >= SHORT_QUARANTINE.min(self.quarantine))
+            .filter(|(socket, since)| {
+                is_over(*since) || !socket.has_received.load(Ordering::Relaxed)
+            })
+            .nth(lacking)
+            .is_some()
     }
 
     /// Takes this port if no call of this process has had it. Returns whether it was free.

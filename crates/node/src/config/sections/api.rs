@@ -126,6 +126,8 @@ struct KeyLimits {
     allowed_trunks: Vec<String>,
     /// Refuses changes of trunks, rules, accounts and nodes, and backups, whatever the tokens of the key claim.
     deny_changes: bool,
+    /// Lets the key change only the calls that it has placed, those of rules that name it, and their rooms.
+    own_calls_only: bool,
     /// Calls that begin in a day, answered or not, in the whole cluster.
     #[schemars(range(min = 0, max = MAX_LIMIT))]
     calls_per_day: u32,
@@ -160,6 +162,7 @@ impl KeyLimits {
             },
             trunks: self.allowed_trunks.clone(),
             denies_changes: self.deny_changes,
+            own_calls_only: self.own_calls_only,
             requests_per_second: self.requests_per_second,
             connections: self.connections,
         }

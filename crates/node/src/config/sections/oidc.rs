@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
+use std::time::Duration;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize};
@@ -11,6 +12,7 @@ use tandem_oidc::{Issuer, Settings};
 use tandem_webhooks::CaError;
 
 use super::storage::Storage;
+use crate::config::duration::{Between, DAY, SECOND};
 use crate::config::syntax::parse_text;
 use crate::config::values::Secret;
 
@@ -42,10 +44,12 @@ pub struct Oidc {
     client_secret: Option<Secret>,
     /// Sends the secret in the body of requests (`client_secret_post`), and not in their header.
     secret_in_body: bool,
-    /// Scopes besides `openid`. If empty, those of `email`, `profile`, `groups` and `offline_access` that the provider
-    /// lists.
+    /// Scopes besides `openid`. If empty, those of `email`, `profile` and `groups` that the provider lists.
     #[schemars(inner(length(min = 1)), extend("errorMessage" = "write a list of strings"))]
     scopes: Vec<String>,
+    /// Time after a sign-in during which its token is renewed; after that, the person signs in again.
+    #[serde(with = "Between::<SECOND, { 90 * DAY }>")]
+    max_session_age: Duration,
     /// The claim of the ID token that names a person in the history. Without that claim, or with an `email` that is not
     /// verified, the subject does.
     #[schemars(length(min = 1))]
@@ -70,6 +74,7 @@ impl Default for Oidc {
             client_secret: None,
             secret_in_body: false,
             scopes: Vec::new(),
+            max_session_age: Duration::from_hours(12),
             name_claim: "email".to_owned(),
             groups_claim: "groups".to_owned(),
             ca: None,
@@ -110,6 +115,7 @@ impl Oidc {
             client_secret: secret.map(|secret| secret.reveal().to_owned()),
             is_secret_in_body: self.secret_in_body,
             scopes: self.scopes.clone(),
+            max_session_age: self.max_session_age,
             parameters: self.parameters.clone(),
             name_claim: self.name_claim.clone(),
             groups_claim: self.groups_claim.clone(),

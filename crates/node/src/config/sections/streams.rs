@@ -13,6 +13,7 @@ use crate::config::duration::{Between, MINUTE, SECOND};
 #[serde(default, deny_unknown_fields)]
 pub struct Streams {
     /// Maximum concurrent streams of this node; further ones fail with `too-many-streams`. 0 allows none.
+    /// One API key or rule gets at most seven eighths.
     #[schemars(range(min = 0, max = 1_000_000))]
     pub max_streams: usize,
     /// Time that a bot may take to accept its WebSocket; after that, the stream fails with `stream-unreachable`.

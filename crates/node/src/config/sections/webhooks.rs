@@ -8,7 +8,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use tandem_api::LiveKitWebhooks;
 use tandem_http_client::{HttpClient, Networks};
-use tandem_model::{SigningKeys, WebhookUrl};
+use tandem_model::WebhookUrl;
+use tandem_signing::SigningKeys;
 use tandem_webhooks::{CaError, RetryPolicy, WebhooksConfig};
 
 use super::api::Api;

@@ -10,7 +10,7 @@ use crate::support::post;
 #[test]
 fn deny_changes_holds_at_a_leader_without_the_key() {
     let mut hosts = Hosts::founded();
-    let token = hosts.tandem("cluster token create");
+    let token = hosts.tandem("cluster token create --role voter");
     let keys = "[api.keys]\ndevkey = \"secret\"\n[api.key_limits.devkey]\ndeny_changes = true\n";
     let file = hosts.file("keys.toml", keys);
     hosts.start_joining(2, &token, &["--config", &file]);

@@ -1,5 +1,6 @@
 //! Nodes that join with a token: docs/joining.md.
 
+mod gateway_rights;
 mod hosts;
 mod key_limits;
 mod refusals;

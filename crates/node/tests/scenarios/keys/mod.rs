@@ -1,5 +1,6 @@
 //! API keys of the log.
 
+mod calls;
 mod cluster;
 pub(crate) mod key;
 mod streams;

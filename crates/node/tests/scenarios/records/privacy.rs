@@ -4,12 +4,15 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
-use tandem_test_kit::Phone;
+use tandem_test_kit::{Phone, wait_until};
 
 use super::{
     ANNA, ANSWERED, BERT, answered_call, column, counts, ended, failure, operator, restart,
 };
 use crate::commands::User;
+use crate::hostile::ScriptedAgent;
+use crate::support::{Node, files_with, write_node_config};
+use crate::twiml::{Application, rule};
 
 const HIDDEN: &str = "+4915123456789";
 /// The digits of [`HIDDEN`] that a reader must not see: all but the last four.
@@ -63,6 +66,63 @@ fn erasure_leaves_live_calls() {
 }
 
 #[test]
+fn erasure_leaves_the_number_in_no_file() {
+    const DIGITS: &str = "15123456789";
+    let folder = tempfile::tempdir().expect("a folder");
+    // The server fails, so the webhooks stay pending.
+    let server = Application::start(&[]);
+    let webhooks = format!("[webhooks]\nurls = [\"{}\"]\n", server.url("/"));
+    let node = Node::serve(&write_node_config(folder.path(), "", &webhooks));
+    let carrier = ScriptedAgent::new();
+    let trunk = node.sip_api(
+        "CreateSIPOutboundTrunk",
+        &json!({"trunk": {"address": carrier.address, "numbers": ["+4930999"]}}),
+    );
+    let forward = json!({"tandem.route.forward": "number:+4930222", "tandem.route.trunk": trunk["sip_trunk_id"]});
+    node.sip_api("CreateSIPDispatchRule", &rule("+49305550100", &forward));
+    let asserted = format!("P-Asserted-Identity: \"Doe, J.\" <tel:{HIDDEN}>\r\n");
+    for (from, fields) in [
+        (HIDDEN, ""),
+        ("015123456789", ""),
+        ("004915123456789", ""),
+        ("anonymous", &asserted),
+        (BERT, ""),
+    ] {
+        let mut caller = Phone::new(node.sip, from, "+49305550100", Codec::Pcmu, 440.0);
+        caller.invite(1, fields);
+        carrier.answer(&carrier.expect("INVITE"), 486, "callee", "");
+        carrier.expect("ACK");
+        let refusal = caller.expect_status(486);
+        caller.acknowledge(&refusal, 1);
+    }
+    let admin = |method: &str, request: Value| {
+        node.post(&format!("/twirp/tandem.admin.v1.Admin/{method}"), &request)
+            .1
+    };
+    let ended_calls = || {
+        admin("ListCalls", json!({"which": "ended"}))["calls"]
+            .as_array()
+            .expect("a list")
+            .len()
+    };
+    wait_until("all calls end", || ended_calls() == 10);
+    assert!(!files_with(folder.path(), DIGITS).is_empty());
+
+    let erased = admin("EraseCalls", json!({"number": HIDDEN}));
+    assert_eq!(erased["stores"]["stored records"], 8, "{erased}");
+    assert_eq!(ended_calls(), 2);
+    assert!(!json!(node.rooms()).to_string().contains(DIGITS));
+    wait_until("no file has the number", || {
+        files_with(folder.path(), DIGITS).is_empty()
+    });
+    assert!(
+        files_with(folder.path(), BERT)
+            .iter()
+            .any(|file| file.ends_with("webhooks.journal"))
+    );
+}
+
+#[test]
 fn hidden_number_stays_hidden_from_readers() {
     let user = operator();
     // The test phone also writes its number into the Call-ID, the tag and the branch, as some carriers do.
@@ -94,6 +154,16 @@ fn check_hidden(user: &User, id: &str) {
             .contains(&format!("From: <sip:{HIDDEN}"))
     );
 
+    let guess = json!({"from": HIDDEN, "to": ANSWERED, "source": "127.0.0.1", "headers": {"Privacy": "id"}});
+    let identity = &reader.ask("GetCall", &json!({"call_id": id}))["participant_identity"];
+    assert_eq!(
+        admin.ask("Explain", &guess)["participant_identity"],
+        *identity
+    );
+    assert_ne!(
+        reader.ask("Explain", &guess)["participant_identity"],
+        *identity
+    );
     // A search that matches would confirm a guess, digit by digit.
     for search in [
         json!({"number": HIDDEN}),

@@ -86,7 +86,9 @@ fn files_and_dry_runs_know_the_policies() {
 
     let other = User::new();
     let exported = other.folder.path().join("b.yaml");
-    std::fs::write(exported, user.run("export")).expect("written");
+    let export = user.run("export");
+    assert!(!export.contains("key=1"), "{export}");
+    std::fs::write(exported, export.replace("key=***", "key=1")).expect("written");
     other.run("apply -f b.yaml");
     for ((_, expected), number) in cases.iter().zip(100..) {
         let text = other.run(&format!(

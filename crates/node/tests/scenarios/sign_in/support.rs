@@ -44,6 +44,7 @@ impl Provider {
     pub(super) fn section(address: SocketAddr) -> String {
         format!(
             "[oidc]\nissuer = \"http://{address}\"\nclient_id = \"tandem\"\nclient_secret = \"open sesame+\"\n\
+             scopes = [\"email\", \"groups\", \"offline_access\"]\n\
              [oidc.roles]\nviewer = [\"support\"]\neditor = [\"voice\"]\n"
         )
     }

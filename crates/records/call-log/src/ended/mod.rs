@@ -99,6 +99,13 @@ impl EndedCalls {
         erased
     }
 
+    pub(crate) fn ids_with(&self, number: &str) -> Vec<String> {
+        self.latest()
+            .filter(|call| call.summary().has_number(number))
+            .map(|call| call.id().to_owned())
+            .collect()
+    }
+
     /// All calls, latest first.
     pub(crate) fn latest(&self) -> impl Iterator<Item = Ended<'_>> {
         let (before, behind) = self.calls.split_at(self.next);

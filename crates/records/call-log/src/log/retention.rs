@@ -1,13 +1,11 @@
 //! Work on all records in a node's memory: restoring them at a start, erasing a phone number, and expiry.
 
-use std::collections::HashMap;
 use std::time::Duration;
 
 use tandem_model::Timestamp;
 
 use super::{CallLog, lock};
 use crate::CallRecord;
-use crate::query::CallSummary;
 
 impl CallLog {
     /// Adds a call that an earlier process has ended and stored. It causes no event.
@@ -23,16 +21,27 @@ impl CallLog {
             .collect()
     }
 
-    /// The number of live calls from or to a whole number without its leading `+`.
+    /// The ids of the calls that [`Self::erase`] would erase.
     #[must_use]
-    pub fn live_with(&self, number: &str) -> usize {
-        let count = |shard| {
-            let live: &HashMap<_, Box<CallRecord>> = &lock(shard);
-            live.values()
-                .filter(|call| CallSummary::of(call).has_number(number))
-                .count()
-        };
-        self.inner.live.iter().map(count).sum()
+    pub fn ended_with(&self, number: &str) -> Vec<String> {
+        self.stores()
+            .flat_map(|store| lock(store).ids_with(number))
+            .collect()
+    }
+
+    /// The live calls with a party of this whole number, which has no leading `+`.
+    #[must_use]
+    pub fn live_with(&self, number: &str) -> Vec<CallRecord> {
+        let mut calls = Vec::new();
+        for shard in &self.inner.live {
+            calls.extend(
+                lock(shard)
+                    .values()
+                    .filter(|call| call.has_party(number))
+                    .map(|call| CallRecord::clone(call)),
+            );
+        }
+        calls
     }
 
     /// Drops the records of calls that ended more than `retention` before `now`.

@@ -5,7 +5,7 @@ use std::time::Duration;
 use tandem_call_log::{
     CallDetails, DialAttempt, Impairment, QualitySample, RouteRecord, SentQuality, TransferRecord,
 };
-use tandem_model::{CountryCode, Residency, Timestamp, TrunkId};
+use tandem_model::{CountryCode, PartyNumbers, Residency, Timestamp, TrunkId};
 use tandem_wire::internal as wire;
 
 use super::{optional, status, text};
@@ -30,6 +30,7 @@ pub fn encode(details: &CallDetails) -> wire::StoredDetails {
         from_uri: text(details.from_uri.as_deref()),
         to_uri: text(details.to_uri.as_deref()),
         is_number_hidden: details.is_number_hidden,
+        other_parties: details.other_parties.to_map(),
         country: text(details.country.as_ref().map(CountryCode::as_str)),
         api_key: text(details.api_key.as_deref()),
         agent: text(details.agent.as_deref()),
@@ -81,6 +82,7 @@ pub fn decode(stored: &wire::StoredDetails) -> Option<CallDetails> {
         from_uri: optional(&stored.from_uri),
         to_uri: optional(&stored.to_uri),
         is_number_hidden: stored.is_number_hidden,
+        other_parties: PartyNumbers::from_map(&stored.other_parties),
         country: CountryCode::try_new(&stored.country).ok(),
         api_key: optional(&stored.api_key),
         agent: optional(&stored.agent),

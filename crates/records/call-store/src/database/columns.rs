@@ -12,13 +12,14 @@ type Column = (&'static str, fn(&StoredCall) -> Value);
 
 /// docs/records.md describes each.
 #[rustfmt::skip]
-pub(super) const COLUMNS: [Column; 31] = [
+pub(super) const COLUMNS: [Column; 32] = [
     ("started_ns", |call| call.record.times.started.into()),
     ("call_id", |call| call.record.id.as_str().into()),
     ("sip_call_id", |call| Value::key(&call.record.sip_call_id)),
     ("direction", |call| call.record.direction.name().into()),
     ("from_number", |call| Value::key(call.record.parties.from.as_str())),
     ("to_number", |call| Value::key(call.record.parties.to.as_str())),
+    ("other_parties", |call| other_parties(&call.record).into()),
     ("from_uri", |call| call.record.details.from_uri.as_deref().into()),
     ("to_uri", |call| call.record.details.to_uri.as_deref().into()),
     ("number_is_hidden", |call| call.record.details.is_number_hidden.into()),
@@ -58,6 +59,19 @@ fn rule(record: &CallRecord) -> Option<&str> {
 fn duration_millis(record: &CallRecord) -> u64 {
     let duration = record.times.duration().unwrap_or_default();
     duration.as_millis().try_into().unwrap_or(u64::MAX)
+}
+
+/// The parties that an erasure would find by neither `from_number` nor `to_number`.
+fn other_parties(record: &CallRecord) -> Option<Value> {
+    let known = [&record.parties.from, &record.parties.to]
+        .map(|number| number.as_str().trim_start_matches('+'));
+    let parties = record.party_numbers();
+    let others: Vec<_> = parties
+        .iter()
+        .map(|(number, _)| number.trim_start_matches('+'))
+        .filter(|number| !known.contains(number))
+        .collect();
+    (!others.is_empty()).then(|| format!(" {} ", others.join(" ")).as_str().into())
 }
 
 /// A JSON object; `None` if it would be empty.

@@ -1,4 +1,4 @@
-//! Erases the calls from or to one phone number. The statistics stay, because they contain no phone numbers.
+//! Erases the calls that have a party with one phone number. The statistics stay, because they contain no phone numbers.
 //!
 //! Each erased call leaves a *tombstone*, its key in the table `erased_calls`, so that a late copy cannot bring it
 //! back.
@@ -18,7 +18,7 @@ pub(super) fn number(entry: &wire::RecordEntry) -> Option<&str> {
     Some(number)
 }
 
-/// The calls from or to a whole number, which has no leading `+`.
+/// The calls with a party of this whole number, which has no leading `+`.
 pub(crate) fn keys_of_number(
     sql: &mut dyn Sql,
     number: &str,
@@ -42,6 +42,14 @@ pub(crate) fn keys_of_number(
                     .map(read_key),
             );
         }
+        let select = format!(
+            "SELECT started_ns, call_id FROM {table} WHERE other_parties IS NOT NULL AND replace(other_parties, $1, '') <> other_parties"
+        );
+        keys.extend(
+            sql.query(&select, &[format!(" {number} ").as_str().into()])?
+                .iter()
+                .map(read_key),
+        );
     }
     Ok(keys)
 }

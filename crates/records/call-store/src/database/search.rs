@@ -208,6 +208,9 @@ impl Filter {
         filter.require_number(Party::From, &query.from, query.hides_numbers);
         if !query.sip_call_id.is_empty() {
             filter.require_key("sip_call_id", "sip_call_id", query.sip_call_id);
+            if query.hides_numbers {
+                filter.require("number_is_hidden = 0", []);
+            }
         }
         filter
     }

@@ -9,7 +9,8 @@ use tandem_call_log::{
 };
 use tandem_call_store::{CallName, RecordingIndex, RecordingSearch, Scope, Search, Table};
 use tandem_model::{
-    CountryCode, PhoneNumber, PinInput, PinTag, ReasonCode, Region, Residency, RoomName,
+    CountryCode, PartyNumbers, PhoneNumber, PinInput, PinTag, ReasonCode, Region, Residency,
+    RoomName,
 };
 use tandem_sip_proto::{Flow, Transport};
 use tandem_sip_trace::{MediaFact, TraceEvent};
@@ -75,6 +76,7 @@ fn full_record() -> CallRecord {
         notices: vec![ReasonCode::ForeignMedia],
         former_sip_call_ids: vec!["former@carrier.test".into()],
         details: CallDetails {
+            other_parties: PartyNumbers::from_map([(&"+4930777".to_owned(), &true)]),
             from_uri: Some("sip:030123@carrier.test".into()),
             to_uri: Some("sip:100@tandem.test".into()),
             is_number_hidden: true,

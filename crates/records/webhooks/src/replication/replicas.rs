@@ -111,7 +111,7 @@ impl Outbox for Replicas {
                 .is_some_and(|replica| replica.availability == Availability::Up)
         };
         let has_orphans = self.held().has_events_of_removed();
-        has_orphans || (!Distance::ALL.into_iter().any(stays) && self.webhooks.has_pending())
+        has_orphans || (!Distance::ALL.into_iter().any(stays) && self.webhooks.has_undelivered())
     }
 
     /// Adopts the events of nodes that do not run, without waiting for their leases. The senders then copy them.

@@ -332,6 +332,7 @@ pub(crate) fn moving_room(request: wire::AdoptRequest) -> Result<MovingRoom, Sta
         .recordings
         .into_iter()
         .map(|recording| RecordingRequest {
+            key: recording.key.into(),
             method: recording.method.into(),
             message: recording.request,
         });

@@ -247,6 +247,7 @@ pub(crate) fn moving_room(room: &MovingRoom) -> wire::AdoptRequest {
         .map(|request| wire::RecordingState {
             method: request.method.to_string(),
             request: request.message.clone(),
+            key: request.key.to_string(),
         });
     wire::AdoptRequest {
         room: room.name.to_string(),

@@ -1,7 +1,7 @@
 //! Signs the tokens of jobs with the API key of their worker.
 //!
 //! The node of a job may lack that key, if it is only in the configuration of the worker's node. It then leaves the
-//! signature to that node.
+//! signature to that node. So does a gateway for the key of an editor or admin, which a voter then signs for.
 //!
 //! The token of a job is the JWT with which the job's agent joins its room. An unsigned one has the form `.CLAIMS.`.
 
@@ -27,7 +27,7 @@ pub(super) fn sign(keys: &Keys, claims: &impl Serialize) -> String {
 
 /// On the worker's node: signs the unsigned token in an encoded assignment, and returns the new message. `None` for any
 /// other message, and for a token that is signed already.
-pub(super) fn complete(keys: &Keys, message: &[u8], key: &str) -> Option<Bytes> {
+pub(super) async fn complete(keys: &Keys, message: &[u8], key: &str) -> Option<Bytes> {
     let Message::Assignment(mut assignment) = ServerMessage::decode(message).ok()?.message? else {
         return None;
     };
@@ -38,7 +38,7 @@ pub(super) fn complete(keys: &Keys, message: &[u8], key: &str) -> Option<Bytes> 
     if claims.get("iss")? != key {
         return None;
     }
-    assignment.token = keys.sign(&claims)?;
+    assignment.token = keys.sign_anywhere(&claims).await?;
     Some(to_wire::encoded(Message::Assignment(assignment)))
 }
 
@@ -49,8 +49,8 @@ mod tests {
 
     use super::*;
 
-    #[test]
-    fn node_of_the_worker_signs() {
+    #[tokio::test]
+    async fn node_of_the_worker_signs() {
         let claims = json!({"iss": "a", "exp": 4_000_000_000_u64});
         let keys = Keys::new(["a", "b"].map(|key| (key.to_owned(), format!("secret-{key}"))));
         let assignment = |token| {
@@ -64,9 +64,9 @@ mod tests {
         assert!(keys.caller("", &unsigned).is_err());
         let sent = assignment(unsigned);
         assert_eq!(
-            complete(&keys, &sent, "a"),
+            complete(&keys, &sent, "a").await,
             Some(assignment(sign(&keys, &claims)))
         );
-        assert_eq!(complete(&keys, &sent, "b"), None);
+        assert_eq!(complete(&keys, &sent, "b").await, None);
     }
 }

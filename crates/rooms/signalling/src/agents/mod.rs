@@ -384,8 +384,10 @@ impl Drop for RegisteredWorker {
 
 impl Agents {
     /// Signs the token in a message for a worker of this API key, if the node of the job could not.
-    pub(crate) fn complete_token(&self, message: Bytes, key: &str) -> Bytes {
-        job_tokens::complete(&self.keys, &message, key).unwrap_or(message)
+    pub(crate) async fn complete_token(&self, message: Bytes, key: &str) -> Bytes {
+        job_tokens::complete(&self.keys, &message, key)
+            .await
+            .unwrap_or(message)
     }
 }
 

@@ -34,6 +34,7 @@ use prost::Message as _;
 use serde_json::{Map, Value};
 use tandem_api_base::Handles;
 use tandem_api_base::auth::Keys;
+use tandem_api_base::call_scope::CallScope;
 use tandem_api_base::key_lookup::KeyLookup;
 use tandem_api_base::keys::{KeyLease, KeyLeases};
 use tandem_control_plane::ControlPlane;
@@ -89,6 +90,7 @@ pub(crate) struct Signal {
     keys: Keys,
     leases: KeyLeases,
     key_lookup: KeyLookup,
+    scope: CallScope,
     /// The media of this node's rooms; `None` if it has no rooms.
     rtc: Option<Rtc>,
     relayed: RelayedParticipants,
@@ -164,6 +166,7 @@ impl Signal {
             keys: config.keys,
             leases: handles.key_leases.clone(),
             key_lookup: handles.key_lookup.clone(),
+            scope: handles.call_scope.clone(),
             rtc: config.rtc,
             relayed: config.relayed,
             ice_servers: config.ice_servers,
@@ -228,6 +231,12 @@ impl Signal {
         let message = &request.message;
         let is_known = message.reconnect && self.sessions().contains_key(&*message.participant_sid);
         let is_forwarded = matches!(origin, Requester::Node(..));
+        if !is_forwarded {
+            self.scope
+                .check_room(join::issuer(&joiner.claims), joiner.room.as_str())
+                .await
+                .map_err(|error| (error.code.status(), error.message))?;
+        }
         let (entry_node, media_node) = match origin {
             Requester::Client => (None, None),
             Requester::Node(node, media_node) => (self.rooms.entry_node(node), media_node),

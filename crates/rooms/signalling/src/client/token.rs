@@ -8,6 +8,7 @@ use tandem_api_base::auth::Keys;
 use tandem_model::Attributes;
 use tandem_model::RoomName;
 use tandem_rooms::{ParticipantInfo, Rooms, encode_room};
+use tokio::task::JoinSet;
 
 use super::join::BASE64;
 use crate::claims::{JOB, JobClaim, ROOM_SIDS, RoomGrants, SAVED_JOB, overwrite};
@@ -43,6 +44,8 @@ pub(super) struct TokenRenewal {
     keys: Keys,
     /// The claims of the first token that concern its room.
     claims: Map<String, Value>,
+    /// The latest renewal, while a voter signs it.
+    signing: JoinSet<Option<String>>,
 }
 
 /// The claims that every renewal sets.
@@ -70,7 +73,11 @@ impl TokenRenewal {
             // The other grants for the room follow from the participant's permissions.
             video.retain(|name, _| name == "room" || name == "roomAdmin");
         }
-        Self { keys, claims }
+        Self {
+            keys,
+            claims,
+            signing: JoinSet::new(),
+        }
     }
 
     /// The value of the claim [`SAVED_JOB`]. `None` unless the client is an agent whose job is in `room`, and the
@@ -82,12 +89,41 @@ impl TokenRenewal {
     }
 
     /// Returns a token with the current state of the participant. `None` if the key no longer exists.
-    pub(super) fn token(
+    pub(super) async fn token(
         &self,
         info: &ParticipantInfo,
         room: &RoomName,
         rooms: &Rooms,
     ) -> Option<String> {
+        self.keys
+            .sign_anywhere(&self.claims(info, room, rooms))
+            .await
+    }
+
+    /// Like [`Self::token`], but does not wait for a voter. That token comes from [`Self::signed`].
+    pub(super) fn renew(
+        &mut self,
+        info: &ParticipantInfo,
+        room: &RoomName,
+        rooms: &Rooms,
+    ) -> Option<String> {
+        let claims = self.claims(info, room, rooms);
+        let token = self.keys.sign(&claims);
+        if token.is_none() {
+            let keys = self.keys.clone();
+            self.signing = JoinSet::new();
+            self.signing
+                .spawn(async move { keys.sign_anywhere(&claims).await });
+        }
+        token
+    }
+
+    /// `None` at once if no renewal waits for a voter.
+    pub(super) async fn signed(&mut self) -> Option<String> {
+        self.signing.join_next().await?.ok()?
+    }
+
+    fn claims(&self, info: &ParticipantInfo, room: &RoomName, rooms: &Rooms) -> Map<String, Value> {
         let mut claims = self.claims.clone();
         if let Some(job) = self.saved_job(room, rooms) {
             claims.insert(SAVED_JOB.to_owned(), job.into());
@@ -122,7 +158,7 @@ impl TokenRenewal {
             }
             overwrite(video, &RoomGrants::new(room, &info.permissions));
         }
-        self.keys.sign(&claims)
+        claims
     }
 }
 

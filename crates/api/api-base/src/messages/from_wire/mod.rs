@@ -9,7 +9,7 @@ use tandem_catalog::{DispatchRuleUpdate, InboundTrunkUpdate, ListChange, Outboun
 use tandem_control_plane::Vault;
 use tandem_model::{
     CountryCode, DispatchRuleSpec, InboundTrunkSpec, OutboundTrunkSpec, PhoneNumber, Pin,
-    RoomConfig, RoomName, RuleKind, Sealed, SealedPin,
+    RoomConfig, RoomName, RuleAttributes, RuleKind, Sealed, SealedPin,
 };
 use tandem_rooms::{Permissions, Publishing, TrackSource};
 use tandem_settings::{
@@ -124,6 +124,9 @@ impl Reader<'_> {
         let room_config = info.room_config.take();
         let mut spec = read_rule(info)?;
         spec.pin = pin;
+        let mut attributes = spec.attributes.to_map();
+        let urls = self.0.seal_urls(&mut attributes);
+        spec.attributes = RuleAttributes::from(attributes).with_sealed_urls(urls);
         spec.room.config = room_config.map(|config| Box::new(self.room_config(config)));
         Ok(spec)
     }
@@ -133,6 +136,7 @@ impl Reader<'_> {
         &self,
         update: wire::SipDispatchRuleUpdate,
     ) -> Result<DispatchRuleUpdate, ApiError> {
+        let mut attributes = read_map(update.attributes);
         Ok(DispatchRuleUpdate {
             trunk_ids: update
                 .trunk_ids
@@ -141,7 +145,8 @@ impl Reader<'_> {
             rule: update.rule.map(|rule| self.rule(rule)).transpose()?,
             name: update.name.map(Into::into),
             metadata: update.metadata.map(Into::into),
-            attributes: read_map(update.attributes),
+            sealed_urls: self.0.seal_urls(&mut attributes),
+            attributes,
             regions: update
                 .regions
                 .map(|change| list(&change, read_region))

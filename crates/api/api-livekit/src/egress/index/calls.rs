@@ -98,7 +98,9 @@ impl CallRecordings {
         // A hidden number has another pseudonym under each vault key.
         for key in self.egress.index.plane.vault().ring().keys() {
             let key = key.pseudonym_key();
-            parties.extend([key.pseudonym(number), key.pseudonym(&format!("+{number}"))]);
+            for spelling in [number, &format!("+{number}")] {
+                parties.extend([key.pseudonym(spelling), key.callee_pseudonym(spelling)]);
+            }
         }
         FindRecordingsRequest {
             parties,

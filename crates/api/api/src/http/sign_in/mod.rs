@@ -1,6 +1,7 @@
 //! The routes by which the console and the command line sign people in. They need no token; see `docs/sign-in.md`.
 
 mod budget;
+mod session_age;
 mod steps;
 
 use std::sync::Arc;
@@ -13,9 +14,11 @@ use http::header::CACHE_CONTROL;
 use serde_json::{Value, json};
 use tandem_api_base::request::{client_address, collected};
 use tandem_api_base::{ApiError, Code};
+use tandem_control_plane::Vault;
 use tandem_oidc::{Provider, SignIn};
 
 use self::budget::Budget;
+use self::session_age::SessionAge;
 use crate::access::callers::NO_PROVIDER;
 
 /// The longest request, in bytes. Some providers have refresh tokens of several KiB.
@@ -24,12 +27,14 @@ const MAX_BODY_LEN: usize = 32 << 10;
 struct Service {
     sign_in: Option<SignIn>,
     budget: Budget,
+    vault: Vault,
 }
 
-pub(super) fn routes(provider: Option<Provider>) -> Router {
+pub(super) fn routes(provider: Option<Provider>, vault: Vault) -> Router {
     let service = Service {
         sign_in: provider.map(SignIn::new),
         budget: Budget::default(),
+        vault,
     };
     Router::new()
         .route("/v1/sign-in", get(describe))
@@ -56,8 +61,22 @@ async fn serve(
         .sign_in
         .as_ref()
         .ok_or_else(|| ApiError::new(Code::FailedPrecondition, NO_PROVIDER))?;
-    let _permit = service.budget.take(client_address(&parts.extensions))?;
-    let answer = steps::serve(sign_in, &step, &body).await?;
+    let _permit = if steps::asks_provider(&step) {
+        Some(
+            service
+                .budget
+                .take(client_address(&parts.extensions), &step)
+                .await?,
+        )
+    } else {
+        None
+    };
+    let age = SessionAge::new(
+        &service.vault,
+        sign_in.max_session_age(),
+        tandem_telemetry::now(),
+    );
+    let answer = steps::serve(sign_in, &age, &step, &body).await?;
     // The answers have tokens (RFC 6749 §5.1).
     Ok(([(CACHE_CONTROL, "no-store")], Json(answer)).into_response())
 }

@@ -7,7 +7,10 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use tandem_api_base::{ApiError, Code};
+use tandem_model::Timestamp;
 use tandem_oidc::{Attempt, DevicePoll, Session, SignIn, SignInError};
+
+use super::session_age::{RefreshToken, SessionAge};
 
 #[derive(Deserialize)]
 struct Begin {
@@ -30,7 +33,20 @@ struct WithRefreshToken {
     refresh_token: String,
 }
 
-pub(super) async fn serve(sign_in: &SignIn, step: &str, body: &[u8]) -> Result<Value, ApiError> {
+/// Whether the step makes this node send a request to the provider.
+pub(super) fn asks_provider(step: &str) -> bool {
+    matches!(
+        step,
+        "finish" | "begin-device" | "poll-device" | "refresh" | "revoke"
+    )
+}
+
+pub(super) async fn serve(
+    sign_in: &SignIn,
+    age: &SessionAge<'_>,
+    step: &str,
+    body: &[u8],
+) -> Result<Value, ApiError> {
     let answer = match step {
         "begin" => {
             let Begin { redirect_uri } = read(body)?;
@@ -38,20 +54,30 @@ pub(super) async fn serve(sign_in: &SignIn, step: &str, body: &[u8]) -> Result<V
         }
         "finish" => {
             let Finish { code, attempt } = read(body)?;
-            sign_in.finish(code, attempt).await.map(signed_in)
+            sign_in
+                .finish(code, attempt)
+                .await
+                .map(|session| signed_in(session, tandem_telemetry::now(), age))
         }
         "begin-device" => sign_in.begin_on_device().await.map(|begun| json!(begun)),
         "poll-device" => {
             let Poll { device_code } = read(body)?;
-            sign_in.poll_device(&device_code).await.map(polled)
+            sign_in
+                .poll_device(&device_code)
+                .await
+                .map(|poll| polled(poll, age))
         }
         "refresh" => {
             let WithRefreshToken { refresh_token } = read(body)?;
-            sign_in.refresh(refresh_token).await.map(signed_in)
+            let token = age.open_current(&refresh_token)?;
+            sign_in
+                .refresh(token.of_provider)
+                .await
+                .map(|session| signed_in(session, token.signed_in_at, age))
         }
         "revoke" => {
             let WithRefreshToken { refresh_token } = read(body)?;
-            let revoked = sign_in.revoke(&refresh_token).await;
+            let revoked = sign_in.revoke(&age.open(&refresh_token)?.of_provider).await;
             revoked.map(|is_revoked| json!({ "is_revoked": is_revoked }))
         }
         _ => return Err(ApiError::new(Code::BadRoute, "no such step of a sign-in")),
@@ -71,21 +97,29 @@ fn read<T: DeserializeOwned>(body: &[u8]) -> Result<T, ApiError> {
     })
 }
 
-fn signed_in(session: Session) -> Value {
+fn signed_in(session: Session, signed_in_at: Timestamp, age: &SessionAge<'_>) -> Value {
+    let seal = |of_provider| {
+        age.seal(&RefreshToken {
+            signed_in_at,
+            of_provider,
+        })
+    };
     let person = session.person;
     let role = person.role.name();
     tracing::debug!(subject = person.subject, role, "a person has signed in");
     json!({
-        "token": session.token, "refresh_token": session.refresh_token, "expires_in": session.expires_in,
+        "token": session.token, "refresh_token": session.refresh_token.map(seal), "expires_in": session.expires_in,
         "name": person.name, "role": role,
     })
 }
 
-fn polled(poll: DevicePoll) -> Value {
+fn polled(poll: DevicePoll, age: &SessionAge<'_>) -> Value {
     match poll {
         DevicePoll::Pending => json!({}),
         DevicePoll::SlowDown => json!({ "slow_down": true }),
-        DevicePoll::SignedIn(session) => json!({ "session": signed_in(session) }),
+        DevicePoll::SignedIn(session) => {
+            json!({ "session": signed_in(session, tandem_telemetry::now(), age) })
+        }
     }
 }
 

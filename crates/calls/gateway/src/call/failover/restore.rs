@@ -243,7 +243,7 @@ fn restore_side(saved: &SavedCall, flow: Flow, cx: &CallContext<'_>) -> Option<S
             .or_else(|| Some(BuiltInRule::of(id.as_str())?.rule()))
     });
     let options = trunk.and_then(|trunk| trunk.spec.options.as_deref());
-    let mut rule = rule.cloned().unwrap_or_else(blank_rule);
+    let mut rule = rule.map_or_else(blank_rule, |rule| cx.services.plane.vault().open_rule(rule));
     let answer = &saved.facts.route_answer;
     // The routing callback of a rule is asked after that rule's PIN, so it has yet to be asked.
     let routing = if has_passed_pin(saved, cx) && answer.is_empty() {

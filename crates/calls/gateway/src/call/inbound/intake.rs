@@ -270,6 +270,15 @@ impl Intake<'_> {
         let dialog = Dialog::uas(self.invite, &tag, self.flow)
             .map_err(|_| Refused::new(400, ReasonCode::ProtocolError))?
             .with_host_name(cx.config.host_name(options, self.flow));
+        let in_emergency = self
+            .facts
+            .account_id()
+            .filter(|_| self.facts.emergency.is_some());
+        let permit = cx
+            .shared
+            .emergency_ports()
+            .admit(in_emergency, cx.services)
+            .map_err(|_| try_later(ReasonCode::NoPort, cx.config))?;
         toll::admit_inbound(cx.services, &self.id, trunk.map(|trunk| &**trunk))?;
         // Last, so that a refused INVITE takes no port.
         let (bind, announced) = cx.config.media_ips(self.flow);
@@ -283,7 +292,7 @@ impl Intake<'_> {
                 try_later(ReasonCode::NoPort, cx.config)
             })?;
         Ok(Prepared {
-            media: CallMedia::inbound(session, stream, reservation),
+            media: CallMedia::inbound(session, stream, reservation).with_emergency_permit(permit),
             dialog,
             session: session_timer,
         })
@@ -365,7 +374,7 @@ impl Intake<'_> {
                 invite: Some(self.tx),
                 reliable: Reliable::of(self.invite, rand::random()),
                 trunk: decision.trunk.clone(),
-                rule: Arc::clone(rule),
+                rule: cx.services.plane.vault().open_rule(rule),
                 routing: CallRouting::default(),
                 early: None,
                 pending_join: None,

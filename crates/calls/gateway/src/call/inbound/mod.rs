@@ -176,7 +176,7 @@ impl LiveCall {
         }
         match (decision.verdict, &mut self.side) {
             (Verdict::Enter(rule) | Verdict::AskPin(rule), Side::Inbound(inbound)) => {
-                inbound.rule = rule;
+                inbound.rule = cx.services.plane.vault().open_rule(&rule);
                 inbound.trunk = decision.trunk;
                 // The rule of this PIN may hide a number that the first rule would have shown.
                 let filter = self.profile().header_filter(cx.services);

@@ -15,6 +15,7 @@ use tandem_audio::{Prompt, Ringback, Signal};
 use tandem_call::{Liveness, PinPrompt};
 use tandem_call_log::{CallRecord, KeyExchange};
 use tandem_model::{CallId, Dialtone, DtmfMethod, MediaConfig, ReasonCode};
+use tandem_pools::Permit;
 use tandem_rtp_io::{LegConfig, LegId, Media, Reservation, Toward};
 use tandem_rtp_proto::sdp::{AudioStream, Direction, IceRole, PayloadTypes};
 use tandem_rtp_proto::{DialString, Signalling, Trust, sdp};
@@ -50,6 +51,8 @@ pub(crate) struct CallMedia {
     liveness: Liveness,
     /// Whether media of a callee has arrived before its answer.
     has_early_media: bool,
+    /// Counts the port for the account of an emergency call.
+    emergency_permit: Option<Box<Permit>>,
 }
 
 /// The host name that a peer's SDP has in place of an IP address.
@@ -79,6 +82,7 @@ impl CallMedia {
             leg: None,
             liveness: Liveness::default(),
             has_early_media: false,
+            emergency_permit: None,
         }
     }
 
@@ -96,6 +100,11 @@ impl CallMedia {
             media.first_offer = media.offer();
         }
         media
+    }
+
+    pub(crate) fn with_emergency_permit(mut self, permit: Option<Permit>) -> Self {
+        self.emergency_permit = permit.map(Box::new);
+        self
     }
 
     pub(super) fn leg(&self) -> Option<LegId> {

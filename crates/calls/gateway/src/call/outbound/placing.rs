@@ -11,11 +11,11 @@ use tandem_call::{Call, Input, OutboundCall, OutboundConfig};
 use tandem_dispatch::PseudonymKey;
 use tandem_model::{
     Attributes, BranchRole, CallId, Dialtone, DispatchRuleId, ParticipantSid, PhoneNumber,
-    ReasonCode, Residency, Revision, RoomName, StatusEvent, TrunkId,
+    ReasonCode, Residency, RoomName, StatusEvent, TrunkId,
 };
 use tandem_outbound::{Dial, OutboundLimits, OutboundParticipant, OutboundRequest};
 use tandem_registrar_io::phones::DialogState;
-use tandem_rtp_io::Toward;
+use tandem_rtp_io::{NoPort, Toward};
 use tandem_rtp_proto::sdp::Session;
 use tandem_rtp_proto::{DialString, Trust};
 use tandem_sip_proto::{Endpoint, Flow, ForkingUac, Uac, UacPolicy};
@@ -160,11 +160,18 @@ fn prepare(order: &mut CallOrder, cx: &CallContext<'_>) -> Result<Prepared, (Rea
     let flow = *order.targets.first().ok_or_else(unresolved)?;
     let sip_call_id = format!("{:032x}", rand::random::<u128>());
     let (bind, advertised) = cx.config.media_ips(flow);
-    let reservation = cx
-        .services
-        .media
-        .reserve(bind, advertised)
-        .map_err(|error| (ReasonCode::GatewaysFull, error.to_string()))?;
+    let full = |error: NoPort| (ReasonCode::GatewaysFull, error.to_string());
+    let in_emergency = request
+        .owner
+        .account
+        .as_ref()
+        .filter(|_| request.is_emergency);
+    let permit = cx
+        .shared
+        .emergency_ports()
+        .admit(in_emergency, cx.services)
+        .map_err(full)?;
+    let reservation = cx.services.media.reserve(bind, advertised).map_err(full)?;
     let local = reservation.address();
     let (session, offered, uac) = invite(request, referral, flow, local, sip_call_id.clone(), cx)?;
     let replaced =
@@ -173,7 +180,8 @@ fn prepare(order: &mut CallOrder, cx: &CallContext<'_>) -> Result<Prepared, (Rea
     toll::admit_outbound(cx.services, request, replaced.is_some())
         .map_err(|denied| (denied.reason, denied.text))?;
     // The operator has chosen the address of the trunk.
-    let media = CallMedia::new(session, Some(reservation), local, Trust::Admitted);
+    let media = CallMedia::new(session, Some(reservation), local, Trust::Admitted)
+        .with_emergency_permit(permit);
     Ok(Prepared {
         sip_call_id,
         flow,
@@ -365,8 +373,9 @@ pub(in crate::call) fn request_into_room(
     dial: Dial,
     room: RoomName,
     hiding_key: Option<&PseudonymKey>,
-    revision: Revision,
+    services: &Services,
 ) -> OutboundRequest {
+    let record = services.plane.calls().get(origin.id);
     OutboundRequest {
         call,
         rule: None,
@@ -382,8 +391,11 @@ pub(in crate::call) fn request_into_room(
         is_emergency: false,
         passes_early_media: false,
         correlation_id: Some(origin.correlation_id()),
+        other_parties: record
+            .map(|record| record.party_numbers())
+            .unwrap_or_default(),
         role: None,
-        revision,
+        revision: services.plane.revision(),
     }
 }
 
@@ -393,7 +405,7 @@ fn participant(
     hiding_key: Option<&PseudonymKey>,
 ) -> OutboundParticipant {
     let identity = match hiding_key {
-        Some(key) => format!("sip_{}", key.pseudonym(number.as_str())),
+        Some(key) => format!("sip_{}", key.callee_pseudonym(number.as_str())),
         None => format!("sip_{}", number.as_str()),
     };
     OutboundParticipant {

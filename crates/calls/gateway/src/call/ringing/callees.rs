@@ -325,7 +325,7 @@ impl Callees<'_> {
             dial,
             self.room.clone(),
             None,
-            self.catalog.revision(),
+            self.node.services,
         );
         request.limits.ringing_timeout = self.timeout;
         request.limits.max_forwards = self.call.facts.hops_left;

@@ -21,6 +21,10 @@ pub(in crate::call) fn begin(
     dial: &Dial,
     cx: &mut CallContext<'_>,
 ) -> Option<Input> {
+    if !call.facts.count_dial(cx.config.max_dials) {
+        script::dial::handle_limit(call);
+        return None;
+    }
     // Each callee has a bridge of its own, so that the late end of a former one does not concern this one.
     let id = format!("{}_{:08x}", call.id, rand::random::<u32>());
     call.participant
@@ -35,6 +39,13 @@ pub(in crate::call) fn begin(
         script::dial::handle_failure(call, ReasonCode::DialFailed, cx);
         return None;
     };
+    // The caller's recording will have the callee's voice.
+    cx.services.plane.calls().update(&call.id, |record| {
+        record
+            .details
+            .other_parties
+            .add(request.dial.number.as_str(), None, false)
+    });
     let steps = vec![RingStep::All(vec![request])];
     cx.ringing
         .start(call.profile(), steps, Purpose::Dial, cx.node());

@@ -1,4 +1,5 @@
-//! Ends the calls of accounts that were disabled or deleted. Each SIP thread of each node does so for its own calls.
+//! Ends the calls of accounts that were disabled or deleted, and of API keys that were revoked with their calls.
+//! Each SIP thread of each node does so for its own calls.
 
 use std::time::{Duration, Instant};
 
@@ -45,15 +46,19 @@ impl Revocations {
     }
 }
 
-/// Whether the peer's account, or the account whose quota the call uses, is disabled or deleted. The latter covers a
+/// `Some` if the call's API key ends its calls, or if
+/// the peer's account, or the account whose quota the call uses, is disabled or deleted. The latter covers a
 /// call that a phone has transferred and left. An emergency call goes on.
-fn is_revoked(call: CallProfile<'_>, catalog: &Catalog) -> bool {
+fn reason_to_end(call: CallProfile<'_>, catalog: &Catalog) -> Option<ReasonCode> {
     let quota_owner = match call.side {
-        Side::Inbound(_) if call.built_in_rule() == Some(BuiltInRule::Emergency) => return false,
-        Side::Outbound(outbound) if outbound.request().is_emergency => return false,
+        Side::Inbound(_) if call.built_in_rule() == Some(BuiltInRule::Emergency) => return None,
+        Side::Outbound(outbound) if outbound.request().is_emergency => return None,
         Side::Inbound(_) => None,
         Side::Outbound(outbound) => outbound.request().owner.account.as_ref(),
     };
+    if catalog.api_keys().ends_calls_of(call.api_key()) {
+        return Some(ReasonCode::KeyEnded);
+    }
     let is_blocked = |id: &AccountId| {
         let account = catalog.accounts().by_id(id.as_str());
         account.is_none_or(|account| account.spec.options().is_disabled)
@@ -63,6 +68,7 @@ fn is_revoked(call: CallProfile<'_>, catalog: &Catalog) -> bool {
         .into_iter()
         .chain(quota_owner)
         .any(is_blocked)
+        .then_some(ReasonCode::AccountDisabled)
 }
 
 /// Compares the calls with the catalog, if that is due and the catalog has changed.
@@ -74,11 +80,13 @@ pub(crate) fn end_revoked(cx: &mut CallContext<'_>) {
         return;
     }
     let catalog = cx.services.plane.catalog();
-    let revoked = cx
+    let revoked: Vec<_> = cx
         .calls
         .iter()
-        .filter(|call| call.closing.is_none() && is_revoked(call.profile(), &catalog));
-    for slot in revoked.map(|call| call.slot).collect::<Vec<_>>() {
-        cx.with_call(slot, |call, cx| call.end(ReasonCode::AccountDisabled, cx));
+        .filter(|call| call.closing.is_none())
+        .filter_map(|call| Some((call.slot, reason_to_end(call.profile(), &catalog)?)))
+        .collect();
+    for (slot, reason) in revoked {
+        cx.with_call(slot, |call, cx| call.end(reason, cx));
     }
 }

@@ -14,6 +14,11 @@ pub(in crate::call) fn handle_answer(call: &mut LiveCall, cx: &CallContext<'_>) 
     call.script.running().script.handle_dial_answer(cx.now);
 }
 
+/// The call has dialled as many numbers as it may.
+pub(in crate::call) fn handle_limit(call: &mut LiveCall) {
+    call.script.running().script.handle_dial_limit();
+}
+
 /// The callee cannot be reached.
 pub(in crate::call) fn handle_failure(
     call: &mut LiveCall,

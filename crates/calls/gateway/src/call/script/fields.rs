@@ -26,7 +26,7 @@ pub(super) fn parties(call: CallProfile<'_>) -> [&str; 2] {
 
 /// The fields of every request. `key` is the API key that has requested the call, or empty.
 pub(super) fn of_call(call: &CallId, key: &str, services: &Services) -> Fields {
-    let account = services.callbacks.keys().choose(Some(key));
+    let account = services.callbacks.keys().signer(Some(key));
     vec![
         field("AccountSid", account.name()),
         field("CallSid", call.as_str()),

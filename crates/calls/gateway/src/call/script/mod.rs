@@ -181,14 +181,26 @@ pub(super) fn may_run(call: &LiveCall) -> bool {
 }
 
 /// The next action of a call's script.
-pub(super) fn poll_action(call: &mut LiveCall, now: Instant) -> Option<Action> {
+pub(super) fn poll_action(
+    call: &mut LiveCall,
+    services: &Services,
+    now: Instant,
+) -> Option<Action> {
     if !may_run(call) {
         return None;
     }
     if !call.script.has_begun {
         lend(call, CallScript::begin);
     }
-    call.script.running.as_mut()?.script.poll_action(now)
+    let of_change = call.script.running.as_ref()?.owner.as_ref();
+    let key = of_change.map_or(call.profile().api_key(), |owner| &owner.key);
+    // Every action passes here, so none runs with rights that its key has lost.
+    let is_revoked = services.callbacks.keys().has_ended(key);
+    let script = &mut call.script.running().script;
+    if is_revoked {
+        script.handle_revocation();
+    }
+    script.poll_action(now)
 }
 
 /// Asks the application for TwiML. [`ScriptEvent::Document`] follows.

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use tandem_model::{CallId, HttpMethod, ReasonCode, StreamSpec, WebhookUrl};
 use tandem_rtp_io::LegId;
+use tandem_signing::UnsignedRequest;
 use tandem_streams::{StreamCall, StreamEvent, StreamHandle, StreamRequest};
 use tandem_twiml::{StreamEnd, StreamId, Target};
 
@@ -62,6 +63,10 @@ pub(super) fn request(
         residency: call.residency(),
         key: Some(key).filter(|key| !key.is_empty()),
         call: Some(StreamCall {
+            rule: match call.side {
+                Side::Inbound(inbound) => Some(inbound.rule.id.clone()),
+                Side::Outbound(_) => None,
+            },
             id: call.id.clone(),
             leg,
             from: from.into(),
@@ -84,7 +89,7 @@ impl CallStreams {
         let status = request.spec.status_url.clone().map(|url| StatusCallback {
             url,
             name: request.spec.name.clone(),
-            key: request.key.clone().unwrap_or_default(),
+            key: request.requester().unwrap_or_default().into(),
         });
         let sender = node.command_sender.clone();
         let report = move |event| ScriptEvent::Stream(id, event).post(slot, &sender);
@@ -168,16 +173,22 @@ impl Stream {
             method: HttpMethod::Post,
         };
         let callbacks = &services.callbacks;
-        let signer = callbacks.keys().choose(Some(&status.key));
-        let Ok(request) = tandem_twiml::form(&target, &fields, signer.secret()) else {
+        let signer = callbacks.keys().signer(Some(&status.key));
+        let Ok(request) = UnsignedRequest::twilio(&target, &fields) else {
             return;
         };
         let call = call.clone();
-        let pending = callbacks.send(request, STATUS_TIMEOUT, MAX_STATUS_BODY, move |response| {
-            if let Err(error) = response {
-                tracing::debug!(%call, %error, "the status callback of a stream has failed");
-            }
-        });
+        let pending = callbacks.send(
+            request,
+            signer,
+            STATUS_TIMEOUT,
+            MAX_STATUS_BODY,
+            move |response| {
+                if let Err(error) = response {
+                    tracing::debug!(%call, %error, "the status callback of a stream has failed");
+                }
+            },
+        );
         pending.detach();
     }
 }

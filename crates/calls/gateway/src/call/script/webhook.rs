@@ -6,6 +6,7 @@ use bytes::Bytes;
 use http::Response;
 use tandem_http_client::RequestError;
 use tandem_model::{CallId, ReasonCode, WebhookUrl};
+use tandem_signing::UnsignedRequest;
 use tandem_twiml::{MAX_DOCUMENT_LEN, Target, Verb};
 
 use super::fields::Fields;
@@ -41,14 +42,14 @@ impl VoiceWebhook {
         let sender = node.command_sender.clone();
         let report = move |document| ScriptEvent::Document(sequence, document).post(slot, &sender);
         let callbacks = &node.services.callbacks;
-        let signer = callbacks.keys().choose(Some(key));
-        let Ok(request) = tandem_twiml::form(&target, fields, signer.secret()) else {
+        let signer = callbacks.keys().signer(Some(key));
+        let Ok(request) = UnsignedRequest::twilio(&target, fields) else {
             return report(Err(ReasonCode::VoiceUrlFailed));
         };
         let id = call.id.clone();
         // The document is parsed by the task of the request, and not on the SIP thread.
         let on_done = move |response| report(read(response, &target.url, &id));
-        self.pending = Some(callbacks.send(request, TIMEOUT, MAX_DOCUMENT_LEN, on_done));
+        self.pending = Some(callbacks.send(request, signer, TIMEOUT, MAX_DOCUMENT_LEN, on_done));
     }
 
     pub(super) fn cancel(&mut self) {
@@ -75,6 +76,8 @@ fn read(
         tracing::warn!(%call, ?url, %error, "the voice URL has failed");
         if matches!(error, CallbackError::Request(RequestError::Forbidden)) {
             ReasonCode::UrlForbidden
+        } else if matches!(error, CallbackError::Unsigned(_)) {
+            ReasonCode::NotSigned
         } else {
             ReasonCode::VoiceUrlFailed
         }

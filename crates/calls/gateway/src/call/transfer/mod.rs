@@ -9,13 +9,14 @@ pub(super) mod refer_out;
 pub(crate) mod replaces;
 mod sip_target;
 
+use tandem_model::ReasonCode;
 use tandem_outbound::{TransferError, TransferRequest};
 use tandem_sip_proto::{Dialog, Message, ReferProgress, Reply, Uri};
 
 use self::refer_in::ReferrerStep;
 use super::{CallContext, LiveCall, ringing};
 use crate::command::orders::{ReferTarget, TransferOrder};
-use crate::sip::request::IncomingRequest;
+use crate::sip::request::{IncomingRequest, Refused};
 use crate::toll;
 
 /// Begins the transfer that an API client has requested, or reports why it cannot.
@@ -139,13 +140,17 @@ pub(super) fn handle_refer(
     cx: &mut CallContext<'_>,
 ) {
     let own = cx.endpoint.refused_networks();
-    let requested = refer_in::referred_request(
-        call.profile(),
-        refer.message,
-        &call.referral,
-        &own,
-        cx.node(),
-    );
+    let requested = if call.facts.count_dial(cx.config.max_dials) {
+        refer_in::referred_request(
+            call.profile(),
+            refer.message,
+            &call.referral,
+            &own,
+            cx.node(),
+        )
+    } else {
+        Err(Refused::new(403, ReasonCode::TooManyDials))
+    };
     // `r` is the compact form of Refer-To (RFC 3515 §2.1).
     let refer_to = refer.message.header_by_text(b"Refer-To");
     let refer_to = refer_to.or_else(|| refer.message.header_by_text(b"r"));

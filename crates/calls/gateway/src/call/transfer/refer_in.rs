@@ -225,7 +225,7 @@ pub(super) fn referred_request(
         hides_number
             .then(|| node.services.plane.vault().pseudonym_key())
             .as_ref(),
-        catalog.revision(),
+        node.services,
     );
     let bridge = call
         .facts

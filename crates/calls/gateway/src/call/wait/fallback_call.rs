@@ -130,7 +130,7 @@ fn request(
         call.hides_number()
             .then(|| node.services.plane.vault().pseudonym_key())
             .as_ref(),
-        catalog.revision(),
+        node.services,
     );
     request.owner = call.fallback_owner();
     request.owner.account = call.facts.account_id().cloned();

@@ -78,9 +78,7 @@ pub(super) fn full_text(trace: &Trace) -> String {
             "── {at} {transport} {source} → {destination}{again}\n"
         ));
         let text = String::from_utf8_lossy(&entry.octets).replace("\r\n", "\n");
-        // A peer's control characters must not manipulate the terminal.
-        let is_drawn = |letter: char| letter.is_control() && !matches!(letter, '\n' | '\t');
-        out.push_str(&text.replace(is_drawn, "·"));
+        out.push_str(&text);
         out.push('\n');
     }
     for event in events {

@@ -72,12 +72,15 @@ impl LeaderClient {
     /// [`JoinError`].
     pub async fn enrol(
         &mut self,
-        token: &Token,
+        token: Option<&Token>,
         applicant: &Applicant<'_>,
     ) -> Result<Enrolled, JoinError> {
         let request = wire::EnrolRequest {
-            token_id: token.id.to_string(),
-            token_secret: Bytes::copy_from_slice(token.secret.reveal()),
+            token_id: token.map(|token| token.id.to_string()).unwrap_or_default(),
+            token_secret: token
+                .map(|token| Bytes::copy_from_slice(token.secret.reveal()))
+                .unwrap_or_default(),
+            region: applicant.region.to_owned(),
             node_secret: Bytes::copy_from_slice(applicant.secret.reveal()),
             public_key: Bytes::copy_from_slice(applicant.key.der()),
             is_returning: applicant.is_returning,
@@ -128,6 +131,8 @@ pub struct Applicant<'a> {
     pub is_returning: bool,
     /// Whether its configuration has the role `voter`.
     pub needs_vote: bool,
+    /// The node's region.
+    pub region: &'a str,
 }
 
 async fn answer<T>(

@@ -11,6 +11,7 @@ use tandem_catalog::joining::{
 use tandem_catalog::{Actor, Command};
 use tandem_consensus::{Member, NodeId, SchemaLevel};
 use tandem_control_plane::ControlPlane;
+use tandem_model::Region;
 use tandem_trust::{Fingerprint, Issued, PublicKey};
 use tokio::sync::RwLock;
 
@@ -73,6 +74,7 @@ impl Admission {
             node: self.plane.node_id(),
             secret,
             token: None,
+            region: None,
             role: JoinRole::Voter,
             stage: JoinStage::Joined,
             schema_level: SchemaLevel::own().number(),
@@ -91,8 +93,13 @@ impl Admission {
                 token.id
             )));
         }
-        if let Some(known) = joining.enrolment_with(application.node_secret) {
+        let known = joining.enrolment_with(application.node_secret);
+        if let Some(known) = known {
             self.check_not_removed(known)?;
+        }
+        let has_used = known.is_some_and(|known| known.token.as_ref() == Some(&token.id));
+        if !has_used && token.has_lost_its_key(catalog.api_keys(), tandem_telemetry::now()) {
+            return Err(JoinRefusal::KeyEnded(token.id.clone()).into());
         }
         joining.enrol(application, tandem_telemetry::now())?;
         Ok(())
@@ -156,6 +163,12 @@ impl Admission {
                 "node {node} has joined with a gateway's token, which makes no voter: remove \"voter\" from node.roles"
             )));
         }
+        let region = Region::try_new(&member.region)
+            .map_err(|error| JoinError::Refused(format!("region: {error}")))?;
+        self.plane
+            .catalog()
+            .joining()
+            .check_region(enrolment, &region)?;
         let known = self.plane.status().members.remove(&node);
         if known.as_ref().is_none_or(|known| known.member != member) {
             // Without the invitation, this node would close the connection to one that is no member yet.

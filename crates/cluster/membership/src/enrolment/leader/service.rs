@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, Weak};
 
-use tandem_catalog::joining::{Application, JoinRefusal, SecretHash};
+use tandem_catalog::joining::{Application, JoinRefusal, JoinRole, SecretHash};
 use tandem_consensus::{Member, Roles};
 use tandem_control_plane::{ControlPlane, Leader};
 use tandem_model::{JoinTokenId, Region};
@@ -70,17 +70,39 @@ impl Reception {
     }
 
     fn application(&self, request: &wire::EnrolRequest) -> Result<Application, JoinError> {
-        let token = JoinTokenId::try_new(&request.token_id);
+        let node_secret = hash("node_secret", &request.node_secret)?;
+        let (token, token_secret) = if request.token_id.is_empty() {
+            self.former_token(node_secret).ok_or(JoinRefusal::Removed)?
+        } else {
+            let id =
+                JoinTokenId::try_new(&request.token_id).map_err(|_| JoinRefusal::UnknownToken)?;
+            (id, hash("token_secret", &request.token_secret)?)
+        };
         let members = self.plane.status().members;
         Ok(Application {
-            token: token.map_err(|_| JoinRefusal::UnknownToken)?,
-            token_secret: hash("token_secret", &request.token_secret)?,
-            node_secret: hash("node_secret", &request.node_secret)?,
+            token,
+            token_secret,
+            node_secret,
+            region: Region::try_new(&request.region).map_err(|_| malformed("region"))?,
             is_returning: request.is_returning,
             needs_vote: request.needs_vote,
             schema_level: request.schema_level,
             last_member: members.into_keys().max().unwrap_or_default(),
         })
+    }
+
+    /// The token that has admitted a gateway which was removed for its absence. The gateway need not show it again.
+    fn former_token(&self, node_secret: SecretHash) -> Option<(JoinTokenId, SecretHash)> {
+        let catalog = self.plane.catalog();
+        let enrolment = catalog
+            .joining()
+            .enrolment_with(node_secret)
+            .filter(|known| known.role == JoinRole::Gateway && !known.has_joined())?;
+        let token = catalog
+            .joining()
+            .token(enrolment.token.as_ref()?)
+            .filter(|token| token.spec.role == JoinRole::Gateway)?;
+        Some((token.id.clone(), token.spec.secret))
     }
 }
 
@@ -117,9 +139,10 @@ impl Enrolment for EnrolmentService {
         let key = PublicKey::from_der(&request.public_key).map_err(|_| malformed("public_key"))?;
         let _permit = permit(&reception.changes)?;
         let issued = reception.admission.enrol(application, &key).await?;
+        let plane = &reception.plane;
         Ok(Response::new(wire::EnrolReply {
             issued: issued.to_bytes().into(),
-            vault_key: reception.plane.vault().export(),
+            vault_key: plane.reveal_to(issued.certificate().claims.node, &plane.vault().key()),
         }))
     }
 
@@ -149,7 +172,7 @@ fn member(request: wire::AnnounceRequest) -> Result<Member, JoinError> {
     if !is_address(&request.address) || !is_address(&request.http) {
         return Err(malformed("address"));
     }
-    Region::try_new(&request.region).map_err(|_| malformed("region"))?;
+
     Ok(Member {
         address: request.address,
         http: request.http,

@@ -199,6 +199,7 @@ mod tests {
 
     fn enrolment(stage: JoinStage) -> Enrolment {
         Enrolment {
+            region: None,
             node: 2,
             secret: SecretHash([0; 32]),
             token: Some(JoinTokenId::from_random(1)),

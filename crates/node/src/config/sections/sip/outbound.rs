@@ -30,6 +30,9 @@ pub struct Outbound {
     /// Maximum redirections to follow per call; 0 follows none.
     #[schemars(range(min = 0, max = 5))]
     pub redirects: u8,
+    /// Maximum numbers that one call dials, by `<Dial>` and by the transfers of its peer.
+    #[schemars(range(min = 1, max = 100_000))]
+    pub max_dials: u32,
     /// Hosts that a redirection may lead to besides the trunk's own; `.example.com` covers all its subdomains.
     #[serde(deserialize_with = "distinct")]
     pub redirect_hosts: Vec<Host>,
@@ -51,6 +54,7 @@ impl Default for Outbound {
     fn default() -> Self {
         Self {
             redirects: 5,
+            max_dials: 50,
             redirect_hosts: Vec::new(),
             failover: vec![503],
             refused_networks: Vec::new(),

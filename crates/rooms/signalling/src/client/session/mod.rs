@@ -256,6 +256,7 @@ impl Session {
                 }
                 () = sleep_until(self.watchdog.next_probe(was_open)), if is_watched => self.probe(),
                 _ = renewals.tick() => self.renew_token(connection).await,
+                Some(token) = self.tokens.signed() => connection.send(Message::RefreshToken(token)).await,
                 () = sleep_until(connects_by), if !self.has_connected => return Err(self.failed()),
                 () = sleep_until(resumes_by), if !was_open => return Err(End::Gone),
             }
@@ -562,7 +563,11 @@ impl Session {
         destination: &RoomInfo,
         connection: &mut Connection,
     ) -> Result<(), End> {
-        let Some(token) = self.tokens.token(&self.own, &destination.name, &self.rooms) else {
+        let Some(token) = self
+            .tokens
+            .token(&self.own, &destination.name, &self.rooms)
+            .await
+        else {
             return Ok(());
         };
         // Some SDKs take the token only from the first message, others only from the second.
@@ -587,8 +592,8 @@ impl Session {
         }
     }
 
-    async fn renew_token(&self, connection: &mut Connection) {
-        if let Some(token) = self.tokens.token(&self.own, &self.handle.room, &self.rooms) {
+    async fn renew_token(&mut self, connection: &mut Connection) {
+        if let Some(token) = self.tokens.renew(&self.own, &self.handle.room, &self.rooms) {
             connection.send(Message::RefreshToken(token)).await;
         }
     }

@@ -27,8 +27,8 @@ pub(super) fn ask(
     let callbacks = &node.services.callbacks;
     let identity = first_entry(call, node).map(|entry| entry.identity);
     let facts = facts(call, inbound, identity.as_deref(), node.services);
-    let key = callbacks.keys().choose(None);
-    let request = request::signed(url, &facts, &key, tandem_telemetry::now())?;
+    let signer = callbacks.keys().signer(None);
+    let request = request::unsigned(url, &facts, tandem_telemetry::now())?;
     tracing::debug!(call = %call.id, ?timeout, "the routing callback is asked");
     let slot = call.slot.number();
     let sender = node.command_sender.clone();
@@ -36,7 +36,7 @@ pub(super) fn ask(
         let command = GatewayCommand::Routed(slot, Box::new(RouteResponse(result)));
         sender.reply(command);
     };
-    Ok(callbacks.send(request, timeout, MAX_ANSWER_LEN, on_done))
+    Ok(callbacks.send(request, signer, timeout, MAX_ANSWER_LEN, on_done))
 }
 
 /// The contents of the request. The callback learns no more of a hidden caller than the room does.

@@ -38,6 +38,7 @@ impl Failure {
             }
             Self::Request(CallbackError::Request(RequestError::Io(_) | RequestError::Http(_)))
             | Self::Url(_) => ("unreachable", ReasonCode::RouteUnreachable),
+            Self::Request(CallbackError::Unsigned(_)) => ("unreachable", ReasonCode::NotSigned),
             Self::Status(_) => ("error-status", ReasonCode::RouteUnreachable),
             Self::Answer(_) => ("bad-answer", ReasonCode::RouteBadAnswer),
         }

@@ -2,17 +2,18 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use jsonwebtoken::{Algorithm, DecodingKey, Validation, decode};
+use jsonwebtoken::{Algorithm, DecodingKey, EncodingKey, Validation, decode};
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
-
-use super::caller::LEEWAY_S;
 
 /// The longest token, in bytes.
 const MAX_TOKEN_LEN: usize = 16 << 10;
 
+/// The tolerated clock difference between nodes and clients, in seconds.
+pub(crate) const LEEWAY_S: u64 = 60;
+
 /// The token of a request; empty without one.
-pub(super) fn token<'a>(authorization: &'a str, access_token: &'a str) -> Result<&'a str, String> {
+pub(crate) fn token<'a>(authorization: &'a str, access_token: &'a str) -> Result<&'a str, String> {
     match authorization {
         "" => Ok(access_token),
         value => value
@@ -55,7 +56,7 @@ fn decoded_part(token: &str, number: usize) -> Result<Vec<u8>, String> {
 }
 
 /// Verifies only the signature of a token.
-pub fn is_signed_by(token: &str, key: &DecodingKey) -> bool {
+pub(crate) fn is_signed_by(token: &str, key: &DecodingKey) -> bool {
     token.rsplit_once('.').is_some_and(|(signed, signature)| {
         jsonwebtoken::crypto::verify(signature, signed.as_bytes(), key, Algorithm::HS256)
             .unwrap_or(false)
@@ -63,7 +64,7 @@ pub fn is_signed_by(token: &str, key: &DecodingKey) -> bool {
 }
 
 /// Verifies the signature and times of a token, and returns its claims.
-pub fn verified<T: DeserializeOwned>(token: &str, key: &DecodingKey) -> Result<T, String> {
+pub(crate) fn verified<T: DeserializeOwned>(token: &str, key: &DecodingKey) -> Result<T, String> {
     refuse_critical(token)?;
     // The token must not choose the algorithm (RFC 8725 §3.1).
     let mut validation = Validation::new(Algorithm::HS256);
@@ -74,4 +75,25 @@ pub fn verified<T: DeserializeOwned>(token: &str, key: &DecodingKey) -> Result<T
     let decoded =
         decode::<T>(token, key, &validation).map_err(|error| format!("{INVALID}: {error}"))?;
     Ok(decoded.claims)
+}
+
+/// Like [`verified`], for a token whose signature a voter has checked, with the result `is_genuine`.
+pub(crate) fn verified_by_voter<T: DeserializeOwned>(
+    token: &str,
+    is_genuine: bool,
+) -> Result<T, String> {
+    // The library checks times only together with a signature, so the token gets one that this node can verify.
+    const SECRET: &[u8; 32] = b"a voter has checked this token..";
+    let invalid = |_| INVALID.to_owned();
+    let (signed, _) = token
+        .rsplit_once('.')
+        .filter(|_| is_genuine)
+        .ok_or_else(|| format!("{INVALID}: InvalidSignature"))?;
+    let key = EncodingKey::from_secret(SECRET).map_err(invalid)?;
+    let signature =
+        jsonwebtoken::crypto::sign(signed.as_bytes(), &key, Algorithm::HS256).map_err(invalid)?;
+    verified(
+        &format!("{signed}.{signature}"),
+        &DecodingKey::from_secret(SECRET).map_err(invalid)?,
+    )
 }

@@ -1,0 +1,120 @@
+//! Counts the units of each owner.
+
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex};
+
+use tandem_tasks::lock;
+
+use crate::PoolKind;
+
+/// One unit in this many is kept for small owners.
+const RESERVED_PART: usize = 8;
+
+/// A number of units, such as streams or requests. Clones share them.
+///
+/// Any owner gets units until only the last eighth is free. From then on, an owner gets one only while it has fewer than
+/// are free. So the largest owner is refused first, an owner without any only by a full pool, and no unit is taken away
+/// from a call.
+#[derive(Clone)]
+pub struct Pool(Arc<Shared>);
+
+struct Shared {
+    kind: PoolKind,
+    reserved: usize,
+    counts: Mutex<Counts>,
+}
+
+struct Counts {
+    free: usize,
+    /// Has no entry for an owner without units, so the size of the pool bounds it.
+    by_owner: HashMap<Box<str>, usize>,
+}
+
+/// One unit, which returns to its pool when this is dropped.
+#[must_use = "dropping it returns the unit"]
+pub struct Permit {
+    pool: Pool,
+    owner: Box<str>,
+}
+
+impl Pool {
+    /// A pool of `size` free units.
+    #[must_use]
+    pub fn new(kind: PoolKind, size: usize) -> Self {
+        let counts = Counts {
+            free: size,
+            by_owner: HashMap::new(),
+        };
+        Self(Arc::new(Shared {
+            kind,
+            reserved: size.div_ceil(RESERVED_PART),
+            counts: Mutex::new(counts),
+        }))
+    }
+
+    /// Takes a unit without waiting. `None` if the owner has its share.
+    #[must_use]
+    pub fn try_acquire(&self, owner: &str) -> Option<Permit> {
+        self.try_acquire_up_to(owner, usize::MAX)
+    }
+
+    /// Like [`Self::try_acquire`], but also `None` if the owner has `max_units` already.
+    #[must_use]
+    pub fn try_acquire_up_to(&self, owner: &str, max_units: usize) -> Option<Permit> {
+        let mut counts = lock(&self.0.counts);
+        let free = counts.free;
+        let held = counts.by_owner.get(owner).copied().unwrap_or(0);
+        if held >= max_units || (free <= self.0.reserved && held >= free) {
+            // The owner is left out, because it may be a client's address.
+            tracing::debug!(pool = ?self.0.kind, held, free, "an owner has its share of a pool");
+            return None;
+        }
+        counts.free -= 1;
+        counts.by_owner.insert(owner.into(), held + 1);
+        Some(Permit {
+            pool: self.clone(),
+            owner: owner.into(),
+        })
+    }
+}
+
+impl Drop for Permit {
+    fn drop(&mut self) {
+        let mut counts = lock(&self.pool.0.counts);
+        counts.free += 1;
+        match counts.by_owner.get_mut(&self.owner) {
+            Some(held @ 2..) => *held -= 1,
+            Some(_) | None => drop(counts.by_owner.remove(&self.owner)),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn take_all(pool: &Pool, owner: &str) -> Vec<Permit> {
+        std::iter::from_fn(|| pool.try_acquire(owner)).collect()
+    }
+
+    #[test]
+    fn greedy_owner_leaves_a_unit() {
+        for size in 2..300 {
+            let pool = Pool::new(PoolKind::Streams, size);
+            let _greedy = take_all(&pool, "greedy");
+            assert!(pool.try_acquire("other").is_some(), "{size}");
+        }
+    }
+
+    #[test]
+    fn returned_units_go_to_smaller_owners() {
+        let pool = Pool::new(PoolKind::Streams, 256);
+        let mut held = ["a", "b", "c"].map(|owner| take_all(&pool, owner));
+        assert_eq!(held.each_ref().map(Vec::len), [224, 16, 8]);
+        held[0].truncate(220);
+        assert!(pool.try_acquire("a").is_none());
+        assert!(pool.try_acquire("c").is_some());
+        drop(held);
+        assert!(lock(&pool.0.counts).by_owner.is_empty());
+    }
+}
