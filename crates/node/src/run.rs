@@ -349,6 +349,8 @@ impl Node {
             last_calls = self.signalling.move_calls(&self.state, grace) => last_calls,
             never = rooms.keep_moving() => match never {},
         };
+        // The replica may have begun to stop at the same moment.
+        self.state.nodes().fetch_heartbeats().await;
         // The node may never come back.
         self.stores.outboxes.hand_over(HAND_OVER_TIMEOUT).await;
         last_calls

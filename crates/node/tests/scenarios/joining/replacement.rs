@@ -105,6 +105,26 @@ fn all_nodes_are_replaced() {
 }
 
 #[test]
+fn gateway_and_its_replica_stop_together() {
+    let mut hosts = Hosts::founded();
+    route_calls(&hosts);
+    let token = hosts.tandem("cluster token create --uses 2");
+    for host in [2, 3] {
+        hosts.start_joining(host, &token, &["--region", "eu"]);
+        hosts.wait_until_ready(host);
+    }
+    call(&hosts, 2);
+    call(&hosts, 3);
+    expect_records(&hosts, 2);
+
+    hosts.signal(2, "TERM");
+    assert_eq!(hosts.terminate(3), 0);
+    remove(&hosts, 2);
+    remove(&hosts, 3);
+    expect_records(&hosts, 2);
+}
+
+#[test]
 fn last_copy_is_removed_only_by_force() {
     let mut hosts = Hosts::new();
     hosts.serve(1, &["--init", "--region", "us"]);

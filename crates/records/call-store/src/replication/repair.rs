@@ -271,6 +271,7 @@ impl Outbox for Repair {
 
     fn hand_over(&self) -> BoxFuture<'_, ()> {
         Box::pin(async {
+            self.replicator.refuse_copies_if_stopping().await;
             if let Err(error) = self.round(true).await {
                 tracing::warn!(%error, "call records were not handed on");
             }

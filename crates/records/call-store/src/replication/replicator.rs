@@ -7,10 +7,12 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard};
 use std::time::Instant;
 
+use tandem_membership::nodes::Admission;
 use tandem_model::Residency;
 use tandem_outbox::Candidates;
 use tandem_tasks::lock;
 use tandem_wire::internal as wire;
+use tokio::sync::RwLock;
 use tokio::task::spawn_blocking;
 use tonic::Status;
 
@@ -28,6 +30,8 @@ pub(super) struct Replicator {
     path: PathBuf,
     /// The version of the ledger on disk. It is locked during a write.
     saved: tokio::sync::Mutex<Option<u64>>,
+    /// Whether other nodes may still leave copies here. It is locked for reading while one is stored and noted.
+    takes_copies: RwLock<bool>,
 }
 
 impl Replicator {
@@ -39,6 +43,7 @@ impl Replicator {
             ledger: Mutex::default(),
             path: dir.join("replicas.json"),
             saved: tokio::sync::Mutex::default(),
+            takes_copies: RwLock::new(true),
         }
     }
 
@@ -103,6 +108,33 @@ impl Replicator {
         Ok(database)
     }
 
+    /// Stores the entries of another node, whose own copy is at `sender`.
+    pub(super) async fn keep(
+        &self,
+        entries: &[wire::RecordEntry],
+        sender: &Location,
+    ) -> Result<(), Status> {
+        let takes_copies = self.takes_copies.read().await;
+        if !*takes_copies {
+            return Err(Status::failed_precondition("this node is stopping"));
+        }
+        self.copies
+            .keep(entries.to_vec())
+            .await
+            .map_err(|error| Status::resource_exhausted(error.to_string()))?;
+        // Only now, because a repair that follows from this note must find the entries.
+        self.note(entries, sender).await;
+        Ok(())
+    }
+
+    /// A node that shuts down hands its records on once, so later copies must go to another member.
+    pub(super) async fn refuse_copies_if_stopping(&self) {
+        let admission = *self.peers.nodes().watch_admission().borrow();
+        if admission == Admission::ShuttingDown {
+            *self.takes_copies.write().await = false;
+        }
+    }
+
     /// Notes that no other node has got these entries.
     pub(super) async fn note_uncopied(&self, entries: &[wire::RecordEntry]) {
         for same in entries.chunk_by(|first, second| first.residency == second.residency) {
@@ -111,7 +143,7 @@ impl Replicator {
         }
     }
 
-    pub(super) async fn note(&self, entries: &[wire::RecordEntry], location: &Location) {
+    async fn note(&self, entries: &[wire::RecordEntry], location: &Location) {
         let has_postgres = self.store().databases.has_postgres();
         self.ledger()
             .note(entries, location, has_postgres, Instant::now());

@@ -32,13 +32,9 @@ impl records_server::Records for RecordsService {
         let node = Sender::of(&request)?.node;
         let wire::CopyRecordsRequest { entries, database } = request.into_inner();
         if !entries.is_empty() {
-            let kept = replicator.copies.keep(entries.clone()).await;
-            kept.map_err(|error| Status::resource_exhausted(error.to_string()))?;
-            // The ledger notes the sender's copy only now, because a repair that follows from this note must find the
-            // entries.
             replicator
-                .note(&entries, &Location::Replica { node, database })
-                .await;
+                .keep(&entries, &Location::Replica { node, database })
+                .await?;
         }
         Ok(Response::new(wire::CopyRecordsReply {
             database: replicator.store().origin(),
