@@ -40,7 +40,7 @@ impl Unsigned {
         let Self::Token(claims) = self else {
             return false;
         };
-        // Those methods need LiveKit's grant `sip.admin`, or one of VideoSDK's tokens.
+        // The methods of editors and admins need LiveKit's grant `sip.admin`, or one of VideoSDK's tokens.
         !claims.is_object() || claims.get("sip").is_some() || claims.get("apikey").is_some()
     }
 }

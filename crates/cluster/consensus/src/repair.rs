@@ -115,7 +115,7 @@ pub(crate) async fn make_pending(config: &ConsensusConfig) -> io::Result<()> {
 /// Writes a backup of the journal in `dir` beside it. No node may have that journal open.
 ///
 /// # Errors
-/// Those of the file system, and a damaged journal.
+/// A file cannot be read or written, or the journal is damaged.
 pub fn save_journal(dir: &Path, cluster: &str) -> io::Result<SavedJournal> {
     let (open, _) = mpsc::channel(1);
     let journal = Arc::new(Journal::open(&dir.join("journal"), open)?);

@@ -10,9 +10,9 @@ const MAX_ENTRIES: u32 = 1_500;
 /// How many requests one entry stands for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Grouping {
-    /// Those of one subject for one recording, within minutes.
+    /// The accesses of one subject to one recording, within minutes.
     BySubject,
-    /// Those of one key for one recording, within a day.
+    /// The accesses of one key to one recording, within a day.
     ByKey,
 }
 

@@ -18,7 +18,7 @@ pub enum KeyCommand {
     Revoke(ApiKeyId, RunningCalls, OperatorKey),
 }
 
-/// What a revocation does to the calls and recordings of its key.
+/// The effect of a revocation on the calls and recordings of its key.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum RunningCalls {
     /// They go on.
