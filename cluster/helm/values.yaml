@@ -2,6 +2,8 @@ image:
   repository: tandem
   # By default, the version of the chart.
   tag: ""
+  # Always, IfNotPresent or Never. By default, Kubernetes chooses by the tag.
+  pullPolicy: ""
   pullSecrets: []
 
 # The number of nodes with a volume. Each needs a host of its own, and handles calls and rooms.
@@ -41,6 +43,15 @@ publicIp:
   # For `url`: an http:// URL that returns the address as text, such as that of another cloud's metadata service.
   url: ""
 
+# The public certificate of the nodes. See "Add a certificate" in README.md.
+tls:
+  # A Secret with tls.crt and tls.key, as cert-manager writes it. It turns on SIP over TLS at port 5061.
+  secretName: ""
+  # Serves HTTPS at port 7880, without an Ingress. The certificate must include *.nodeDomain. /metrics moves to port 7884.
+  https: false
+  # Turns on TURN over TLS at port 5349. Each node needs a name of its own, such as "$POD_NAME.eu.example.com".
+  turnHost: ""
+
 # Publishes port 7880: the API, the console, and the WebSockets of clients and agents. /metrics moves to port 7884.
 ingress:
   enabled: false
@@ -64,12 +75,19 @@ bind: 0.0.0.0
 # How long calls that cannot move to another pod may continue when a pod stops.
 drainSeconds: 600
 
-# Settings by section, as `tandem config show` lists them. Texts may contain $POD_IP, the variables of `env`, and
+# Settings by section, as `tandem config show` lists them. Texts may contain $POD_IP, the variables of `extraEnv`, and
 # $PUBLIC_IP if publicIp has a source.
 #   config:
 #     sip: {hide_unmatched: true}
 #     webhooks: {urls: ["https://example.com/hook"]}
 config: {}
+
+# Further variables, volumes and mounts of each pod, in Kubernetes' syntax.
+extraEnv: []
+extraEnvFrom: []
+extraVolumes: []
+extraVolumeMounts: []
+# The same as extraEnv, for existing releases.
 env: []
 
 # A Secret with api-key and api-secret, the operator's key. Unless joinTokenSecret is set, the chart creates one and keeps
@@ -83,3 +101,18 @@ resources:
   requests: {cpu: "1", memory: 1Gi}
 nodeSelector: {}
 tolerations: []
+affinity: {}
+# A constraint without a labelSelector counts the pods with a volume and those of `gateways` separately.
+topologySpreadConstraints:
+  # DoNotSchedule would start no pod on hosts without a zone label.
+  - {topologyKey: topology.kubernetes.io/zone, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway}
+priorityClassName: ""
+podAnnotations: {}
+podLabels: {}
+
+# Nodes never call the API of Kubernetes, so the account has no role, and its token is not mounted.
+serviceAccount:
+  create: true
+  # By default the name of the release, or `default` if the chart creates no account.
+  name: ""
+  annotations: {}

@@ -104,7 +104,8 @@ class Container:
     def wait_for_page(self, url):
         def answers():
             assert self._process.poll() is None, self.log()
-            return subprocess.run(["curl", "-fs", "--noproxy", "*", "-o", "/dev/null", url]).returncode == 0
+            # Like the probes of Kubernetes, this verifies no certificate.
+            return subprocess.run(["curl", "-fs", "--insecure", "--noproxy", "*", "-o", "/dev/null", url]).returncode == 0
 
         until(url, answers)
 

@@ -6,6 +6,7 @@ import json
 import os
 import re
 import subprocess
+import uuid
 
 import yaml
 from container import REPOSITORY, Container, Mount, new_directory
@@ -31,6 +32,19 @@ def of_kind(manifests, kind):
 
 def ip(line):
     subprocess.run(["ip", *line.split()], check=True)
+
+
+def write_secret(directory, data, mode):
+    """Replaces all files of a volume at once by moving a symbolic link, as the kubelet does."""
+    version = directory / f"..{uuid.uuid4()}"
+    version.mkdir()
+    for file, text in data.items():
+        (version / file).write_text(text)
+        (version / file).chmod(mode)
+        if not (directory / file).is_symlink():
+            (directory / file).symlink_to(f"..data/{file}")
+    (directory / "..next").symlink_to(version.name)
+    (directory / "..next").replace(directory / "..data")
 
 
 class Network:
@@ -83,6 +97,7 @@ class Release:
         self._private_names = {}
         self._hosts_file = network.hosts_file(self._private_names)
         self._claims = {}
+        self._secret_volumes = []
         self._gateway_numbers = itertools.count()
         self.hosts = {}
         self.pods = {}
@@ -113,6 +128,13 @@ class Release:
         self._manifests = render(self._name, values)
         self.install()
 
+    def update_secret(self, name, data):
+        """Changes a Secret, also in the volumes of running pods."""
+        self.secrets[name] = data
+        for secret, directory, mode in self._secret_volumes:
+            if secret == name:
+                write_secret(directory, data, mode)
+
     def add_gateway(self, host=None):
         """Starts a pod of the Deployment as the autoscaler would, by default on a new host, and returns its name."""
         pod = f"{self._name}-gateways-5d8f7-{next(self._gateway_numbers)}"
@@ -140,7 +162,7 @@ class Release:
         (container,) = self._find("StatefulSet")["spec"]["template"]["spec"]["containers"]
         request = container[probe]["httpGet"]
         ports = {port["name"]: port["containerPort"] for port in container["ports"]}
-        self.pods[pod].wait_for_page(f"http://{self.hosts[pod]}:{ports[request['port']]}{request['path']}")
+        self.pods[pod].wait_for_page(f"{request['scheme'].lower()}://{self.hosts[pod]}:{ports[request['port']]}{request['path']}")
 
     def _find(self, kind):
         (manifest,) = of_kind(self._manifests, kind)
@@ -186,7 +208,6 @@ class Release:
                 for file, text in self._find("ConfigMap")["data"].items():
                     (directory / file).write_text(text)
             case {"secret": {"secretName": secret, "defaultMode": mode}}:
-                for file, text in self.secrets[secret].items():
-                    (directory / file).write_text(text)
-                    (directory / file).chmod(mode)
+                write_secret(directory, self.secrets[secret], mode)
+                self._secret_volumes.append((secret, directory, mode))
         return directory

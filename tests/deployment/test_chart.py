@@ -1,6 +1,8 @@
 """The Helm chart: its manifests against the published schemas, and its pods as running nodes."""
 
 import json
+import re
+import ssl
 import subprocess
 import tomllib
 import unittest
@@ -8,6 +10,7 @@ import unittest
 import cloud
 import jsonschema
 import kubernetes_validate
+import values_schema
 import yaml
 from container import IMAGE, REPOSITORY, TIMEOUT_SECONDS, Container, Mount, new_directory, until
 from kit.rtp import udp_socket
@@ -28,11 +31,29 @@ PUBLISHED = {
     "ingress": {"enabled": True, "host": "sip.example.com", "className": "traefik", "tlsSecret": "sip"},
     "serviceMonitor": {"enabled": True, "labels": {"release": "prometheus"}},
 }
+SECURE = {
+    "nodeDomain": "tls.example.com",
+    "tls": {"secretName": "public", "https": True, "turnHost": "$POD_NAME.tls.example.com"},
+}
+CUSTOMIZED = {
+    "image": {"pullPolicy": "Always"},
+    "env": [{"name": "A", "value": "1"}],
+    "extraEnv": [{"name": "B", "value": "2"}],
+    "extraEnvFrom": [{"secretRef": {"name": "variables"}}],
+    "extraVolumes": [{"name": "sounds", "configMap": {"name": "sounds"}}],
+    "extraVolumeMounts": [{"name": "sounds", "mountPath": "/sounds"}],
+    "affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [{"topologyKey": "rack"}]}},
+    "topologySpreadConstraints": [],
+    "priorityClassName": "voice",
+    "podAnnotations": {"prometheus.io/scrape": "false"},
+    "podLabels": {"team": "voice"},
+    "resources": {"limits": {"cpu": 1.5, "memory": "2Gi"}},
+    "serviceAccount": {"name": "voice", "annotations": {"team": "voice"}},
+}
 
 
 def service_monitor_schema():
-    definition = yaml.safe_load((REPOSITORY / "target/tools/schemas/servicemonitors.yaml").read_text())
-    return strict(definition["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"]["spec"])
+    return strict(values_schema.service_monitor_spec())
 
 
 def strict(schema):
@@ -80,13 +101,26 @@ def former_secret():
     return files | {"vault.key": "ab" * 32, "api-key": "admin", "api-secret": "s" * 48}
 
 
+def certificate_secret():
+    """A Secret with a new self-signed certificate for the pods of SECURE."""
+    directory = new_directory()
+    command = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout tls.key -out tls.crt -subj /CN=test"
+    extensions = "-addext subjectAltName=DNS:*.tls.example.com -addext basicConstraints=CA:FALSE"
+    subprocess.run(f"{command} {extensions}".split(), cwd=directory, check=True, capture_output=True)
+    return {file.name: file.read_text() for file in directory.iterdir()}
+
+
+def pod_template(values, kind="StatefulSet"):
+    return of_kind(render("eu", values), kind)[0]["spec"]["template"]
+
+
 class Manifests(unittest.TestCase):
     def test_lint(self):
         subprocess.run(["helm", "lint", "--strict", "--quiet", CHART], check=True)
 
     def test_schemas(self):
         everything = JOINING | PUBLISHED | {"publicIp": {"source": "stun", "stun": cloud.STUN}}
-        for manifest in render("eu", {}) + render("us", everything):
+        for manifest in render("eu", {}) + render("us", everything) + render("eu", SECURE | CUSTOMIZED):
             if manifest["kind"] == "ServiceMonitor":
                 jsonschema.validate(manifest["spec"], service_monitor_schema())
                 continue
@@ -100,11 +134,42 @@ class Manifests(unittest.TestCase):
         self.assertEqual(scraped_port(render("eu", moved)), 9100)
 
     def test_more_replicas_restart_no_pod(self):
-        def pod(values):
-            return of_kind(render("eu", values), "StatefulSet")[0]["spec"]["template"]
+        self.assertEqual(pod_template({}), pod_template({"replicas": 4}))
+        self.assertNotEqual(pod_template({}), pod_template({"nodeDomain": "eu.example.com"}))
 
-        self.assertEqual(pod({}), pod({"replicas": 4}))
-        self.assertNotEqual(pod({}), pod({"nodeDomain": "eu.example.com"}))
+    def test_each_customization_reaches_the_pod(self):
+        plain = pod_template({})
+        for key, value in CUSTOMIZED.items():
+            self.assertNotEqual(pod_template({key: value}), plain, key)
+
+    def test_voters_and_gateways_spread_separately(self):
+        for kind, operator in {"StatefulSet": "DoesNotExist", "Deployment": "Exists"}.items():
+            pod = pod_template({"gateways": {"max": 2}}, kind)
+            (constraint,) = pod["spec"]["topologySpreadConstraints"]
+            component = {"key": "app.kubernetes.io/component", "operator": operator}
+            self.assertEqual(constraint["labelSelector"], {"matchLabels": pod["metadata"]["labels"], "matchExpressions": [component]})
+
+    def test_readme_examples(self):
+        for example in re.findall(r"```yaml\n(.*?)```", (REPOSITORY / "cluster/helm/README.md").read_text(), re.DOTALL):
+            render("eu", yaml.safe_load(example))
+
+    def test_values_schema_is_current(self):
+        self.assertTrue(values_schema.PATH.read_text() == values_schema.generate(), f"run {values_schema.COMMAND}")
+
+    def test_unknown_names_and_wrong_types(self):
+        refused = {
+            "replica": {"replica": 5},
+            "enabled": {"ingress": {"enabled": "false"}},
+            "secretname": {"tls": {"secretname": "public"}},
+            "hide_unmached": {"config": {"sip": {"hide_unmached": True}}},
+            "calls": {"config": {"limits": {"calls": "many"}}},
+            "secretNam": {"extraVolumes": [{"name": "ca", "secret": {"secretNam": "ca"}}]},
+            "topologyKey": {"topologySpreadConstraints": [{"maxSkew": 1}]},
+            "intervall": {"serviceMonitor": {"endpoint": {"intervall": "5s"}}},
+        }
+        for name, values in refused.items():
+            with self.subTest(name), self.assertRaisesRegex(ValueError, f"(?s)schema.*{name}"):
+                render("eu", values)
 
     def test_refused_values(self):
         refused = {
@@ -117,6 +182,12 @@ class Manifests(unittest.TestCase):
             "replicas is 0": {"replicas": 0},
             "gateways.min is 3": {"gateways": {"min": 3, "max": 2}},
             "nodeDomain is empty": JOINING | {"nodeDomain": ""},
+            "tls.secretName is empty": {"tls": {"https": True}},
+            "tls.https is true": SECURE | PUBLISHED,
+            "nodeDomain is empty: with tls.https": SECURE | {"nodeDomain": ""},
+            "config.http.tls is set": {"config": {"http": {"tls": True}}},
+            "podLabels has": {"podLabels": {"app.kubernetes.io/component": "sip"}},
+            "serviceAccount.create is false": {"serviceAccount": {"create": False, "annotations": {"team": "voice"}}},
             "ingress.host is empty": {"ingress": {"enabled": True}},
             'publicIp.source is "azure"': {"publicIp": {"source": "azure"}},
             'publicIp.stun is ""': {"publicIp": {"source": "stun"}},
@@ -238,6 +309,20 @@ class Pods(unittest.TestCase):
         host = release.hosts["one-0"]
         self.assertEqual(http_status(f"http://{host}:7880/metrics"), "404")
         self.assertEqual(http_status(f"http://{host}:{scraped_port(render('one', values))}/metrics"), "200")
+
+    def test_certificate_renewal(self):
+        values = SECURE | {"replicas": 2, "voters": 1, "extraEnv": [{"name": "SSL_CERT_FILE", "value": "/etc/tandem/tls/tls.crt"}]}
+        release = self.install("one", values, {"public": certificate_secret()})
+        release.wait_for("readinessProbe")
+        self.assertEqual(len(release.pods["one-1"].members()), 2)
+        release.pods["one-1"].exec("tandem config check --managed /tmp/one-1.toml")
+
+        renewed = certificate_secret()
+        release.update_secret("public", renewed)
+
+        for port in [5061, 5349, 7880]:
+            address = (release.hosts["one-1"], port)
+            until(f"the new certificate at port {port}", lambda: ssl.get_server_certificate(address) == renewed["tls.crt"])
 
     def test_own_secret_and_settings(self):
         secret = {"api-key": "admin", "api-secret": 'with "quotes", \\ & $POD_IP'}

@@ -27,7 +27,7 @@ configure() {
 
 # Prints the URL of a running member: that of `join`, of a pod of the StatefulSet, or of any ready pod.
 find_member() {
-    for url in $JOIN_URL $(sed 's|.*|http://&:7880|' "$FILES/pods") "$SERVICE_URL"; do
+    for url in $JOIN_URL $(cat "$FILES/urls"); do
         if timeout "$TIMEOUT_SECONDS" tandem cluster status --url "$url" >/dev/null 2>/tmp/last-error; then
             echo "$url"
             return
@@ -114,4 +114,6 @@ elif [ "$role" = gateway ]; then
     prepare_return
 fi
 [ -n "$member" ] || exec tandem serve --config "$CONFIG"
+# --join ignores SSL_CERT_FILE, so HTTPS with a private CA would fail. At the port between nodes, the token verifies the peer.
+[ "$member" = "$JOIN_URL" ] || member=$(echo "$member" | sed 's|^https://\(.*\):7880$|\1:7883|')
 exec tandem serve --config "$CONFIG" --join "$member" --token-file "$OWN_TOKEN"

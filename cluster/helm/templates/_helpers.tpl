@@ -24,6 +24,10 @@
 {{ .Values.existingSecret | default (ternary .Release.Name "" (empty .Values.joinTokenSecret)) }}
 {{- end }}
 
+{{- define "tandem.serviceAccount" -}}
+{{ .Values.serviceAccount.name | default (ternary .Release.Name "default" .Values.serviceAccount.create) }}
+{{- end }}
+
 {{/* Settings by section as a TOML file. */}}
 {{- define "tandem.tomlFile" -}}
 {{- range $section, $keys := . }}

@@ -1,22 +1,37 @@
 {{/* The pod of a node. Beside the chart's context it takes `labels`, and `hasClaim`, which is true in the StatefulSet. */}}
 {{- define "tandem.pod" -}}
 {{- $secret := include "tandem.secret" . -}}
+{{- $scheme := ternary "HTTPS" "HTTP" .Values.tls.https -}}
+{{- $scrape := dict "prometheus.io/scrape" "true" "prometheus.io/port" (include "tandem.metricsPort" .) -}}
 metadata:
-  labels: {{ toJson .labels }}
+  labels: {{ merge (dict) .labels .Values.podLabels | toJson }}
   annotations:
     # Without the list of pods, so that another number of replicas restarts no node.
     checksum/config: {{ print (include "tandem.config" .) .Values.nodeDomain (.Files.Glob "files/*").AsConfig | sha256sum | quote }}
-    prometheus.io/scrape: "true"
-    prometheus.io/port: {{ include "tandem.metricsPort" . | quote }}
+    {{- mergeOverwrite $scrape .Values.podAnnotations | toYaml | nindent 4 }}
 spec:
   hostNetwork: true
   dnsPolicy: ClusterFirstWithHostNet
+  serviceAccountName: {{ include "tandem.serviceAccount" . | quote }}
   automountServiceAccountToken: false
   terminationGracePeriodSeconds: {{ add .Values.drainSeconds 60 }}
   securityContext: {fsGroup: 1000, fsGroupChangePolicy: OnRootMismatch}
   imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
   nodeSelector: {{ toJson .Values.nodeSelector }}
   tolerations: {{ toJson .Values.tolerations }}
+  affinity: {{ toJson .Values.affinity }}
+  {{- with .Values.topologySpreadConstraints }}
+  {{- /* If gateways counted for the StatefulSet, an even spread could have all voters in one zone. */}}
+  {{- $component := dict "key" "app.kubernetes.io/component" "operator" (ternary "DoesNotExist" "Exists" $.hasClaim) }}
+  {{- $selector := dict "matchLabels" $.labels "matchExpressions" (list $component) }}
+  topologySpreadConstraints:
+    {{- range . }}
+    - {{ set (deepCopy .) "labelSelector" (.labelSelector | default $selector) | toJson }}
+    {{- end }}
+  {{- end }}
+  {{- with .Values.priorityClassName }}
+  priorityClassName: {{ quote . }}
+  {{- end }}
   containers:
     - name: tandem
       command: [sh, /etc/tandem/config/start.sh]
@@ -24,11 +39,15 @@ spec:
       args: {{ list . (get $.Values.publicIp .) | compact | toJson }}
       {{- end }}
       image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+      {{- with .Values.image.pullPolicy }}
+      imagePullPolicy: {{ . }}
+      {{- end }}
       securityContext:
         runAsNonRoot: true
         readOnlyRootFilesystem: true
         allowPrivilegeEscalation: false
         capabilities: {drop: [ALL]}
+      envFrom: {{ toJson .Values.extraEnvFrom }}
       env:
         {{- if $secret }}
         - {name: LIVEKIT_API_KEY, valueFrom: {secretKeyRef: {name: {{ $secret }}, key: api-key}}}
@@ -37,15 +56,21 @@ spec:
         {{- end }}
         - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
         - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+        {{- if not .Values.tls.https }}
         - {name: LIVEKIT_URL, value: "http://$(POD_IP):7880"}
+        {{- else if .hasClaim }}
+        - {name: LIVEKIT_URL, value: "https://$(POD_NAME).{{ .Values.nodeDomain }}:7880"}
+        {{- else }}
+        # The certificate has no name for this pod, so commands go to another node.
+        - {name: LIVEKIT_URL, value: {{ .Values.join | default (printf "https://%s-0.%s:7880" .Release.Name .Values.nodeDomain) | quote }}}
+        {{- end }}
         - {name: JOIN_URL, value: {{ quote .Values.join }}}
-        - {name: SERVICE_URL, value: "http://{{ .Release.Name }}.{{ .Release.Namespace }}.svc:7880"}
         {{- if .hasClaim }}
         - {name: CLUSTER_NAME, value: {{ include "tandem.clusterName" . | quote }}}
         - {name: FIRST_NODE_ID, value: {{ int .Values.firstNodeId | quote }}}
         - {name: VOTERS, value: {{ quote .Values.voters }}}
         {{- end }}
-        {{- range .Values.env }}
+        {{- range concat (.Values.env | default list) (.Values.extraEnv | default list) }}
         - {{ toJson . }}
         {{- end }}
       # These are ports of the host, so the scheduler gives each node its own.
@@ -53,9 +78,9 @@ spec:
         - {name: http, containerPort: 7880}
         - {name: sip, containerPort: 5060, protocol: UDP}
       # A long log takes time to load.
-      startupProbe: {httpGet: {path: /healthz, port: http}, periodSeconds: 2, failureThreshold: 300}
-      livenessProbe: {httpGet: {path: /healthz, port: http}, periodSeconds: 5, failureThreshold: 6}
-      readinessProbe: {httpGet: {path: /readyz, port: http}, periodSeconds: 2}
+      startupProbe: {httpGet: {path: /healthz, port: http, scheme: {{ $scheme }}}, periodSeconds: 2, failureThreshold: 300}
+      livenessProbe: {httpGet: {path: /healthz, port: http, scheme: {{ $scheme }}}, periodSeconds: 5, failureThreshold: 6}
+      readinessProbe: {httpGet: {path: /readyz, port: http, scheme: {{ $scheme }}}, periodSeconds: 2}
       resources: {{ toJson .Values.resources }}
       volumeMounts:
         - {name: data, mountPath: /var/lib/tandem}
@@ -66,6 +91,13 @@ spec:
         {{- end }}
         {{- if .Values.joinTokenSecret }}
         - {name: join, mountPath: /etc/tandem/join, readOnly: true}
+        {{- end }}
+        {{- if .Values.tls.secretName }}
+        # Without subPath, because Kubernetes would never update such a mount with a renewed certificate.
+        - {name: public-certificate, mountPath: /etc/tandem/tls, readOnly: true}
+        {{- end }}
+        {{- range .Values.extraVolumeMounts }}
+        - {{ toJson . }}
         {{- end }}
   volumes:
     {{- if not .hasClaim }}
@@ -78,5 +110,11 @@ spec:
     {{- end }}
     {{- with .Values.joinTokenSecret }}
     - {name: join, secret: {secretName: {{ . }}, defaultMode: 0440, items: [{key: token, path: token}]}}
+    {{- end }}
+    {{- with .Values.tls.secretName }}
+    - {name: public-certificate, secret: {secretName: {{ quote . }}, defaultMode: 0440}}
+    {{- end }}
+    {{- range .Values.extraVolumes }}
+    - {{ toJson . }}
     {{- end }}
 {{- end }}

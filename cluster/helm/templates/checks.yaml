@@ -30,6 +30,31 @@
   {{- end }}
 {{- end }}
 
+{{- with .Values.tls }}
+  {{- if and (or .https .turnHost) (not .secretName) }}
+    {{- fail "tls.secretName is empty: with tls.https or tls.turnHost, name a Secret with tls.crt and tls.key" }}
+  {{- end }}
+  {{- if and .https $.Values.ingress.enabled }}
+    {{- fail "tls.https is true: the Ingress sends plain HTTP to the nodes, so set ingress.tlsSecret instead" }}
+  {{- end }}
+  {{- if and .https (int $.Values.replicas) (not $.Values.nodeDomain) }}
+    {{- fail "nodeDomain is empty: with tls.https, set it to a domain for which the certificate has a wildcard" }}
+  {{- end }}
+  {{- if ne .https (include "tandem.config" $ | fromYaml).http.tls }}
+    {{- fail "config.http.tls is set: set tls.https instead, which also changes the probes" }}
+  {{- end }}
+{{- end }}
+
+{{- range list "app.kubernetes.io/name" "app.kubernetes.io/instance" "app.kubernetes.io/component" }}
+  {{- if hasKey $.Values.podLabels . }}
+    {{- fail (printf "podLabels has %s: remove it, because the chart selects its pods by this label" .) }}
+  {{- end }}
+{{- end }}
+
+{{- if and .Values.serviceAccount.annotations (not .Values.serviceAccount.create) }}
+  {{- fail "serviceAccount.create is false: set it to true, or remove serviceAccount.annotations" }}
+{{- end }}
+
 {{- with .Values.publicIp }}
   {{- if not (has .source (list "" "stun" "aws" "gcp" "url")) }}
     {{- fail (printf "publicIp.source is %q: set it to stun, aws, gcp or url" .source) }}
