@@ -9,6 +9,7 @@ tests:
       - {series: 'tandem_cluster_writable{job="tandem",instance="a"}', values: 1x30 0x30}
       - {series: 'tandem_journals_differing{job="tandem",instance="a"}', values: 0x30 1x30}
       - {series: 'tandem_certificate_expiry_timestamp_seconds{job="tandem",instance="a"}', values: 604800x30 86400x30}
+      - {series: 'tandem_tls_certificate_expiry_timestamp_seconds{job="tandem",instance="a"}', values: 2592000x30 86400x30}
       - {series: 'tandem_log_stopped{job="tandem",instance="a"}', values: 0x30 1x30}
       - {series: 'tandem_staleness_seconds{job="tandem",instance="a"}', values: 0x30 60+60x30}
       - {series: 'tandem_revision{job="tandem",instance="a"}', values: 0+1x30 30x30}
@@ -49,6 +50,7 @@ tests:
           - {labels: '{alertname="TandemNotWritable"}', value: 1}
           - {labels: '{alertname="TandemJournalsDiffer"}', value: 1}
           - {labels: '{alertname="TandemCertificateExpiring"}', value: 1}
+          - {labels: '{alertname="TandemPublicCertificateExpiring"}', value: 1}
           - {labels: '{alertname="TandemLogStopped"}', value: 1}
           - {labels: '{alertname="TandemNodeCutOff"}', value: 1}
           - {labels: '{alertname="TandemNodeBehind"}', value: 1}

@@ -56,6 +56,16 @@ groups:
           description: >-
             Calls continue. `tandem cluster status` at that node names the cause: it reaches no voter, or its clock is
             wrong. A file of [cluster.tls] does not renew itself. See docs/certificates.md.
+      # ACME renews a certificate of 45 days when 15 are left.
+      - alert: TandemPublicCertificateExpiring
+        expr: tandem_tls_certificate_expiry_timestamp_seconds - time() < 10 * 86400
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The certificate of {{ $labels.instance }} for HTTPS and SIP expires in less than ten days.
+          description: >-
+            Clients and carriers refuse it afterwards. `tandem status` at that node names the file to replace, or why
+            ACME fails. See docs/public.md.
       - alert: TandemLogStopped
         expr: tandem_log_stopped == 1
         labels: {severity: critical}

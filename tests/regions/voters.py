@@ -183,7 +183,7 @@ def repair(world, kept, discarded):
     for node in discarded:
         saved = list(node.storage.glob("log/set-aside-*/journal.backup"))
         assert len(saved) == 1, f"{node} has saved {len(saved)} journals"
-        node.run("backup-verify", saved[0])
+        node.run("backup", "verify", saved[0])
 
     learners = {node.number for node in restarted if node is not kept}
     until("the restarted voters are learners", lambda: kept.voters() == {15, 16, 17} - learners)

@@ -105,7 +105,7 @@ fn create_file_forms() {
         assert_eq!(request.path, "/twirp/livekit.SIP/CreateSIPInboundTrunk");
         assert!(request.authorization.starts_with("Bearer ey"));
         assert_eq!(request.body, json!({"trunk": trunk}));
-        assert_eq!(printed, "name          My trunk\nsip_trunk_id  ST_1\n");
+        assert_eq!(printed, "created ST_1\nname My trunk\n");
     }
     let rule = json!({"rule": {"dispatch_rule_direct": {"room_name": "open-room"}}, "name": "My dispatch rule"});
     for (name, content) in [

@@ -1,11 +1,21 @@
-//! TLS certificates for SIP: loaded at start, and again when their files change.
+//! The certificates for HTTPS, SIP and TURN: loaded at start, and again when their files change.
 
-use std::time::SystemTime;
+use std::net::IpAddr;
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-use tandem_sip_io::{CertFiles, Tls, TlsError, TlsFiles};
+use humantime::format_rfc3339;
+use tandem_sip_io::{CertFiles, Tls, TlsError, TlsFiles, Validity};
+use tandem_telemetry::instruments;
+use x509_parser::extensions::GeneralName;
 
 use crate::config::Config;
 use crate::config::sections::SipCertificate;
+
+/// A certificate from a file gets a warning this long before it expires.
+const EXPIRY_NOTICE: Duration = Duration::from_hours(14 * 24);
+/// How often the log repeats that warning.
+const WARNING_INTERVAL: Duration = Duration::from_hours(24);
 
 /// Loads the certificates of `[sip.tls]`; `None` without that section.
 ///
@@ -32,12 +42,66 @@ fn files(certificate: &SipCertificate) -> CertFiles {
     }
 }
 
-/// Reloads certificates after their files change. Open connections and calls continue.
+/// A text for each certificate that is invalid or expires soon. ACME reports the problems of its own, `renewed`.
+#[must_use]
+pub fn expiry_warnings(tls: &Tls, renewed: Option<&Path>) -> Vec<String> {
+    let now = Validity::now();
+    let warning = |(file, validity): (&Path, Validity)| {
+        let end = format_rfc3339(validity.not_after);
+        let problem = match validity.remaining(now) {
+            _ if now < validity.not_before => {
+                "is not valid yet: check this host's clock".to_owned()
+            }
+            Duration::ZERO => format!("has expired at {end}: replace the file with a renewed one"),
+            remaining if remaining < EXPIRY_NOTICE => {
+                format!("expires at {end}: renew it, and the node reloads the file")
+            }
+            _ => return None,
+        };
+        Some(format!(
+            "sip.tls: the certificate {} {problem}",
+            file.display()
+        ))
+    };
+    tls.validities()
+        .into_iter()
+        .filter(|(file, _)| Some(*file) != renewed)
+        .filter_map(warning)
+        .collect()
+}
+
+/// The name to use in place of `host`, if that is an address and the certificate has only DNS names.
+pub(crate) fn certified_name(file: &Path, host: &str) -> Option<String> {
+    host.trim_matches(['[', ']']).parse::<IpAddr>().ok()?;
+    let (_, pem) = x509_parser::pem::parse_x509_pem(&std::fs::read(file).ok()?).ok()?;
+    let certificate = pem.parse_x509().ok()?;
+    let mut names = Vec::new();
+    for name in &certificate
+        .subject_alternative_name()
+        .ok()??
+        .value
+        .general_names
+    {
+        let GeneralName::DNSName(name) = name else {
+            return None;
+        };
+        names.push(*name);
+    }
+    names
+        .into_iter()
+        .find(|name| !name.starts_with('*'))
+        .map(str::to_owned)
+}
+
+/// Reloads certificates after their files change, and reports their expiry. Open connections and calls continue.
 pub struct Reloader {
     tls: Tls,
     /// State of the files at the last reload (`read`) and at the last check (`seen`).
     read: Vec<Stamp>,
     seen: Vec<Stamp>,
+    /// The file that ACME renews.
+    renewed: Option<PathBuf>,
+    next_warning: Instant,
 }
 
 /// Modification time and length of a file; `None` if it cannot be read.
@@ -46,10 +110,16 @@ type Stamp = Option<(SystemTime, u64)>;
 impl Reloader {
     /// Watches certificates that were just loaded.
     #[must_use]
-    pub fn new(tls: Tls) -> Self {
+    pub fn new(tls: Tls, config: &Config) -> Self {
         let read = stamps(&tls);
         let seen = read.clone();
-        Self { tls, read, seen }
+        Self {
+            tls,
+            read,
+            seen,
+            renewed: config.acme().map(|acme| acme.store.certificate_file()),
+            next_warning: Instant::now(),
+        }
     }
 
     /// Reloads changed files, but only once they are the same in two checks: a certificate and its key are written one
@@ -61,6 +131,26 @@ impl Reloader {
             // Also if the reload fails, so that broken files are reported once and not every second.
             self.read = now;
             reload(&self.tls);
+            self.next_warning = Instant::now();
+        }
+        self.report_expiry();
+    }
+
+    fn report_expiry(&mut self) {
+        if let Some(expiry) = self
+            .tls
+            .validities()
+            .iter()
+            .map(|(_, validity)| validity.remaining(UNIX_EPOCH))
+            .min()
+        {
+            instruments::public_certificate(expiry);
+        }
+        if Instant::now() >= self.next_warning {
+            self.next_warning = Instant::now() + WARNING_INTERVAL;
+            for warning in expiry_warnings(&self.tls, self.renewed.as_deref()) {
+                tracing::warn!("{warning}");
+            }
         }
     }
 }
@@ -94,4 +184,42 @@ fn stamps(tls: &Tls) -> Vec<Stamp> {
             Some((file.modified().ok()?, file.len()))
         })
         .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use rcgen::{CertificateParams, KeyPair, date_time_ymd};
+
+    use super::*;
+    use crate::config::parse;
+
+    fn write_certificate(file: &Path, last_year: i32) {
+        let mut params = CertificateParams::new(["sip.example.com".to_owned()]).expect("a name");
+        params.not_after = date_time_ymd(last_year, 1, 1);
+        let key = KeyPair::generate().expect("a key");
+        std::fs::write(
+            file,
+            params.self_signed(&key).expect("signed").pem() + &key.serialize_pem(),
+        )
+        .expect("written");
+    }
+
+    #[test]
+    fn expired_certificate_is_reported_and_replaces_no_valid_one() {
+        let file = tempfile::NamedTempFile::new().expect("a file");
+        let config = parse(&format!(
+            "sip.tls = {{cert = '{0}', key = '{0}'}}",
+            file.path().display()
+        ))
+        .expect("no mistakes");
+        write_certificate(file.path(), 2020);
+        let tls = sip_tls(&config).expect("loaded").expect("TLS");
+        assert!(expiry_warnings(&tls, None)[0].contains("has expired at 2020"));
+
+        write_certificate(file.path(), 2200);
+        tls.reload().expect("a valid one replaces it");
+        write_certificate(file.path(), 2021);
+        assert!(matches!(tls.reload(), Err(TlsError::Expired { .. })));
+        assert!(expiry_warnings(&tls, None).is_empty());
+    }
 }

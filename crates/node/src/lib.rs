@@ -13,3 +13,4 @@ pub mod member;
 pub mod private_data;
 pub mod secrets;
 pub mod sounds;
+pub mod start_error;

@@ -12,6 +12,7 @@ use std::process::ExitCode;
 
 use tandem_node::cli::{self, CliError, Command};
 use tandem_node::managed::Prepared;
+use tandem_node::start_error::start_error;
 
 use crate::run::Mode;
 
@@ -32,7 +33,7 @@ fn main() -> ExitCode {
                 CliError::Input(lines.join("\n"))
             })?;
             args.provide_certificate()
-                .map_err(|error| node_fault(&error))?;
+                .map_err(|error| start_error(&error))?;
             let managed = None;
             run_node(Prepared { config, managed }, Mode::Dev)
         }
@@ -42,12 +43,5 @@ fn main() -> ExitCode {
 }
 
 fn run_node(node: Prepared, mode: Mode) -> Result<(), CliError> {
-    run::run(&node.config, node.managed, mode).map_err(|error| node_fault(&error))
-}
-
-fn node_fault(error: &anyhow::Error) -> CliError {
-    CliError::new(
-        format!("{error:#}"),
-        "remove the cause, and start the node again",
-    )
+    run::run(&node.config, node.managed, mode).map_err(|error| start_error(&error))
 }

@@ -6,6 +6,7 @@ use tandem_consensus::{Member, Roles};
 use tandem_membership::nodes::NodeInfo;
 use tandem_model::Region;
 
+use crate::certificates::certified_name;
 use crate::config::Config;
 use crate::config::sections::Cluster;
 use crate::config::sections::Role;
@@ -27,6 +28,21 @@ pub fn own(config: &Config, cluster: &Cluster) -> Member {
             rooms: node.has_role(Role::Rooms),
         },
     }
+}
+
+/// Returns the URL at which clients reach a member; `None` without a cluster.
+#[must_use]
+pub fn url(config: &Config) -> Option<String> {
+    let address = own(config, config.cluster.as_ref()?).http;
+    if let Some(url) = &config.http.public_url {
+        return Some(url.clone());
+    }
+    let Some(tls) = config.sip.tls.as_ref().filter(|_| config.http.tls) else {
+        return Some(format!("http://{address}"));
+    };
+    let (host, port) = address.rsplit_once(':')?;
+    let host = certified_name(&tls.cert, host).unwrap_or_else(|| host.to_owned());
+    Some(format!("https://{host}:{port}"))
 }
 
 /// Returns the region, countries, gateway role and call limit that the node announces to the others.

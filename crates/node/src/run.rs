@@ -4,6 +4,8 @@
 
 mod api;
 mod banner;
+mod certificates;
+mod diagnosis;
 mod drain;
 mod joining;
 mod livekit;
@@ -24,16 +26,18 @@ use anyhow::{Context as _, Result, bail};
 use tandem_api::{Backends, Running};
 use tandem_gateway::{Callbacks, Services};
 use tandem_membership::enrolment::JoinError;
-use tandem_node::certificates::{Reloader, reload, sip_tls};
-use tandem_node::config::{Config, Threads, sections};
-use tandem_node::managed::Managed;
+use tandem_node::certificates::{Reloader, reload};
+use tandem_node::config::{Config, Threads, sections, warnings};
+use tandem_node::managed::{Managed, NodeFiles};
+use tandem_node::member;
 use tandem_rooms::RoomMover;
-use tandem_sip_io::{SipIo, Tls};
+use tandem_sip_io::SipIo;
 use tandem_sip_proto::OwnPort;
 use tandem_streams::Streams;
 use tandem_tasks::TaskGroup;
 use tandem_telemetry::{LogConfig, LogFormat, TraceExport, instruments};
 
+use self::certificates::Certificates;
 use self::joining::Joining;
 use self::media::MediaEngine;
 use self::own_ports::refused_networks;
@@ -83,11 +87,17 @@ pub(crate) fn run(config: &Config, managed: Option<Managed>, mode: Mode) -> Resu
 async fn serve(config: &Config, managed: Option<Managed>, mode: Mode) -> Result<()> {
     let handles_hangup = mode == Mode::Serve;
     let signals = StartSignals::install(handles_hangup)?;
+    if mode == Mode::Serve {
+        for warning in warnings(config) {
+            tracing::warn!("{}", warning.text);
+        }
+    }
     let mut node = Node::start(config, managed).await?;
     // A script may stop the node as soon as it has read the banner.
     let mut signals = signals.handle_stop()?;
     // With port 0 in the configuration, the SIP ports are known only now.
-    sip_servers::publish(&config.sip, &node);
+    sip_servers::publish(config, &node);
+    diagnosis::publish(config, &node);
     banner::print(config, &node, mode);
 
     let stop = node.wait_for_stop(&mut signals).await;
@@ -109,8 +119,7 @@ struct Node {
     signalling: Signalling,
     /// The callbacks and media streams of calls.
     call_tasks: TaskGroup,
-    /// SIP certificates; `None` without TLS.
-    tls: Option<Tls>,
+    certificates: Certificates,
     capture: SipCapture,
     media: MediaEngine,
     /// The phone behind the page for test calls; `None` unless the node has the API key of `tandem dev`.
@@ -138,8 +147,10 @@ impl Node {
         let threads = Threads::of(config);
         tracing::debug!(?threads, "starting the threads");
         let media = MediaEngine::start(&config.rtp, threads.media)?;
-        let tls = sip_tls(config).context("sip.tls")?;
-        let rooms = RoomHost::start(config, state.plane(), media.handle(), tls.as_ref()).await?;
+        let periodic_tasks = TaskGroup::current();
+        let certificates = Certificates::start(config, state.plane(), &periodic_tasks).await?;
+        let tls = certificates.tls();
+        let rooms = RoomHost::start(config, state.plane(), media.handle(), tls).await?;
         let capture = SipCapture::start(&config.capture).context("the capture")?;
         let http = || config.webhooks.http_client().context("webhooks.ca");
         let keys = config.webhooks.signing_keys(&config.api);
@@ -154,13 +165,7 @@ impl Node {
             &call_tasks,
         );
 
-        let mut api = api::api_config(
-            config,
-            tls.as_ref(),
-            capture.handle(),
-            rooms.webrtc(),
-            &streams,
-        )?;
+        let mut api = api::api_config(config, tls, capture.handle(), rooms.webrtc(), &streams)?;
         let test_phone = api::start_test_phone(config, media.handle(), &mut api)?;
         let stores = Stores::open(config, state.nodes(), capture.handle()).await?;
         let backends = Backends {
@@ -180,8 +185,8 @@ impl Node {
         let peers = ClusterPort::start(
             config,
             state.nodes(),
-            state
-                .services()
+            certificates
+                .add_service(state.services())
                 .add_service(stores.records.server())
                 .add_service(stores.outboxes.server()),
             rooms.all(),
@@ -192,6 +197,12 @@ impl Node {
         let joining = Joining::start(config, managed, &state, enrolment).await?;
         // The leader reaches this node through the server for other nodes, so that must run first.
         state.wait_for_recovery().await;
+        certificates.wait_for_first_order().await;
+        if let Some(url) = member::url(config)
+            && let Err(error) = NodeFiles::new(&config.storage.dir).update_url(&url)
+        {
+            tracing::warn!("the file keeps its former URL: {error:#}");
+        }
 
         let callbacks = Callbacks::start(http()?, keys, &call_tasks);
         // With port 0 in the configuration, the ports of the API are known only now.
@@ -218,7 +229,7 @@ impl Node {
             services,
             rooms.all(),
             &media,
-            tls.clone(),
+            tls.cloned(),
             failover.map(|failover| (failover, &*state.hand_over)),
         )?;
         state.nodes().set_ready();
@@ -233,7 +244,7 @@ impl Node {
             phones: Arc::clone(&state.phones),
             trunk_states: state.outbound.trunk_states().clone(),
             capture: capture.handle().clone(),
-            reloader: tls.clone().map(Reloader::new),
+            reloader: tls.map(|tls| Reloader::new(tls.clone(), config)),
             turn: rooms.webrtc().and_then(|webrtc| webrtc.turn().cloned()),
         };
         let admission = Admission {
@@ -244,14 +255,14 @@ impl Node {
             max_percent: config.limits.thread_load,
         };
         let periodic = run_periodic_tasks(parts, signalling.io().watcher());
-        let periodic_tasks = TaskGroup::current();
+
         periodic_tasks.spawn("metrics and expiry", periodic);
         periodic_tasks.spawn("admission control", admission.run());
         Ok(Self {
             api,
             signalling,
             call_tasks,
-            tls,
+            certificates,
             capture,
             media,
             test_phone,
@@ -280,7 +291,7 @@ impl Node {
             tokio::select! {
                 () = &mut drains => unreachable!("the control plane outlives this loop"),
                 request = signals.next() => match request {
-                    Request::Reload => self.tls.iter().for_each(reload),
+                    Request::Reload => self.certificates.tls().into_iter().for_each(reload),
                     Request::Drain => break StopReason::Drain,
                     Request::StopNow => break StopReason::Now,
                 },

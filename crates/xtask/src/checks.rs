@@ -60,6 +60,19 @@ const SUITE_SOURCES: &[(&str, &[&str])] = &[
     ),
     ("phones", &["tests/phones/", "tests/kit/"]),
     ("proto", &["tests/proto", "proto/", "buf.yaml"]),
+    (
+        "public",
+        &[
+            "tests/public/",
+            "tests/agents/",
+            "tests/regions/",
+            "tests/kit/",
+            "cluster/proxies/",
+            "cluster/tandem.service",
+            "crates/api/acme/",
+            "crates/cli/src/commands/doctor/",
+        ],
+    ),
     ("regions", &["tests/regions/", "tests/kit/"]),
     ("sipp", &["tests/sipp/", "tests/kit/", "loadtest/sipp/"]),
     (
@@ -91,7 +104,7 @@ pub(crate) fn generate(_: &[&str]) -> bool {
     let report = Report::new();
     report.run(&Step::new(
         "set-up",
-        "tests/setup nextest python protocol web",
+        "tests/setup nextest python protocol web deployment schemas",
     ));
     // These tests write their files, and fail if that has changed one. So only a second run has a meaningful result.
     let generators = rust_tests("code and references")
@@ -102,6 +115,10 @@ pub(crate) fn generate(_: &[&str]) -> bool {
         suite("compatibility").with_arguments(&["--write"]),
         suite("references").with_arguments(&["--write"]),
         Step::new("web pages", "npm run --silent --prefix web build"),
+        Step::new(
+            "schema of the chart",
+            "target/tools/deployment/bin/python tests/deployment/values_schema.py",
+        ),
     ]);
     report.finish()
 }
@@ -257,7 +274,7 @@ fn run_tests(report: &Report) {
         &["bots", "guests", "sipp", "tutorials"].map(suite),
     ]);
     // Each of these needs more than one core at times. `packages` links the binary again, so it comes last.
-    report.run_each(&["agents", "regions", "lifecycle", "packages"].map(suite));
+    report.run_each(&["agents", "regions", "lifecycle", "public", "packages"].map(suite));
 }
 
 /// The checks that make no calls.

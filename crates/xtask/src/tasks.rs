@@ -78,6 +78,11 @@ const GROUPS: &[Group] = &[
                 "Keys and the authority are replaced under calls, and gateways join and vanish; needs root or sudo",
             ),
             Task::script(
+                "test public",
+                "tests/public/run",
+                "Certificates by ACME, NAT, reverse proxies and `tandem doctor`; needs root or sudo",
+            ),
+            Task::script(
                 "test agents",
                 "tests/agents/run",
                 "Calls with livekit-agents for Python and Node",

@@ -9,7 +9,7 @@ export type Parent = {children?: ComponentChildren};
 export function Brand() {
   return (
     <span class="brand">
-      <img src="/assets/icon.svg" alt="" width="28" height="28" />
+      <img src="assets/icon.svg" alt="" width="28" height="28" />
       Tandem
     </span>
   );

@@ -31,9 +31,14 @@ export function twirp<T>(token: string, method: string, body: object, options: R
   return exchange<T>(`/twirp/${method}`, request, options.timeoutMs);
 }
 
+/** The node as this page reaches it, with the path prefix of a proxy, and without a slash at the end. */
+export const NODE_URL = new URL(".", location.href).href.slice(0, -1);
+
 /** Sends a request to a path of the node that answers with JSON, and with errors as Twirp does. Throws `ApiError`. */
 export async function exchange<T>(path: string, request: RequestInit, timeoutMs = DEFAULT_TIMEOUT_MS) {
-  const response = await fetch(path, {...request, signal: AbortSignal.timeout(timeoutMs)}).catch(disconnected);
+  const response = await fetch(NODE_URL + path, {...request, signal: AbortSignal.timeout(timeoutMs)}).catch(
+    disconnected,
+  );
   const text = await response.text().catch(disconnected);
   if (!response.headers.get("Content-Type")?.includes("json")) {
     // A node sends its own server errors as JSON, so this one comes from a proxy that cannot reach it.

@@ -10,6 +10,7 @@ mod call_to_wire;
 mod calls;
 mod changes_to_wire;
 mod cluster;
+mod diagnosis;
 mod explain;
 mod export;
 mod hidden_numbers;
@@ -32,6 +33,7 @@ mod webhooks;
 
 pub use call_stream::{CallStream, CallStreams};
 pub use call_to_wire::call_to_wire;
+pub use diagnosis::NodeDiagnosis;
 pub use methods::AdminMethods;
 pub use objects::draft::check_objects;
 pub use readers::WatchBounds;

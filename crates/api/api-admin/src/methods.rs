@@ -10,6 +10,7 @@ use crate::CallStreams;
 use crate::apply::DraftService;
 use crate::calls::CallLogService;
 use crate::cluster::{AuthorityService, ClusterService};
+use crate::diagnosis::{DiagnosisService, NodeDiagnosis};
 use crate::explain::ExplainService;
 use crate::export::ExportService;
 use crate::history::HistoryService;
@@ -30,6 +31,7 @@ pub struct AdminMethods {
     calls: CallLogService,
     cluster: ClusterService,
     authority: AuthorityService,
+    diagnosis: DiagnosisService,
     drafts: DraftService,
     erasure: ErasureService,
     explain: ExplainService,
@@ -58,6 +60,7 @@ impl AdminMethods {
         recordings: CallRecordings,
         webhooks: Webhooks,
         call_streams: CallStreams,
+        node: NodeDiagnosis,
     ) -> Self {
         // The order matters. A trace is written from memory to the database some seconds after its call, and webhooks must
         // expect the last events of the rooms that are closed.
@@ -77,6 +80,7 @@ impl AdminMethods {
             calls: CallLogService::new(handles, records.clone(), explain.clone()),
             cluster: ClusterService::new(handles),
             authority: AuthorityService::new(handles),
+            diagnosis: DiagnosisService::new(handles, node),
             drafts: DraftService::new(handles),
             erasure: ErasureService::new(handles, records, stores),
             explain,
@@ -130,6 +134,7 @@ method_table! {
         Leader "SetCountryRoute" => regions.set_country_route,
         AnyNode "ListCountryRoutes" => regions.list_country_routes,
         AnyNode "ListTrunkHealth" => trunk_health.list_trunk_health,
+        AnyNode "Diagnose" => diagnosis.diagnose,
         AnyNode "ListUsage" => usage.list_usage,
         AnyNode "GetVaultStatus" => vault.get_vault_status,
         Leader "RotateVaultKey" => vault.rotate_vault_key,

@@ -25,6 +25,9 @@ pub trait KnownWorkers: Send + Sync {
 
     /// The regions with a worker that would take a job of this agent now, or of any agent.
     fn free_regions(&self, agent: Option<&AgentDispatch>) -> BTreeSet<Region>;
+
+    /// The API keys with which workers have connected.
+    fn api_keys(&self) -> BTreeSet<String>;
 }
 
 /// Finds the agents, accounts and sounds that a rule names and the cluster does not have.

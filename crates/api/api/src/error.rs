@@ -11,8 +11,10 @@ pub enum ServeError {
     #[error("cannot read the folder audit in storage.dir: {0}")]
     Audit(#[source] io::Error),
     /// The address cannot be bound.
-    #[error("cannot listen on {address}: {source}")]
+    #[error("{setting}: cannot listen on {address}: {source}")]
     Bind {
+        /// The key of the address in the configuration.
+        setting: &'static str,
         address: SocketAddr,
         /// The error of the operating system.
         source: io::Error,

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use tandem_api_accounts::{AccountMethods, SipServers};
-use tandem_api_admin::{AdminMethods, CallStreams, Watchers};
+use tandem_api_admin::{AdminMethods, CallStreams, NodeDiagnosis, Watchers};
 use tandem_api_base::Handles;
 use tandem_api_base::audit::{Audit, AuditMethods, AuditQueue};
 use tandem_api_base::call_scope::CallScope;
@@ -69,6 +69,10 @@ const FORWARD_HEADER: usize = 64 << 10;
 
 /// The running servers.
 pub struct Running {
+    /// The URL at which clients reach HTTP.
+    pub url: String,
+    /// Takes this node's part of the answer to `Diagnose`.
+    pub diagnosis: NodeDiagnosis,
     /// The bound address of HTTP.
     pub http: SocketAddr,
     /// The bound address of gRPC.
@@ -169,10 +173,15 @@ async fn start(
     } else {
         "http"
     };
+    let url = config
+        .access
+        .public_url
+        .clone()
+        .unwrap_or_else(|| format!("{scheme}://{http}"));
     let (egress, recorder) = EgressService::new(
         &handles,
         &config.recordings,
-        &format!("{scheme}://{http}"),
+        &url,
         notifier.events.clone(),
         records.clone(),
         stopping.clone(),
@@ -188,6 +197,7 @@ async fn start(
         tasks.spawn_graceful("signalling", task);
     }
     let sip_servers = SipServers::default();
+    let diagnosis = NodeDiagnosis::default();
     let call_streams = CallStreams::new(&handles, options.watch, stopping.clone());
     let dispatcher = Arc::new(Dispatcher::new(
         &handles,
@@ -204,6 +214,7 @@ async fn start(
                 CallRecordings::new(egress.clone()),
                 notifier.webhooks.clone(),
                 call_streams.clone(),
+                diagnosis.clone(),
             )),
         ],
     ));
@@ -254,6 +265,8 @@ async fn start(
     let forward = ForwardServer::new(ForwardService::new(Arc::downgrade(&served)))
         .max_decoding_message_size(config.max_body + FORWARD_HEADER);
     Ok(Running {
+        url,
+        diagnosis,
         http,
         grpc,
         metrics: metrics_address,
@@ -415,6 +428,7 @@ struct Listeners {
     http: FairListener,
     grpc: FairListener,
     metrics: Option<FairListener>,
+    local: Option<FairListener>,
 }
 
 impl Listeners {
@@ -423,16 +437,25 @@ impl Listeners {
             unverified_per_source: config.access.clients.anonymous_connections,
             ..PortLimits::default()
         };
-        let bind = |address, port| async move {
-            FairListener::bind(address, port, limits)
+        let bind = |address, port, setting| async move {
+            let listener = FairListener::bind(address, port, limits)
                 .await
-                .map_err(|source| ServeError::Bind { address, source })
+                .map_err(|source| ServeError::Bind {
+                    setting,
+                    address,
+                    source,
+                })?;
+            Ok::<_, ServeError>(listener.behind(config.access.trusted_proxies.clone()))
         };
         Ok(Self {
-            http: bind(config.http, "http").await?,
-            grpc: bind(config.grpc, "grpc").await?,
+            http: bind(config.http, "http", "http.listen").await?,
+            grpc: bind(config.grpc, "grpc", "grpc.listen").await?,
             metrics: match config.access.metrics_address {
-                Some(address) => Some(bind(address, "metrics").await?),
+                Some(address) => Some(bind(address, "metrics", "metrics.listen").await?),
+                None => None,
+            },
+            local: match config.access.local_address {
+                Some(address) => Some(bind(address, "http", "http.local_listen").await?),
                 None => None,
             },
         })
@@ -466,6 +489,12 @@ impl Listeners {
                     None,
                     stopping.clone(),
                 ),
+            );
+        }
+        if let Some(listener) = self.local {
+            tasks.spawn_graceful(
+                "local HTTP server",
+                serve_http(listener, app.clone(), None, stopping.clone()),
             );
         }
         tasks.spawn_graceful(

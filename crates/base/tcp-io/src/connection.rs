@@ -24,6 +24,8 @@ pub struct Connection(Arc<State>);
 
 struct State {
     peer: SocketAddr,
+    /// The client that a proxy has named.
+    client: OnceLock<SocketAddr>,
     serial: u64,
     pools: Arc<Mutex<Pools>>,
     is_verified: AtomicBool,
@@ -40,6 +42,7 @@ impl Connection {
     ) -> Self {
         let connection = Self(Arc::new(State {
             peer,
+            client: OnceLock::new(),
             serial,
             pools,
             is_verified: false.into(),
@@ -52,16 +55,16 @@ impl Connection {
         connection
     }
 
-    /// The address of the socket's other end.
+    /// The address of the socket's other end, or of the client behind it if it has sent a PROXY header.
     #[must_use]
     pub fn peer(&self) -> SocketAddr {
-        self.0.peer
+        *self.0.client.get().unwrap_or(&self.0.peer)
     }
 
     /// The source that the connection counts for.
     #[must_use]
     pub fn source(&self) -> Source {
-        self.0.peer.ip().into()
+        self.peer().ip().into()
     }
 
     /// Notes that the peer has authenticated. Strangers can then no longer evict the connection, and it may be idle.
@@ -84,6 +87,18 @@ impl Connection {
             self.0.permit.get_or_init(|| permit);
         }
         self.0.permit.get().is_some()
+    }
+
+    /// Counts a new connection for the client behind its proxy.
+    pub(crate) fn set_client(&self, client: SocketAddr) {
+        let mut pools = self.pools();
+        let socket = pools.unverified.remove(self.source(), self.0.serial);
+        self.0.client.get_or_init(|| client);
+        if let Some(socket) = socket {
+            pools
+                .unverified
+                .insert(self.source(), self.0.serial, socket);
+        }
     }
 
     pub(crate) fn is_verified(&self) -> bool {

@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use futures::Stream;
 use nix::sys::socket::{Backlog, listen};
+use tandem_limits::TrustedProxies;
 use tokio::net::TcpListener;
 
 use crate::connection::Pools;
@@ -27,6 +28,7 @@ pub struct FairListener {
     address: SocketAddr,
     pools: Arc<Mutex<Pools>>,
     accepted: u64,
+    proxies: TrustedProxies,
 }
 
 impl FairListener {
@@ -51,7 +53,14 @@ impl FairListener {
             listener,
             pools: Arc::new(Mutex::new(pools)),
             accepted: 0,
+            proxies: TrustedProxies::default(),
         })
+    }
+
+    /// Lets these proxies name their clients: see [`FairStream::read_proxy_header`].
+    #[must_use]
+    pub fn behind(self, proxies: TrustedProxies) -> Self {
+        Self { proxies, ..self }
     }
 
     /// Limits the bytes that wait in the socket of each later connection before TCP sends them (`TCP_NOTSENT_LOWAT`).
@@ -86,7 +95,7 @@ impl FairListener {
                         self.accepted,
                         Arc::clone(&self.pools),
                     );
-                    return FairStream::new(socket, connection);
+                    return FairStream::new(socket, connection, self.proxies.contains(peer.ip()));
                 }
                 Err(error) => {
                     tracing::warn!(%error, "a connection could not be accepted");

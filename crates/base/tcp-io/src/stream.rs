@@ -7,7 +7,8 @@ use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
 
-use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+use tandem_limits::ProxyHeader;
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, ReadBuf};
 use tokio::time::{Instant, Sleep, sleep};
 use tonic::transport::server::Connected;
 
@@ -24,14 +25,19 @@ pub struct FairStream {
     socket: Arc<Socket>,
     connection: Connection,
     idle: Pin<Box<Sleep>>,
+    is_from_proxy: bool,
+    /// Octets that were read in search of a PROXY header, and are not part of one.
+    unread: Vec<u8>,
 }
 
 impl FairStream {
-    pub(crate) fn new(socket: Arc<Socket>, connection: Connection) -> Self {
+    pub(crate) fn new(socket: Arc<Socket>, connection: Connection, is_from_proxy: bool) -> Self {
         Self {
             socket,
             connection,
             idle: Box::pin(sleep(FIRST_OCTET_TIMEOUT)),
+            is_from_proxy,
+            unread: Vec::new(),
         }
     }
 
@@ -39,6 +45,31 @@ impl FairStream {
     #[must_use]
     pub fn connection(&self) -> &Connection {
         &self.connection
+    }
+
+    /// Takes the client's address from the PROXY header, if the peer is a trusted proxy that sends one. Call it before
+    /// the first read.
+    ///
+    /// # Errors
+    /// The connection has ended or failed.
+    pub async fn read_proxy_header(&mut self) -> io::Result<()> {
+        if !self.is_from_proxy {
+            return Ok(());
+        }
+        let mut start = Vec::new();
+        while ProxyHeader::parse(&start) == ProxyHeader::Incomplete {
+            if self.read_buf(&mut start).await? == 0 {
+                return Err(ErrorKind::UnexpectedEof.into());
+            }
+        }
+        if let ProxyHeader::Complete { len, client } = ProxyHeader::parse(&start) {
+            start.drain(..len);
+            if let Some(client) = client {
+                self.connection.set_client(client);
+            }
+        }
+        self.unread = start;
+        Ok(())
     }
 }
 
@@ -62,6 +93,11 @@ impl AsyncRead for FairStream {
         context: &mut Context<'_>,
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
+        if !self.unread.is_empty() {
+            let len = self.unread.len().min(buffer.remaining());
+            buffer.put_slice(self.unread.drain(..len).as_slice());
+            return Poll::Ready(Ok(()));
+        }
         let read = self
             .socket
             .poll(context, |socket, context| socket.poll_read(context, buffer));

@@ -39,7 +39,7 @@ use metrics_exporter_prometheus::{BuildError, Matcher, PrometheusBuilder, Promet
 pub use api::ApiRequest;
 pub use audit::audit_entries_waiting;
 pub use authentication::{auth_failed, locked_out};
-pub use certificates::certificate;
+pub use certificates::{certificate, public_certificate};
 pub use cluster::{ClusterGauges, cluster};
 pub use disk::disk_free;
 pub use failover::{failover_call, failover_copies, failover_protected};

@@ -3,7 +3,8 @@
 use std::fmt;
 
 use tandem_model::{
-    Account, AccountId, AllowedDestinations, Quota, ReasonCode, TrunkId, TrunkOptions, UsageLimits,
+    Account, AccountId, AllowedDestinations, ApiKeyId, Quota, ReasonCode, TrunkId, TrunkOptions,
+    UsageLimits,
 };
 
 /// The API key or account that a call is placed for. The default adds no limit to those of the trunk.
@@ -84,10 +85,11 @@ impl Budget {
         }
     }
 
-    /// `None` if the key has no quota.
+    /// `None` for a key of a node's configuration that has no quota. A key of the log always counts, because it may get its
+    /// first quota while its calls run.
     #[must_use]
     pub fn of_key(key: &str, quota: Quota) -> Option<Self> {
-        (!quota.is_unlimited()).then(|| Self {
+        (ApiKeyId::is_generated(key) || !quota.is_unlimited()).then(|| Self {
             owner: QuotaOwner::Key(key.into()),
             quota,
         })

@@ -113,7 +113,10 @@ impl Usage {
             calls_per_second: u32::MAX,
             ..Quota::default()
         };
-        if budgets.iter().all(|budget| budget.quota == paced) {
+        if budgets
+            .iter()
+            .all(|budget| budget.quota == paced || budget.quota.is_unlimited())
+        {
             return Ok(());
         }
         let began = tokio::time::Instant::now();

@@ -1,7 +1,6 @@
-//! Counts the calls of accounts, and of trunks and API keys with a quota, over the whole cluster and without the Raft log.
+//! Counts the calls of accounts, of API keys, and of trunks with a quota, over the whole cluster and without the Raft log.
 //!
-//! Each node counts its own calls, and sends every change to the others. The sum decides. Calls without a quota are not
-//! counted.
+//! Each node counts its own calls, and sends every change to the others. The sum decides.
 
 mod budget;
 mod count;

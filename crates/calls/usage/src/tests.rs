@@ -132,3 +132,22 @@ fn late_report_is_ignored() {
     here.merge(late, NOON);
     assert_eq!(admit(&mut here, 2, quota, NOON), Ok(()));
 }
+
+#[test]
+fn first_quota_of_a_key_counts_its_running_calls() {
+    let mut ledger = ledger(1);
+    let mut admit = |number, concurrent_calls| {
+        let budget = Budget::of_key(
+            "APIkW3mZ7pQx9Ab",
+            Quota {
+                concurrent_calls,
+                ..Quota::default()
+            },
+        );
+        ledger
+            .admit(&call(number), budget.as_slice(), NOON)
+            .map_err(|denied| denied.reason)
+    };
+    assert_eq!(admit(1, 0), Ok(()));
+    assert_eq!(admit(2, 1), Err(ReasonCode::CallsAtOnce));
+}

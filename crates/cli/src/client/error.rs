@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 
 use super::contexts::ContextError;
 
+const CHECK_URL: &str = "check that the node is running, and that --url, LIVEKIT_URL or the context names its HTTP port";
 const COMPARE_RELEASES: &str = "compare the releases of command and nodes with `tandem version`";
 /// The most characters of the refusal of a token, which a proxy may have replaced by a whole page.
 const MAX_REFUSAL_CHARS: usize = 800;
@@ -87,9 +88,11 @@ impl ClientError {
             }
             Self::SignedOut(_) => "run `tandem login`",
             Self::Context(error) => &error.remedy,
-            Self::Unreachable { .. } | Self::NotTwirp { .. } => {
-                "check that the node is running, and that --url, LIVEKIT_URL or the context names its HTTP port"
-            }
+            Self::Unreachable { url, reason } => connection_remedy(url, reason),
+            Self::NotTwirp {
+                status: 300..=399, ..
+            } => "the server redirects, probably to HTTPS: write https:// in the URL",
+            Self::NotTwirp { .. } => CHECK_URL,
             Self::Unreadable(_) => COMPARE_RELEASES,
             Self::Write(_) => "check the free space on the disk",
             Self::Refused { meta, .. } if meta.contains_key("remedy") => &meta["remedy"],
@@ -121,6 +124,48 @@ impl ClientError {
     }
 }
 
+/// The remedy for a failed connection. `reason` is the innermost cause, as rustls, hyper or the system words it.
+fn connection_remedy(url: &str, reason: &str) -> &'static str {
+    let says = |phrases: &[&str]| phrases.iter().any(|phrase| reason.contains(phrase));
+    let is_other_protocol = says(&[
+        "corrupt message",
+        "handshake eof",
+        "invalid HTTP",
+        "connection closed",
+        "reset by peer",
+    ]);
+    if let Some(remedy) = certificate_remedy(reason) {
+        remedy
+    } else if says(&["lookup address"]) {
+        "the name is not in DNS: correct the URL, or create an A record with the node's public address"
+    } else if is_other_protocol && url.starts_with("https:") {
+        "this port has no HTTPS: write http:// in the URL, or use the port of http.listen, which is 443 with --domain"
+    } else if is_other_protocol {
+        "this port has no plain HTTP: write https:// if the node has TLS, and use the port of http.listen (7880 or 443), \
+         not that of gRPC or SIP"
+    } else if says(&["no answer in", "timed out"]) {
+        "check that the URL names the node's address and HTTP port, and open that port in the firewall"
+    } else {
+        CHECK_URL
+    }
+}
+
+/// The remedy for an error of rustls about the server's certificate; `None` for other errors.
+pub(crate) fn certificate_remedy(error: &str) -> Option<&'static str> {
+    let (_, cause) = error.split_once("invalid peer certificate")?;
+    Some(if cause.contains("not valid for name") {
+        "use the name that the certificate has, or give the node one for this name"
+    } else if cause.contains("expired") {
+        "renew the certificate; with --domain, `tandem status --url http://127.0.0.1:7880` on the node shows why it has none"
+    } else if cause.contains("not valid yet") {
+        "correct this machine's clock"
+    } else if cause.contains("CaUsedAsEndEntity") {
+        "the node shows a CA's own certificate: give it one with basicConstraints=CA:FALSE, and name its issuer in SSL_CERT_FILE"
+    } else {
+        "for a private or staging CA, name its root certificate in SSL_CERT_FILE; otherwise give sip.tls.cert the whole chain"
+    })
+}
+
 /// The remedy for a refusal that brings none.
 fn remedy_for_code(code: &str, command: &str) -> Option<String> {
     let text = match code {
@@ -132,7 +177,7 @@ fn remedy_for_code(code: &str, command: &str) -> Option<String> {
                 ["participant", ..] => "participant list ROOM".to_owned(),
                 ["webhook", ..] => "webhook receivers".to_owned(),
                 ["cluster", ..] => "cluster status".to_owned(),
-                ["region", "explain"] => "get".to_owned(),
+                ["region", "explain"] => "history get".to_owned(),
                 ["region", ..] => "region route list".to_owned(),
                 [noun @ ("rule" | "call" | "room" | "recording"), ..] => format!("{noun} list"),
                 _ => return None,

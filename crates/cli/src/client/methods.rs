@@ -3,7 +3,8 @@
 use std::marker::PhantomData;
 
 use tandem_wire::admin::{
-    AddStreamRequest, ListStreamsRequest, ListStreamsResponse, MediaStream, RemoveStreamRequest,
+    AddStreamRequest, DiagnoseRequest, DiagnoseResponse, ListStreamsRequest, ListStreamsResponse,
+    MediaStream, RemoveStreamRequest,
 };
 use tandem_wire::admin::{
     ApplyRequest, ApplyResponse, Call, CallTrace, ClusterAddLearnerRequest, ClusterDemoteRequest,
@@ -84,7 +85,7 @@ impl<Request, Response> Method<Request, Response> {
     }
 
     /// The path below `/twirp/`.
-    pub(super) fn path(&self) -> String {
+    pub(crate) fn path(&self) -> String {
         format!("{}/{}", self.service, self.name)
     }
 
@@ -168,6 +169,8 @@ pub(crate) const LIST_KEYS: Method<ListKeysRequest, ListKeysResponse> =
     Method::new(ADMIN, "ListKeys");
 pub(crate) const UPDATE_KEY: Method<UpdateKeyRequest, Key> = Method::new(ADMIN, "UpdateKey");
 pub(crate) const REVOKE_KEY: Method<RevokeKeyRequest, Key> = Method::new(ADMIN, "RevokeKey");
+pub(crate) const DIAGNOSE: Method<DiagnoseRequest, DiagnoseResponse> =
+    Method::new(ADMIN, "Diagnose");
 pub(crate) const LIST_USAGE: Method<ListUsageRequest, ListUsageResponse> =
     Method::new(ADMIN, "ListUsage");
 pub(crate) const LIST_AGENTS: Method<ListAgentsRequest, ListAgentsResponse> =

@@ -32,6 +32,7 @@ use crate::style::Style;
 
 pub use self::connection::Connection;
 pub use self::error::ClientError;
+pub(crate) use self::error::certificate_remedy;
 pub(crate) use self::methods::Method;
 pub(crate) use self::received::{Received, field, set_field, to_json};
 
@@ -191,7 +192,11 @@ impl Client {
 
     /// The host in the node's URL.
     pub(crate) fn host(&self) -> Option<String> {
-        Some(self.base.parse::<Uri>().ok()?.host()?.to_owned())
+        self.url().host().map(str::to_owned)
+    }
+
+    pub(crate) fn url(&self) -> Uri {
+        self.base.parse().expect("`base_url` has parsed it")
     }
 
     fn call_within(

@@ -6,6 +6,7 @@ mod apply;
 mod call;
 mod cluster;
 mod context;
+mod doctor;
 pub(crate) mod explain;
 mod export;
 mod history;
@@ -92,18 +93,18 @@ pub enum TelephonyCommand {
 /// Commands for the catalog as a whole, its history, and the cluster.
 #[derive(Debug, clap::Subcommand)]
 pub enum AdminCommand {
-    /// List changes with their author and comment, or export them for an audit
+    /// Show on one screen whether all is well (exit code 2 if not)
+    Status(Common),
+    /// Try a node from here: DNS, certificates, ports, and a call with audio (exit code 2 for a problem)
+    Doctor(doctor::DoctorArgs),
+    /// List and follow changes, show past objects, and export them for an audit
     History(Box<history::list::HistoryArgs>),
-    /// Show trunks, rules, accounts, routes and webhooks, now or in the past
-    Get(history::get::GetArgs),
+
     /// Compare two revisions; exit with 2 if they differ
     Diff(history::diff::DiffArgs),
     /// Restore one object, undo one revision, or return everything to a revision
     Rollback(history::rollback::RollbackArgs),
-    /// List the events that changed trunks, rules, accounts, routes and webhooks
-    Events(history::events::EventsArgs),
-    /// Follow changes as they are recorded
-    Watch(history::events::EventsArgs),
+
     /// Sign in as a person, at the cluster's identity provider
     Login(sign_in::login::LoginArgs),
     /// Sign out, and revoke the session at the identity provider
@@ -164,12 +165,12 @@ impl AdminCommand {
     /// [`CliError`] if the input is unusable, or if the node refuses or does not answer.
     pub fn run(self, check_objects: CheckObjects, out: &mut dyn Write) -> Result<(), CliError> {
         match self {
-            Self::History(args) => history::list::run(&args, out),
-            Self::Get(args) => history::get::run(&args, out),
+            Self::History(args) => history::list::run(*args, out),
+            Self::Status(common) => doctor::status(&common, out),
+            Self::Doctor(args) => doctor::run(&args, out),
             Self::Diff(args) => history::diff::run(&args, out),
             Self::Rollback(args) => history::rollback::run(&args, out),
-            Self::Events(args) => history::events::run(&args, out),
-            Self::Watch(args) => history::events::watch(args, out),
+
             Self::Login(args) => sign_in::login::run(&args, out),
             Self::Logout(args) => sign_in::logout::run(&args, out),
             Self::Whoami(common) => sign_in::whoami::run(&common, out),

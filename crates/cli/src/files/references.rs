@@ -69,6 +69,14 @@ pub(super) fn insert(fields: &mut Value, refer: &mut impl FnMut(&str, &str) -> S
     });
 }
 
+/// Replaces `${env:NAME}` and `${file:PATH}` in a text. Paths are relative to `folder`.
+///
+/// # Errors
+/// The problem and its remedy, if a reference is malformed or its value is missing.
+pub fn expand_references(text: &str, folder: &Path) -> Result<String, String> {
+    expand(text, false, folder).map_err(|(problem, remedy)| format!("{problem}: {remedy}"))
+}
+
 /// Replaces the references in one text. A secret must have one.
 pub(crate) fn expand(text: &str, is_secret: bool, folder: &Path) -> Result<String, Failure> {
     if text.is_empty() || (is_secret && text == STORED) {

@@ -1,5 +1,6 @@
 //! The formats of results.
 
+pub(crate) mod created;
 pub(crate) mod plan;
 pub(crate) mod rows;
 pub(crate) mod table;

@@ -13,6 +13,12 @@ use crate::style::Style;
 
 /// Maximum width of a cell in characters; longer text is cut and ends in `…`.
 const MAX_CELL_LEN: usize = 48;
+/// The width that the default format keeps to, by cutting its widest columns.
+const MAX_LINE_WIDTH: usize = 120;
+/// No column is cut below this, which ids and phone numbers need.
+const MIN_CUT_WIDTH: usize = 16;
+/// Columns with codes that other commands take, and that are never cut to fit a line.
+const WHOLE_COLUMNS: [&str; 3] = ["ID", "STATE", "REASON"];
 /// Space between two columns.
 const GAP: &str = "  ";
 
@@ -53,10 +59,7 @@ impl Cell {
         match self {
             Self::Text(text) | Self::Time(text) if is_wide => text,
             Self::Time(time) => age(&time),
-            Self::Text(text) if text.chars().count() > MAX_CELL_LEN => {
-                text.chars().take(MAX_CELL_LEN - 1).chain(['…']).collect()
-            }
-            Self::Text(text) => text,
+            Self::Text(text) => cut(&text, MAX_CELL_LEN),
         }
     }
 }
@@ -112,6 +115,9 @@ impl<Row> Table<Row> {
                 *width = cell.width().max(*width);
             }
         }
+        if !self.is_wide {
+            self.fit_line();
+        }
         let had_titles = std::mem::replace(&mut self.has_titles, true);
         let titles =
             (!had_titles || self.widths != before).then(|| Style::Bold.paint(self.line(&titles)));
@@ -121,9 +127,28 @@ impl<Row> Table<Row> {
         lines.map(|line| line + "\n").collect()
     }
 
+    fn fit_line(&mut self) {
+        let gaps = GAP.len() * self.widths.len().saturating_sub(1);
+        for _ in MAX_LINE_WIDTH..self.widths.iter().sum::<usize>() + gaps {
+            let widest = self
+                .widths
+                .iter_mut()
+                .zip(&self.columns)
+                .filter(|(width, (title, _))| {
+                    **width > MIN_CUT_WIDTH.max(title.len()) && !WHOLE_COLUMNS.contains(title)
+                })
+                .map(|(width, _)| width)
+                .max();
+            if let Some(width) = widest {
+                *width -= 1;
+            }
+        }
+    }
+
     fn line(&self, cells: &[String]) -> String {
         let mut line = String::new();
         for ((cell, width), (title, _)) in cells.iter().zip(&self.widths).zip(&self.columns) {
+            let cell = &cut(cell, *width);
             match Style::of_state(cell).filter(|_| matches!(*title, "STATE" | "STATUS")) {
                 Some(style) => line.push_str(&style.paint(cell)),
                 None => line.push_str(cell),
@@ -134,6 +159,16 @@ impl<Row> Table<Row> {
         }
         line.trim_end().to_owned()
     }
+}
+
+/// Shortens a text to a width in terminal columns, and marks that with an ellipsis.
+fn cut(text: &str, width: usize) -> String {
+    if text.width() <= width {
+        return text.to_owned();
+    }
+    let mut start: String = text.chars().take(width).collect();
+    while start.width() >= width && start.pop().is_some() {}
+    start + "…"
 }
 
 /// Renders rows under titles, in the default format.
@@ -211,4 +246,26 @@ fn plain_json(value: &Value) -> String {
         }
     };
     text.replace(char::is_control, " ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_default_format_is_cut_to_fit() {
+        let columns = ["ID", "NAME", "ROOM", "NUMBERS"]
+            .map(|title| -> Column<String> { (title, Cell::text) });
+        let row = ["x".repeat(40)];
+        let widest = |format| {
+            Table::new(format, &columns, &[])
+                .render(&row)
+                .lines()
+                .map(str::width)
+                .max()
+        };
+        assert_eq!(widest(Format::Table), Some(120));
+        assert_eq!(widest(Format::Wide), Some(166));
+        assert!(rows(&columns, &row).contains(&row[0]), "the id is whole");
+    }
 }

@@ -121,7 +121,15 @@ impl Status {
 
     /// The status as a leader would report it. `of` corrects it for the other roles.
     fn from_metrics(context: &NodeContext, metrics: &RaftMetrics<TypeConfig>) -> Self {
-        let heard_quorum = metrics.last_quorum_acked.map(|acked| acked.age());
+        // A single voter is its own majority, however old the last acknowledgement is.
+        let is_only_voter = metrics.membership_config.voter_ids().eq([metrics.id]);
+        let heard_quorum = metrics.last_quorum_acked.map(|acked| {
+            if is_only_voter {
+                Duration::ZERO
+            } else {
+                acked.age()
+            }
+        });
         let gap = context.journal.gaps().borrow().first();
         let shares_key = context
             .findings

@@ -12,6 +12,8 @@ use crate::subscription::Subscription;
 /// The priorities of a host's candidates (RFC 8445 §5.1.2.1). Clients prefer UDP (RFC 6544 §4.2).
 const UDP_PRIORITY: u32 = 2_130_706_431;
 const TCP_PRIORITY: u32 = 1_671_430_143;
+/// One step of the local preference within a priority.
+const PREFERENCE_STEP: u32 = 1 << 8;
 
 static FINGERPRINT: LazyLock<String> =
     LazyLock::new(|| tandem_rtp_io::dtls_fingerprint().to_string());
@@ -20,6 +22,8 @@ static FINGERPRINT: LazyLock<String> =
 #[derive(Clone, Copy)]
 pub(crate) struct Candidates {
     pub(crate) ip: IpAddr,
+    /// A second address, for a client in the node's own network.
+    pub(crate) private_ip: Option<IpAddr>,
     pub(crate) udp_port: u16,
     pub(crate) tcp_port: u16,
 }
@@ -148,15 +152,21 @@ impl LocalDescription<'_> {
     fn write_candidates(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let Candidates {
             ip,
+            private_ip,
             udp_port,
             tcp_port,
         } = self.candidates;
-        let ip = ip.to_canonical();
-        write!(
-            f,
-            "a=candidate:1 1 udp {UDP_PRIORITY} {ip} {udp_port} typ host\r\n\
-             a=candidate:2 1 tcp {TCP_PRIORITY} {ip} {tcp_port} typ host tcptype passive\r\na=end-of-candidates\r\n"
-        )
+        for (rank, ip) in (0..).zip(private_ip.into_iter().chain([ip])) {
+            let [udp_foundation, tcp_foundation] = [1, 2].map(|first| first + 2 * rank);
+            let [udp_priority, tcp_priority] =
+                [UDP_PRIORITY, TCP_PRIORITY].map(|first| first - rank * PREFERENCE_STEP);
+            write!(
+                f,
+                "a=candidate:{udp_foundation} 1 udp {udp_priority} {ip} {udp_port} typ host\r\n\
+                 a=candidate:{tcp_foundation} 1 tcp {tcp_priority} {ip} {tcp_port} typ host tcptype passive\r\n"
+            )?;
+        }
+        f.write_str("a=end-of-candidates\r\n")
     }
 }
 

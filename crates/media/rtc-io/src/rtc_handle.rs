@@ -9,6 +9,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use ahash::RandomState;
 use bytes::Bytes;
+use ipnet::IpNet;
 use tandem_model::{ParticipantSid, RoomName, TrackId};
 use tandem_rtp_io::queue::Sender;
 use tandem_rtp_io::{
@@ -34,6 +35,8 @@ pub struct RtcConfig {
     pub tcp: TcpListener,
     /// The address that clients get. Default: the one that is bound, or the one that reaches the client.
     pub advertised_ip: Option<IpAddr>,
+    /// Clients in these networks get the socket's own address beside the advertised one.
+    pub local_networks: Vec<IpNet>,
     /// The threads that share the rooms. From two on, one more reads the sockets.
     pub threads: NonZero<usize>,
 }
@@ -66,6 +69,7 @@ struct Shared {
     address: SocketAddr,
     tcp_port: u16,
     advertised_ip: Option<IpAddr>,
+    local_networks: Vec<IpNet>,
 }
 
 /// Starts the threads. The handle is that for the default [`RoomKey`].
@@ -81,6 +85,7 @@ pub fn start(config: RtcConfig) -> io::Result<(Rtc, RtcOwner)> {
         address,
         tcp_port,
         advertised_ip: config.advertised_ip,
+        local_networks: config.local_networks.clone(),
     });
     let node = Node {
         threads: threads.map(Arc::new).collect(),
@@ -183,6 +188,7 @@ impl Rtc {
     fn open_as(&self, peer: PeerId, client: IpAddr, offerer: Offerer, events: Arc<dyn PeerEvents>) {
         let candidates = Candidates {
             ip: self.ip_for(client),
+            private_ip: self.shared.private_ip_for(client),
             udp_port: self.shared.address.port(),
             tcp_port: self.shared.tcp_port,
         };
@@ -281,10 +287,22 @@ impl Rtc {
 
 impl Shared {
     fn ip_for(&self, client: IpAddr) -> IpAddr {
+        self.advertised_ip
+            .unwrap_or_else(|| self.own_ip_for(client))
+    }
+
+    /// Many NATs do not lead from their inner network back into it (hairpinning, RFC 4787 §6).
+    fn private_ip_for(&self, client: IpAddr) -> Option<IpAddr> {
+        let advertised = self.advertised_ip?;
+        self.local_networks
+            .iter()
+            .any(|network| network.contains(&client))
+            .then(|| self.own_ip_for(client).to_canonical())
+            .filter(|own| *own != advertised)
+    }
+
+    fn own_ip_for(&self, client: IpAddr) -> IpAddr {
         let bound = self.address.ip();
-        if let Some(ip) = self.advertised_ip {
-            return ip;
-        }
         if !bound.is_unspecified() {
             return bound;
         }

@@ -5,6 +5,19 @@ const HEADER: usize = 20;
 /// The attribute USERNAME (RFC 8489 §14.3).
 const USERNAME: u16 = 0x0006;
 
+/// The attribute SOFTWARE (RFC 8489 §14.14) in the request by which `tandem doctor` tries the port.
+const PROBE: &[u8] = b"\x80\x22\0\x0dtandem doctor\0\0\0";
+
+/// The response to a probe: the error 400, as for any request without credentials (RFC 8489 §9.1.3). It is shorter than
+/// the request, so a forged source gains nothing. `None` for other datagrams.
+pub(crate) fn answer_probe(datagram: &[u8]) -> Option<Vec<u8>> {
+    const ERROR_RESPONSE: &[u8] = b"\x01\x11\0\x08";
+    const ERROR_400: &[u8] = b"\0\x09\0\x04\0\0\x04\0";
+    let (header, attributes) = datagram.split_at_checked(HEADER)?;
+    (attributes == PROBE)
+        .then(|| [ERROR_RESPONSE, &header[ERROR_RESPONSE.len()..], ERROR_400].concat())
+}
+
 /// Whether a datagram is STUN, and not DTLS, RTP or RTCP (RFC 7983 §7).
 pub(crate) fn is_stun(datagram: &[u8]) -> bool {
     datagram.len() >= HEADER && datagram[0] <= 3

@@ -8,7 +8,7 @@ use tandem_cli::{Common, Output};
 /// Check or show a configuration.
 #[derive(Debug, Subcommand)]
 pub enum ConfigCommand {
-    /// List every mistake in a configuration file
+    /// List every mistake in a configuration file, and warn of unsafe settings
     Check {
         /// Configuration file
         #[arg(value_name = "FILE")]
@@ -33,10 +33,14 @@ pub enum ConfigCommand {
 
 /// Arguments of `backup`.
 #[derive(Clone, Debug, Args)]
+#[command(args_conflicts_with_subcommands = true, subcommand_negates_reqs = true)]
 pub struct BackupArgs {
+    /// Without one, the command writes a backup.
+    #[command(subcommand)]
+    pub command: Option<BackupCommand>,
     /// File to write; an existing one is replaced once the new one is complete
-    #[arg(value_name = "FILE")]
-    pub file: PathBuf,
+    #[arg(value_name = "FILE", required = true)]
+    pub file: Option<PathBuf>,
     /// Read this node's data directory in place of asking a node; needs no voter and no API key
     #[arg(long, value_name = "DIR")]
     pub data_dir: Option<PathBuf>,
@@ -45,7 +49,14 @@ pub struct BackupArgs {
     pub common: Common,
 }
 
-/// Arguments of `backup-verify`.
+/// Commands for a backup that exists.
+#[derive(Clone, Debug, Subcommand)]
+pub enum BackupCommand {
+    /// Verify that a backup is complete and that this release can restore it
+    Verify(VerifyArgs),
+}
+
+/// Arguments of `backup verify`.
 #[derive(Clone, Debug, Args)]
 pub struct VerifyArgs {
     /// Backup file

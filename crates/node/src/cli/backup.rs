@@ -12,7 +12,7 @@ use tandem_control_plane::{Summary, restore};
 use tandem_trust::Directory;
 use tokio::runtime::Builder;
 
-use super::args::{BackupArgs, RestoreArgs, VerifyArgs};
+use super::args::{BackupArgs, BackupCommand, RestoreArgs, VerifyArgs};
 use super::backup_file::BackupFile;
 use crate::config::{Config, load};
 use crate::managed::{NodeFiles, load_for_restore};
@@ -21,14 +21,21 @@ use crate::{member, private_data, secrets};
 /// File extension of a backup until it is complete.
 const PARTIAL_EXTENSION: &str = "new";
 
+pub(super) fn run(args: &BackupArgs, out: &mut dyn Write) -> Result<(), CliError> {
+    match &args.command {
+        Some(BackupCommand::Verify(args)) => run_verify(args, out),
+        None => run_backup(args.file.as_ref().expect("clap requires it"), args, out),
+    }
+}
+
 /// Writes a backup. An existing file is replaced only after the new one is verified.
-pub(super) fn run_backup(args: &BackupArgs, out: &mut dyn Write) -> Result<(), CliError> {
-    let partial = args.file.with_added_extension(PARTIAL_EXTENSION);
+fn run_backup(file: &Path, args: &BackupArgs, out: &mut dyn Write) -> Result<(), CliError> {
+    let partial = file.with_added_extension(PARTIAL_EXTENSION);
     let outcome = fetch(args, &partial).and_then(|summary| {
-        fs::rename(&partial, &args.file)
+        fs::rename(&partial, file)
             // A rename survives a power failure only once its folder is synced.
-            .and_then(|()| sync_folder(&args.file))
-            .map_err(|error| file_error(&args.file, &error))?;
+            .and_then(|()| sync_folder(file))
+            .map_err(|error| file_error(file, &error))?;
         Ok(summary)
     });
     if outcome.is_err() {
@@ -39,7 +46,7 @@ pub(super) fn run_backup(args: &BackupArgs, out: &mut dyn Write) -> Result<(), C
 }
 
 /// Verifies a backup.
-pub(super) fn run_verify(args: &VerifyArgs, out: &mut dyn Write) -> Result<(), CliError> {
+fn run_verify(args: &VerifyArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let summary = Progress::during("verifying", || verify(&args.file))
         .map_err(|error| file_error(&args.file, &error))?;
     show(&args.output, &summary, out, record)

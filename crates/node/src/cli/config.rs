@@ -6,9 +6,9 @@ use serde_json::json;
 use tandem_cli::{CliError, show};
 
 use super::args::ConfigCommand;
-use crate::certificates::sip_tls;
+use crate::certificates::{expiry_warnings, sip_tls};
 use crate::config::sections::Oidc;
-use crate::config::{Config, ConfigError, load};
+use crate::config::{Config, ConfigError, load, warnings};
 use crate::managed::load_for_joining;
 use crate::sounds::{load_recording_announcement, load_sounds};
 
@@ -34,7 +34,16 @@ pub(super) fn run(command: &ConfigCommand, out: &mut dyn Write) -> Result<(), Cl
                 load(file)?
             };
             // `load` opens no other file, but a bad certificate or sound would also keep the node from starting.
-            sip_tls(&config).map_err(|error| CliError::Input(format!("sip.tls: {error}")))?;
+            let mut warnings: Vec<_> = warnings(&config)
+                .into_iter()
+                .map(|finding| finding.text)
+                .collect();
+            if config.acme().is_none()
+                && let Some(tls) = sip_tls(&config)
+                    .map_err(|error| CliError::Input(format!("sip.tls: {error}")))?
+            {
+                warnings.extend(expiry_warnings(&tls, None));
+            }
             if let Some(Err(error)) = config.oidc.as_ref().map(Oidc::http_client) {
                 return Err(CliError::Input(format!("oidc.ca: {error}")));
             }
@@ -42,9 +51,12 @@ pub(super) fn run(command: &ConfigCommand, out: &mut dyn Write) -> Result<(), Cl
                 .and_then(|_| load_recording_announcement(&config))
                 .map_err(|error| CliError::Input(format!("{error:#}")))?;
             let file = file.display().to_string();
-            show(output, &json!({"file": file, "mistakes": []}), out, |_| {
-                format!("{file}: no mistakes\n")
-            })
+            show(
+                output,
+                &json!({"file": file, "mistakes": [], "warnings": warnings}),
+                out,
+                |_| verdict(&file, &warnings),
+            )
         }
         ConfigCommand::Show { file, output } => {
             let config = file
@@ -55,6 +67,16 @@ pub(super) fn run(command: &ConfigCommand, out: &mut dyn Write) -> Result<(), Cl
             show(output, &keys, out, |_| text)
         }
     }
+}
+
+fn verdict(file: &str, warnings: &[String]) -> String {
+    if warnings.is_empty() {
+        return format!("{file}: no mistakes\n");
+    }
+    warnings
+        .iter()
+        .flat_map(|warning| [file, ": warning: ", warning, "\n"])
+        .collect()
 }
 
 #[cfg(test)]

@@ -208,12 +208,8 @@ impl DevArgs {
             (Transport::Tcp, self.sip_port),
             (Transport::Ws, ws_port),
         ];
-        let all = |ip| {
-            ports.map(|(transport, port)| Listener {
-                transport,
-                address: SocketAddr::new(ip, port),
-            })
-        };
+        let all =
+            |ip| ports.map(|(transport, port)| Listener::new(transport, SocketAddr::new(ip, port)));
         self.sip_addresses().flat_map(all).collect()
     }
 
@@ -266,10 +262,10 @@ mod tests {
         let loopback = vec![defaults.http.listen.ip()];
         defaults.http.local_sites = Some(LocalSites::new(loopback, Vec::new(), Vec::new()));
         defaults.sip.refusals = Refusals::Detailed;
-        defaults.sip.listeners.push(Listener {
-            transport: Transport::Ws,
-            address: ([127, 0, 0, 1], 7886).into(),
-        });
+        defaults
+            .sip
+            .listeners
+            .push(Listener::new(Transport::Ws, ([127, 0, 0, 1], 7886).into()));
         defaults.sip.tls.clone_from(&config.sip.tls);
         let bare = Config {
             api: defaults.api.clone(),

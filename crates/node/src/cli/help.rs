@@ -1,4 +1,4 @@
-//! Examples on help pages.
+//! Headings and examples on help pages.
 
 use clap::Command;
 
@@ -6,6 +6,35 @@ use clap::Command;
 const EXAMPLES: &str = include_str!("examples.txt");
 /// The most examples on the page of a group of commands.
 const MAX_GROUP_EXAMPLES: usize = 6;
+
+/// The headings of the first page, each with its commands.
+const HEADINGS: [(&str, &str); 8] = [
+    ("Run a node", "dev serve status doctor config public-ip"),
+    ("Route calls", "trunk rule route-set account region explain"),
+    (
+        "Calls and rooms",
+        "call room participant agent stream recording webhook stats usage",
+    ),
+    ("Routing as files", "apply export import test what-if"),
+    ("Past changes", "history diff rollback"),
+    ("Access", "key token login logout whoami context"),
+    ("Cluster", "cluster vault backup restore"),
+    ("This command", "version completion"),
+];
+
+/// Lists the commands of the first page under headings, which clap has only for options.
+pub(super) fn with_headings(command: Command) -> Command {
+    let mut lines = vec!["{about}\n\n{usage-heading} {usage}".to_owned()];
+    for (heading, names) in HEADINGS {
+        lines.push(format!("\n{heading}:"));
+        for name in names.split(' ') {
+            let about = command.find_subcommand(name).and_then(Command::get_about);
+            lines.extend(about.map(|about| format!("  {name:12} {about}")));
+        }
+    }
+    lines.push("\nOptions:\n{options}{after-help}".to_owned());
+    command.help_template(lines.join("\n"))
+}
 
 /// Adds examples to the command named `name` and to all below it.
 pub(super) fn with_examples(command: Command, name: &str) -> Command {
@@ -70,6 +99,18 @@ mod tests {
             let parsed =
                 definition().try_get_matches_from(words.map(|word| word.trim_matches(['"', '\''])));
             parsed.unwrap_or_else(|error| panic!("{line}: {error}"));
+        }
+    }
+
+    #[test]
+    fn every_command_is_under_one_heading() {
+        let page = definition().render_help().to_string();
+        for name in definition().get_subcommands().map(Command::get_name) {
+            assert_eq!(
+                page.matches(&format!("\n  {name} ")).count(),
+                1,
+                "add `{name}` to HEADINGS"
+            );
         }
     }
 }

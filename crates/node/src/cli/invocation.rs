@@ -35,7 +35,7 @@ pub(super) fn definition() -> clap::Command {
     let common = common
         .get_arguments()
         .map(|option| option.clone().global(true).hide(true));
-    help::with_examples(Cli::command().args(common), "tandem")
+    help::with_examples(help::with_headings(Cli::command().args(common)), "tandem")
 }
 
 /// Valid arguments.

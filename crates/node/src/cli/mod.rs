@@ -21,7 +21,7 @@ use std::io::Write;
 use clap::{Parser, Subcommand};
 use tandem_cli::{AdminCommand, TelephonyCommand, Terminal, VersionArgs};
 
-use self::args::{BackupArgs, ConfigCommand, RestoreArgs, VerifyArgs};
+use self::args::{BackupArgs, ConfigCommand, RestoreArgs};
 pub use self::dev::DevArgs;
 pub use self::invocation::invoke;
 use self::public_ip::PublicIpArgs;
@@ -45,7 +45,7 @@ pub enum Command {
     /// Run one node for development, with all roles and well-known API keys
     Dev(DevArgs),
     /// Run one node: from a configuration file, as the first of a cluster, or with a join token
-    Serve(ServeArgs),
+    Serve(Box<ServeArgs>),
     /// Commands that query a running node or read a file
     #[command(flatten)]
     Client(ClientCommand),
@@ -63,16 +63,15 @@ pub enum ClientCommand {
     /// List, start, pause, download and delete recordings
     #[command(subcommand)]
     Recording(RecordingCommand),
-    /// Commands from `history` to `import`.
+    /// Commands from `status` to `import`.
     #[command(flatten)]
     Admin(AdminCommand),
     /// Show, rotate and export the key that seals secrets
     #[command(subcommand)]
     Vault(VaultCommand),
-    /// Back up everything that a running cluster has recorded
+    /// Back up everything that a running cluster has recorded, or verify a backup
     Backup(BackupArgs),
-    /// Verify that a backup is complete and that this release can restore it
-    BackupVerify(VerifyArgs),
+
     /// Create the first node of a new cluster from a backup; the node must not run
     Restore(RestoreArgs),
     /// Print the public address of this host, as a STUN server sees it
@@ -99,8 +98,8 @@ pub fn run(command: ClientCommand) -> Result<(), CliError> {
         ClientCommand::Recording(command) => recording::run(&command, out),
         ClientCommand::Admin(command) => command.run(tandem_api::check_objects, out),
         ClientCommand::Vault(command) => vault::run(&command, out),
-        ClientCommand::Backup(args) => backup::run_backup(&args, out),
-        ClientCommand::BackupVerify(args) => backup::run_verify(&args, out),
+        ClientCommand::Backup(args) => backup::run(&args, out),
+
         ClientCommand::Restore(args) => backup::run_restore(&args, out),
         ClientCommand::PublicIp(args) => public_ip::run(&args, out),
         ClientCommand::Version(args) => args.run(out),

@@ -8,6 +8,7 @@ use tandem_cli::CliError;
 use tandem_membership::enrolment::ClusterUrl;
 use tandem_model::Region;
 
+use crate::config::sections::Public;
 use crate::config::values::Secret;
 use crate::managed::{Advertised, Entry, Invitation, Overrides, Prepared, TokenSource, prepare};
 
@@ -18,7 +19,7 @@ pub struct ServeArgs {
     /// Configuration file; `tandem config check` lists its mistakes. The other options override its keys
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
-    /// Found a cluster with this node, unless the data directory belongs to one; overrides --join
+    /// Found a cluster with this node, unless the data directory belongs to one; a single node keeps its data; overrides --join
     #[arg(long)]
     init: bool,
     /// Name of the cluster that --init founds [default: tandem]
@@ -48,6 +49,8 @@ pub struct ServeArgs {
     /// Where other nodes reach this one [default: --bind, or this host's address towards the cluster]
     #[arg(long, value_name = "HOST[:PORT]")]
     advertise: Option<Advertised>,
+    #[command(flatten)]
+    public: Public,
 }
 
 impl ServeArgs {
@@ -73,6 +76,7 @@ impl ServeArgs {
             data_dir: self.data_dir,
             bind: self.bind,
             advertise: self.advertise,
+            public: self.public,
         };
         prepare(self.config.as_deref(), &overrides, entry)
     }

@@ -23,7 +23,7 @@ pub enum VaultCommand {
 /// Arguments of `vault export`.
 #[derive(Debug, clap::Args)]
 pub struct ExportArgs {
-    /// Id of the key, from `tandem vault status` or `tandem backup-verify` [default: the key in use]
+    /// Id of the key, from `tandem vault status` or `tandem backup verify` [default: the key in use]
     id: Option<VaultKeyId>,
     /// Configuration of the node
     #[arg(long, value_name = "FILE", required_unless_present = "data_dir")]

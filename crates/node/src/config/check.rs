@@ -9,7 +9,8 @@ use super::Config;
 use super::duration::format_duration;
 use super::mistakes::SettingErrors;
 use super::sections::{
-    Api, Backend, Recordings, Records, Registrar, Role, Rooms, Secrets, Sip, Transport,
+    Api, Backend, Public, Recordings, Records, Registrar, Role, Rooms, Secrets, SecureTransport,
+    Sip, Transport,
 };
 
 /// Reports the mistakes in relations between keys.
@@ -31,6 +32,8 @@ pub(super) fn check(config: &Config, mistakes: &mut SettingErrors<'_>) {
     check_bucket(&config.recordings, mistakes);
     check_postgres(&config.records, mistakes);
     check_people(config, mistakes);
+    check_domain(config, mistakes);
+    check_mappings(&config.sip, mistakes);
 }
 
 fn check_people(config: &Config, mistakes: &mut SettingErrors<'_>) {
@@ -87,6 +90,49 @@ fn check_listeners(sip: &Sip, mistakes: &mut SettingErrors<'_>) {
     }
 }
 
+fn check_mappings(sip: &Sip, mistakes: &mut SettingErrors<'_>) {
+    for (number, listener) in sip.listeners.iter().enumerate() {
+        let key = format!("sip.listeners[{number}]");
+        if !matches!(
+            (listener.transport, listener.advertised_transport),
+            (_, None)
+                | (Transport::Tcp, Some(SecureTransport::Tls))
+                | (Transport::Ws, Some(SecureTransport::Wss))
+        ) {
+            let text = format!(
+                "{key}.advertised_transport does not fit its transport: write \"tls\" for \"tcp\", or \"wss\" for \"ws\""
+            );
+            mistakes.at_key(&format!("{key}.advertised_transport"), text);
+        }
+        let is_mapped =
+            listener.advertised_port.is_some() || listener.advertised_transport.is_some();
+        if is_mapped && listener.address.port() == 0 {
+            let text =
+                format!("{key}.address has port 0, to which no mapping can lead: choose a port");
+            mistakes.at_key(&format!("{key}.address"), text);
+        }
+    }
+}
+
+fn check_domain(config: &Config, mistakes: &mut SettingErrors<'_>) {
+    if config.public.domain.is_none() && config.public != Public::default() {
+        let text = "the settings of a public node need its domain: add --domain, or public.domain";
+        mistakes.at_key("public", text.to_owned());
+    }
+    for (name, path) in config
+        .sip
+        .tls
+        .iter()
+        .flat_map(|tls| [("cert", &tls.cert), ("key", &tls.key)])
+    {
+        if path.as_os_str().is_empty()
+            && !mistakes.given_keys().contains(&format!("sip.tls.{name}"))
+        {
+            mistakes.at_key("sip.tls", format!("sip.tls: {name} is missing"));
+        }
+    }
+}
+
 /// An address that the node binds, and the key that names it.
 struct Binding {
     key: String,
@@ -123,8 +169,13 @@ fn tcp_listeners(config: &Config) -> Vec<Binding> {
         // WebSocket listeners bind TCP ports too.
         transport != Transport::Udp
     }));
-    if let Some(address) = config.metrics.listen {
-        bindings.push(Binding::new("metrics.listen", address));
+    for (key, address) in [
+        ("metrics.listen", config.metrics.listen),
+        ("http.local_listen", config.http.local_listen),
+        ("public.acme_listen", config.public.acme_listen),
+        ("webrtc.turn.tls_listen", config.webrtc.turn.tls_listen),
+    ] {
+        bindings.extend(address.map(|address| Binding::new(key, address)));
     }
     for address in config.sip.tls.iter().flat_map(|tls| &tls.listen) {
         bindings.push(Binding::new("sip.tls.listen", *address));

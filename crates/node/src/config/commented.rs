@@ -44,14 +44,14 @@ impl File {
         let tables = value
             .and_then(Value::as_array)
             .map_or(&[][..], Vec::as_slice);
-        if tables.is_empty() {
-            self.section(&heading, item, None);
-        }
-        for (index, table) in tables.iter().enumerate() {
-            if index > 0 {
-                self.line("");
+        self.section(&heading, item, tables.first().and_then(Value::as_table));
+        // The first table has explained the keys.
+        for table in tables.iter().skip(1).filter_map(Value::as_table) {
+            self.line("");
+            self.line(&heading);
+            for (name, value) in table {
+                self.line(&format!("{name} = {value}"));
             }
-            self.section(&heading, item, table.as_table());
         }
     }
 

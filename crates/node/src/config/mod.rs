@@ -5,6 +5,7 @@
 
 mod check;
 mod commented;
+mod domain;
 mod duration;
 mod mistakes;
 mod read;
@@ -17,9 +18,11 @@ mod syntax;
 mod tests;
 mod threads;
 pub mod values;
+mod warnings;
 
 use std::collections::BTreeMap;
 use std::fs;
+use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
 
 use schemars::JsonSchema;
@@ -30,10 +33,11 @@ use self::mistakes::SettingErrors;
 pub use self::mistakes::{ConfigError, GivenKeys, Position, SettingError};
 use self::schema::Schema;
 use self::sections::{
-    Api, Capture, Cluster, Failover, Grpc, Http, Limits, Metrics, Node, Oidc, Recordings, Records,
-    Rooms, Rtp, Secrets, Sip, Siprec, Storage, Streams, Telemetry, WebRtc, Webhooks,
+    Api, Capture, Cluster, Failover, Grpc, Http, Limits, Metrics, Node, Oidc, Public, Recordings,
+    Records, Rooms, Rtp, Secrets, Sip, Siprec, Storage, Streams, Telemetry, WebRtc, Webhooks,
 };
 pub use self::threads::Threads;
+pub use self::warnings::warnings;
 
 // The names of these parts in `storage.dir`.
 pub(crate) const LOG_DIR: &str = "log";
@@ -55,7 +59,7 @@ pub const DEV_VIDEOSDK_SECRET: &str = "videosdk-secret";
 /// # Errors
 /// [`ConfigError`] with every mistake, in the order of the file.
 pub fn load(file: &Path) -> Result<Config, ConfigError> {
-    load_with(Some(file), |_, _| {})
+    load_with(Some(file), without_options)
 }
 
 /// Like [`load`], but `adjust` may change the values before their relations are checked. Without a file, it begins with
@@ -77,7 +81,8 @@ pub fn load_with(
             text: format!("cannot be read: {error}"),
         }])
     })?;
-    parse_with(&text.unwrap_or_default(), adjust).map_err(failure)
+    let folder = file.and_then(Path::parent).unwrap_or(Path::new(""));
+    parse_with(&text.unwrap_or_default(), folder, adjust).map_err(failure)
 }
 
 /// Parses the text of a configuration file.
@@ -85,15 +90,21 @@ pub fn load_with(
 /// # Errors
 /// Every [`SettingError`], in the order of the text.
 pub fn parse(text: &str) -> Result<Config, Vec<SettingError>> {
-    parse_with(text, |_, _| {})
+    parse_with(text, Path::new(""), without_options)
 }
 
+fn without_options(config: &mut Config, given: &GivenKeys) {
+    config.apply_domain(given, Ipv4Addr::UNSPECIFIED.into());
+}
+
+/// The paths of `${file:PATH}` are relative to `folder`.
 pub(crate) fn parse_with(
     text: &str,
+    folder: &Path,
     adjust: impl FnOnce(&mut Config, &GivenKeys),
 ) -> Result<Config, Vec<SettingError>> {
     let mut mistakes = SettingErrors::new(text);
-    let Some(mut config) = read::read(text, &mut mistakes) else {
+    let Some(mut config) = read::read(text, folder, &mut mistakes) else {
         return Err(mistakes.into_sorted());
     };
     adjust(&mut config, &mistakes.given_keys());
@@ -109,6 +120,8 @@ pub struct Config {
     pub node: Node,
     /// The cluster of this node; without it, the node runs alone.
     pub cluster: Option<Cluster>,
+    /// A node on the internet, with a domain and a certificate by ACME. The domain changes the defaults of the listeners.
+    pub public: Public,
     /// HTTP server for Twirp, REST, health and metrics.
     pub http: Http,
     /// gRPC server for the same services.

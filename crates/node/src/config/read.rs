@@ -4,8 +4,10 @@
 //! value alone in an otherwise empty file. It reports and removes the values that fail, and deserializes the rest.
 
 use std::fmt;
+use std::path::Path;
 
 use serde::Deserialize as _;
+use tandem_cli::expand_references;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue, ValueDeserializer};
 
@@ -13,12 +15,23 @@ use super::Config;
 use super::mistakes::SettingErrors;
 use super::schema::Schema;
 
+const NOT_TOML: &str = "this is YAML, like a livekit.yaml, but a node's file is TOML: `keys` becomes [api.keys], `port` \
+    http.listen, and `rtc` [webrtc]; Redis is not needed. Files with trunks and rules go to `tandem apply -f`";
+
 /// A value of the file, with its position.
 type Value<'t> = Spanned<DeValue<'t>>;
 
 /// Returns the configuration with defaults in place of wrong values; `None` after syntax errors.
-pub(super) fn read(source: &str, mistakes: &mut SettingErrors<'_>) -> Option<Config> {
+pub(super) fn read(
+    source: &str,
+    folder: &Path,
+    mistakes: &mut SettingErrors<'_>,
+) -> Option<Config> {
     let (file, errors) = DeTable::parse_recoverable(source);
+    if !errors.is_empty() && is_yaml(source) {
+        mistakes.at(0..0, NOT_TOML.to_owned());
+        return None;
+    }
     for error in &errors {
         mistakes.at(error.span().unwrap_or_default(), error.message().to_owned());
     }
@@ -26,12 +39,21 @@ pub(super) fn read(source: &str, mistakes: &mut SettingErrors<'_>) -> Option<Con
     if !errors.is_empty() {
         return None;
     }
-    let mut reader = Reader { mistakes };
+    let mut reader = Reader { folder, mistakes };
     let accepted = reader.table(&KeyPath::Root, &Schema::of::<Config>(), file.get_ref());
     let accepted = DeValue::Table(accepted);
     let mut config = deserialize(accepted.clone()).expect("each value was accepted alone");
     set_dependent_defaults(&mut config, &accepted);
     Some(config)
+}
+
+/// Whether the first key is followed by a colon.
+fn is_yaml(source: &str) -> bool {
+    source
+        .lines()
+        .filter_map(|line| line.split_whitespace().next())
+        .find(|word| !word.starts_with(['#', '-']))
+        .is_some_and(|word| word.ends_with(':'))
 }
 
 /// Sets the defaults that depend on other keys, which `Default` cannot know.
@@ -60,6 +82,8 @@ fn without_position<T>(value: T) -> Spanned<T> {
 
 /// Reports the mistakes in a file. Each method returns the part of its input that has none.
 struct Reader<'m, 's> {
+    /// The folder of the file, for its references.
+    folder: &'m Path,
     mistakes: &'m mut SettingErrors<'s>,
 }
 
@@ -104,12 +128,32 @@ impl Reader<'_, '_> {
             });
             return Ok(DeValue::Array(accepted.collect()));
         }
+        let value = self
+            .resolve(value)
+            .map_err(|error| format!("{path}: {error}"))?;
         schema
             // The schema knows types and ranges. Only `Deserialize` knows the syntax inside a string.
-            .check(value)
+            .check(&value)
             .and_then(|()| deserialize(path.file_with(value.clone())))
             .map_err(|error| format!("{path}: {error}"))?;
-        Ok(value.clone())
+        Ok(value)
+    }
+
+    /// Replaces `${env:NAME}` and `${file:PATH}` in a string or a list of strings.
+    fn resolve<'t>(&self, value: &DeValue<'t>) -> Result<DeValue<'t>, String> {
+        if let Some(text) = value.as_str() {
+            return Ok(DeValue::String(
+                expand_references(text, self.folder)?.into(),
+            ));
+        }
+        let Some(items) = value.as_array() else {
+            return Ok(value.clone());
+        };
+        items
+            .iter()
+            .map(|item| Ok(Spanned::new(item.span(), self.resolve(item.get_ref())?)))
+            .collect::<Result<_, _>>()
+            .map(DeValue::Array)
     }
 
     fn table<'t>(
@@ -127,6 +171,10 @@ impl Reader<'_, '_> {
         let mut accepted = DeTable::new();
         for (key, value) in table {
             let name: &str = key.get_ref();
+            if name.contains("${") {
+                self.mistakes.at(key.span(), format!("the key {name:?} has a reference, which only values can have: write the name itself"));
+                continue;
+            }
             let Some(key_schema) = schema.properties.get(name).or(schema.named_values()) else {
                 self.mistakes
                     .at(key.span(), unknown_key(path, schema, name));

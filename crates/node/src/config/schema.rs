@@ -31,11 +31,21 @@ fn adapt_to_toml(schema: &mut schemars::Schema) {
             schema.insert("type".to_owned(), only);
         }
     }
+    // An optional enum is its variants or null.
+    if let Some(variants) = schema.pointer("/anyOf/0/oneOf").cloned() {
+        schema.remove("anyOf");
+        schema.insert("oneOf".to_owned(), variants);
+    }
     // The keys of a section show their own defaults.
     if matches!(schema.get("default"), Some(Value::Null | Value::Object(_))) {
         schema.remove("default");
     }
     // The `Default` of a required key is only a placeholder.
+    if schema.get("minLength").is_some()
+        && schema.get("default").is_some_and(|default| default == "")
+    {
+        schema.remove("default");
+    }
     let required = schema.get("required").and_then(Value::as_array).cloned();
     for name in required.iter().flatten().filter_map(Value::as_str) {
         if let Some(Value::Object(key)) = schema.pointer_mut(&format!("/properties/{name}")) {

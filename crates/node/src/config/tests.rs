@@ -508,3 +508,29 @@ fn keys_that_depend_on_others() {
         ["3:14: sip.registrar.max_expiry: 30s is out of range: write 1m to 24h"]
     );
 }
+
+#[test]
+fn references_are_resolved_or_refused() {
+    let dir = tempfile::tempdir().expect("a folder");
+    std::fs::write(dir.path().join("secret"), "from-the-file\n").expect("written");
+    let read = |text| super::parse_with(text, dir.path(), |_, _| {});
+    let config = read("api.keys = {a = '${file:secret}', b = '$${literal}'}").expect("no mistakes");
+    assert_eq!(config.api.keys["a"].reveal(), "from-the-file");
+    assert_eq!(config.api.keys["b"].reveal(), "${literal}");
+    for (text, words) in [
+        ("api.keys.a = '${env:TANDEM_UNSET}'", "export this variable"),
+        ("api.keys.a = '${API_SECRET}'", "write ${env:NAME}"),
+        (
+            "webhooks.urls = ['https://example.com/${file:none}']",
+            "is missing",
+        ),
+        ("api.keys.'${env:KEY}' = 'a'", "only values"),
+        ("port: 7880\nkeys:\n  a: b\n", "livekit.yaml"),
+    ] {
+        let mistakes = read(text).expect_err(text);
+        assert!(
+            matches!(&mistakes[..], [mistake] if mistake.text.contains(words)),
+            "{mistakes:?}"
+        );
+    }
+}

@@ -147,6 +147,19 @@ impl Network {
         let networks = ["127.0.0.0/8", "::1"].map(|text| text.parse().expect("a network"));
         networks.into()
     }
+
+    /// Returns the networks that are not routed on the internet (RFC 1918, RFC 6598, RFC 4193).
+    pub fn private() -> impl Iterator<Item = Self> {
+        [
+            "10.0.0.0/8",
+            "172.16.0.0/12",
+            "192.168.0.0/16",
+            "100.64.0.0/10",
+            "fc00::/7",
+        ]
+        .into_iter()
+        .map(|text| text.parse().expect("a network"))
+    }
 }
 
 impl FromStr for Network {

@@ -8,9 +8,13 @@ use anyhow::{Context as _, Result};
 use serde::{Deserialize, Serialize};
 use tandem_membership::enrolment::Secret;
 
+use crate::config::LOG_DIR;
+
 pub(super) const MEMBER_FILE: &str = "member.toml";
 pub(super) const SECRET_FILE: &str = "node-secret";
 pub(super) const ADMIN_KEY_FILE: &str = "admin.env";
+/// Marks a log that has never had another member. It lies in the log's directory, and so ends with that log.
+const SINGLE_NODE_FILE: &str = "single-node";
 const APPLICATION_KEY_FILE: &str = "application.env";
 
 /// The node's id in its cluster. The file is written last, so it also says that the node has joined.
@@ -49,6 +53,41 @@ impl NodeFiles {
     #[must_use]
     pub fn application_key_path(&self) -> PathBuf {
         self.dir.join(APPLICATION_KEY_FILE)
+    }
+
+    /// Writes the node's present URL into the files with the first keys, if they exist.
+    ///
+    /// # Errors
+    /// A file cannot be read or written.
+    pub fn update_url(&self, url: &str) -> Result<()> {
+        const VARIABLE: &str = "export LIVEKIT_URL=";
+        for path in [self.admin_key_path(), self.application_key_path()] {
+            let text = String::from_utf8(read(&path)?.unwrap_or_default())?;
+            let current = format!("{VARIABLE}{url}");
+            if let Some(former) = text
+                .lines()
+                .find(|line| line.starts_with(VARIABLE) && *line != current)
+            {
+                self.write(&path, text.replace(former, &current).as_bytes())?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Notes whether the log is that of a single node, which `--init` may turn into a cluster.
+    ///
+    /// # Errors
+    /// The mark cannot be written or removed.
+    pub fn mark_single_node(&self, is_single: bool) -> Result<()> {
+        match (self.is_single_node(), is_single) {
+            (false, true) => self.write(&self.single_node_path(), b""),
+            (true, false) => Ok(fs::remove_file(self.single_node_path())?),
+            (true, true) | (false, false) => Ok(()),
+        }
+    }
+
+    pub(super) fn is_single_node(&self) -> bool {
+        self.single_node_path().exists()
     }
 
     pub(super) fn has_membership(&self) -> bool {
@@ -110,6 +149,10 @@ impl NodeFiles {
 
     fn secret_path(&self) -> PathBuf {
         self.dir.join(SECRET_FILE)
+    }
+
+    fn single_node_path(&self) -> PathBuf {
+        self.dir.join(LOG_DIR).join(SINGLE_NODE_FILE)
     }
 
     /// The process's umask keeps other users from reading the file.

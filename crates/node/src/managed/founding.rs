@@ -10,6 +10,7 @@ use tandem_model::{ApiKeySpec, Role};
 use super::files::{MemberFile, NodeFiles};
 use super::prepare::Managed;
 use crate::config::Config;
+use crate::member;
 
 /// Founds the cluster. After a crash, the next start with `--init` repeats all steps, and each skips work that is done.
 ///
@@ -26,18 +27,28 @@ pub async fn found(
         Ok(()) | Err(MembershipError::Initialized) => {}
         Err(error) => return Err(error.into()),
     }
-    let certificates = membership
-        .certificates
-        .as_ref()
-        .context("no TLS between the nodes")?;
-    // A background task (`certificates::rotation` in `membership`) creates the CA. Wait for this node's certificate.
-    certificates.founded().await;
-    // The next steps write to the log, which only the leader can. After a crash the certificate already exists, so the
-    // wait above may end before this node is elected again.
+    // The next steps write to the log, which only the leader can.
     let mut backoff = super::invitation::RETRIES;
     while plane.lead().await.is_err() {
         backoff.wait().await;
     }
+    // The log of a single node has neither its address nor its roles.
+    let own = &plane.cluster().context("no cluster")?.own;
+    if plane
+        .status()
+        .members
+        .values()
+        .any(|known| known.member != *own)
+    {
+        plane.add_learner(plane.node_id(), own.clone()).await?;
+    }
+    // A background task (`certificates::rotation` in `membership`) creates the CA. Wait for this node's certificate.
+    membership
+        .certificates
+        .as_ref()
+        .context("no TLS between the nodes")?
+        .founded()
+        .await;
     // Records the hash of the secret by which the cluster recognises this node, as for a node that joins.
     admission.found(managed.secret.hash()).await?;
 
@@ -76,10 +87,9 @@ async fn create_first_keys(config: &Config, plane: &ControlPlane, files: &NodeFi
 /// in logs.
 async fn create_key(config: &Config, plane: &ControlPlane, spec: ApiKeySpec) -> Result<String> {
     let key = plane.create_api_key(Actor::new("tandem"), spec).await?;
-    let scheme = if config.http.tls { "https" } else { "http" };
-    let address = &plane.cluster().context("no cluster")?.own.http;
+    let url = member::url(config).context("no cluster")?;
     Ok(format!(
-        "export LIVEKIT_URL={scheme}://{address}\nexport LIVEKIT_API_KEY={}\nexport LIVEKIT_API_SECRET={}\n",
+        "export LIVEKIT_URL={url}\nexport LIVEKIT_API_KEY={}\nexport LIVEKIT_API_SECRET={}\n",
         key.name(),
         key.secret()
     ))

@@ -9,6 +9,7 @@ mod invitation;
 mod overrides;
 mod prepare;
 mod presence;
+mod public_ip;
 mod switch;
 
 pub use files::NodeFiles;
@@ -17,3 +18,4 @@ pub use invitation::{Invitation, TokenSource};
 pub use overrides::{Advertised, Overrides};
 pub use prepare::{Entry, Managed, Prepared, load_for_joining, load_for_restore, prepare};
 pub use presence::Presence;
+pub(crate) use public_ip::ask_stun;

@@ -6,6 +6,7 @@ use std::str::FromStr;
 
 use tandem_model::Region;
 
+use crate::config::sections::Public;
 use crate::config::{Config, GivenKeys};
 
 /// An address for documentation (RFC 5737). No host has it, so it is reached by the default route.
@@ -24,6 +25,8 @@ pub struct Overrides {
     pub bind: Option<IpAddr>,
     /// `cluster.advertised`, and the host of `cluster.advertised_http`.
     pub advertise: Option<Advertised>,
+    /// `[public]`.
+    pub public: Public,
 }
 
 impl Overrides {
@@ -35,6 +38,7 @@ impl Overrides {
         if let Some(region) = &self.region {
             region.as_str().clone_into(&mut config.node.region);
         }
+        config.public = self.public.clone().or(config.public.clone());
     }
 
     /// Sets the listeners and the advertised addresses. With `is_open`, listeners default to all interfaces.
@@ -46,6 +50,7 @@ impl Overrides {
         if let Some(ip) = self.bind.or(is_open.then_some(default)) {
             bind(config, given, ip);
         }
+        config.apply_domain(given, self.bind.unwrap_or(Ipv4Addr::UNSPECIFIED.into()));
         let Some(cluster) = &mut config.cluster else {
             return;
         };
@@ -98,7 +103,7 @@ pub(super) fn advertise_own_address(config: &mut Config, peer: Option<&str>) {
 }
 
 /// `wildcard` selects the IP families. Connecting a UDP socket only looks the route up, and sends nothing.
-fn own_ip(wildcard: IpAddr, peer: Option<&str>) -> IpAddr {
+pub(super) fn own_ip(wildcard: IpAddr, peer: Option<&str>) -> IpAddr {
     let towards = |peer: &str| {
         let socket = UdpSocket::bind((wildcard, 0)).ok()?;
         socket.connect(peer).ok()?;
@@ -153,7 +158,7 @@ mod tests {
             config.cluster.get_or_insert_default().is_managed = true;
             overrides.apply_to_addresses(config, given, true);
         };
-        let mut config = parse_with(text, adjust).expect("no mistakes");
+        let mut config = parse_with(text, "".as_ref(), adjust).expect("no mistakes");
         advertise_own_address(&mut config, Some("127.0.0.1:7880"));
         config
     }

@@ -14,10 +14,12 @@ use tandem_trust::Directory;
 use super::files::{MemberFile, NodeFiles};
 use super::invitation::{Invitation, store_vault_key};
 use super::overrides::{Overrides, advertise_own_address};
+use super::public_ip::advertise_public_ip;
 use super::switch;
 use crate::config::sections::Role;
 use crate::config::{self, Config, ConfigError, GivenKeys};
 use crate::private_data;
+use crate::start_error::start_error;
 
 const DEFAULT_CLUSTER_NAME: &str = "tandem";
 
@@ -92,47 +94,67 @@ pub fn prepare(
         overrides.apply_to_addresses(config, given, is_managed);
         keys.clone_from(given);
     })?;
+    advertise_public_ip(&mut config)?;
     let managed = if is_managed {
         take_membership(&mut config, &keys, entry).map(Some)
     } else {
-        check_has_cluster(&config, &entry).map(|()| None)
+        prepare_unmanaged(&config, &entry).map(|()| None)
     };
-    let managed = managed.map_err(|error| {
-        CliError::new(
-            format!("{error:#}"),
-            "remove the cause, and start the node again",
-        )
-    })?;
+    let managed = managed.map_err(|error| start_error(&error))?;
     Ok(Prepared { config, managed })
 }
 
 /// Whether the node is managed. One whose Raft log has begun in another way, such as by `tandem cluster init` or from a
-/// backup, stays unmanaged.
+/// backup, stays unmanaged. That of a single node may become a cluster.
 fn manages_itself(config: &Config, entry: &Entry) -> bool {
     let files = NodeFiles::new(&config.storage.dir);
     let has_log = config.log_dir().join("identity").exists();
     files.has_membership()
         || match entry {
             Entry::Configured => false,
-            Entry::Found => !has_log || files.has_secret(),
+            Entry::Found => !has_log || files.has_secret() || files.is_single_node(),
             Entry::Join(_) => !has_log,
         }
 }
 
-fn check_has_cluster(config: &Config, entry: &Entry) -> Result<()> {
+fn prepare_unmanaged(config: &Config, entry: &Entry) -> Result<()> {
+    if config.cluster.is_some() {
+        return Ok(());
+    }
     ensure!(
-        config.cluster.is_some() || matches!(entry, Entry::Configured),
+        matches!(entry, Entry::Configured),
         "the data directory {} has a log that --init and --join have not made: choose an empty one with --data-dir, \
          or start the node with its former configuration",
         config.storage.dir.display()
     );
+    // A single node may become a cluster later, whose gateways must not be able to open the keys of admins.
+    if config.secrets.key_file.is_none() {
+        protect_data(config)?;
+        create_voters_key(config)?;
+    }
     Ok(())
 }
 
-fn take_membership(config: &mut Config, given: &GivenKeys, entry: Entry) -> Result<Managed> {
+fn protect_data(config: &Config) -> Result<()> {
     private_data::restrict_new_files();
     private_data::protect(config)
-        .with_context(|| format!("storage.dir {}", config.storage.dir.display()))?;
+        .with_context(|| format!("storage.dir {}", config.storage.dir.display()))
+}
+
+fn create_voters_key(config: &Config) -> Result<()> {
+    // An existing or restored log needs the key that it was written with.
+    if config.key_file().exists() || config.log_dir().join("identity").exists() {
+        return Ok(());
+    }
+    store_vault_key(
+        config,
+        &config.key_file(),
+        &VaultKey::random_for_voters().reveal(),
+    )
+}
+
+fn take_membership(config: &mut Config, given: &GivenKeys, entry: Entry) -> Result<Managed> {
+    protect_data(config)?;
     let files = NodeFiles::new(&config.storage.dir);
     let invitation = match entry {
         Entry::Join(invitation) => Some(invitation),
@@ -201,16 +223,14 @@ fn begin_founding(config: &Config) -> Result<MemberFile> {
     trust
         .create_managed()
         .context("the directory of certificates")?;
-    // A restored log needs the key that it was written with.
-    if !config.key_file().exists() && !config.log_dir().join("identity").exists() {
-        store_vault_key(
-            config,
-            &config.key_file(),
-            &VaultKey::random_for_voters().reveal(),
-        )?;
-    }
+    create_voters_key(config)?;
     let name = config.cluster.as_ref().map(|cluster| cluster.name.as_str());
     let name = name.filter(|name| !name.is_empty());
+    ensure!(
+        name.is_none_or(|name| name == DEFAULT_CLUSTER_NAME)
+            || !NodeFiles::new(&config.storage.dir).is_single_node(),
+        "the log of a single node has the cluster name {DEFAULT_CLUSTER_NAME:?}: leave out --cluster-name and cluster.name"
+    );
     Ok(MemberFile {
         cluster: name.unwrap_or(DEFAULT_CLUSTER_NAME).to_owned(),
         node: config.node.id,

@@ -1,31 +1,47 @@
 //! The text that a node prints when it is ready.
 
+use std::collections::BTreeSet;
 use std::io::Write as _;
 
 use tandem_cli::Terminal;
 use tandem_node::config::Config;
+use tandem_node::config::sections::Role;
 use tandem_node::config::{DEV_KEY, DEV_VIDEOSDK_KEY};
 use tandem_node::managed::NodeFiles;
 use tandem_node::member;
 
+use super::diagnosis::public_ports;
+use super::own_ports::advertised_sip;
 use super::{Mode, Node};
 
 /// Prints the addresses of the node, and environment variables ready to paste.
 pub(super) fn print(config: &Config, node: &Node, mode: Mode) {
-    let scheme = if config.http.tls { "https" } else { "http" };
-    let url = format!("{scheme}://{}", node.api.http);
+    let url = &node.api.url;
     let mut text = format!(
         "Tandem {} is ready at revision {}.\n  HTTP   {url}\n  gRPC   {}\n",
         env!("CARGO_PKG_VERSION"),
         node.state.plane().revision(),
         node.api.grpc
     );
+    if let Some(address) = config.http.local_listen {
+        text.push_str(&format!(
+            "  Local  http://{address}, for agents and commands on this host\n"
+        ));
+    }
     for listener in node.signalling.io().listeners() {
         text.push_str(&format!(
-            "  SIP    {} {}\n",
+            "  SIP    {} {}",
             listener.transport.as_str(),
             listener.address
         ));
+        let (transport, port) = advertised_sip(config).published(*listener);
+        if (transport, port) != (listener.transport, listener.address.port()) {
+            text.push_str(&format!(
+                ", published as {} port {port}",
+                transport.as_str()
+            ));
+        }
+        text.push('\n');
     }
     if let (Mode::Dev, Some(tls)) = (mode, &config.sip.tls) {
         text.push_str(&format!("  Cert   {}\n", tls.cert.display()));
@@ -54,7 +70,7 @@ pub(super) fn print(config: &Config, node: &Node, mode: Mode) {
         config.rtp.ports.first, config.rtp.ports.last
     ));
     text.push_str(&format!("The console is at {url}/console\n\n"));
-    text.extend(websocket_hint(node));
+    text.extend(public_hint(config, node).or_else(|| websocket_hint(node)));
     if node.test_phone.is_some() {
         text.push_str(&format!(
             "Open {url} in a browser to call this node, or to talk with callers.\n\n"
@@ -111,4 +127,58 @@ fn websocket_hint(node: &Node) -> Option<String> {
         "JsSIP and SIP.js connect to {scheme}://{}\n\n",
         listener.address
     ))
+}
+
+/// The addresses for the carrier, and the ports for the firewall; `None` without a domain.
+fn public_hint(config: &Config, node: &Node) -> Option<String> {
+    let domain = config.public.domain.as_ref()?;
+    let ports = public_ports(config, node);
+    let mut lines = Vec::new();
+    if config.node.has_role(Role::Gateway) {
+        lines.push(format!(
+            "Give your carrier the address {}, and one of:",
+            config.sip.advertised_ip?
+        ));
+        for port in ports
+            .iter()
+            .filter(|port| port.service == "SIP" && !port.transport.starts_with("WS"))
+        {
+            lines.push(format!(
+                "  sip:{domain}:{};transport={}",
+                port.port,
+                port.transport.to_ascii_lowercase()
+            ));
+        }
+    }
+    let numbers = |is_udp: bool| {
+        let sorted: BTreeSet<_> = ports
+            .iter()
+            .filter(|port| (port.transport == "UDP") == is_udp)
+            .map(|port| port.port)
+            .collect();
+        sorted.into_iter().map(|port| port.to_string())
+    };
+    lines.push("Open these ports in the firewall:".to_owned());
+    lines.push(format!(
+        "  TCP    {}",
+        Vec::from_iter(numbers(false)).join(", ")
+    ));
+    lines.push(format!(
+        "  UDP    {}",
+        Vec::from_iter(numbers(true).chain([config.rtp.ports.to_string()])).join(", ")
+    ));
+    if let Some(peers) = &node.peers {
+        lines.push(format!(
+            "  both   {}, only for other nodes",
+            peers.address().port()
+        ));
+    }
+    lines.extend(
+        node.certificates
+            .problems()
+            .iter()
+            .map(|problem| format!("Warning: {problem}")),
+    );
+    lines.push("Then check it all with `tandem doctor`, from another machine.\n\n".to_owned());
+    Some(lines.join("\n"))
 }

@@ -1,24 +1,28 @@
-//! The node's own listeners, to which it sends no SIP.
+//! The node's own SIP listeners, and the addresses under which peers know them.
 
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 
 use tandem_node::config::Config;
 use tandem_node::config::sections;
 use tandem_node::config::sections::Role;
-use tandem_sip_io::Listener;
+use tandem_sip_io::{Advertised, Listener, PortMapping};
 use tandem_sip_proto::{OwnPort, RefusedNetworks, Transport};
 
 /// Returns the targets that are never called: refused networks, and this node's configured ports.
 pub(super) fn refused_networks(config: &Config) -> RefusedNetworks {
-    let sip = sip_listeners(config).into_iter().flat_map(|listener| {
+    let sip = sip_ports(config).into_iter().flat_map(|mapping| {
         // Behind a NAT, the advertised address leads back to the same listener.
-        let advertised = config.sip.advertised_ip;
-        let advertised = advertised.map(|ip| SocketAddr::new(ip, listener.address.port()));
-        let all = [Some(listener.address), advertised].into_iter().flatten();
-        all.map(move |address| OwnPort {
-            address,
-            transport: Some(listener.transport),
-        })
+        let advertised = config
+            .sip
+            .advertised_ip
+            .map(|ip| (mapping.transport, SocketAddr::new(ip, mapping.port)));
+        advertised
+            .into_iter()
+            .chain([(mapping.listener.transport, mapping.listener.address)])
+            .map(|(transport, address)| OwnPort {
+                address,
+                transport: Some(transport),
+            })
     });
     let cluster = config.cluster.iter();
     let cluster = cluster.map(|cluster| OwnPort::not_sip(cluster.listen));
@@ -31,25 +35,61 @@ pub(super) fn refused_networks(config: &Config) -> RefusedNetworks {
 
 /// Returns this node's SIP listeners; none unless it is a gateway.
 pub(super) fn sip_listeners(config: &Config) -> Vec<Listener> {
-    let sip = &config.sip;
-    let listener = |listener: &sections::Listener| Listener {
-        transport: match listener.transport {
-            sections::Transport::Udp => Transport::Udp,
-            sections::Transport::Tcp => Transport::Tcp,
-            sections::Transport::Ws => Transport::Ws,
-            sections::Transport::Wss => Transport::Wss,
-        },
-        address: listener.address,
-    };
-    let is_gateway = config.node.has_role(Role::Gateway);
-    let listeners = sip.listeners.iter().map(listener);
-    let secure = sip
-        .tls
+    sip_ports(config)
         .iter()
-        .flat_map(|tls| &tls.listen)
-        .map(|address| Listener {
-            transport: Transport::Tls,
-            address: *address,
-        });
-    listeners.chain(secure).filter(|_| is_gateway).collect()
+        .map(|mapping| mapping.listener)
+        .collect()
+}
+
+/// Returns the addresses and ports for Via and Contact.
+pub(super) fn advertised_sip(config: &Config) -> Advertised {
+    advertised(config, config.sip.advertised_ip).with_mappings(sip_ports(config))
+}
+
+/// Returns the addresses that peers receive: `default_ip`, unless `sip.networks` has another one for them.
+pub(super) fn advertised(config: &Config, default_ip: Option<IpAddr>) -> Advertised {
+    let by_network = config
+        .sip
+        .networks
+        .iter()
+        .map(|network| (network.network.0.network(), network.advertised_ip));
+    Advertised::new(default_ip, by_network)
+}
+
+/// Each listener, with the transport and the port that its peers use.
+fn sip_ports(config: &Config) -> Vec<PortMapping> {
+    if !config.node.has_role(Role::Gateway) {
+        return Vec::new();
+    }
+    let mut ports: Vec<_> = config.sip.listeners.iter().map(mapping).collect();
+    if let Some(tls) = &config.sip.tls {
+        let transport = Transport::Tls;
+        ports.extend(tls.listen.iter().map(|&address| PortMapping {
+            listener: Listener { transport, address },
+            transport,
+            port: tls.advertised_port.unwrap_or(address.port()),
+        }));
+    }
+    ports
+}
+
+fn mapping(listener: &sections::Listener) -> PortMapping {
+    let transport = match listener.transport {
+        sections::Transport::Udp => Transport::Udp,
+        sections::Transport::Tcp => Transport::Tcp,
+        sections::Transport::Ws => Transport::Ws,
+        sections::Transport::Wss => Transport::Wss,
+    };
+    PortMapping {
+        listener: Listener {
+            transport,
+            address: listener.address,
+        },
+        transport: match listener.advertised_transport {
+            Some(sections::SecureTransport::Tls) => Transport::Tls,
+            Some(sections::SecureTransport::Wss) => Transport::Wss,
+            None => transport,
+        },
+        port: listener.advertised_port.unwrap_or(listener.address.port()),
+    }
 }

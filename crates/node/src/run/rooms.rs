@@ -8,6 +8,7 @@ use anyhow::{Context as _, Result};
 use tandem_api::IceServers;
 use tandem_control_plane::ControlPlane;
 use tandem_node::config::sections::Role;
+use tandem_node::config::values::Network;
 use tandem_node::config::{Config, DEV_KEY, Threads};
 use tandem_rooms::{Bridge, Cluster, Engines, RoomDefaults, Rooms, Rtc, RtcConfig, RtcOwner};
 use tandem_rtp_io::{Media, Relay, RelayOwner};
@@ -105,6 +106,7 @@ impl RoomThreads {
 /// The servers for WebRTC clients.
 pub(super) struct WebRtc {
     rtc: Rtc,
+    tcp_address: SocketAddr,
     owner: RtcOwner,
     turn: Option<(Turn, TaskGroup)>,
 }
@@ -121,17 +123,36 @@ impl WebRtc {
             udp: bind(config, "webrtc.listen", webrtc.listen, UdpSocket::bind)?,
             tcp: bind(config, "webrtc.tcp_port", tcp, TcpListener::bind)?,
             advertised_ip: webrtc.advertised_ip,
+            local_networks: config
+                .sip
+                .networks
+                .iter()
+                .map(|peers| peers.network.clone())
+                .chain(Network::private())
+                .chain(Network::loopback())
+                .map(|network| network.0.network())
+                .collect(),
             threads: Threads::of(config).webrtc,
         };
+        let tcp_address = sockets.tcp.local_addr()?;
         let (rtc, owner) = tandem_rooms::start_rtc(sockets).context("the WebRTC threads")?;
         let turn = start_turn(config, tls, rtc.address())
             .await
             .context("webrtc.turn")?;
-        Ok(Some(Self { rtc, owner, turn }))
+        Ok(Some(Self {
+            rtc,
+            tcp_address,
+            owner,
+            turn,
+        }))
     }
 
     pub(super) fn rtc(&self) -> &Rtc {
         &self.rtc
+    }
+
+    pub(super) fn tcp_address(&self) -> SocketAddr {
+        self.tcp_address
     }
 
     pub(super) fn threads(&self) -> usize {

@@ -1,6 +1,5 @@
 //! The SIP threads with their gateway, and the tasks that place and move calls.
 
-use std::net::IpAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,16 +16,16 @@ use tandem_node::config::{Config, Threads};
 use tandem_node::sounds::{load_recording_announcement, load_sounds};
 use tandem_rooms::Cluster;
 use tandem_sip_io::{
-    Advertised, CommandSender, Resolver, ResolverConfig, ResolverOwner, SipIo, Tls,
+    CommandSender, Resolver, ResolverConfig, ResolverOwner, SipIo, StartError, Tls,
 };
-use tandem_sip_proto::{EndpointConfig, HostName, Limits, RefusedNetworks};
+use tandem_sip_proto::{EndpointConfig, HostName, Limits, RefusedNetworks, Transport};
 use tandem_sip_trace::Capture;
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 
 use super::SHUTDOWN_TIMEOUT;
 use super::media::MediaEngine;
-use super::own_ports::sip_listeners;
+use super::own_ports::{advertised, advertised_sip, sip_listeners};
 use super::state::State;
 
 /// How often the node checks for remaining calls and registrations while draining.
@@ -69,7 +68,8 @@ impl Signalling {
         let resolver_config = resolver_config(config, services.refused.clone());
 
         let gateway = Gateway::for_threads(gateway, services.clone(), rooms.clone());
-        let io = tandem_sip_io::start_threads(sip_config, Threads::of(config).sip, gateway)?;
+        let io = tandem_sip_io::start_threads(sip_config, Threads::of(config).sip, gateway)
+            .map_err(with_setting)?;
         media.deliver_events_to(&io.command_sender());
         let (resolver, resolver_owner) =
             Resolver::start(resolver_config, io.locals()).context("the resolver of SIP servers")?;
@@ -211,6 +211,18 @@ async fn wait_until(timeout: Duration, is_done: impl Fn() -> bool) {
     }
 }
 
+fn with_setting(error: StartError) -> anyhow::Error {
+    let setting = match error {
+        StartError::Bind {
+            transport: Transport::Tls,
+            ..
+        } => "sip.tls.listen",
+        StartError::Bind { .. } => "sip.listeners",
+        StartError::System(_) => "sip.threads",
+    };
+    anyhow::Error::new(error).context(setting)
+}
+
 /// Opens the journal of calls; `None` if this node takes no part in failover.
 pub(super) async fn open_failover(config: &Config, state: &State) -> Option<Failover> {
     if !config.failover.enabled || !config.node.has_role(Role::Gateway) {
@@ -298,7 +310,12 @@ fn sip_config(
     let sip = &config.sip;
     let limits = &sip.limits;
     tandem_sip_io::Config {
-        advertised: advertised(config, sip.advertised_ip),
+        advertised: advertised_sip(config),
+        trusted_proxies: sip
+            .trusted_proxies
+            .iter()
+            .map(|network| network.0.network())
+            .collect(),
         endpoint: EndpointConfig {
             limits: Limits {
                 header_octets: limits.header_bytes,
@@ -334,14 +351,4 @@ fn resolver_config(config: &Config, refused: RefusedNetworks) -> ResolverConfig 
         refused,
         ..ResolverConfig::default()
     }
-}
-
-/// Returns the addresses that peers receive: `default_ip`, unless `sip.networks` has another one for them.
-fn advertised(config: &Config, default_ip: Option<IpAddr>) -> Advertised {
-    let by_network = config
-        .sip
-        .networks
-        .iter()
-        .map(|network| (network.network.0.network(), network.advertised_ip));
-    Advertised::new(default_ip, by_network)
 }

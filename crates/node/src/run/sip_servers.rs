@@ -2,18 +2,28 @@
 
 use std::net::IpAddr;
 
+use tandem_node::config::Config;
 use tandem_node::config::sections::Sip;
 use tandem_sip_io::Listener;
 use tandem_wire::admin::SipServer;
 
 use super::Node;
+use super::own_ports::advertised_sip;
 
 /// Gives the API the addresses that people type into their phones.
-pub(super) fn publish(config: &Sip, node: &Node) {
-    let server = |listener: &Listener| SipServer {
-        transport: listener.transport.as_str().to_owned(),
-        host: host(config, listener.address.ip()),
-        port: listener.address.port().into(),
+pub(super) fn publish(config: &Config, node: &Node) {
+    let advertised = advertised_sip(config);
+    let server = |listener: &Listener| {
+        let (transport, port) = advertised.published(*listener);
+        SipServer {
+            transport: transport.as_str().to_owned(),
+            host: config
+                .public
+                .domain
+                .clone()
+                .unwrap_or_else(|| host(&config.sip, listener.address.ip())),
+            port: port.into(),
+        }
     };
     node.api.sip_servers().set(
         node.signalling

@@ -9,6 +9,7 @@ use tandem_membership::Membership;
 use tandem_membership::nodes::Nodes;
 use tandem_model::Revision;
 use tandem_node::config::Config;
+use tandem_node::managed::NodeFiles;
 use tandem_node::{member, private_data};
 use tandem_outbound::{CallPlaced, Outbound, PlacementMetrics, Ringer};
 use tandem_registrar_io::phones::PhoneRegistry;
@@ -39,6 +40,8 @@ impl State {
     pub(super) async fn open(config: &Config, credentials: &Credentials) -> Result<Self> {
         let (plane, plane_owner) = open_log(config, credentials).await?;
         tracing::debug!(node = config.node.id, revision = %plane.revision(), "opened the log");
+        NodeFiles::new(&config.storage.dir)
+            .mark_single_node(config.cluster.is_none() && plane.status().members.len() == 1)?;
         let dir = config.log_dir();
         let tasks = TaskGroup::current();
         let membership = Membership::start(&plane, &tasks);

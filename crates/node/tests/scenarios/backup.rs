@@ -129,7 +129,7 @@ fn restore_keeps_secrets_and_history() {
     let proven = done(&tandem(
         dir,
         http_of_lost,
-        &["backup-verify", "kept", "--json"],
+        &["backup", "verify", "kept", "--json"],
     ));
     let proven: Value = serde_json::from_str(&proven).expect("JSON");
     // The download of the first backup is revision 31.

@@ -133,7 +133,7 @@ fn cluster_configuration_and_backup() {
     fs::write(user.folder.path().join("node.toml"), shown).expect("written");
     user.run("config check node.toml");
     user.run("backup kept");
-    user.run("backup-verify kept");
+    user.run("backup verify kept");
 }
 
 /// Returns the only live call, once it is in its room.

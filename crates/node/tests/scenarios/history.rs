@@ -217,17 +217,17 @@ fn rollback_names_later_claims_and_changes() {
         &format!("history {second}"),
         &["mistake", "from 127.0.0.1", "Revision 3"],
     );
-    operator.shows(0, &format!("get {first} --at 2"), &["+15550002"]);
-    operator.shows(0, "get --at 3", &[&first, &second]);
+    operator.shows(0, &format!("history get {first} --at 2"), &["+15550002"]);
+    operator.shows(0, "history get --at 3", &[&first, &second]);
     operator.shows(
         1,
-        &format!("get {second}"),
+        &format!("history get {second}"),
         &["does not exist at revision 6"],
     );
     for line in [
         "history -o json",
-        "get --at 4 -o yaml",
-        "events -o wide",
+        "history get --at 4 -o yaml",
+        "history events -o wide",
         "history export",
     ] {
         let text = operator.run(0, line);
@@ -249,7 +249,7 @@ fn watch_and_export() {
     let earlier: Value = serde_json::from_str(&operator.run(0, &export)).expect("JSON");
 
     let mut watch = operator
-        .command("watch --from 0 -o json")
+        .command("history watch --from 0 -o json")
         .stdout(Stdio::piped())
         .spawn()
         .expect("it runs");

@@ -205,7 +205,7 @@ fn restored_recordings_are_read_deleted_and_expire() {
     let room = bytes.windows(7).position(|part| part == b"meeting");
     bytes[room.expect("a room")] ^= 1;
     std::fs::write(dir.join("broken"), bytes).expect("written");
-    assert!(!tandem(dir, http, "backup-verify broken").status.success());
+    assert!(!tandem(dir, http, "backup verify broken").status.success());
     let restored = tandem(dir, http, "restore kept --config node.toml");
     assert!(restored.status.success(), "{restored:?}");
 

@@ -3,6 +3,9 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 
 use ipnet::IpNet;
+use tandem_sip_proto::Transport;
+
+use crate::config::Listener;
 
 /// The addresses that peers receive in place of a socket's own, as behind NAT. They may depend on the peer's network.
 /// By default all peers receive the socket's own address. Clones share the table.
@@ -11,6 +14,31 @@ pub struct Advertised {
     usual: Option<IpAddr>,
     /// The narrowest network first.
     networks: Arc<[(IpNet, Option<IpAddr>)]>,
+    mappings: Arc<[PortMapping]>,
+}
+
+/// A listener that peers reach through a port mapping or a TLS terminator.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct PortMapping {
+    pub listener: Listener,
+    /// The transport that peers use: the listener's own, or its secure form behind a TLS terminator.
+    pub transport: Transport,
+    /// The port that peers use.
+    pub port: u16,
+}
+
+impl PortMapping {
+    fn covers(&self, local: SocketAddr) -> bool {
+        let bound = self.listener.address;
+        bound == local
+            || (bound.ip().is_unspecified()
+                && bound.is_ipv4() == local.is_ipv4()
+                && bound.port() == local.port())
+    }
+
+    fn terminates_tls(&self) -> bool {
+        self.transport != self.listener.transport
+    }
 }
 
 impl Advertised {
@@ -23,7 +51,20 @@ impl Advertised {
         let mut networks: Vec<_> = networks.into_iter().collect();
         networks.sort_by_key(|(network, _)| Reverse(network.prefix_len()));
         let networks = networks.into();
-        Self { usual, networks }
+        Self {
+            usual,
+            networks,
+            mappings: Arc::default(),
+        }
+    }
+
+    /// Adds the listeners whose peers use another port or transport.
+    #[must_use]
+    pub fn with_mappings(self, mappings: impl IntoIterator<Item = PortMapping>) -> Self {
+        Self {
+            mappings: mappings.into_iter().collect(),
+            ..self
+        }
     }
 
     /// The address for this peer, or `None` for the socket's own.
@@ -39,8 +80,38 @@ impl Advertised {
     }
 
     /// The address at which this peer reaches a socket that is bound to `local`.
-    pub(crate) fn at(&self, local: SocketAddr, peer: IpAddr) -> SocketAddr {
-        SocketAddr::new(self.to(peer).unwrap_or(local.ip()), local.port())
+    pub(crate) fn at(&self, transport: Transport, local: SocketAddr, peer: IpAddr) -> SocketAddr {
+        let ip = self.to(peer);
+        let mapping = self
+            .mappings
+            .iter()
+            .find(|mapping| mapping.transport == transport && mapping.covers(local))
+            // A peer in the node's own network reaches the socket itself, but never passes by a TLS terminator.
+            .filter(|mapping| {
+                mapping.terminates_tls() || ip.is_some() || !self.has_network_of(peer)
+            });
+        SocketAddr::new(
+            ip.unwrap_or(local.ip()),
+            mapping.map_or(local.port(), |mapping| mapping.port),
+        )
+    }
+
+    /// Whether the connections that arrive at this address have passed a TLS terminator.
+    pub(crate) fn is_behind_tls(&self, local: SocketAddr) -> bool {
+        self.mappings
+            .iter()
+            .any(|mapping| mapping.terminates_tls() && mapping.covers(local))
+    }
+
+    /// The transport and the port under which peers outside reach a listener.
+    #[must_use]
+    pub fn published(&self, listener: Listener) -> (Transport, u16) {
+        self.mappings
+            .iter()
+            .find(|mapping| mapping.listener == listener)
+            .map_or((listener.transport, listener.address.port()), |mapping| {
+                (mapping.transport, mapping.port)
+            })
     }
 
     /// Whether the peer is in one of the networks.
@@ -100,12 +171,35 @@ mod tests {
             assert_eq!(advertised.to(ip(peer)), address.map(ip), "{peer}");
         }
         let local = "10.0.0.4:5060".parse().expect("an address");
-        let at = |peer| advertised.at(local, ip(peer)).to_string();
+        let at = |peer| advertised.at(Transport::Udp, local, ip(peer)).to_string();
         assert_eq!(
             [at("10.2.0.1"), at("10.1.2.3")],
             ["10.0.0.4:5060", "10.1.0.7:5060"]
         );
         assert!(!advertised.is_empty() && Advertised::default().is_empty());
         assert!(Advertised::new(None, [networks[0]]).is_empty());
+    }
+
+    #[test]
+    fn mapped_port_is_for_peers_outside() {
+        let listener = Listener {
+            transport: Transport::Udp,
+            address: ([0, 0, 0, 0], 5060).into(),
+        };
+        let inside = ("10.0.0.0/8".parse().expect("a network"), None);
+        let advertised =
+            Advertised::new(Some([203, 0, 113, 7].into()), [inside]).with_mappings([PortMapping {
+                listener,
+                transport: Transport::Udp,
+                port: 5080,
+            }]);
+        let at = |transport, peer: [u8; 4]| {
+            advertised
+                .at(transport, ([10, 0, 0, 1], 5060).into(), peer.into())
+                .to_string()
+        };
+        assert_eq!(at(Transport::Udp, [192, 0, 2, 1]), "203.0.113.7:5080");
+        assert_eq!(at(Transport::Tcp, [192, 0, 2, 1]), "203.0.113.7:5060");
+        assert_eq!(at(Transport::Udp, [10, 0, 0, 2]), "10.0.0.1:5060");
     }
 }

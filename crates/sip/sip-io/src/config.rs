@@ -2,7 +2,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tandem_limits::LocalSites;
+use tandem_limits::{LocalSites, TrustedProxies};
 use tandem_sip_proto::{EndpointConfig, Transport};
 use tandem_sip_trace::Capture;
 
@@ -25,6 +25,8 @@ pub struct Config {
     /// The addresses that peers receive in place of the socket's own. For a wildcard socket, its own address is the one
     /// that routes to the peer.
     pub advertised: Advertised,
+    /// The hosts whose connections must begin with a PROXY header; none by default.
+    pub trusted_proxies: TrustedProxies,
     /// Our certificates and the trusted authorities. TLS listeners need it; `None` by default.
     pub tls: Option<Tls>,
     /// The web origins whose pages may open WebSockets, such as `https://example.com`; all if empty, the default.
@@ -67,6 +69,7 @@ impl Config {
         Self {
             listeners,
             advertised: Advertised::default(),
+            trusted_proxies: TrustedProxies::default(),
             tls: None,
             websocket_origins: Arc::default(),
             local_sites: None,

@@ -31,7 +31,7 @@ mod trace;
 mod waker;
 mod websocket;
 
-pub use advertised::Advertised;
+pub use advertised::{Advertised, PortMapping};
 pub use commands::{CommandSender, QueueFull};
 pub use config::{Config, Listener, MAX_QUEUE_DELAY, REQUESTS_PER_STRANGER};
 pub use inbox::MAX_QUEUED_COMMANDS;
@@ -41,4 +41,4 @@ pub use routing::TAG_SEPARATOR;
 pub use shard::TransactionUser;
 pub use shared::Snapshot;
 pub use sip_io::{SipIo, StartError, start, start_threads};
-pub use tls::{CertFiles, Tls, TlsError, TlsFiles};
+pub use tls::{CertFiles, Tls, TlsError, TlsFiles, Validity};

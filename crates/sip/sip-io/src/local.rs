@@ -94,7 +94,7 @@ impl Locals {
             Transport::Tls => self.names.as_ref()?.number(name)?,
         };
         Some(Flow {
-            advertised: self.advertised.at(local, peer.ip()),
+            advertised: self.advertised.at(transport, local, peer.ip()),
             name,
             ..Flow::new(transport, local, peer)
         })
@@ -127,14 +127,15 @@ impl Locals {
     /// The addresses and ports at which this node receives SIP, with the advertised ones.
     pub(crate) fn own_ports(&self) -> impl Iterator<Item = OwnPort> {
         self.listeners.iter().flat_map(|listener| {
-            let port = listener.address.port();
-            let advertised = self.advertised.all();
-            let advertised = advertised.map(move |ip| SocketAddr::new(ip, port));
-            let all = std::iter::once(listener.address).chain(advertised);
-            all.map(|address| OwnPort {
-                address,
-                transport: Some(listener.transport),
-            })
+            let (transport, port) = self.advertised.published(*listener);
+            self.advertised
+                .all()
+                .map(move |ip| (transport, SocketAddr::new(ip, port)))
+                .chain([(listener.transport, listener.address)])
+                .map(|(transport, address)| OwnPort {
+                    address,
+                    transport: Some(transport),
+                })
         })
     }
 }

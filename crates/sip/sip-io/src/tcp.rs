@@ -1,6 +1,7 @@
 //! The connections of SIP over TCP, TLS and WebSocket: opening them, splitting their input into messages, buffering
 //! their output, and their time limits. All sockets are non-blocking, and belong to the first SIP thread.
 
+mod proxied;
 mod upgraded;
 
 use std::collections::HashMap;
@@ -57,6 +58,10 @@ pub(crate) struct Connection {
     /// Takes the place of `framer` on `ws` and `wss`.
     websocket: Option<Box<WebSocketLayer>>,
     tls: Option<TlsLayer>,
+    /// Whether the peer uses TLS up to a proxy in front of the listener.
+    is_behind_tls: bool,
+    /// The octets of the PROXY header so far, while one is awaited.
+    proxy_header: Option<Vec<u8>>,
     /// Octets for the wire, encrypted if the connection uses TLS.
     unsent: Vec<u8>,
     last_read_at: Instant,
@@ -162,6 +167,8 @@ impl Connections {
             framer: StreamFramer::new(self.limits),
             websocket: None,
             tls: None,
+            is_behind_tls: false,
+            proxy_header: None,
             unsent: Vec::new(),
             last_read_at: now,
             last_read: ReadSize::default(),
@@ -240,7 +247,7 @@ impl Connection {
         let peer = canonical(self.peer);
         let listener = SocketAddr::new(self.local.ip(), self.listener_port);
         Flow {
-            advertised: advertised.at(listener, peer.ip()),
+            advertised: advertised.at(self.transport(), listener, peer.ip()),
             connection: id,
             name: self.name,
             ..Flow::new(self.transport(), self.local, peer)
@@ -255,11 +262,11 @@ impl Connection {
     }
 
     pub(crate) fn transport(&self) -> Transport {
-        match (&self.websocket, &self.tls) {
-            (None, None) => Transport::Tcp,
-            (None, Some(_)) => Transport::Tls,
-            (Some(_), None) => Transport::Ws,
-            (Some(_), Some(_)) => Transport::Wss,
+        match (&self.websocket, self.tls.is_some() || self.is_behind_tls) {
+            (None, false) => Transport::Tcp,
+            (None, true) => Transport::Tls,
+            (Some(_), false) => Transport::Ws,
+            (Some(_), true) => Transport::Wss,
         }
     }
 

@@ -7,6 +7,7 @@ mod endpoint;
 mod masked;
 mod message;
 mod outgoing;
+mod proxy;
 mod registrar;
 mod registration;
 mod relay;
@@ -34,6 +35,7 @@ pub const TARGETS: &[(&str, Target)] = &[
     ("masked", masked::run),
     ("message", message::run),
     ("outgoing", outgoing::run),
+    ("proxy", proxy::run),
     ("registrar", registrar::run),
     ("registration", registration::run),
     ("relay", relay::run),

@@ -493,6 +493,7 @@ export interface AdminResponses {
   ListSIPPresence: {items: Presence[]; next_page?: {after_id: string}};
   ListSIPServer: {items: SipServer[]};
   ListTrunkHealth: {items: TrunkHealth[]; unreachable_nodes: number};
+  Diagnose: {findings: {subject: string; text: string}[]};
   ListUsage: {items: Usage[]};
   ListWebhookEvents: {events: WebhookEvent[]} & Gaps;
   ResendWebhookEvents: {queued: number} & Gaps;

@@ -1,6 +1,6 @@
 // The sign-in of people at the identity provider, and the renewal of their tokens. The node talks to the provider.
 import {signal} from "@preact/signals";
-import {ApiError, exchange} from "../../shared/twirp";
+import {ApiError, NODE_URL, exchange} from "../../shared/twirp";
 import {forget, holder, keep, token, type Role} from "./session";
 
 const ATTEMPT_KEY = "tandem.attempt";
@@ -66,7 +66,7 @@ export async function loadIssuer() {
 
 /** Leaves for the provider's page. The tab's storage keeps the drafts meanwhile. */
 export async function leaveForProvider() {
-  const request = {redirect_uri: `${location.origin}/console`};
+  const request = {redirect_uri: `${NODE_URL}/console`};
   const {url, ...begun} = await step<{url: string; state: string; attempt: object}>("begin", request);
   store(ATTEMPT_KEY, {...begun, hash: location.hash});
   location.assign(url);

@@ -1,6 +1,7 @@
 import {Ban, Plus} from "lucide-preact";
 import {useState} from "preact/hooks";
 import {Alert, Badge, Button, Card, Field} from "../../shared/components";
+import {NODE_URL} from "../../shared/twirp";
 import {admin} from "../api/client";
 import type {JoinToken} from "../api/messages";
 import {pollNow, useQuery} from "../api/query";
@@ -39,7 +40,7 @@ function CommandDialog({token, onClose}: {token: string; onClose(): void}) {
   return (
     <Dialog title="Run this on the new node" onClose={onClose}>
       <code class="text-break user-select-all">
-        tandem serve --join {location.origin} --token {token} --region REGION
+        tandem serve --join {NODE_URL} --token {token} --region REGION
       </code>
       <Alert tone="warning">The token is shown only now. A node that has it can read the passwords of trunks.</Alert>
       <div class="actions justify-content-end">

@@ -18,6 +18,7 @@ import {NodeState, cluster} from "./status";
 const SHOWN_CALLS = 7;
 const SHOWN_REASONS = 4;
 const SHOWN_CHANGES = 4;
+const SHOWN_FINDINGS = 3;
 
 const NODE_COLUMNS: Column<Member>[] = [
   {
@@ -74,6 +75,27 @@ function Reasons({failed}: {failed: Call[]}) {
           </div>
         ))}
     </>
+  );
+}
+
+function Findings() {
+  const findings = useQuery("slow", () => admin("Diagnose", {})).data?.findings;
+  if (!findings?.length) return null;
+  return (
+    <Card title="Needs attention" flush>
+      <ul class="list-group list-group-flush">
+        {findings.slice(0, SHOWN_FINDINGS).map(({text}) => (
+          <li key={text} class="list-group-item text-break">
+            <Prose text={text} />
+          </li>
+        ))}
+        {findings.length > SHOWN_FINDINGS && (
+          <li class="list-group-item">
+            <code>tandem status</code> lists {findings.length - SHOWN_FINDINGS} more.
+          </li>
+        )}
+      </ul>
+    </Card>
   );
 }
 
@@ -149,6 +171,7 @@ export function OverviewPage() {
           >
             <Loaded query={query}>{({calls}) => <Reasons failed={calls.filter(hasFailed)} />}</Loaded>
           </Card>
+          <Findings />
           <LatestChanges />
         </div>
       </div>

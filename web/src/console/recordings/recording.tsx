@@ -2,6 +2,7 @@
 import {Download, Play} from "lucide-preact";
 import {useEffect, useRef} from "preact/hooks";
 import {Badge, Button, type Tone} from "../../shared/components";
+import {NODE_URL} from "../../shared/twirp";
 import {request} from "../api/client";
 import type {Recording} from "../api/messages";
 import {currentToken} from "../api/provider";
@@ -34,7 +35,7 @@ export const lengthAndSize = ({file}: Recording) =>
 
 /** A node serves no ranges, so a player can only seek in a file that the page has loaded whole. */
 async function loadAudio(id: string) {
-  const response = await fetch(`/v1/recordings/${encodeURIComponent(id)}`, {
+  const response = await fetch(`${NODE_URL}/v1/recordings/${encodeURIComponent(id)}`, {
     headers: {Authorization: `Bearer ${await currentToken()}`},
     signal: AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS),
   });
@@ -59,7 +60,7 @@ export function Player({recording: {egress_id, download_url}}: {recording: Recor
   const loading = useAction(() => loadAudio(egress_id));
   if (!download_url) return null;
   // The link's host is `recordings.public_url`, which this browser may not reach. Every node accepts its signature.
-  const href = download_url.slice(download_url.lastIndexOf("/v1/recordings/"));
+  const href = NODE_URL + download_url.slice(download_url.lastIndexOf("/v1/recordings/"));
   return (
     <div class="player">
       {loading.data ? (

@@ -30,7 +30,7 @@ pub(super) fn filter(history: &History, kind: &str, id: &str) -> Result<Filter, 
         .with("field", "id")
         .with(
             "remedy",
-            "find the id with `tandem get` or `tandem history`",
+            "find the id with `tandem history get` or `tandem history`",
         ))
 }
 

@@ -26,11 +26,12 @@ pub(crate) enum Stream {
 }
 
 impl Stream {
-    /// Performs the TLS handshake, if the server uses TLS.
+    /// Reads the header of a proxy, and performs the TLS handshake if the server uses TLS.
     pub(crate) async fn accept(
-        stream: FairStream,
+        mut stream: FairStream,
         tls: Option<&Arc<ServerConfig>>,
     ) -> io::Result<Self> {
+        stream.read_proxy_header().await?;
         let Some(config) = tls else {
             return Ok(Self::Plain(stream));
         };

@@ -11,7 +11,7 @@ use tandem_api_base::Handles;
 use tandem_api_base::events::queue::EventQueue;
 use tandem_api_base::key_lookup::KeyLookup;
 use tandem_call_log::{CallObserver as _, LockoutEvent};
-use tandem_limits::{Lockout, Penalty, Rate, RecentMap, Source, TokenBucket};
+use tandem_limits::{Lockout, Penalty, Rate, RecentMap, Source, TokenBucket, TrustedProxies};
 use tandem_tasks::lock;
 use tandem_tcp_io::Connection;
 use tandem_telemetry::instruments;
@@ -42,6 +42,7 @@ pub(super) struct Limited {
 pub(crate) struct Limiter {
     pub(super) verifier: Verifier,
     pub(super) key_lookup: KeyLookup,
+    pub(super) proxies: TrustedProxies,
     limits: ClientLimits,
     keys: KeyShares,
     /// Separate from `anonymous`, so that strangers behind a proxy use up nothing of its other clients.
@@ -61,6 +62,7 @@ impl Limiter {
     ) -> Arc<Self> {
         Arc::new(Self {
             verifier: Verifier::new(config, callers),
+            proxies: config.access.trusted_proxies.clone(),
             limits: config.access.clients,
             key_lookup: handles.key_lookup.clone(),
             keys: KeyShares::new(handles),
@@ -76,14 +78,16 @@ impl Limiter {
     pub(super) fn admit(
         &self,
         credentials: &Credentials,
+        source: Source,
         connection: &Connection,
     ) -> Result<Duration, Limited> {
-        let source = connection.source();
         let delay = match credentials {
             // A valid token passes even during a lock-out, so that a stranger cannot lock out the other clients of a
             // proxy.
             Credentials::Valid(key) => {
-                return self.admit_key(key, connection).map(|()| Duration::ZERO);
+                return self
+                    .admit_key(key, source, connection)
+                    .map(|()| Duration::ZERO);
             }
             Credentials::Missing => Duration::ZERO,
             Credentials::Forged => self.count_failure(source)?,
@@ -97,12 +101,10 @@ impl Limiter {
         Ok(delay)
     }
 
-    fn admit_key(&self, key: &str, connection: &Connection) -> Result<(), Limited> {
+    fn admit_key(&self, key: &str, source: Source, connection: &Connection) -> Result<(), Limited> {
         let limit = self.limits.requests_per_second;
         if exceeds(limit, |rate, now| {
-            lock(&self.authenticated)
-                .entry(connection.source())
-                .take(rate, now)
+            lock(&self.authenticated).entry(source).take(rate, now)
         }) {
             return Err(reached("source", "requests_per_second", limit));
         }

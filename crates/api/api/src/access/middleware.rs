@@ -11,7 +11,7 @@ use axum::extract::{Request, State};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use http::header::{RETRY_AFTER, WWW_AUTHENTICATE};
-use http::{Method, StatusCode};
+use http::{HeaderValue, Method, StatusCode};
 use tandem_api_base::request::{ClientAddress, discard, header};
 use tandem_api_base::{ApiError, Code};
 use tandem_model::{ApiKeyId, IdSuffix};
@@ -41,10 +41,15 @@ pub(crate) async fn limit(
 ) -> Response {
     let connection = request.extensions().get::<Connection>().cloned();
     let connection = connection.expect("every listener adds the connection to its requests");
-    // A dual-stack socket shows IPv4 peers as IPv4-mapped IPv6 addresses.
-    request
-        .extensions_mut()
-        .insert(ClientAddress(connection.peer().ip().to_canonical()));
+    let forwarded_for = request
+        .headers()
+        .get_all("x-forwarded-for")
+        .into_iter()
+        .map(HeaderValue::as_bytes);
+    let client = limiter
+        .proxies
+        .client(connection.peer().ip(), forwarded_for);
+    request.extensions_mut().insert(ClientAddress(client));
     let credentials = match authenticate(&limiter, &mut request).await {
         Ok(credentials) => credentials,
         Err(error) => {
@@ -54,7 +59,7 @@ pub(crate) async fn limit(
         }
     };
     let is_valid = matches!(credentials, Credentials::Valid(_));
-    match limiter.admit(&credentials, &connection) {
+    match limiter.admit(&credentials, client.into(), &connection) {
         Ok(Duration::ZERO) => {}
         Ok(delay) => sleep(delay).await,
         Err(limited) => {

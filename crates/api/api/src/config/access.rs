@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
-use tandem_limits::{LocalSites, LockoutPolicy};
+use tandem_limits::{LocalSites, LockoutPolicy, TrustedProxies};
 use tandem_model::KeyLimits;
 use tandem_tcp_io::PortLimits;
 
-/// Limits of clients and API keys, and access to `/metrics`.
+/// Limits of clients and API keys, and the ways by which they reach the node.
 #[derive(Clone, Default)]
 pub struct AccessConfig {
     /// The limits of each source.
@@ -20,6 +20,12 @@ pub struct AccessConfig {
     pub metrics_token: Option<String>,
     /// If set, only these host names and pages are served.
     pub local_sites: Option<LocalSites>,
+    /// The reverse proxies that may name their clients.
+    pub trusted_proxies: TrustedProxies,
+    /// A second address of the HTTP server, which never has TLS.
+    pub local_address: Option<SocketAddr>,
+    /// The URL at which clients reach the HTTP server; by default its bound address.
+    pub public_url: Option<String>,
 }
 
 /// Limits of one address or IPv6 /64 at this node. A rate of 0 means no limit.

@@ -6,7 +6,7 @@ use std::time::Duration;
 use axum::Router;
 use axum::extract::{Request, State};
 use axum::middleware::from_fn_with_state;
-use axum::response::{IntoResponse, Response};
+use axum::response::{IntoResponse, Redirect, Response};
 use axum::routing::get;
 use http::{Method, StatusCode};
 use tandem_telemetry::instruments::{self, ClusterGauges};
@@ -53,7 +53,8 @@ pub(crate) fn router(
         .unwrap_or_default()
         .route("/page/{name}", get(page::file))
         .route("/console", get(console::index))
-        .route("/console/", get(console::index))
+        // The page has relative links, so that it works under the path prefix of a proxy.
+        .route("/console/", get(Redirect::temporary("../console")))
         .route("/assets/{name}", get(console::asset))
         .merge(signalling.with_state(()))
         .merge(

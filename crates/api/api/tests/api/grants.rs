@@ -68,6 +68,7 @@ const ROWS: &[(Needs, &[&str])] = &[
             "ListCountryRoutes",
             "ListTrunkHealth",
             "ListUsage",
+            "Diagnose",
             "GetVaultStatus",
             "ExplainPlacement",
             "ListHistory",

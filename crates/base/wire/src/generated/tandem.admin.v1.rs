@@ -1121,6 +1121,52 @@ pub struct TrustChange {
     #[prost(string, tag = "3")]
     pub state: ::prost::alloc::string::String,
 }
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DiagnoseRequest {}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct DiagnoseResponse {
+    /// The clock of the answering node.
+    #[prost(message, optional, tag = "1")]
+    pub time: ::core::option::Option<crate::well_known::Timestamp>,
+    /// Problems of its settings and certificates, and of trunks, rules and keys. Only admins get those of keys.
+    #[prost(message, repeated, tag = "2")]
+    pub findings: ::prost::alloc::vec::Vec<Finding>,
+    /// The ports that carriers, phones and clients must reach.
+    #[prost(message, repeated, tag = "3")]
+    pub ports: ::prost::alloc::vec::Vec<PublicPort>,
+    /// The name under which they reach the node. Empty without one.
+    #[prost(string, tag = "4")]
+    pub domain: ::prost::alloc::string::String,
+    /// The address that the node advertises to them. Empty without one.
+    #[prost(string, tag = "5")]
+    pub advertised_ip: ::prost::alloc::string::String,
+    /// Whether the node renews its public certificate by ACME.
+    #[prost(bool, tag = "6")]
+    pub renews_certificate: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Finding {
+    /// "settings", "certificate", "keys", "trunks" or "rules".
+    #[prost(string, tag = "1")]
+    pub subject: ::prost::alloc::string::String,
+    /// The problem and its remedy.
+    #[prost(string, tag = "2")]
+    pub text: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PublicPort {
+    /// "HTTP", "ACME", "gRPC", "SIP", "WebRTC" or "TURN".
+    #[prost(string, tag = "1")]
+    pub service: ::prost::alloc::string::String,
+    /// "UDP", "TCP", "TLS", "WS" or "WSS".
+    #[prost(string, tag = "2")]
+    pub transport: ::prost::alloc::string::String,
+    #[prost(uint32, tag = "3")]
+    pub port: u32,
+    /// The bound address, such as "0.0.0.0". Empty behind a port mapping or a proxy.
+    #[prost(string, tag = "4")]
+    pub bound_ip: ::prost::alloc::string::String,
+}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListHistoryRequest {
     /// Only changes of the object with this id, or of the route of this country. Empty for all.
@@ -4429,6 +4475,31 @@ pub mod admin_client {
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "WatchCalls"));
             self.inner.server_streaming(req, path, codec).await
+        }
+        /// Lists the problems of this node's set-up with their remedies, and its public ports.
+        pub async fn diagnose(
+            &mut self,
+            request: impl tonic::IntoRequest<super::DiagnoseRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::DiagnoseResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/Diagnose",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "Diagnose"));
+            self.inner.unary(req, path, codec).await
         }
         /// Returns the cluster's state as this node sees it.
         pub async fn cluster_status(

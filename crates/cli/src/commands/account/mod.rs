@@ -19,7 +19,8 @@ use crate::CliError;
 use crate::args::{Common, WriteArgs};
 use crate::client::{Client, Method, Received, field, methods, set_field};
 use crate::input::{Fields, to_list_update};
-use crate::output::table::{Cell, Column};
+use crate::output::created::created;
+use crate::output::table::{Cell, Column, record};
 use crate::output::{show, show_item};
 use crate::view::View;
 
@@ -284,8 +285,12 @@ fn save<Req>(
     if let Some(password) = generated {
         set_field!(account.password, Received::local(password));
     }
-    show(&write.common.output, account.json(), out, |_| {
-        describe(&client, &account)
+    show(&write.common.output, account.json(), out, |object| {
+        if method.path() == methods::CREATE_SIP_ACCOUNT.path() {
+            created(object, "sip_account_id") + &settings(&client, &account)
+        } else {
+            describe(&client, &account)
+        }
     })
 }
 
@@ -339,6 +344,10 @@ fn set_messages(
 }
 
 fn describe(client: &Client, account: &Received<SipAccountInfo>) -> String {
+    record(&account.json_without(&["password"])) + &settings(client, account)
+}
+
+fn settings(client: &Client, account: &Received<SipAccountInfo>) -> String {
     // A new password must be printed even if this request fails.
     let servers = client
         .call(&methods::LIST_SIP_SERVER, &ListSipServerRequest::default())

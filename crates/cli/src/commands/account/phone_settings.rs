@@ -3,9 +3,9 @@
 use tandem_wire::admin::{SipAccountInfo, SipServer};
 
 use crate::client::Received;
-use crate::output::table::{plain, record};
+use crate::output::table::plain;
 
-/// Renders an account with its `servers`. `api_host` stands in for a node that does not know its own name.
+/// Renders the credentials of an account, and its `servers`. `api_host` stands in for a node that does not know its own name.
 pub(super) fn render(
     account: &Received<SipAccountInfo>,
     servers: &[SipServer],
@@ -38,9 +38,5 @@ pub(super) fn render(
         .iter()
         .map(|(label, value)| format!("  {label:10} {value}\n"))
         .collect();
-    format!(
-        "{}\nSettings for the phone\n{}",
-        record(&account.json_without(&["password"])),
-        lines.concat()
-    )
+    format!("\nSettings for the phone\n{}", lines.concat())
 }

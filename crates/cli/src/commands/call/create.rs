@@ -10,8 +10,8 @@ use crate::args::Common;
 use crate::client::{Client, methods};
 use crate::input::{Fields, from_file, from_options, json_object, map, pair, read, switch};
 use crate::names::replace_outbound_target;
+use crate::output::created::created;
 use crate::output::show;
-use crate::output::table::record;
 use crate::progress::Progress;
 
 const REQUEST: &str = "livekit.CreateSIPParticipantRequest";
@@ -93,5 +93,7 @@ pub(super) fn run(args: &CreateArgs, out: &mut dyn Write) -> Result<(), CliError
     let call = Progress::during("calling", || {
         client.call_with_json(&methods::CREATE_SIP_PARTICIPANT, &request.into())
     })?;
-    show(&args.common.output, call.json(), out, record)
+    show(&args.common.output, call.json(), out, |call| {
+        created(call, "sip_call_id")
+    })
 }

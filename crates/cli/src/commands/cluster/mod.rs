@@ -39,19 +39,22 @@ const MEMBERS: &[Column<ClusterMember>] = &[
     ("RTT", |member| {
         Cell::text(&member.round_trip_ms.map(|ms| format!("{ms:.0}ms")))
     }),
-    ("SKEW", |member| {
-        Cell::text(&member.clock_skew_ms.map(signed_millis))
-    }),
     ("STATE", |member| {
         load_cell(member, |load| load.state.clone())
     }),
     ("CALLS", |member| load_cell(member, |load| load.calls)),
-    ("COUNTRIES", |member| Cell::text(&member.countries)),
     ("ADDRESS", |member| Cell::text(&member.address)),
-    ("HTTP", |member| Cell::text(&member.http)),
     ("VERSION", |member| {
         load_cell(member, |load| load.version.clone())
     }),
+];
+
+const WIDE: &[Column<ClusterMember>] = &[
+    ("SKEW", |member| {
+        Cell::text(&member.clock_skew_ms.map(signed_millis))
+    }),
+    ("COUNTRIES", |member| Cell::text(&member.countries)),
+    ("HTTP", |member| Cell::text(&member.http)),
     ("UPTIME", |member| load_cell(member, uptime)),
     ("DISK FREE", |member| load_cell(member, disk_free)),
     ("AUTHORITY", |member| {
@@ -60,9 +63,6 @@ const MEMBERS: &[Column<ClusterMember>] = &[
     ("CERT EXPIRES", |member| {
         Cell::text(&member.certificate.as_ref().map(|one| &one.expires_at))
     }),
-];
-
-const WIDE: &[Column<ClusterMember>] = &[
     ("SCHEMA", |member| {
         load_cell(member, |load| load.schema_level)
     }),

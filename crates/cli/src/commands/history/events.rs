@@ -1,4 +1,4 @@
-//! `tandem events` and `tandem watch`: one row for each change of an object, oldest first.
+//! `tandem history events` and `tandem history watch`: one row for each change of an object, oldest first.
 
 use std::io::Write;
 use std::thread::sleep;
@@ -39,9 +39,9 @@ const WIDE: &[Column<Event>] = &[
     ("FIELDS", |event| Cell::text(&changed_paths(&event.change))),
 ];
 
-/// Options of `tandem events` and `tandem watch`.
+/// Options of `tandem history events` and `tandem history watch`.
 #[derive(Debug, Args)]
-pub struct EventsArgs {
+pub(super) struct EventsArgs {
     #[command(flatten)]
     selector: Selector,
     /// Begin with this revision; 0 or 1 for the whole log [default: the last 20 revisions]
@@ -50,7 +50,7 @@ pub struct EventsArgs {
     /// Begin after this revision, time or age
     #[arg(long, value_name = "REVISION|TIME", value_parser = parse_point)]
     since: Option<String>,
-    /// Wait for new events, as `tandem watch` always does
+    /// Wait for new events, as `tandem history watch` always does
     #[arg(short, long, visible_alias = "watch", short_alias = 'w')]
     follow: bool,
     #[command(flatten)]
@@ -75,7 +75,7 @@ struct Feed<'a> {
     out: &'a mut dyn Write,
 }
 
-pub(crate) fn watch(args: EventsArgs, out: &mut dyn Write) -> Result<(), CliError> {
+pub(super) fn watch(args: EventsArgs, out: &mut dyn Write) -> Result<(), CliError> {
     run(
         &EventsArgs {
             follow: true,
@@ -85,7 +85,7 @@ pub(crate) fn watch(args: EventsArgs, out: &mut dyn Write) -> Result<(), CliErro
     )
 }
 
-pub(crate) fn run(args: &EventsArgs, out: &mut dyn Write) -> Result<(), CliError> {
+pub(super) fn run(args: &EventsArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let Selection { kind, id } = args.selector.resolve(&args.common.connection)?;
     let mut feed = Feed {
         common: &args.common,

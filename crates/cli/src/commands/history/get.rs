@@ -1,4 +1,4 @@
-//! `tandem get`: the objects of the catalog, now or at a past revision.
+//! `tandem history get`: the objects of the catalog, now or at a past revision.
 
 use std::io::Write;
 
@@ -32,9 +32,9 @@ const WIDE: &[Column<Value>] = &[
     ("URL", |row| Cell::text(&row["url"])),
 ];
 
-/// Options of `tandem get`.
+/// Options of `tandem history get`.
 #[derive(Debug, Args)]
-pub struct GetArgs {
+pub(super) struct GetArgs {
     #[command(flatten)]
     selector: Selector,
     /// The state at this revision, time or age [default: now]
@@ -47,7 +47,7 @@ pub struct GetArgs {
     common: Common,
 }
 
-pub(crate) fn run(args: &GetArgs, out: &mut dyn Write) -> Result<(), CliError> {
+pub(super) fn run(args: &GetArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let Common { connection, output } = &args.common;
     let Selection { kind, id } = args.selector.resolve(connection)?;
     let request = GetObjectsRequest {

@@ -2,13 +2,13 @@
 
 use std::io::Write;
 
-use clap::Args;
+use clap::{Args, Subcommand};
 use serde_json::Value;
 use tandem_wire::admin::{HistoryEntry, ListHistoryRequest};
 
 use super::export::{self, ExportCommand};
 use super::selector::{Selection, Selector};
-use super::{pages, parse_point};
+use super::{events, get, pages, parse_point};
 use crate::CliError;
 use crate::age::age;
 use crate::args::Common;
@@ -21,7 +21,7 @@ use crate::style::Style;
 #[command(args_conflicts_with_subcommands = true)]
 pub struct HistoryArgs {
     #[command(subcommand)]
-    command: Option<ExportCommand>,
+    command: Option<HistoryCommand>,
     #[command(flatten)]
     selector: Selector,
     /// Only changes after this revision, time or age
@@ -40,10 +40,29 @@ pub struct HistoryArgs {
     common: Common,
 }
 
-pub(crate) fn run(args: &HistoryArgs, out: &mut dyn Write) -> Result<(), CliError> {
-    if let Some(command) = &args.command {
-        return export::run(command, out);
+#[derive(Debug, Subcommand)]
+enum HistoryCommand {
+    /// Show trunks, rules, accounts, routes and webhooks, now or in the past
+    Get(get::GetArgs),
+    /// List the events that changed them
+    Events(events::EventsArgs),
+    /// Follow changes as they are recorded
+    Watch(events::EventsArgs),
+    #[command(flatten)]
+    Export(ExportCommand),
+}
+
+pub(crate) fn run(args: HistoryArgs, out: &mut dyn Write) -> Result<(), CliError> {
+    match args.command {
+        None => list(&args, out),
+        Some(HistoryCommand::Get(args)) => get::run(&args, out),
+        Some(HistoryCommand::Events(args)) => events::run(&args, out),
+        Some(HistoryCommand::Watch(args)) => events::watch(args, out),
+        Some(HistoryCommand::Export(command)) => export::run(&command, out),
     }
+}
+
+fn list(args: &HistoryArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let Common { connection, output } = &args.common;
     let Selection { kind, id } = args.selector.resolve(connection)?;
     let request = ListHistoryRequest {

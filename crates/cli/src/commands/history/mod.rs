@@ -1,8 +1,8 @@
-//! Commands for past revisions: `history`, `get`, `diff`, `rollback`, `events` and `watch`.
+//! Commands for past revisions: `history` with its subcommands, `diff` and `rollback`.
 
 mod chain;
 pub(crate) mod diff;
-pub(crate) mod events;
+mod events;
 mod export;
 pub(crate) mod get;
 pub(crate) mod list;

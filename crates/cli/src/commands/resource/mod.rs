@@ -16,6 +16,7 @@ use crate::CliError;
 use crate::args::WriteArgs;
 use crate::client::{Client, Connection};
 use crate::names::Named;
+use crate::output::created::created;
 use crate::output::table::record;
 use crate::output::{show, show_item};
 use crate::style::Style;
@@ -166,7 +167,10 @@ impl Resource {
         };
         identify_trunks(&write.common.connection, &mut request)?;
         let object = write.client()?.call_untyped(&self.method(verb), &request)?;
-        show(&write.common.output, &object, out, record)
+        show(&write.common.output, &object, out, |object| match verb {
+            "Create" => created(object, self.id_key),
+            _ => record(object),
+        })
     }
 
     /// The API replaces each of the [`GROUPS`] as a whole, but an option for one limit must not lift the others.

@@ -17,6 +17,7 @@ use crate::CliError;
 use crate::args::WriteArgs;
 use crate::client::methods;
 use crate::names::Named;
+use crate::output::created::created;
 use crate::output::{show, show_item};
 use crate::view::View;
 
@@ -117,7 +118,9 @@ fn create(
         route_set: Some(set),
     };
     let set = write.client()?.call(&methods::CREATE_ROUTE_SET, &request)?;
-    show(&write.common.output, set.json(), out, |_| describe(&set))
+    show(&write.common.output, set.json(), out, |set| {
+        created(set, "id")
+    })
 }
 
 fn get(name: &str, view: &View, out: &mut dyn Write) -> Result<(), CliError> {

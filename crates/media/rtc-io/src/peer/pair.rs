@@ -32,6 +32,7 @@ use crate::{Answer, Channel, Description, Offer};
 pub(super) const IP: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 pub(super) const NODE: Candidates = Candidates {
     ip: IP,
+    private_ip: None,
     udp_port: 7885,
     tcp_port: 7881,
 };

@@ -126,6 +126,7 @@ fn clients_reach_the_thread_of_their_room() {
         udp: UdpSocket::bind((IP, 0)).expect("a port"),
         tcp,
         advertised_ip: None,
+        local_networks: Vec::new(),
         threads: NonZero::new(THREADS).expect("positive"),
     };
     let (rtc, owner) = crate::start(config).expect("threads");

@@ -11,6 +11,7 @@ use tandem_rtp_io::queue::Receiver;
 
 use super::route::{MAX_DATAGRAM_LEN, Route};
 use super::tcp::TcpPort;
+use crate::stun::answer_probe;
 
 /// With more than this many connections, a thread collects their datagrams for a tick, as waking for each costs more.
 pub(super) const FEW_PEERS: usize = 2;
@@ -126,7 +127,11 @@ impl Sockets {
                 break;
             };
             self.last_read += 1;
-            receive(&buffer[..length], Route::Udp(source));
+            if let Some(response) = answer_probe(&buffer[..length]) {
+                self.send(&response, Route::Udp(source));
+            } else {
+                receive(&buffer[..length], Route::Udp(source));
+            }
         }
     }
 

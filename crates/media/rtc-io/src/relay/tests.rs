@@ -89,6 +89,7 @@ impl Nodes {
             udp: UdpSocket::bind(ANY_PORT).expect("a port"),
             tcp: TcpListener::bind(ANY_PORT).expect("a port"),
             advertised_ip: None,
+            local_networks: Vec::new(),
             threads: NonZero::new(2).expect("positive"),
         };
         let (rtc, owner) = crate::start(config).expect("a thread");

@@ -46,6 +46,13 @@ impl Api {
                 .map(|(key, limits)| (key.clone(), limits.to_api()))
                 .collect(),
             local_sites: http.local_sites.clone(),
+            trusted_proxies: http
+                .trusted_proxies
+                .iter()
+                .map(|network| network.0.network())
+                .collect(),
+            local_address: http.local_listen,
+            public_url: http.public_url.clone(),
             metrics_address: metrics.listen,
             metrics_token: token.map(|token| token.reveal().to_owned()),
         }

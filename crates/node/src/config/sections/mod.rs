@@ -13,6 +13,7 @@ mod failover;
 mod limits;
 mod node;
 mod oidc;
+mod public;
 mod recordings;
 mod records;
 mod rooms;
@@ -35,14 +36,15 @@ pub use self::failover::Failover;
 pub use self::limits::Limits;
 pub use self::node::{Country, Node, Role};
 pub use self::oidc::Oidc;
+pub use self::public::Public;
 pub use self::recordings::{Recordings, S3};
 pub use self::records::Records;
 pub use self::rooms::{Backend, LiveKit, Rooms};
 pub use self::rtp::Rtp;
 pub use self::servers::{Grpc, Http, Metrics};
 pub use self::sip::{
-    Answer, Listener, Outbound, PeerNetwork, PerSource, Refusals, Registrar, Sip, SipCertificate,
-    SipLimits, SipTls, Transport,
+    Answer, Listener, Outbound, PeerNetwork, PerSource, Refusals, Registrar, SecureTransport, Sip,
+    SipCertificate, SipLimits, SipTls, Transport,
 };
 pub use self::siprec::Siprec;
 pub use self::storage::{Secrets, Storage};

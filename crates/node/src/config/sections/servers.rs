@@ -9,8 +9,8 @@ use tandem_limits::LocalSites;
 
 use super::loopback;
 use crate::config::duration::Timeout;
-use crate::config::syntax::{address_like, parse_text, socket_address};
-use crate::config::values::Secret;
+use crate::config::syntax::{address_like, distinct, parse_text, socket_address};
+use crate::config::values::{Network, Secret};
 
 /// HTTP server for Twirp, REST, health and metrics.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
@@ -21,6 +21,16 @@ pub struct Http {
     pub listen: SocketAddr,
     /// Whether to use TLS, with the certificates of `sip.tls`.
     pub tls: bool,
+    /// A second address that never has TLS, for agents and commands on this host. With `public.domain`, `127.0.0.1:7880`.
+    #[serde(deserialize_with = "local_address")]
+    pub local_listen: Option<SocketAddr>,
+    /// The URL under which clients reach this node, such as `https://example.com/tandem`, for `admin.env` and the links to
+    /// recordings. By default it follows from `public.domain` or `listen`.
+    #[serde(deserialize_with = "http_url")]
+    pub public_url: Option<String>,
+    /// Networks of reverse proxies, which name their clients by `X-Forwarded-For` or the PROXY protocol; also for gRPC.
+    #[serde(deserialize_with = "distinct")]
+    pub trusted_proxies: Vec<Network>,
     /// Maximum size of a request body in bytes; larger ones get 413.
     #[schemars(range(min = 1 << 10, max = 1 << 30))]
     pub max_body_bytes: usize,
@@ -41,6 +51,9 @@ impl Default for Http {
         Self {
             listen: loopback(7880),
             tls: false,
+            local_listen: None,
+            public_url: None,
+            trusted_proxies: Vec::new(),
             // The limit of LiveKit's server.
             max_body_bytes: 10 << 20,
             // LiveKit's SDKs also give up after 30 s.
@@ -93,6 +106,23 @@ fn websocket_url<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<St
         Some(("ws" | "wss", host)) if !host.is_empty() => Ok(Some(text.to_owned())),
         Some(_) | None => Err(format!(
             "{text:?} is not a WebSocket URL: write one such as \"wss://eu.example.com\""
+        )),
+    })
+}
+
+fn local_address<'de, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<Option<SocketAddr>, D::Error> {
+    address_like("127.0.0.1:7880", deserializer).map(Some)
+}
+
+fn http_url<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<String>, D::Error> {
+    parse_text(deserializer, |text| match text.parse::<http::Uri>() {
+        Ok(url) if matches!(url.scheme_str(), Some("http" | "https")) && url.query().is_none() => {
+            Ok(Some(text.trim_end_matches('/').to_owned()))
+        }
+        Ok(_) | Err(_) => Err(format!(
+            "{text:?} is not an HTTP URL: write one such as \"https://sip.example.com\""
         )),
     })
 }

@@ -35,7 +35,7 @@ fn commands_take_names() {
             "history account ann --json",
             text(&account, "sip_account_id"),
         ),
-        ("get inbound-trunk main --json", inbound),
+        ("history get inbound-trunk main --json", inbound),
         ("rule delete desk", rule),
     ] {
         assert!(user.run(line).contains(id), "{line}");

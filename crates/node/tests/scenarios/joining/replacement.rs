@@ -199,3 +199,40 @@ fn token_of_an_unrelated_cluster_needs_consent() {
     hosts.wait_until_ready(2);
     hosts.wait_for_members(&[1, 2]);
 }
+
+#[test]
+fn single_node_grows_with_its_data() {
+    let mut hosts = Hosts::new();
+    let file = hosts.file(
+        "node.toml",
+        "api.keys.admin = 'a-secret-of-the-single-node'\n",
+    );
+    hosts.serve(1, &["--config", &file]);
+    hosts.wait_until_ready(1);
+    let variables = hosts.data(1).join("admin.env");
+    let key =
+        "export LIVEKIT_API_KEY=admin\nexport LIVEKIT_API_SECRET=a-secret-of-the-single-node\n";
+    fs::write(
+        &variables,
+        format!("export LIVEKIT_URL=http://former\n{key}"),
+    )
+    .expect("written");
+    route_calls(&hosts);
+    call(&hosts, 1);
+    assert_eq!(hosts.terminate(1), 0);
+
+    hosts.serve(1, &["--init", "--config", &file]);
+    hosts.wait_until_ready(1);
+    assert_eq!(
+        fs::read_to_string(&variables).expect("readable"),
+        format!("export LIVEKIT_URL={}\n{key}", hosts.url(1))
+    );
+    join_as_voter(&mut hosts, 2, &["--config", &file]);
+    call(&hosts, 2);
+    hosts.tandem("cluster transfer-leader 2");
+    hosts.enter_at(2);
+    hosts.tandem("cluster demote 1");
+    assert_eq!(hosts.terminate(1), 0);
+    remove(&hosts, 1);
+    expect_records(&hosts, 2);
+}

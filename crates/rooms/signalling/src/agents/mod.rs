@@ -61,6 +61,8 @@ pub struct Agents {
 struct State {
     dispatcher: Dispatcher,
     senders: HashMap<WorkerId, mpsc::Sender<Bytes>>,
+    /// The API key of each worker.
+    keys: HashMap<WorkerId, String>,
 }
 
 /// A worker as it has introduced itself.
@@ -180,6 +182,7 @@ impl Agents {
             let has_place = state.senders.len() < MAX_WORKERS && !state.senders.contains_key(id);
             has_place.then(|| {
                 state.senders.insert(id.clone(), sender);
+                state.keys.insert(id.clone(), registration.key.clone());
                 state.dispatcher.add_worker(id.clone(), worker, now);
             })
         })?;
@@ -377,6 +380,7 @@ impl Drop for RegisteredWorker {
         let id = &self.registration.id;
         self.agents.change(|state, now| {
             state.senders.remove(id);
+            state.keys.remove(id);
             state.dispatcher.remove_worker(id, now);
         });
     }
@@ -413,5 +417,9 @@ impl KnownWorkers for Agents {
             free.filter_map(|(id, _)| dispatcher.region_of(id).cloned())
                 .collect()
         })
+    }
+
+    fn api_keys(&self) -> BTreeSet<String> {
+        self.change(|state, _| state.keys.values().cloned().collect())
     }
 }

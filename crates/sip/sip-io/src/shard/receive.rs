@@ -73,7 +73,10 @@ impl<T: TransactionUser> Shard<T> {
             let peer = canonical(datagram.peer);
             let local = SocketAddr::new(datagram.local, address.port());
             let flow = Flow {
-                advertised: shared.config.advertised.at(local, peer.ip()),
+                advertised: shared
+                    .config
+                    .advertised
+                    .at(Transport::Udp, local, peer.ip()),
                 ..Flow::new(Transport::Udp, local, peer)
             };
             self.screen_datagram(datagram.octets, flow, datagram.arrived_at);
@@ -142,6 +145,7 @@ impl<T: TransactionUser> Shard<T> {
                 Ok(id) => {
                     tracing::debug!(connection = id, listener = %self.shared.sockets[index].1, "a SIP connection was accepted");
                     let watched = self.connections.get_mut(id).map(|connection| {
+                        connection.note_proxy(&self.shared.config);
                         if let Bound::WebSocket(_, tls) = &self.shared.sockets[index].0 {
                             connection.serve_websocket(tls.as_ref(), &self.shared.config)?;
                         }

@@ -10,6 +10,7 @@
 //!
 //! `serve_strangers` works on the queue for a short *turn* between two reads of the sockets.
 
+use std::io;
 use std::net::IpAddr;
 use std::time::{Duration, Instant};
 
@@ -21,7 +22,7 @@ use tandem_sip_proto::{Endpoint, Failure, Flow};
 
 use super::{Shard, TransactionUser};
 use crate::Config;
-use crate::tcp::ReadSize;
+use crate::tcp::{Connection, ReadSize};
 
 /// The memory of all waiting datagrams.
 const MAX_OCTETS: usize = 16 << 20;
@@ -168,6 +169,9 @@ impl<T: TransactionUser> Shard<T> {
         let Some(connection) = self.connections.get(id) else {
             return;
         };
+        if connection.awaits_proxy_header() {
+            return self.identify_client(id);
+        }
         let peer = connection.peer.ip();
         let ReadSize { octets, messages } = connection.last_read;
         let sender = Sender::Connections(peer.into());
@@ -190,6 +194,31 @@ impl<T: TransactionUser> Shard<T> {
         }
     }
 
+    /// Reads the header of a proxy, and then counts its connection for the client.
+    fn identify_client(&mut self, id: u64) {
+        match self
+            .connections
+            .get_mut(id)
+            .map(Connection::read_proxy_header)
+        {
+            None | Some(Ok(false)) => {}
+            Some(Ok(true)) => {
+                self.connection_shares.remove(id);
+                self.admit_connection(id, false);
+                self.drain_endpoint(Instant::now());
+            }
+            Some(Err(error)) => {
+                if error.kind() == io::ErrorKind::InvalidData {
+                    tracing::warn!(
+                        connection = id,
+                        "a host of sip.trusted_proxies has sent no PROXY header: turn the PROXY protocol on there"
+                    );
+                }
+                self.close(id, Failure::Unreachable, Instant::now());
+            }
+        }
+    }
+
     /// Counts a new connection, and closes it or another one if there are too many. `is_own` is set if this node has
     /// opened it for a request.
     pub(super) fn admit_connection(&mut self, id: u64, is_own: bool) {
@@ -198,7 +227,9 @@ impl<T: TransactionUser> Shard<T> {
         };
         let peer = connection.peer.ip();
         let now = Instant::now();
-        let knows = |other: IpAddr| (is_own && other == peer) || self.user.knows(other);
+        // Until its header has arrived, the connection of a proxy counts for no client.
+        let is_exempt = is_own || connection.awaits_proxy_header();
+        let knows = |other: IpAddr| (is_exempt && other == peer) || self.user.knows(other);
         let requests = if connection.transport().is_secure() {
             HANDSHAKE_REQUESTS
         } else {

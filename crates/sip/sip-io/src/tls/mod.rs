@@ -2,12 +2,14 @@
 
 mod layer;
 mod sni;
+mod validity;
 mod verify;
 
 use std::fmt;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::time::SystemTime;
 
 use arc_swap::ArcSwap;
 use rustls::client::WebPkiServerVerifier;
@@ -20,6 +22,7 @@ use rustls::{ClientConfig, ClientConnection, RootCertStore, ServerConfig};
 
 pub(crate) use layer::{TlsLayer, failure_of};
 use sni::SniResolver;
+pub use validity::Validity;
 use verify::DomainVerifier;
 
 /// The certificate and key files for TLS, in PEM.
@@ -98,6 +101,14 @@ pub enum TlsError {
         /// The reason.
         fault: String,
     },
+    /// An expired certificate would replace a valid one.
+    #[error("{cert} has expired at {at}: replace it with a renewed certificate", cert = .cert.display(), at = humantime::format_rfc3339(*.at))]
+    Expired {
+        /// The path of the chain.
+        cert: PathBuf,
+        /// The end of its validity.
+        at: SystemTime,
+    },
 }
 
 impl Tls {
@@ -116,8 +127,32 @@ impl Tls {
     /// # Errors
     /// [`TlsError`]. The old certificates stay in use.
     pub fn reload(&self) -> Result<(), TlsError> {
-        self.current.store(Arc::new(read(&self.files)?));
+        let next = read(&self.files)?;
+        let now = Validity::now();
+        for ((cert, former), new) in self
+            .validities()
+            .into_iter()
+            .zip(next.certificates.validities())
+        {
+            if new.not_after <= now && now < former.not_after {
+                return Err(TlsError::Expired {
+                    cert: cert.to_owned(),
+                    at: new.not_after,
+                });
+            }
+        }
+        self.current.store(Arc::new(next));
         Ok(())
+    }
+
+    /// The file and the validity of each certificate in use.
+    #[must_use]
+    pub fn validities(&self) -> Vec<(&Path, Validity)> {
+        let others = self.files.others.iter().map(|other| &*other.cert);
+        std::iter::once(&*self.files.cert)
+            .chain(others)
+            .zip(self.current.load().certificates.validities())
+            .collect()
     }
 
     #[must_use]

@@ -5,10 +5,20 @@ use rustls::server::{ClientHello, ResolvesServerCert};
 use rustls::sign::CertifiedKey;
 use webpki::EndEntityCert;
 
+use super::Validity;
+
 /// Chooses our certificate by the name that the client asks for (SNI, RFC 6066 §3): the first that is valid for it, or
 /// else the first of all.
 #[derive(Debug)]
 pub(super) struct SniResolver(pub(super) Vec<Arc<CertifiedKey>>);
+
+impl SniResolver {
+    pub(super) fn validities(&self) -> impl Iterator<Item = Validity> {
+        self.0
+            .iter()
+            .map_while(|key| Validity::of(key.cert.first()?))
+    }
+}
 
 impl ResolvesServerCert for SniResolver {
     fn resolve(&self, hello: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {

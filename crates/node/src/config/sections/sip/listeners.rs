@@ -19,15 +19,30 @@ pub struct Listener {
     /// Address and port; port 0 picks a free one.
     #[serde(deserialize_with = "socket_address")]
     pub address: SocketAddr,
+    /// Port for Via and Contact, if peers reach the listener under another one, as with `docker run -p`.
+    #[schemars(range(min = 1, max = 65_535))]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub advertised_port: Option<u16>,
+    /// The transport of peers, if a proxy terminates TLS in front of a `tcp` or `ws` listener.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub advertised_transport: Option<SecureTransport>,
 }
 
 impl Listener {
     /// The loopback address with SIP's default port.
     #[must_use]
     pub fn default_for(transport: Transport) -> Self {
+        Self::new(transport, loopback(5060))
+    }
+
+    /// A listener that peers reach directly.
+    #[must_use]
+    pub fn new(transport: Transport, address: SocketAddr) -> Self {
         Self {
             transport,
-            address: loopback(5060),
+            address,
+            advertised_port: None,
+            advertised_transport: None,
         }
     }
 }
@@ -53,17 +68,30 @@ pub enum Transport {
     Wss,
 }
 
+/// Transport up to a TLS terminator; written `tls` or `wss`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum SecureTransport {
+    /// TLS, in front of a `tcp` listener.
+    Tls,
+    /// WebSocket over TLS, in front of a `ws` listener.
+    Wss,
+}
+
 /// SIP over TLS. The files are in PEM; they are reloaded when they change, and on SIGHUP.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
-#[schemars(extend("required" = ["cert", "key"]))]
 pub struct SipTls {
     /// Address and port to listen on, or a list of them; port 0 picks a free one. Outbound calls use the IP families of
     /// these addresses.
     #[serde(deserialize_with = "socket_addresses")]
     #[schemars(extend("type" = ["string", "array"]))]
     pub listen: Vec<SocketAddr>,
+    /// Port for Via and Contact, if peers reach these listeners under another one, as with `docker run -p`.
+    #[schemars(range(min = 1, max = 65_535))]
+    pub advertised_port: Option<u16>,
     /// This node's certificate chain, leaf first. Servers that it calls also receive it if they request a certificate.
+    /// Required, unless the node gets one for `public.domain`.
     #[schemars(length(min = 1))]
     pub cert: PathBuf,
     /// Key of this certificate.
@@ -84,6 +112,7 @@ impl Default for SipTls {
     fn default() -> Self {
         Self {
             listen: vec![loopback(5061)],
+            advertised_port: None,
             cert: PathBuf::new(),
             key: PathBuf::new(),
             client_ca: None,

@@ -16,7 +16,7 @@ use tandem_control_plane::CallsWithoutTrunk;
 use tandem_gateway::{EdgeConfig, LockoutPolicy};
 
 pub use self::limits::{PerSource, SipLimits};
-pub use self::listeners::{Listener, SipCertificate, SipTls, Transport};
+pub use self::listeners::{Listener, SecureTransport, SipCertificate, SipTls, Transport};
 pub use self::outbound::Outbound;
 pub use self::registrar::Registrar;
 use crate::config::duration::{Between, DAY, SECOND, Timeout};
@@ -88,6 +88,9 @@ pub struct Sip {
     /// Networks that count like the `allowed_addresses` of a trunk for limits and refusals. They admit no call.
     #[serde(deserialize_with = "distinct")]
     pub trusted_networks: Vec<Network>,
+    /// Networks of TCP proxies. Each of their connections must begin with a PROXY header, whose client then counts as the peer.
+    #[serde(deserialize_with = "distinct")]
+    pub trusted_proxies: Vec<Network>,
     /// Limits for each IPv4 address and IPv6 /64.
     pub per_source: PerSource,
     /// SIP over TLS, inbound and outbound; disabled without this section.
@@ -123,6 +126,7 @@ impl Default for Sip {
             limits: SipLimits::default(),
             refusals: Refusals::Uniform,
             trusted_networks: Vec::new(),
+            trusted_proxies: Vec::new(),
             per_source: PerSource::default(),
             tls: None,
             outbound: Outbound::default(),
