@@ -32,6 +32,9 @@ def doctor_on_sound_node():
         assert len(node.api("SIP/ListSIPDispatchRule", {})["items"]) == 1, "the test call has left its rule"
         until("the test call ends", lambda: not node.calls("live"))
 
+        internet.records[DOMAIN, "A"] = [OUTSIDE_IP]
+        expect_problems(run_doctor(node, options=["--address", node.public_ip, "--no-call"]), f"DNS: .*{OUTSIDE_IP}", "SRV: ")
+
 
 def doctor_on_dns_and_firewall():
     with simulated_internet() as internet:
@@ -78,17 +81,21 @@ def doctor_on_expiring_certificate_key_and_contact():
             "certificate: .*expires",
             "port: .*certificate expires .*renew it",
             "keys: .*devkey.*well-known",
+            # WebRTC takes the address of SIP.
+            "port: WebRTC .*10.0.0.1:.*webrtc.advertised_ip",
             "Contact: .*10.0.0.1:5060.*sip.advertised_ip",
         )
 
 
 def doctor_on_expired_certificate_and_sdp():
     with simulated_internet() as internet:
-        node = node_with_file(internet, PLAIN_HTTP | {"rtp.advertised_ip": "10.0.0.1"}, days_left=-1)
+        node = node_with_file(internet, PLAIN_HTTP | {"rtp.advertised_ip": "10.0.0.1", "webrtc.advertised_ip": OUTSIDE_IP}, days_left=-1)
         expect_problems(
             run_doctor(node, f"http://{DOMAIN}:{HTTP_PORT}"),
+            "HTTPS: .*without TLS",
             "certificate: .*expired",
             "port: .*expired.*renew",
+            "port: WebRTC .*correct webrtc.advertised_ip",
             "audio: .*10.0.0.1:.*SDP.*rtp.advertised_ip",
         )
 
@@ -100,6 +107,7 @@ def doctor_on_wrong_name_and_blocked_sip():
         internet.block("udp", 5060)
         expect_problems(
             run_doctor(node, f"http://{node.public_ip}:{HTTP_PORT}"),
+            "HTTPS: .*without TLS",
             f"DNS: .*create an A record with {node.public_ip}",
             "port: .*not valid for name.*other.example.com",
             "port: SIP over UDP .*open UDP port 5060",
@@ -151,9 +159,9 @@ def register_worker(node, agent, key):
     until("the worker registers", lambda: node.api("Admin/ListAgents", {}).get("workers"))
 
 
-def run_doctor(node, url=f"https://{DOMAIN}", prefix=()):
+def run_doctor(node, url=f"https://{DOMAIN}", prefix=(), options=()):
     environment = {"PATH": os.environ["PATH"], "SSL_CERT_FILE": node.ca.root, **node.key.variables(url)}
-    command = [*prefix, node.installed, "doctor", "-o", "json"]
+    command = [*prefix, node.installed, "doctor", "-o", "json", *options]
     with node.internet.outside.inside():
         return subprocess.run(command, env=environment, capture_output=True, text=True, timeout=DEADLINE_SECONDS)
 

@@ -67,6 +67,11 @@ def only_announced_ports_are_public():
         assert status_from_outside(node, "/healthz") == 200
         assert status_from_outside(node, "/metrics") == 404
 
+        node.kill()
+        with node.inside():
+            again = subprocess.run([node.installed, "serve", "--init"], cwd=node.disk, capture_output=True, text=True, timeout=60)
+        assert again.returncode == 1 and f"has last run with --domain {DOMAIN}" in again.stderr, again
+
 
 def voter_without_sip_keeps_its_certificate():
     with simulated_internet() as internet:

@@ -314,7 +314,7 @@ fn rule_table_hides_pin() {
 fn values_of_a_newer_node_are_shown() {
     let answer = json!({"items": [{"sip_trunk_id": "ST_1", "transport": "SIP_TRANSPORT_QUIC", "novelty": 1}]});
     let (_, table) = run_ok(&["trunk", "out", "list"], answer.clone());
-    assert!(table.contains("SIP_TRANSPORT_QUIC"), "{table}");
+    assert!(table.contains("quic"), "{table}");
     let (_, printed) = run_ok(&["trunk", "out", "list", "--json"], answer.clone());
     assert_eq!(printed, format!("{answer:#}\n"));
 }

@@ -72,10 +72,10 @@ impl Acme {
         Ok(Self { service, status })
     }
 
-    /// The service for other nodes.
+    /// The service for other nodes, which a node without a domain has too.
     #[must_use]
-    pub fn server(&self) -> AcmeServer<SharingService> {
-        AcmeServer::new(self.service.clone())
+    pub fn server(acme: Option<&Self>) -> AcmeServer<SharingService> {
+        AcmeServer::new(acme.map(|acme| acme.service.clone()).unwrap_or_default())
     }
 
     /// Waits until the node has a valid certificate, or its first order has failed.

@@ -14,7 +14,7 @@ use instant_acme::{
     NewAccount, NewOrder, Order, OrderStatus, Problem, RetryPolicy,
 };
 use tandem_http_client::HttpClient;
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 
 use crate::config::AcmeConfig;
 use crate::sharing::Sharing;
@@ -31,6 +31,8 @@ const POLLING: RetryPolicy = RetryPolicy::new().timeout(Duration::from_secs(90))
 pub(crate) struct Orderer {
     config: AcmeConfig,
     http: Transport,
+    /// The last certificate, and when it was issued.
+    last: Option<(Certificate, Instant)>,
 }
 
 impl Orderer {
@@ -38,18 +40,30 @@ impl Orderer {
         Self {
             config,
             http: Transport(Arc::new(http)),
+            last: None,
         }
     }
 
     /// Orders a certificate with a new key. The error names the remedy.
-    pub(crate) async fn order(&self, sharing: &Sharing) -> Result<Certificate> {
+    pub(crate) async fn order(&mut self, sharing: &Sharing) -> Result<Certificate> {
+        // Let's Encrypt issues five a week for a name. A full disk or a wrong clock must not use them up.
+        if let Some((last, issued_at)) = &self.last
+            && issued_at.elapsed() < last.lifetime() / 3
+        {
+            return Ok(last.clone());
+        }
         let mut ordered = self.try_order(sharing).await;
         // Staging and test CAs delete their accounts now and then.
         if matches!(&ordered, Err(Error::Api(problem)) if kind(problem) == "accountDoesNotExist") {
             self.config.store.forget_account()?;
             ordered = self.try_order(sharing).await;
         }
-        Certificate::parse(ordered.map_err(|error| self.explain(&error))?)
+        let certificate = Certificate::parse(
+            ordered.map_err(|error| self.explain(&error))?,
+            &self.config.domain,
+        )?;
+        self.last = Some((certificate.clone(), Instant::now()));
+        Ok(certificate)
     }
 
     async fn try_order(&self, sharing: &Sharing) -> Result<String, Error> {

@@ -49,7 +49,7 @@ impl Renewal {
         }
     }
 
-    pub(crate) async fn run(self, status: watch::Sender<Status>) {
+    pub(crate) async fn run(mut self, status: watch::Sender<Status>) {
         loop {
             if self.expiry() > Some(Validity::now()) {
                 status.send_replace(Status::Valid);
@@ -67,7 +67,7 @@ impl Renewal {
         }
     }
 
-    async fn renew(&self) -> Result<()> {
+    async fn renew(&mut self) -> Result<()> {
         let mut polls = POLLS;
         let deadline = Instant::now() + TURN_TIMEOUT;
         loop {
@@ -85,8 +85,8 @@ impl Renewal {
             polls.wait().await;
         }
         tracing::debug!("ordering a public certificate");
-        self.install(&self.orderer.order(&self.sharing).await?, "the CA")?;
-        // Otherwise the node would order again at once, until the CA refuses it for a week.
+        let certificate = self.orderer.order(&self.sharing).await?;
+        self.install(&certificate, "the CA")?;
         anyhow::ensure!(
             self.time_to_renewal().is_some(),
             "the new certificate is already due for renewal: correct this host's clock"

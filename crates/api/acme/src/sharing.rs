@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use tandem_control_plane::ControlPlane;
-use tandem_peers::{NodeId, Sender, upgrade};
+use tandem_peers::{NodeId, Sender};
 use tandem_wire::internal::acme_client::AcmeClient;
 use tandem_wire::internal::acme_server::Acme;
 use tandem_wire::internal::{
@@ -65,11 +65,15 @@ impl Sharing {
             .others()
             .into_iter()
             .filter(|node| is_gateway(own) || !is_gateway(*node));
-        let answers: Vec<_> = join_all(sources.map(|node| self.fetch(node)))
+        let mut answers: Vec<_> = join_all(sources.map(|node| self.fetch(node)))
             .await
             .into_iter()
             .flatten()
             .collect();
+        // A chain cannot be verified without the CA's root, so a gateway's counts only where no voter has the domain.
+        if answers.iter().any(|(node, _)| !is_gateway(*node)) {
+            answers.retain(|(node, _)| !is_gateway(*node));
+        }
         let rank = |node| (is_gateway(node), node);
         Survey {
             is_turn_of_another: answers.iter().any(|(node, _)| rank(*node) < rank(own)),
@@ -91,7 +95,10 @@ impl Sharing {
                 .await
         };
         let response = self.plane.peers().call(node, TIMEOUT, get).await.ok()?;
-        Some((node, Certificate::parse(response.pem).ok()?))
+        Some((
+            node,
+            Certificate::parse(response.pem, &self.config.domain).ok()?,
+        ))
     }
 
     /// Makes this node and all others with the domain answer a challenge. If the CA reaches one that has missed it, the
@@ -140,14 +147,20 @@ impl Sharing {
     }
 }
 
-/// Serves `tandem.internal.v1.Acme`.
-#[derive(Clone)]
+/// Serves `tandem.internal.v1.Acme`. The default is that of a node without a domain.
+#[derive(Clone, Default)]
 pub struct SharingService(Weak<Sharing>);
 
 impl SharingService {
     /// The handle is weak, because the connections of other nodes must not keep the log open.
     pub(crate) fn new(sharing: &Arc<Sharing>) -> Self {
         Self(Arc::downgrade(sharing))
+    }
+
+    fn sharing(&self) -> Result<Arc<Sharing>, Status> {
+        self.0
+            .upgrade()
+            .ok_or_else(|| Status::not_found("it has no domain"))
     }
 }
 
@@ -156,7 +169,7 @@ impl Acme for SharingService {
         &self,
         request: Request<GetDomainCertificateRequest>,
     ) -> Result<Response<GetDomainCertificateResponse>, Status> {
-        let sharing = upgrade(&self.0)?;
+        let sharing = self.sharing()?;
         let sender = Sender::of(&request)?.node;
         let request = request.into_inner();
         sharing.admit(sender, &request.domain, &request.directory)?;
@@ -175,7 +188,7 @@ impl Acme for SharingService {
         &self,
         request: Request<PutChallengeRequest>,
     ) -> Result<Response<PutChallengeResponse>, Status> {
-        let sharing = upgrade(&self.0)?;
+        let sharing = self.sharing()?;
         let sender = Sender::of(&request)?.node;
         let request = request.into_inner();
         sharing.admit(sender, &request.domain, &request.directory)?;

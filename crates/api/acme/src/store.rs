@@ -6,6 +6,7 @@ use std::{fs, io};
 
 use anyhow::{Context as _, Result};
 use rcgen::{CertificateParams, DnType, KeyPair};
+use rustls::client::verify_server_name;
 use rustls::crypto::ring;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
@@ -58,7 +59,7 @@ impl Store {
     }
 
     pub(crate) fn certificate(&self) -> Result<Certificate> {
-        Certificate::parse(fs::read_to_string(self.certificate_file())?)
+        Certificate::parse(fs::read_to_string(self.certificate_file())?, &self.domain)
     }
 
     pub(crate) fn save_certificate(&self, certificate: &Certificate) -> Result<()> {
@@ -90,20 +91,20 @@ impl Store {
     }
 }
 
-/// A chain with the key that belongs to it.
+/// A chain for the domain, with the key that belongs to it.
+#[derive(Clone)]
 pub(crate) struct Certificate {
     pem: String,
     validity: Validity,
 }
 
 impl Certificate {
-    pub(crate) fn parse(pem: String) -> Result<Self> {
+    pub(crate) fn parse(pem: String, domain: &str) -> Result<Self> {
         let chain: Vec<_> =
             CertificateDer::pem_slice_iter(pem.as_bytes()).collect::<Result<_, _>>()?;
-        let validity = chain
-            .first()
-            .and_then(|leaf| Validity::of(leaf))
-            .context("the certificate is malformed")?;
+        let leaf = chain.first().context("there is no certificate")?;
+        let validity = Validity::of(leaf).context("the certificate is malformed")?;
+        verify_server_name(&leaf.try_into()?, &domain.try_into()?)?;
         let key = PrivateKeyDer::from_pem_slice(pem.as_bytes())?;
         CertifiedKey::from_der(chain, key, &ring::default_provider())?;
         Ok(Self { pem, validity })
@@ -117,11 +118,32 @@ impl Certificate {
         self.validity.not_after
     }
 
+    pub(crate) fn lifetime(&self) -> Duration {
+        self.validity.lifetime()
+    }
+
     /// The time until a third of the lifetime is left, as Let's Encrypt recommends; `None` from then on.
     pub(crate) fn time_to_renewal(&self, now: SystemTime) -> Option<Duration> {
-        (self.expiry() - self.validity.lifetime() / 3)
+        (self.expiry() - self.lifetime() / 3)
             .duration_since(now)
             .ok()
             .filter(|time| !time.is_zero())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn certificate_needs_its_name_and_its_key() {
+        let own =
+            rcgen::generate_simple_self_signed(["sip.example.com".to_owned()]).expect("signed");
+        let parse = |key: &KeyPair, domain| {
+            Certificate::parse(own.cert.pem() + &key.serialize_pem(), domain)
+        };
+        assert!(parse(&own.signing_key, "sip.example.com").is_ok());
+        assert!(parse(&own.signing_key, "other.example.com").is_err());
+        assert!(parse(&KeyPair::generate().expect("a key"), "sip.example.com").is_err());
     }
 }

@@ -14,6 +14,8 @@ use tandem_wire::admin::{DiagnoseRequest, DiagnoseResponse, Finding};
 
 /// The most findings about trunks, about rules and about keys.
 const MAX_FINDINGS: usize = 20;
+/// No carrier has a wider network.
+const MIN_PREFIX_LEN: u8 = 7;
 
 type Describe = Box<dyn Fn() -> DiagnoseResponse + Send + Sync>;
 
@@ -137,7 +139,7 @@ fn admits_everybody(trunk: &InboundTrunkSpec) -> bool {
     let is_open = addresses.is_empty()
         || addresses
             .iter()
-            .any(|address| address.network().prefix_len() == 0);
+            .any(|address| address.network().prefix_len() < MIN_PREFIX_LEN);
     // A trunk that registers takes calls only from its provider.
     let is_restricted = trunk
         .options

@@ -92,6 +92,9 @@ impl ClientError {
             Self::NotTwirp {
                 status: 300..=399, ..
             } => "the server redirects, probably to HTTPS: write https:// in the URL",
+            Self::NotTwirp { url, .. } if url.contains("/console/") => {
+                "remove /console from the URL"
+            }
             Self::NotTwirp { .. } => CHECK_URL,
             Self::Unreadable(_) => COMPARE_RELEASES,
             Self::Write(_) => "check the free space on the disk",
@@ -144,7 +147,10 @@ fn connection_remedy(url: &str, reason: &str) -> &'static str {
         "this port has no plain HTTP: write https:// if the node has TLS, and use the port of http.listen (7880 or 443), \
          not that of gRPC or SIP"
     } else if says(&["no answer in", "timed out"]) {
-        "check that the URL names the node's address and HTTP port, and open that port in the firewall"
+        "check that the URL names the node's address and HTTP port, and open that port in the firewall; on the node \
+         itself, use --url http://127.0.0.1:7880"
+    } else if url.starts_with("https:") && url.contains(":7880/") {
+        "check that the node is running; with --domain, its URL has no port"
     } else {
         CHECK_URL
     }
@@ -156,7 +162,8 @@ pub(crate) fn certificate_remedy(error: &str) -> Option<&'static str> {
     Some(if cause.contains("not valid for name") {
         "use the name that the certificate has, or give the node one for this name"
     } else if cause.contains("expired") {
-        "renew the certificate; with --domain, `tandem status --url http://127.0.0.1:7880` on the node shows why it has none"
+        "renew the certificate. A node with --domain shows an expired one until it gets its first: \
+         `tandem doctor --url http://127.0.0.1:7880` on its machine says why"
     } else if cause.contains("not valid yet") {
         "correct this machine's clock"
     } else if cause.contains("CaUsedAsEndEntity") {

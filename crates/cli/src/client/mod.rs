@@ -9,13 +9,14 @@ pub(crate) mod session;
 pub(crate) mod token;
 
 use std::io::Write;
+use std::net::IpAddr;
 use std::sync::Mutex;
 use std::time::Duration;
 
 use bytes::Bytes;
 use http::{Request, Uri};
 use http_body_util::{BodyExt, Full, Limited};
-use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
+use hyper_rustls::{FixedServerNameResolver, HttpsConnector, HttpsConnectorBuilder};
 use hyper_util::client::legacy::Client as HttpClient;
 use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::rt::TokioExecutor;
@@ -24,6 +25,7 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 use tandem_tasks::lock;
 use tokio::runtime::{Builder, Runtime};
+use tokio::signal::unix::{SignalKind, signal};
 use tokio::time::timeout;
 
 use self::error::refusal;
@@ -113,6 +115,15 @@ impl Client {
     fn with_credentials(url: &str, credentials: Credentials) -> Result<Self, ClientError> {
         let base = base_url(url)?;
         let unusable = |error: &dyn std::fmt::Display| ClientError::Connection(error.to_string());
+        // Fixed, so that the certificate must have this name also after `send_to`.
+        let host = base
+            .parse::<Uri>()
+            .ok()
+            .and_then(|url| Some(url.host()?.trim_matches(['[', ']']).to_owned()));
+        let name = host
+            .unwrap_or_default()
+            .try_into()
+            .map_err(|error| unusable(&format!("{base}: {error}")))?;
         let builder = HttpsConnectorBuilder::new();
         let provider = rustls::crypto::ring::default_provider();
         let builder = if base.starts_with("https:") {
@@ -131,7 +142,11 @@ impl Client {
                     .with_no_client_auth(),
             )
         };
-        let connector = builder.https_or_http().enable_http1().build();
+        let connector = builder
+            .https_or_http()
+            .with_server_name_resolver(FixedServerNameResolver::new(name))
+            .enable_http1()
+            .build();
         Ok(Self {
             base,
             headers: vec![("user-agent", USER_AGENT.to_owned())],
@@ -197,6 +212,26 @@ impl Client {
 
     pub(crate) fn url(&self) -> Uri {
         self.base.parse().expect("`base_url` has parsed it")
+    }
+
+    /// Connects to this address in place of the URL's host, like `curl --resolve`.
+    pub(crate) fn send_to(&mut self, address: IpAddr) {
+        let host = self.host().unwrap_or_default();
+        let address = match address {
+            IpAddr::V4(ip) => ip.to_string(),
+            IpAddr::V6(ip) => format!("[{ip}]"),
+        };
+        self.base = self
+            .base
+            .replacen(&format!("//{host}"), &format!("//{address}"), 1);
+        self.headers.push(("host", host));
+    }
+
+    /// From now on, Ctrl-C does not end the process. For the last seconds of a command that must clean up.
+    pub(crate) fn ignore_interrupt(&self) {
+        let _entered = self.runtime.enter();
+        // The handler stays after the stream is dropped. Without one, Ctrl-C works as before.
+        let _ = signal(SignalKind::interrupt());
     }
 
     fn call_within(

@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 use std::iter::successors;
 
-use clap::error::ErrorKind;
+use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Args, CommandFactory, FromArgMatches};
 use tandem_cli::{CliError, Common, Exit, Output};
 
@@ -47,7 +47,9 @@ struct Parsed {
 }
 
 fn parse(arguments: &[OsString]) -> Result<Parsed, clap::Error> {
-    let matches = definition().try_get_matches_from(arguments)?;
+    let matches = definition()
+        .try_get_matches_from(arguments)
+        .map_err(suggest_group)?;
     let levels = successors(Some(("tandem", &matches)), |(_, matches)| {
         matches.subcommand()
     });
@@ -57,6 +59,25 @@ fn parse(arguments: &[OsString]) -> Result<Parsed, clap::Error> {
         name: words.join(" "),
         output: Output::from_arg_matches(&matches)?,
     })
+}
+
+/// Suggests `history events` for `events`. clap looks only for similar names on the same level.
+fn suggest_group(mut error: clap::Error) -> clap::Error {
+    let Some(ContextValue::String(word)) = error.get(ContextKind::InvalidSubcommand) else {
+        return error;
+    };
+    let commands: Vec<_> = definition()
+        .get_subcommands()
+        .filter(|group| group.find_subcommand(word).is_some())
+        .map(|group| format!("tandem {} {word}", group.get_name()))
+        .collect();
+    if !commands.is_empty() {
+        error.insert(
+            ContextKind::SuggestedSubcommand,
+            ContextValue::Strings(commands),
+        );
+    }
+    error
 }
 
 /// Prints help, the version, or the fault in the arguments. clap's own exit code 2 would mean [`Exit::Difference`].

@@ -10,7 +10,9 @@ use tandem_model::Region;
 
 use crate::config::sections::Public;
 use crate::config::values::Secret;
-use crate::managed::{Advertised, Entry, Invitation, Overrides, Prepared, TokenSource, prepare};
+use crate::managed::{
+    Advertised, Entry, Invitation, Overrides, Prepared, TokenSource, prepare, warn,
+};
 
 /// Options of `tandem serve`.
 #[derive(Clone, Debug, Args)]
@@ -25,7 +27,7 @@ pub struct ServeArgs {
     /// Name of the cluster that --init founds [default: tandem]
     #[arg(long, value_name = "NAME", requires = "init", value_parser = parse_name)]
     cluster_name: Option<String>,
-    /// Join the cluster of this member: its API, as `http://10.0.0.1:7880`, or its port between nodes, as `10.0.0.1:7883`
+    /// Join the cluster of this member: its port between nodes, as `10.0.0.1:7883`, or its API, as `http://10.0.0.1:7880`
     #[arg(long, value_name = "URL", env = "TANDEM_JOIN_URL")]
     join: Option<ClusterUrl>,
     /// Token from `tandem cluster token create`; a member restarts without a valid one
@@ -61,6 +63,11 @@ impl ServeArgs {
     pub fn prepare(self) -> Result<Prepared, CliError> {
         let file = self.token_file.map(TokenSource::File);
         let token = file.or(self.token.map(TokenSource::Text));
+        if self.init && self.join.is_some() {
+            warn(
+                "--init overrides --join: to add this node to a cluster, leave out --init, and use an empty data directory",
+            );
+        }
         let entry = match self.join {
             _ if self.init => Entry::Found,
             Some(url) => Entry::Join(Invitation {

@@ -56,6 +56,16 @@ fn is_yaml(source: &str) -> bool {
         .is_some_and(|word| word.ends_with(':'))
 }
 
+/// The name in a text such as `$API_SECRET`.
+fn shell_variable(text: &str) -> Option<&str> {
+    text.strip_prefix('$').filter(|name| {
+        name.starts_with(|first: char| first.is_ascii_uppercase())
+            && name
+                .chars()
+                .all(|letter| matches!(letter, 'A'..='Z' | '0'..='9' | '_'))
+    })
+}
+
 /// Sets the defaults that depend on other keys, which `Default` cannot know.
 fn set_dependent_defaults(config: &mut Config, file: &DeValue<'_>) {
     let is_set = |section: &str, key: &str| {
@@ -142,6 +152,11 @@ impl Reader<'_, '_> {
     /// Replaces `${env:NAME}` and `${file:PATH}` in a string or a list of strings.
     fn resolve<'t>(&self, value: &DeValue<'t>) -> Result<DeValue<'t>, String> {
         if let Some(text) = value.as_str() {
+            if let Some(name) = shell_variable(text) {
+                return Err(format!(
+                    "this looks like a variable of a shell, and would be taken literally: write \"${{env:{name}}}\""
+                ));
+            }
             return Ok(DeValue::String(
                 expand_references(text, self.folder)?.into(),
             ));
@@ -196,6 +211,16 @@ fn unknown_key(section: &KeyPath<'_>, schema: &Schema, name: &str) -> String {
         KeyPath::Root => "the file".to_owned(),
         KeyPath::Key(..) | KeyPath::Item(..) => format!("[{section}]"),
     };
+    if let KeyPath::Root = section
+        && let Some((home, _)) = schema
+            .properties
+            .iter()
+            .find(|(_, section)| section.properties.contains_key(name))
+    {
+        return format!(
+            "unknown key {name:?} in {place}: it belongs in a section, such as [{home}]"
+        );
+    }
     let nearest = schema
         .properties
         .keys()

@@ -519,6 +519,7 @@ fn references_are_resolved_or_refused() {
     assert_eq!(config.api.keys["b"].reveal(), "${literal}");
     for (text, words) in [
         ("api.keys.a = '${env:TANDEM_UNSET}'", "export this variable"),
+        ("api.keys.a = '$API_SECRET'", "${env:API_SECRET}"),
         ("api.keys.a = '${API_SECRET}'", "write ${env:NAME}"),
         (
             "webhooks.urls = ['https://example.com/${file:none}']",

@@ -53,7 +53,9 @@ pub async fn found(
     admission.found(managed.secret.hash()).await?;
 
     let files = NodeFiles::new(&config.storage.dir);
-    if config.api.keys.is_empty() && !files.admin_key_path().exists() {
+    // The keys of a file work only at its own node, and a domain may soon lead to others too.
+    let needs_keys = config.api.keys.is_empty() || config.public.domain.is_some();
+    if needs_keys && !files.admin_key_path().exists() {
         create_first_keys(config, plane, &files).await?;
     }
     // From now on the node never founds a cluster, even if it loses its log.
@@ -75,7 +77,8 @@ async fn create_first_keys(config: &Config, plane: &ControlPlane, files: &NodeFi
         .any(|key| key.spec.role == Role::Admin);
     if !is_restored && !files.application_key_path().exists() {
         let spec = ApiKeySpec {
-            signs: true,
+            // The receivers of a file's key expect its signatures.
+            signs: config.api.keys.is_empty(),
             ..spec(Role::Application)
         };
         files.store_application_key(&create_key(config, plane, spec).await?)?;

@@ -19,3 +19,10 @@ pub use overrides::{Advertised, Overrides};
 pub use prepare::{Entry, Managed, Prepared, load_for_joining, load_for_restore, prepare};
 pub use presence::Presence;
 pub(crate) use public_ip::ask_stun;
+
+/// Warns before logging has started. A closed standard error does not stop the node.
+pub(crate) fn warn(text: &str) {
+    use std::io::Write as _;
+
+    let _ = writeln!(tandem_cli::Terminal::stderr(), "warning: {text}");
+}

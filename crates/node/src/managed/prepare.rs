@@ -94,7 +94,9 @@ pub fn prepare(
         overrides.apply_to_addresses(config, given, is_managed);
         keys.clone_from(given);
     })?;
-    advertise_public_ip(&mut config)?;
+    protect_data(&config)
+        .and_then(|()| advertise_public_ip(&mut config))
+        .map_err(|error| start_error(&error))?;
     let managed = if is_managed {
         take_membership(&mut config, &keys, entry).map(Some)
     } else {
@@ -129,7 +131,6 @@ fn prepare_unmanaged(config: &Config, entry: &Entry) -> Result<()> {
     );
     // A single node may become a cluster later, whose gateways must not be able to open the keys of admins.
     if config.secrets.key_file.is_none() {
-        protect_data(config)?;
         create_voters_key(config)?;
     }
     Ok(())
@@ -154,7 +155,6 @@ fn create_voters_key(config: &Config) -> Result<()> {
 }
 
 fn take_membership(config: &mut Config, given: &GivenKeys, entry: Entry) -> Result<Managed> {
-    protect_data(config)?;
     let files = NodeFiles::new(&config.storage.dir);
     let invitation = match entry {
         Entry::Join(invitation) => Some(invitation),

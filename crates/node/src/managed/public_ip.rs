@@ -1,54 +1,82 @@
 //! Finds the public address of a node that has a domain.
 
+use std::fs;
 use std::io::{self, ErrorKind};
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, ToSocketAddrs};
 
-use tandem_cli::CliError;
+use anyhow::{Context, Result, bail};
+use serde::{Deserialize, Serialize};
 
 use super::overrides::own_ip;
+use super::warn;
 use crate::config::Config;
 use crate::config::values::Network;
 
 const DEFAULT_STUN: &str = "stun.cloudflare.com:3478";
 
+/// The file in the data directory with the [`LastStart`].
+const FILE: &str = "public.toml";
+
+/// The domain and the address with which the node has last started.
+#[derive(PartialEq, Serialize, Deserialize)]
+struct LastStart {
+    domain: String,
+    ip: IpAddr,
+}
+
 /// Sets the advertised addresses of a node with a domain. May wait 7.5 s for a STUN server.
-pub(super) fn advertise_public_ip(config: &mut Config) -> Result<(), CliError> {
-    let Some(domain) = &config.public.domain else {
+pub(super) fn advertise_public_ip(config: &mut Config) -> Result<()> {
+    let file = config.storage.dir.join(FILE);
+    let last: Option<LastStart> = fs::read(&file)
+        .ok()
+        .and_then(|bytes| toml::from_slice(&bytes).ok());
+    let Some(domain) = config.public.domain.clone() else {
+        if let Some(LastStart { domain, .. }) = last {
+            bail!(
+                "this node has last run with --domain {domain}, and would now serve its API without TLS: add that option, \
+                 or delete {} to go on without a domain",
+                file.display()
+            );
+        }
         return Ok(());
     };
     let own = own_ip(Ipv4Addr::UNSPECIFIED.into(), None);
     let stun = config.public.stun.as_deref();
-    let public = match config.public.ip.or(config.sip.advertised_ip) {
+    let ip = match config.public.ip.or(config.sip.advertised_ip) {
         Some(ip) => ip,
         None if stun.is_none() && is_public(own) => own,
-        None => discover(stun.unwrap_or(DEFAULT_STUN), domain)?,
+        None => discover(stun.unwrap_or(DEFAULT_STUN), last.as_ref())?,
     };
-    config.apply_public_ip(public, own);
+    if !is_public(ip) {
+        warn(&format!(
+            "the public address {ip} is a private one, which only peers in that network can reach"
+        ));
+    }
+    config.apply_public_ip(ip, own);
+    let start = LastStart { domain, ip };
+    if last.as_ref() != Some(&start) {
+        tandem_disk::replace(&file, toml::to_string(&start)?.as_bytes())
+            .with_context(|| file.display().to_string())?;
+    }
     Ok(())
 }
 
-/// STUN comes first, because the domain may lead to a load balancer.
-fn discover(stun: &str, domain: &str) -> Result<IpAddr, CliError> {
-    ask_stun(stun).or_else(|error| {
-        only_address_of(domain).ok_or_else(|| {
-            CliError::new(
-                format!("the public address is unknown: {domain} has no single public address, and {stun} fails: {error}"),
-                "name the address with --public-ip, or a reachable STUN server with --stun HOST:PORT",
-            )
-        })
-    })
-}
-
-fn only_address_of(domain: &str) -> Option<IpAddr> {
-    let addresses: Vec<_> = (domain, 0)
-        .to_socket_addrs()
-        .ok()?
-        .filter(SocketAddr::is_ipv4)
-        .collect();
-    let [only] = addresses[..] else {
-        return None;
-    };
-    Some(only.ip()).filter(|ip| is_public(*ip))
+/// The domain's address would be no substitute for STUN: it may be that of another node, or of a load balancer.
+fn discover(stun: &str, last: Option<&LastStart>) -> Result<IpAddr> {
+    match (ask_stun(stun), last) {
+        (Ok(ip), _) => Ok(ip),
+        (Err(error), Some(last)) => {
+            warn(&format!(
+                "the STUN server {stun} fails ({error}), so the public address stays {}",
+                last.ip
+            ));
+            Ok(last.ip)
+        }
+        (Err(error), None) => bail!(
+            "the STUN server {stun} does not show the public address ({error}): name that address with --public-ip, or \
+             another server with --stun HOST:PORT"
+        ),
+    }
 }
 
 fn is_public(ip: IpAddr) -> bool {

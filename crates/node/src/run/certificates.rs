@@ -61,10 +61,7 @@ impl Certificates {
 
     /// Adds the service by which other nodes share the certificate.
     pub(super) fn add_service(&self, services: Routes) -> Routes {
-        match &self.acme {
-            Some((acme, _)) => services.add_service(acme.server()),
-            None => services,
-        }
+        services.add_service(Acme::server(self.acme.as_ref().map(|(acme, _)| acme)))
     }
 
     pub(super) async fn wait_for_first_order(&self) {

@@ -67,6 +67,13 @@ pub(super) fn public_ports(config: &Config, node: &Node) -> Vec<PublicPort> {
         .into_iter()
         .filter_map(|(service, transport, address)| Some(port(service, transport, address?)))
         .collect();
+    for port in ports.iter_mut().filter(|port| port.service == "WebRTC") {
+        port.advertised_ip = config
+            .webrtc
+            .advertised_ip
+            .map(|ip| ip.to_string())
+            .unwrap_or_default();
+    }
     let advertised = advertised_sip(config);
     for listener in node.signalling.io().listeners() {
         let (transport, number) = advertised.published(*listener);
@@ -86,5 +93,6 @@ fn port(service: &str, transport: &str, address: SocketAddr) -> PublicPort {
         transport: transport.to_owned(),
         port: address.port().into(),
         bound_ip: address.ip().to_string(),
+        advertised_ip: String::new(),
     }
 }

@@ -17,7 +17,8 @@ use crate::support::{Node, send_request, write_node_config};
 use crate::toll_fraud::bearer;
 
 /// The beginnings of the names of methods that change nothing.
-const READS: [&str; 7] = [
+const READS: [&str; 8] = [
+    "Diagnose",
     "List",
     "Get",
     "Explain",

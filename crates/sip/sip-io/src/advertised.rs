@@ -5,7 +5,7 @@ use std::sync::Arc;
 use ipnet::IpNet;
 use tandem_sip_proto::Transport;
 
-use crate::config::Listener;
+use crate::Listener;
 
 /// The addresses that peers receive in place of a socket's own, as behind NAT. They may depend on the peer's network.
 /// By default all peers receive the socket's own address. Clones share the table.

@@ -1,12 +1,11 @@
-use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_limits::{LocalSites, TrustedProxies};
-use tandem_sip_proto::{EndpointConfig, Transport};
+use tandem_sip_proto::EndpointConfig;
 use tandem_sip_trace::Capture;
 
-use crate::{Advertised, Tls};
+use crate::{Advertised, Listener, Tls};
 
 /// The default of `Config::max_queue_delay`: 100 ms, well before a caller retransmits. A build without optimisation is
 /// some twenty times slower, and gets 2 s.
@@ -53,13 +52,6 @@ pub struct Config {
     pub message_timeout: Duration,
     /// The time after which a silent TCP or TLS connection is closed; 1 hour by default.
     pub idle_timeout: Duration,
-}
-
-/// A local address to listen on.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Listener {
-    pub transport: Transport,
-    pub address: SocketAddr,
 }
 
 impl Config {

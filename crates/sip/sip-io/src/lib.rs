@@ -16,6 +16,7 @@ mod datagram_reader;
 mod dscp;
 mod icmp;
 mod inbox;
+mod listener;
 mod local;
 mod names;
 mod overload;
@@ -33,8 +34,9 @@ mod websocket;
 
 pub use advertised::{Advertised, PortMapping};
 pub use commands::{CommandSender, QueueFull};
-pub use config::{Config, Listener, MAX_QUEUE_DELAY, REQUESTS_PER_STRANGER};
+pub use config::{Config, MAX_QUEUE_DELAY, REQUESTS_PER_STRANGER};
 pub use inbox::MAX_QUEUED_COMMANDS;
+pub use listener::Listener;
 pub use local::Locals;
 pub use resolver::{LookupError, LookupResult, Resolver, ResolverConfig, ResolverOwner};
 pub use routing::TAG_SEPARATOR;

@@ -1166,6 +1166,9 @@ pub struct PublicPort {
     /// The bound address, such as "0.0.0.0". Empty behind a port mapping or a proxy.
     #[prost(string, tag = "4")]
     pub bound_ip: ::prost::alloc::string::String,
+    /// The address that clients get for this port, if it has its own setting.
+    #[prost(string, tag = "5")]
+    pub advertised_ip: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListHistoryRequest {

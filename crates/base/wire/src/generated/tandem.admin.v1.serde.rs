@@ -22104,6 +22104,9 @@ impl serde::Serialize for PublicPort {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.PublicPort", len)?;
         if true {
             struct_ser.serialize_field("service", &self.service)?;
@@ -22116,6 +22119,9 @@ impl serde::Serialize for PublicPort {
         }
         if true {
             struct_ser.serialize_field("bound_ip", &self.bound_ip)?;
+        }
+        if true {
+            struct_ser.serialize_field("advertised_ip", &self.advertised_ip)?;
         }
         struct_ser.end()
     }
@@ -22132,6 +22138,8 @@ impl<'de> serde::Deserialize<'de> for PublicPort {
             "port",
             "bound_ip",
             "boundIp",
+            "advertised_ip",
+            "advertisedIp",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -22140,6 +22148,7 @@ impl<'de> serde::Deserialize<'de> for PublicPort {
             Transport,
             Port,
             BoundIp,
+            AdvertisedIp,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -22166,6 +22175,7 @@ impl<'de> serde::Deserialize<'de> for PublicPort {
                             "transport" => Ok(GeneratedField::Transport),
                             "port" => Ok(GeneratedField::Port),
                             "boundIp" | "bound_ip" => Ok(GeneratedField::BoundIp),
+                            "advertisedIp" | "advertised_ip" => Ok(GeneratedField::AdvertisedIp),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -22189,6 +22199,7 @@ impl<'de> serde::Deserialize<'de> for PublicPort {
                 let mut transport__ = None;
                 let mut port__ = None;
                 let mut bound_ip__ = None;
+                let mut advertised_ip__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Service => {
@@ -22217,6 +22228,12 @@ impl<'de> serde::Deserialize<'de> for PublicPort {
                             }
                             bound_ip__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::AdvertisedIp => {
+                            if advertised_ip__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("advertisedIp"));
+                            }
+                            advertised_ip__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -22227,6 +22244,7 @@ impl<'de> serde::Deserialize<'de> for PublicPort {
                     transport: transport__.unwrap_or_default(),
                     port: port__.unwrap_or_default(),
                     bound_ip: bound_ip__.unwrap_or_default(),
+                    advertised_ip: advertised_ip__.unwrap_or_default(),
                 })
             }
         }

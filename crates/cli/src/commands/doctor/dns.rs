@@ -50,9 +50,11 @@ fn check_addresses(
             "{domain} has no address: create an A record with {own}"
         ));
     }
-    if let Some(stray) = addresses.iter().find(|ip| !target.is_served_at(**ip)) {
+    // From inside a NAT, the public addresses of other nodes may lead nowhere.
+    let is_decisive = target.is_public() || addresses.iter().all(|ip| ip.to_string() != own);
+    if is_decisive && let Some(stray) = addresses.iter().find(|ip| !target.is_served_at(**ip)) {
         return Err(format!(
-            "{domain} has the address {stray}, where no node answers from here: remove that record, or change it to {own}"
+            "{domain} has the address {stray}, where no node answers from here: unless that is another node's, remove the record or change it to {own}"
         ));
     }
     Ok(format!(

@@ -9,8 +9,10 @@ mod state;
 mod test_call;
 
 use std::io::Write;
+use std::net::IpAddr;
 
 use clap::Args;
+use http::Uri;
 use tandem_wire::admin::DiagnoseResponse;
 
 use self::ports::Target;
@@ -25,6 +27,9 @@ pub struct DoctorArgs {
     /// Leave out the test call, for which a trunk and a rule are created and deleted again
     #[arg(long)]
     no_call: bool,
+    /// Try the node at this address, if the URL's name leads to several
+    #[arg(long, value_name = "IP")]
+    address: Option<IpAddr>,
     #[command(flatten)]
     common: Common,
 }
@@ -35,21 +40,28 @@ pub(crate) fn status(common: &Common, out: &mut dyn Write) -> Result<(), CliErro
 }
 
 pub(crate) fn run(args: &DoctorArgs, out: &mut dyn Write) -> Result<(), CliError> {
-    let client = Client::new(&args.common.connection)?;
+    let mut client = Client::new(&args.common.connection)?;
+    let url = client.url();
+    if let Some(address) = args.address {
+        client.send_to(address);
+    }
     let state = State::fetch(&client)?;
     let mut checks = state.checks();
     checks.extend(Progress::during("trying the node", || {
-        try_node(&client, state.node(), args)
+        try_node(&client, &url, state.node(), args)
     }));
     report::print(&checks, &args.common.output, out)
 }
 
-fn try_node(client: &Client, node: &DiagnoseResponse, args: &DoctorArgs) -> Vec<Check> {
-    let target = Target::new(&client.url(), node);
+fn try_node(client: &Client, url: &Uri, node: &DiagnoseResponse, args: &DoctorArgs) -> Vec<Check> {
+    let target = Target::new(url, args.address, node);
     let mut checks = dns::check(node, &target);
     checks.extend(target.check_ports());
     if target.is_public() {
-        checks.push(check_metrics(client));
+        checks.push(check_metrics(url));
+        if url.scheme_str() == Some("http") {
+            checks.push(Check::new("HTTPS", Err("tokens cross the internet without TLS: start the node with --domain, or set http.tls".to_owned())));
+        }
     } else {
         checks.push(Check::skipped(
             "firewall",
@@ -67,8 +79,8 @@ fn try_node(client: &Client, node: &DiagnoseResponse, args: &DoctorArgs) -> Vec<
     checks
 }
 
-fn check_metrics(client: &Client) -> Check {
-    let read = Client::anonymous(&client.url().to_string())
+fn check_metrics(url: &Uri) -> Check {
+    let read = Client::anonymous(&url.to_string())
         .and_then(|stranger| stranger.download("/metrics", &mut std::io::sink()));
     let outcome = match read {
         Ok(()) => {

@@ -36,13 +36,14 @@ pub(super) struct Target<'a> {
 }
 
 impl<'a> Target<'a> {
-    pub(super) fn new(url: &Uri, node: &'a DiagnoseResponse) -> Self {
+    /// `address` takes the place of those that the host in the URL has.
+    pub(super) fn new(url: &Uri, address: Option<IpAddr>, node: &'a DiagnoseResponse) -> Self {
         let host = url
             .host()
             .unwrap_or_default()
             .trim_matches(['[', ']'])
             .to_owned();
-        let mut addresses = addresses_of(&host);
+        let mut addresses = address.map_or_else(|| addresses_of(&host), |ip| vec![ip]);
         match node.advertised_ip.parse() {
             // The name may lead to several nodes.
             Ok(advertised) if addresses.contains(&advertised) => addresses = vec![advertised],
@@ -170,6 +171,11 @@ impl<'a> Target<'a> {
     }
 
     fn candidates(&self, port: &PublicPort) -> Vec<IpAddr> {
+        if let Ok(advertised) = port.advertised_ip.parse()
+            && self.is_public()
+        {
+            return vec![advertised];
+        }
         let is_on_node = self.addresses.first().is_some_and(IpAddr::is_loopback);
         let bound = port
             .bound_ip
@@ -222,7 +228,7 @@ fn port(service: &str, transport: &str, number: u16) -> PublicPort {
         service: service.to_owned(),
         transport: transport.to_owned(),
         port: number.into(),
-        bound_ip: String::new(),
+        ..PublicPort::default()
     }
 }
 
@@ -259,6 +265,12 @@ fn remedy(port: &PublicPort, error: &io::Error) -> String {
         .is_ok_and(|ip: IpAddr| ip.is_loopback())
     {
         return "it listens only on the loopback: give it the address 0.0.0.0, or start the node with --bind 0.0.0.0".to_owned();
+    }
+    if !port.advertised_ip.is_empty() {
+        return format!(
+            "open {} port {} in the firewall, or correct webrtc.advertised_ip",
+            port.transport, port.port
+        );
     }
     let protocol = if port.transport == "UDP" {
         "UDP"

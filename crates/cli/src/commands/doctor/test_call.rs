@@ -24,6 +24,7 @@ const SAMPLES_PER_PACKET: u16 = 160;
 const TONE: [u8; 8] = [0x1e, 0x0b, 0x0b, 0x1e, 0x9e, 0x8b, 0x8b, 0x9e];
 
 pub(super) fn check(client: &Client, phone: &Phone) -> Vec<Check> {
+    client.ignore_interrupt();
     let route = match Route::create(client, phone.seen_as()) {
         Ok(route) => route,
         Err(error) => {
@@ -37,7 +38,7 @@ pub(super) fn check(client: &Client, phone: &Phone) -> Vec<Check> {
         vec![Check::new(
             "test call",
             Err(format!(
-                "{error}: `tandem call list` and `tandem explain ID` show why"
+                "{error}: `tandem call list` and `tandem explain --call ID` show why"
             )),
         )]
     })
@@ -167,7 +168,7 @@ impl<'a> Route<'a> {
             number,
             deletions: Vec::new(),
         };
-        let trunk = json!({"name": NAME, "numbers": [route.number], "allowed_addresses": [source]});
+        let trunk = json!({"name": NAME, "numbers": [route.number], "allowed_addresses": [source], "max_call_duration": "30s"});
         let trunk = client.call_untyped(
             "livekit.SIP/CreateSIPInboundTrunk",
             &json!({"trunk": trunk}),

@@ -74,7 +74,12 @@ const OUTBOUND_COLUMNS: &[Column<Received<SipOutboundTrunkInfo>>] = &[
     ("NAME", |trunk| Cell::text(&trunk.name)),
     ("ADDRESS", |trunk| Cell::text(&trunk.address)),
     ("TRANSPORT", |trunk| {
-        Cell::text(field!(trunk.transport).name())
+        Cell::text(
+            &field!(trunk.transport)
+                .name()
+                .trim_start_matches("SIP_TRANSPORT_")
+                .to_lowercase(),
+        )
     }),
     ("NUMBERS", |trunk| Cell::text(&trunk.numbers)),
     ("USERNAME", |trunk| Cell::text(&trunk.auth_username)),

@@ -20,7 +20,7 @@ pub struct Public {
     #[arg(long, value_name = "NAME", value_parser = parse_domain)]
     #[serde(deserialize_with = "domain")]
     pub domain: Option<String>,
-    /// Public address; by default this host's own, or else the one that STUN or the domain shows.
+    /// Public address; by default this host's own, or else the one that STUN shows.
     #[arg(long = "public-ip", value_name = "IP")]
     #[serde(deserialize_with = "ip_address")]
     pub ip: Option<IpAddr>,
@@ -37,7 +37,7 @@ pub struct Public {
     #[schemars(length(min = 1))]
     pub acme_ca: Option<PathBuf>,
     /// Contact for the account at the CA; none by default.
-    #[arg(long, value_name = "ADDRESS")]
+    #[arg(long, alias = "email", value_name = "ADDRESS")]
     #[schemars(length(min = 1))]
     pub acme_email: Option<String>,
     /// Address for the CA's HTTP challenges, which arrive at port 80 of the domain; `0.0.0.0:80` by default.

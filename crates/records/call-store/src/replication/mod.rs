@@ -78,8 +78,10 @@ impl Records {
         let replicator = Arc::new(Replicator::new(peers.clone(), owner.copies(), &config.dir));
         let repair = Arc::new(Repair::new(Arc::clone(&replicator)));
         let tasks = TaskGroup::current();
-        if plane.cluster().is_some() {
-            replicator.read_ledger().await;
+        replicator.read_ledger().await;
+        if plane.cluster().is_none() {
+            replicator.note_all_uncopied().await;
+        } else {
             tasks.spawn(
                 "sender of call records",
                 Sender::new(Arc::clone(&replicator)).run(),

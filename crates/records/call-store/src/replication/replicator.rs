@@ -143,6 +143,26 @@ impl Replicator {
         }
     }
 
+    /// Notes that no record of this node has a copy. A single node does so, because it may become a cluster.
+    pub(super) async fn note_all_uncopied(&self) {
+        let for_postgres = self
+            .store()
+            .databases
+            .has_postgres()
+            .then_some(Shard::ForPostgres);
+        for shard in for_postgres
+            .into_iter()
+            .chain([Shard::Origin(self.store().origin())])
+        {
+            let location = Location::Nowhere {
+                residency: Vec::new(),
+            };
+            self.ledger()
+                .add(Mark { shard, location }, 0, Instant::now());
+        }
+        self.save_ledger().await;
+    }
+
     async fn note(&self, entries: &[wire::RecordEntry], location: &Location) {
         let has_postgres = self.store().databases.has_postgres();
         self.ledger()

@@ -146,9 +146,9 @@ async fn answer<T>(
 fn not_connected(address: &str, error: &ConnectError) -> JoinError {
     match error {
         ConnectError::Unreachable(_) => JoinError::Unavailable(format!("{address}: {error}")),
-        ConnectError::Refused(_) => {
-            JoinError::Untrusted(format!("{address}: {error}; no secret was sent"))
-        }
+        ConnectError::Refused(_) => JoinError::Untrusted(format!(
+            "{address}: {error}; no secret was sent: use a token of that cluster, and its port between nodes, usually 7883"
+        )),
     }
 }
 

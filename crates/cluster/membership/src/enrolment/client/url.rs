@@ -1,6 +1,7 @@
 //! The URL of `--join`, and the port between nodes that it leads to.
 
 use std::fmt;
+use std::io::ErrorKind;
 use std::str::FromStr;
 use std::time::Duration;
 
@@ -88,9 +89,9 @@ impl ClusterUrl {
             JoinError::Untrusted(text) => JoinError::Untrusted(format!(
                 "{text} ({self} was tried as the port between nodes, because as an API {cause})"
             )),
-            JoinError::Unavailable(text) | JoinError::Refused(text) => JoinError::Unavailable(
-                format!("{self}: {cause}; as the port between nodes: {text}"),
-            ),
+            // Both attempts have met the same closed port.
+JoinError::Unavailable(_) if matches!(cause, RequestError::Io(error) if error.kind() == ErrorKind::ConnectionRefused) => JoinError::Unavailable(format!("{self}: {cause}: start that node; if it has --domain, name its port 7883")),
+JoinError::Unavailable(text) | JoinError::Refused(text) => JoinError::Unavailable(format!("{self}: {cause}; as the port between nodes: {text}")),
         })
     }
 }
