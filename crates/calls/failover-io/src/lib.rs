@@ -7,6 +7,9 @@
 //!    └── Resume ◄─ driver: calls to continue, to drop, and to report as lost
 //! ```
 //!
+//! A gateway's *standby* is a node that has the copies of its calls. A *witness* is a node that the standby asks
+//! whether it can still reach the gateway.
+//!
 //! Only the gateway reads the *facts* in a copy: the state from which the call is continued.
 
 mod client;

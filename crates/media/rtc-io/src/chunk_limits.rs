@@ -7,8 +7,9 @@ use crate::Budget;
 
 /// The octets of payload that may wait unread. At a round trip of 120 ms, this allows a client its whole rate.
 pub(crate) const RECEIVE_WINDOW: u32 = 256 << 10;
-/// The chunks that a client may send in a second, and the time for which it may send them at once.
+/// The sustained rate of chunks that a client may send.
 const CHUNKS_PER_SECOND: u32 = 16_000;
+/// A client may send the chunks of this much time at once.
 const BURST: Duration = Duration::from_millis(100);
 /// Unordered data counts as this many chunks, because each one is compared with all that wait.
 const UNORDERED_COST: usize = 8;

@@ -1,3 +1,5 @@
+//! Access to recordings that another node has made and uploaded to a bucket, so that they outlive that node.
+
 use std::io;
 use std::sync::Arc;
 

@@ -61,8 +61,8 @@ impl Rotator {
     }
 
     async fn advance(&self, authorities: &Authorities) -> Result<(), IssueError> {
-        if self.must_found() {
-            return self.found().await;
+        if self.needs_first_authority() {
+            return self.create_first_authority().await;
         }
         let (Some(rotation), Some(newest)) = (authorities.rotation(), authorities.newest()) else {
             return Ok(());
@@ -91,7 +91,7 @@ impl Rotator {
     }
 
     /// Whether this is the only node of a new or restored cluster. The keys of a restored one are not in its backup.
-    fn must_found(&self) -> bool {
+    fn needs_first_authority(&self) -> bool {
         let trust = self.signer.trust();
         let lacks_authority = match self.signer.authorities().newest() {
             Some(newest) => trust.authority_key(newest.id).is_none(),
@@ -100,11 +100,12 @@ impl Rotator {
         lacks_authority && self.signer.plane().status().members.len() == 1
     }
 
-    async fn found(&self) -> Result<(), IssueError> {
+    /// Creates the CA of a new or restored cluster, and pins this node's key.
+    async fn create_first_authority(&self) -> Result<(), IssueError> {
         let plane = self.signer.plane();
         // After a start, the end of the log may not be applied yet.
         plane.lead().await.map_err(IssueError::failed)?;
-        if !self.must_found() {
+        if !self.needs_first_authority() {
             return Ok(());
         }
         let authority = make_authority(&self.signer, None).await?;
@@ -120,7 +121,10 @@ impl Rotator {
         Ok(())
     }
 
-    /// A certificate file names no node. So each member is known by the key that has answered at its address.
+    /// Prepares the change from an operator's certificate files to the cluster's own CA.
+    ///
+    /// The CA certifies only a key that the log has *pinned* to a node id. A certificate file names no node, so each
+    /// member is pinned to the key that has answered at its address.
     async fn pin_file_keys(&self, members: &Members) -> Result<(), IssueError> {
         let trust = self.signer.trust();
         for (&node, status) in members {
@@ -130,10 +134,11 @@ impl Rotator {
                 trust.file_key(node)
             };
             let present = self.signer.pin(node);
-            let is_open = |key: &Fingerprint| {
+            // Only the pin of a file's key is replaced, and never one that was made under a CA.
+            let needs_pin = |key: &Fingerprint| {
                 present.is_none_or(|pin| pin.authority.is_none() && pin.key != *key)
             };
-            let Some(key) = key.filter(is_open) else {
+            let Some(key) = key.filter(needs_pin) else {
                 continue;
             };
             let pin = Pin {
@@ -180,7 +185,7 @@ impl Rotator {
     }
 }
 
-/// Makes the next authority, and returns the command that announces it.
+/// Makes the next CA, and returns the command that announces it. `instead_of` is an announced CA whose key is lost.
 pub(super) async fn announcement(
     signer: &Signer,
     instead_of: Option<Fingerprint>,

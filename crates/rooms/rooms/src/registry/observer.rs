@@ -24,7 +24,7 @@ impl Rooms {
     pub fn set_connected(&self, handle: &ParticipantHandle) {
         self.change_of(handle, |room| {
             tracing::debug!(room = %room.state().sid(), participant = %handle.participant, "a client has connected");
-room.update(|room| room.set_connected(&handle.participant))
+            room.update(|room| room.set_connected(&handle.participant))
         });
     }
 
