@@ -14,7 +14,9 @@ use tandem_api_base::forward::Forwarder;
 use tandem_api_base::{Answer, ApiError, Code, Handles};
 use tandem_catalog::Command;
 use tandem_catalog::joining::JoinCommand;
-use tandem_control_plane::{ControlPlane, Leader, Member, MemberStatus, Role, Roles, Status};
+use tandem_control_plane::{
+    ControlPlane, Leader, Member, MemberStatus, MembershipError, Role, Roles, Status,
+};
 use tandem_membership::nodes::{HEARTBEAT_EXPIRY, Nodes};
 use tandem_outbox::Outboxes;
 use tandem_wire::admin as wire;
@@ -177,7 +179,12 @@ impl ClusterService {
             self.commands.execute(context, command).await?;
         }
         if !may_return || self.plane.membership_with(node).is_some() {
-            self.plane.remove(node).await?;
+            match self.plane.remove(node).await {
+                // A leader that removes itself may not get its answer out, and the request is then repeated at the next
+                // leader. So removing a former member succeeds. The cluster never assigns an id twice.
+                Err(MembershipError::NoMember(_)) if node <= catalog.joining().last_node_id() => {}
+                removed => removed?,
+            }
         }
         Ok(self.status().into())
     }

@@ -60,6 +60,19 @@ fn operators_removal_is_final() {
 }
 
 #[test]
+fn repeated_removal_succeeds() {
+    let mut hosts = Hosts::founded();
+    let token = hosts.tandem("cluster token create");
+    hosts.join(2, &token);
+    wait_until("its joining is over", || {
+        hosts.tandem("history -o json").matches("joined").count() == 2
+    });
+    hosts.tandem("cluster remove 2");
+    hosts.wait_for_members(&[1]);
+    hosts.tandem("cluster remove 2");
+}
+
+#[test]
 fn removed_gateway_leaves_its_call_to_the_cluster_and_exits() {
     let mut hosts = Hosts::founded();
     hosts.tandem("trunk in create --name main --numbers 100");
