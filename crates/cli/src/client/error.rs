@@ -99,6 +99,13 @@ impl ClientError {
             Self::Unreadable(_) => COMPARE_RELEASES,
             Self::Write(_) => "check the free space on the disk",
             Self::Refused { meta, .. } if meta.contains_key("remedy") => &meta["remedy"],
+            // Only `not_found` has this key.
+            Self::Refused { meta, .. } if meta.contains_key("unreachable_nodes") => {
+                let nodes = &meta["unreachable_nodes"];
+                return Some(format!(
+                    "a node that did not answer may have it (unreachable: {nodes}): see `tandem cluster status`"
+                ));
+            }
             Self::Refused { meta, .. } if meta.contains_key("sip_status_code") => {
                 "find the call with `tandem call list`; `tandem call trace ID` shows the peer's answer"
             }
@@ -247,6 +254,16 @@ fn value_text<'a>(value: &'a Value, key: &str) -> Option<&'a str> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn not_found_names_the_nodes_that_did_not_answer() {
+        let answer =
+            json!({"code": "not_found", "msg": "x", "meta": {"unreachable_nodes": "2, 3"}});
+        let remedy = refused(&answer)
+            .remedy("tandem call show")
+            .expect("a remedy");
+        assert!(remedy.contains("unreachable: 2, 3"), "{remedy}");
+    }
 
     #[test]
     fn conflict_detection() {
