@@ -20,11 +20,15 @@ use crate::{HeldCopies, Lease, Webhooks};
 
 /// How often the leases are checked.
 const CHECK_INTERVAL: Duration = Duration::from_millis(200);
+/// How often a hand-over looks whether the senders have copied the events.
+const HAND_OVER_POLL: Duration = Duration::from_millis(20);
 
 pub(super) struct Replicas {
     pub(super) nodes: Arc<Nodes>,
     pub(super) webhooks: Webhooks,
     held: Mutex<HeldCopies>,
+    /// By `Distance`: the replica that has stored the last batch. A newly chosen one has nothing for up to a second.
+    confirmed: Mutex<[Option<u64>; 2]>,
     /// Remembered, because it takes a pass over all trunks and rules.
     residency: Mutex<Option<(Revision, Residency)>>,
 }
@@ -35,12 +39,31 @@ impl Replicas {
             nodes,
             webhooks,
             held: Mutex::default(),
+            confirmed: Mutex::default(),
             residency: Mutex::default(),
         }
     }
 
     pub(super) fn held(&self) -> MutexGuard<'_, HeldCopies> {
         lock(&self.held)
+    }
+
+    /// Notes which node has this node's events at a distance; `None` if the last attempt to copy them has failed.
+    pub(super) fn confirm(&self, distance: Distance, replica: Option<u64>) {
+        lock(&self.confirmed)[distance as usize] = replica;
+    }
+
+    fn is_confirmed(&self, distance: Distance, replica: &Candidate) -> bool {
+        lock(&self.confirmed)[distance as usize] == Some(replica.node)
+    }
+
+    /// Whether a chosen replica still lacks undelivered events.
+    fn is_copying(&self) -> bool {
+        let lacks_events = |distance| {
+            self.choose(distance)
+                .is_some_and(|replica| !self.is_confirmed(distance, &replica))
+        };
+        self.webhooks.has_undelivered() && Distance::ALL.into_iter().any(lacks_events)
     }
 
     /// The node that should have this node's events at a distance.
@@ -87,6 +110,8 @@ impl Replicas {
         let leases: Vec<Lease> = lost.iter().map(|orphans| orphans.lease).collect();
         for orphans in lost {
             self.webhooks.adopt(orphans);
+            // No replica has the adopted events yet.
+            *lock(&self.confirmed) = [None; 2];
         }
         instruments::webhook_copies(self.held().count());
         for lease in leases {
@@ -107,14 +132,16 @@ impl Outbox for Replicas {
     /// A draining replica does not count, because it may stop before the lease ends, and has the copies only in memory.
     fn has_last_copies(&self) -> bool {
         let stays = |distance| {
-            self.choose(distance)
-                .is_some_and(|replica| replica.availability == Availability::Up)
+            self.choose(distance).is_some_and(|replica| {
+                replica.availability == Availability::Up && self.is_confirmed(distance, &replica)
+            })
         };
         let has_orphans = self.held().has_events_of_removed();
         has_orphans || (!Distance::ALL.into_iter().any(stays) && self.webhooks.has_undelivered())
     }
 
-    /// Adopts the events of nodes that do not run, without waiting for their leases. The senders then copy them.
+    /// Adopts the events of nodes that do not run, without waiting for their leases. Then waits until the senders have
+    /// copied all events, because the other nodes refuse the requests of a removed node.
     fn hand_over(&self) -> BoxFuture<'_, ()> {
         let running: Vec<u64> = Candidates::of(&self.nodes)
             .running()
@@ -122,6 +149,11 @@ impl Outbox for Replicas {
             .collect();
         self.held()
             .expire(|owner| !running.contains(&owner), Instant::now());
-        Box::pin(self.adopt_orphans())
+        Box::pin(async move {
+            self.adopt_orphans().await;
+            while self.is_copying() {
+                sleep(HAND_OVER_POLL).await;
+            }
+        })
     }
 }

@@ -81,6 +81,8 @@ impl Sender {
                 }
             }
         }
+        let confirmed = self.series.as_ref().map(|series| series.replica);
+        self.replicas.confirm(self.distance, confirmed);
         // The former replica drops its copies only now, so that the events always have a copy.
         if let Some(former) = former.filter(|former| former.mirror.has_copies()) {
             let peers = self.replicas.nodes.peers();
