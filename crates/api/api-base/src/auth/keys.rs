@@ -139,7 +139,7 @@ impl Keys {
         self.ring.sign(&issuer, &token)
     }
 
-    /// Like [`Self::sign`], but a gateway asks a voter to sign for an editor or admin.
+    /// Like [`Self::sign`], but a gateway asks a voter to sign for an editor or admin. It signs only tokens for rooms.
     pub async fn sign_anywhere(&self, claims: &impl Serialize) -> Option<String> {
         let (issuer, token) = unsigned(claims)?;
         self.ring.sign_anywhere(&issuer, &token).await

@@ -202,8 +202,12 @@ impl KeyRing {
         unsigned.sign(self.open(name).ok()?.secret())
     }
 
-    /// Like [`Self::sign`], but a voter signs if this node lacks the secret.
+    /// Like [`Self::sign`], but a voter signs if this node lacks the secret. `None` for a token that may allow changes.
     pub(crate) async fn sign_anywhere(&self, name: &str, unsigned: &Unsigned) -> Option<String> {
+        // The claims may come from a gateway, which must not get an admin's token from a voter.
+        if unsigned.may_allow_changes() {
+            return None;
+        }
         if self.needs_voter(name) {
             return self.stored.as_ref()?.sign_at_voter(name, unsigned).await;
         }

@@ -69,4 +69,15 @@ mod tests {
         );
         assert_eq!(complete(&keys, &sent, "b").await, None);
     }
+
+    #[tokio::test]
+    async fn job_of_a_gateway_gets_no_admin_token() {
+        let claims = json!({"iss": "a", "exp": 4_000_000_000_u64, "sip": {"admin": true}});
+        let keys = Keys::new([("a".to_owned(), "secret-a".to_owned())]);
+        let sent = to_wire::encoded(Message::Assignment(JobAssignment {
+            token: sign(&Keys::new([]), &claims),
+            ..JobAssignment::default()
+        }));
+        assert_eq!(complete(&keys, &sent, "a").await, None);
+    }
 }
