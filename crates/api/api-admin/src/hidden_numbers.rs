@@ -59,6 +59,9 @@ impl HiddenNumbers {
 
     fn hide_in_call(&self, call: wire::Call) -> wire::Call {
         let mut call = allowed_fields(call);
+        // An application can write guesses into attributes, and the mask would mark the right one.
+        call.attributes
+            .retain(|name, value| !may_have_number(name) && !may_have_number(value));
         let parties = call.parties.iter_mut().map(|party| &mut party.number);
         for number in parties.chain([&mut call.from, &mut call.to]) {
             if let Some(mask) = self
@@ -161,6 +164,12 @@ fn allowed_fields(call: wire::Call) -> wire::Call {
     }
 }
 
+/// Whether a text has as many digits in a row as a phone number.
+fn may_have_number(text: &str) -> bool {
+    text.split(|letter: char| !letter.is_ascii_digit())
+        .any(|digits| digits.len() >= MIN_SEARCHED_LEN)
+}
+
 /// Reduces a SIP message to its first line and its `CSeq`. The URI of a request is replaced.
 fn outline(message: &[u8]) -> String {
     let text = String::from_utf8_lossy(message);
@@ -204,6 +213,24 @@ mod tests {
             shown,
             ["****0199", "", "+15550100", "The rule takes +****0199."]
         );
+    }
+
+    #[test]
+    fn attributes_confirm_no_guess() {
+        let attributes = [
+            ("right", "15550199"),
+            ("wrong", "15560199"),
+            ("15550199", "name"),
+            ("desk", "12"),
+        ];
+        let call = hidden("15550199").hide_in_call(wire::Call {
+            attributes: attributes
+                .into_iter()
+                .map(|(name, value)| (name.to_owned(), value.to_owned()))
+                .collect(),
+            ..Default::default()
+        });
+        assert_eq!(Vec::from_iter(call.attributes.into_keys()), ["desk"]);
     }
 
     #[test]
