@@ -5,8 +5,9 @@ use std::fmt;
 
 use crate::{CountryCode, PhoneNumber, ReceivedFormat};
 
-/// The most parties of one call. A peer chooses how many header fields it sends.
-const MAX_PARTIES: usize = 32;
+/// The most parties of one call. A peer chooses how many header fields it sends. The 50 numbers that a call may dial
+/// by default must fit, or an erasure of the last ones would miss that call and its recording.
+const MAX_PARTIES: usize = 64;
 /// The longest number or SIP user, in bytes.
 const MAX_NUMBER_LEN: usize = 128;
 /// Shorter numbers are not looked for in other texts, where they would match parts of times and ids.
@@ -86,6 +87,16 @@ impl fmt::Debug for PartyNumbers {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn all_dialled_numbers_are_parties() {
+        let mut parties = PartyNumbers::default();
+        // The caller, the called number, and 50 dialled ones.
+        for number in 0..52 {
+            parties.add(&format!("+49305550{number:03}"), None, false);
+        }
+        assert!(parties.contains("49305550051"));
+    }
 
     #[test]
     fn spellings_are_one_party() {
