@@ -145,7 +145,10 @@ fn head(trace: &Trace) -> String {
     if let Some(call) = &trace.call {
         out += &format!(
             "{} {} {} → {}\n",
-            call.call_id, call.direction, call.from, call.to
+            call.call_id,
+            call.direction,
+            plain(&call.from),
+            plain(&call.to)
         );
         let routing = [
             ("verdict", &call.verdict),
@@ -185,7 +188,9 @@ fn tail(trace: &Trace) -> String {
             0 => String::new(),
             status => format!(" ({status})"),
         };
-        out += &format!("\nended: {}{status}: {}\n", call.reason, call.cause);
+        // The cause may quote the peer, whose line ends would forge lines of the trace.
+        let cause = plain(&call.cause);
+        out += &format!("\nended: {}{status}: {cause}\n", call.reason);
         if !call.remedy.is_empty() {
             out += &format!("       {}\n", call.remedy);
         }
