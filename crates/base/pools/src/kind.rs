@@ -21,7 +21,7 @@ kinds! {
     Callbacks = "Requests for routes and TwiML, and status callbacks", "The API key; for the request of a rule, the server's host and port", "8,192", "As if the server had failed";
     Watchers = "Readers of `Watch`, and of `WatchCalls`", "The API key or person", "256 each", "`resource_exhausted`";
     SignIns = "Requests to the identity provider", "The client's address, with the step of the sign-in", "128", "429";
-    SipLookups = "DNS look-ups of SIP servers", "The name", "1,024", "The call is not placed";
+    SipLookups = "DNS look-ups of SIP servers", "The name; the API key if its request has chosen the name", "1,024", "The call is not placed";
     EmergencyPorts = "RTP ports of emergency calls", "The account, which gets at most half", "`rtp.ports`", "503 with `no-port`";
 }
 

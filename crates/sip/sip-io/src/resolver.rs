@@ -154,10 +154,22 @@ impl Resolver {
         destination: Destination,
         reply: impl FnOnce(LookupResult) + Send + 'static,
     ) {
+        self.look_up_for(None, destination, reply);
+    }
+
+    /// Like [`Self::look_up`], but counts for `owner` instead of the name. Pass the API key that has chosen the name, because
+    /// it can invent any number of them.
+    pub fn look_up_for(
+        &self,
+        owner: Option<&str>,
+        destination: Destination,
+        reply: impl FnOnce(LookupResult) + Send + 'static,
+    ) {
         if let Some(found) = self.search.without_query(&destination, self.reaches_own) {
             return reply(found);
         }
-        let Some(permit) = self.lookups.try_acquire(&destination.host) else {
+        let owner = owner.unwrap_or(destination.host.as_str());
+        let Some(permit) = self.lookups.try_acquire(owner) else {
             return reply(Err(LookupError::Busy));
         };
         let query = Query {

@@ -199,7 +199,13 @@ pub(crate) async fn look_up_targets(
     let hop = next_hop(request).map_err(unresolved)?;
     let host = hop.host.clone();
     let (reply, found) = oneshot::channel();
-    resolver.look_up(hop, |targets| {
+    let dial = &request.dial;
+    let fields = &dial.trunk.headers.literal;
+    let may_choose_host =
+        dial.trunk_id.is_none() || fields.keys().any(|name| name.eq_ignore_ascii_case("Route"));
+    let key: &str = &request.owner.key;
+    let owner = (may_choose_host && !key.is_empty()).then_some(key);
+    resolver.look_up_for(owner, hop, |targets| {
         // The requester may have disconnected.
         let _ = reply.send(targets);
     });
