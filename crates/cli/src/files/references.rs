@@ -8,11 +8,13 @@ use serde_json::Value;
 use tandem_model::WebhookUrl;
 use tandem_wire::document::{EGRESS, STORED, is_secret, visit_texts};
 
-use crate::input::pointer::field_pointer;
+use crate::input::pointer::{field_pointer, snake};
 use crate::input::schema::Violation;
 
 const FALLBACK: &str = "|stored";
 const SYNTAX: &str = "write ${env:NAME} or ${file:PATH}, or $${ for a literal ${";
+/// The keys that may hold the object in a file for `create` or `update`.
+const WRAPPERS: [&str; 4] = ["trunk.", "dispatch_rule.", "replace.", "update."];
 
 /// A problem and its remedy. Neither may quote a secret.
 type Failure = (String, &'static str);
@@ -36,6 +38,41 @@ pub(super) fn resolve(fields: &mut Value, pointer: &str, folder: &Path) -> Vec<V
             }),
         },
     );
+    violations
+}
+
+/// Replaces the references in the password of a file for `create` or `update`, and refuses those in other secrets.
+///
+/// Such a file is often the output of `get`, which has the PINs and texts that other users have written. Their
+/// references must not read this machine's variables and files.
+pub(crate) fn resolve_password(request: &mut Value, folder: &Path) -> Vec<Violation> {
+    let mut violations = Vec::new();
+    visit_texts(request, "", &mut |path, text| {
+        let name = snake(path);
+        let field = WRAPPERS
+            .into_iter()
+            .find_map(|wrapper| name.strip_prefix(wrapper))
+            .unwrap_or(name.as_str());
+        if !is_secret(field) || !(text.contains("${env:") || text.contains("${file:")) {
+            return;
+        }
+        let outcome: Result<String, Failure> = if field == "auth_password" {
+            expand(text, false, folder)
+        } else {
+            Err((
+                "this command resolves references only in auth_password".to_owned(),
+                "write the value itself, or use `tandem apply`",
+            ))
+        };
+        match outcome {
+            Ok(expanded) => *text = expanded,
+            Err((problem, remedy)) => violations.push(Violation {
+                pointer: field_pointer("", path),
+                problem,
+                remedy: remedy.to_owned(),
+            }),
+        }
+    });
     violations
 }
 
@@ -164,6 +201,22 @@ mod tests {
                 expected,
                 "{text}"
             );
+        }
+    }
+
+    #[test]
+    fn single_objects_resolve_only_their_password() {
+        let folder = tempfile::tempdir().unwrap();
+        fs::write(folder.path().join("full"), "hunter2\n").unwrap();
+        let trunk = |password: &str| json!({"trunk": {"authPassword": password, "metadata": "${file:full}"}});
+        for (text, expected) in [("${file:full}", "hunter2"), ("a${b", "a${b")] {
+            let mut request = trunk(text);
+            assert!(resolve_password(&mut request, folder.path()).is_empty());
+            assert_eq!(request, trunk(expected));
+        }
+        let rule = json!({"rule": {"dispatch_rule_direct": {"pin": "${file:full}"}}});
+        for mut request in [trunk("${file:missing}"), rule] {
+            assert_eq!(resolve_password(&mut request, folder.path()).len(), 1);
         }
     }
 

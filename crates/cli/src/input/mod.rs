@@ -13,6 +13,7 @@ use serde_json::{Map, Value, json};
 
 use self::document::Document;
 use crate::CliError;
+use crate::files::references::resolve_password;
 
 pub(crate) type Fields = Map<String, Value>;
 
@@ -24,12 +25,25 @@ pub(crate) fn read(source: &str) -> Result<Document, CliError> {
         Document::read(Path::new(source))?
     };
     match <[Document; 1]>::try_from(documents) {
-        Ok([document]) if document.value.is_object() => Ok(document),
+        Ok([document]) if document.value.is_object() => with_password(document),
         Ok(_) | Err(_) => Err(CliError::new(
             "the file must contain one object",
             "write its fields in YAML or JSON; for several objects, use `tandem apply`",
         )),
     }
+}
+
+/// Resolves the reference in a document's password. The name of a document without a file has the empty folder.
+fn with_password(mut document: Document) -> Result<Document, CliError> {
+    let folder = Path::new(&document.name).parent().unwrap_or(Path::new(""));
+    let violations = resolve_password(&mut document.value, folder);
+    if violations.is_empty() {
+        return Ok(document);
+    }
+    let mistakes = violations
+        .into_iter()
+        .map(|one| document.mistake(&one.pointer, one.problem, one.remedy));
+    Err(CliError::Mistakes(mistakes.collect()))
 }
 
 /// The fields of a document that is a `message`.
