@@ -49,7 +49,7 @@ struct Parsed {
 fn parse(arguments: &[OsString]) -> Result<Parsed, clap::Error> {
     let matches = definition()
         .try_get_matches_from(arguments)
-        .map_err(suggest_group)?;
+        .map_err(|error| suggest_group(error, arguments))?;
     let levels = successors(Some(("tandem", &matches)), |(_, matches)| {
         matches.subcommand()
     });
@@ -61,15 +61,29 @@ fn parse(arguments: &[OsString]) -> Result<Parsed, clap::Error> {
     })
 }
 
-/// Suggests `history events` for `events`. clap looks only for similar names on the same level.
-fn suggest_group(mut error: clap::Error) -> clap::Error {
+/// Suggests `history events` for `events`, and `trunk in list` for `trunk list`. clap looks only for similar names on the
+/// same level.
+fn suggest_group(mut error: clap::Error, arguments: &[OsString]) -> clap::Error {
     let Some(ContextValue::String(word)) = error.get(ContextKind::InvalidSubcommand) else {
         return error;
     };
-    let commands: Vec<_> = definition()
+    let root = definition();
+    let mut parent = &root;
+    let mut path = "tandem".to_owned();
+    for argument in arguments
+        .iter()
+        .skip(1)
+        .take_while(|argument| argument.to_str() != Some(word.as_str()))
+    {
+        if let Some(group) = parent.find_subcommand(argument) {
+            path.extend([" ", group.get_name()]);
+            parent = group;
+        }
+    }
+    let commands: Vec<_> = parent
         .get_subcommands()
         .filter(|group| group.find_subcommand(word).is_some())
-        .map(|group| format!("tandem {} {word}", group.get_name()))
+        .map(|group| format!("{path} {} {word}", group.get_name()))
         .collect();
     if !commands.is_empty() {
         error.insert(
@@ -98,4 +112,24 @@ fn report_usage(error: &clap::Error, output: &Output) -> Exit {
     let (message, remedy) = text.split_once("\n\n").unwrap_or((&text, "add --help"));
     let fault = CliError::new(message.trim_start_matches("error: "), remedy.trim());
     output.report(&fault, "tandem")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn suggestions_stay_below_the_named_group() {
+        for (line, expected) in [
+            ("tandem events", "tandem history events"),
+            ("tandem trunk create", "tandem trunk in create"),
+        ] {
+            let arguments: Vec<_> = line.split(' ').map(OsString::from).collect();
+            let text = parse(&arguments)
+                .err()
+                .expect("no such command")
+                .to_string();
+            assert!(text.contains(expected) && !text.contains("rule"), "{text}");
+        }
+    }
 }
