@@ -39,7 +39,9 @@ pub(crate) async fn start_with_limits(
     let mut udp_address = None;
     let mut tls_address = None;
     if let Some(address) = config.udp {
-        let socket = UdpSocket::bind(address).await?;
+        let socket = UdpSocket::bind(address)
+            .await
+            .map_err(|error| bind_error("UDP", address, &error))?;
         udp_address = Some(socket.local_addr()?);
         tasks.spawn_graceful(
             "TURN over UDP",
@@ -47,7 +49,9 @@ pub(crate) async fn start_with_limits(
         );
     }
     if let Some((address, mut settings)) = config.tls {
-        let listener = FairListener::bind(address, "turn", PortLimits::default()).await?;
+        let listener = FairListener::bind(address, "turn", PortLimits::default())
+            .await
+            .map_err(|error| bind_error("TCP", address, &error))?;
         tls_address = Some(listener.address());
         // Settings that are shared with HTTPS would reject clients that offer `stun.turn` (RFC 7443).
         Arc::make_mut(&mut settings).alpn_protocols.clear();
@@ -63,6 +67,14 @@ pub(crate) async fn start_with_limits(
         tls_address,
     };
     Ok((turn, tasks))
+}
+
+/// Adds the address, and keeps the kind, by which the node chooses the remedy.
+fn bind_error(protocol: &str, address: SocketAddr, error: &io::Error) -> io::Error {
+    io::Error::new(
+        error.kind(),
+        format!("cannot listen on {protocol} {address}: {error}"),
+    )
 }
 
 impl Turn {
