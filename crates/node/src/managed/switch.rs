@@ -82,7 +82,8 @@ pub(super) async fn switch(
     ensure!(
         invitation.may_switch || has_vault_key(config, &enrolled.vault_key)?,
         "the token is for another cluster than this node's, and that one has another vault key, so it is not restored from \
-         a backup of this one: check --join and the token, or add --switch-cluster to take this node's records there"
+         a backup of this one: check --join and the token, choose an empty --data-dir to join as a new node, or add \
+         --switch-cluster to take this node's records there"
     );
     store_vault_key(config, &staging.join(KEY_FILE), &enrolled.vault_key)?;
     let member = invitation.install(&staging, &enrolled)?;

@@ -145,7 +145,10 @@ async fn answer<T>(
 
 fn not_connected(address: &str, error: &ConnectError) -> JoinError {
     match error {
-        ConnectError::Unreachable(_) => JoinError::Unavailable(format!("{address}: {error}")),
+        ConnectError::Unreachable(_) => JoinError::Unavailable(format!(
+            "{address}: {error}; check that a member runs there, and that this is its port between nodes, usually 7883, \
+             which the firewall must let through"
+        )),
         ConnectError::Refused(_) => JoinError::Untrusted(format!(
             "{address}: {error}; no secret was sent: use a token of that cluster, and its port between nodes, usually 7883"
         )),
@@ -169,6 +172,13 @@ fn check_clock(address: &str, theirs: u64) -> Result<(), JoinError> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn unreachable_member_has_a_remedy() {
+        let cause = ConnectError::Unreachable(std::io::ErrorKind::TimedOut.into());
+        let error = not_connected("a:7880", &cause);
+        assert!(matches!(error, JoinError::Unavailable(text) if text.contains("7883")));
+    }
 
     #[test]
     fn wrong_clock_is_named() {

@@ -62,7 +62,9 @@ impl ClusterUrl {
                 LeaderClient::connect(address.as_str(), authorities).await
             }
             Ok(Err(error)) => self.connect_directly(&error, authorities).await,
-            Err(_) => Err(JoinError::Unavailable(format!("{self} does not answer"))),
+            Err(_) => Err(JoinError::Unavailable(format!(
+                "{self} does not answer; in a private network, give --join a member's private address, such as 10.0.0.1:7883"
+            ))),
         }
     }
 
