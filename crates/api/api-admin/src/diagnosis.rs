@@ -69,6 +69,9 @@ impl DiagnosisService {
             .extend(findings("rules", self.broken_rules(&catalog)));
         response
             .findings
+            .extend(findings("rules", rules_without_trunk(&catalog)));
+        response
+            .findings
             .extend(findings("keys", self.overpowered_keys(&catalog)));
         // The name of a key with a weak secret would help a viewer to become an admin.
         if context.caller.check(Grant::Operate).is_err() {
@@ -132,6 +135,27 @@ fn open_trunks(catalog: &Catalog) -> impl Iterator<Item = String> {
             trunk.id
         )
     })
+}
+
+/// The rules that name only trunks that do not exist. The API stores any id, as LiveKit's does.
+fn rules_without_trunk(catalog: &Catalog) -> impl Iterator<Item = String> {
+    catalog
+        .dispatch_rules()
+        .filter(move |rule| {
+            let trunks = &rule.spec.scope.trunk_ids;
+            // An outbound rule of VideoSDK's API names outbound trunks.
+            !trunks.is_empty()
+                && trunks.iter().all(|id| {
+                    catalog.inbound_trunk(id).is_none() && catalog.outbound_trunk(id).is_none()
+                })
+        })
+        .map(|rule| {
+            format!(
+                "rule {0} matches no call, because none of its trunks exists: name one with \
+                 `tandem rule update {0} --trunks TRUNK`",
+                rule.id
+            )
+        })
 }
 
 fn admits_everybody(trunk: &InboundTrunkSpec) -> bool {
