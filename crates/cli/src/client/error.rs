@@ -84,7 +84,7 @@ impl ClientError {
             // The message itself says what to change.
             Self::Connection(_) => return None,
             Self::NoApiKey => {
-                "set both, use --api-key and --api-secret, or run `tandem login` or `tandem context add` (`tandem dev` has devkey and secret)"
+                "set both, as `source admin.env` does, use --api-key and --api-secret, or run `tandem login` or `tandem context add` (`tandem dev` has devkey and secret)"
             }
             Self::SignedOut(_) => "run `tandem login`",
             Self::Context(error) => &error.remedy,
