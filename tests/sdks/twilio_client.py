@@ -1,4 +1,4 @@
-"""Twilio's own library against a node: it places, transfers and ends a call, writes the TwiML, and validates every signature."""
+"""Twilio's own library against a node: it places, transfers, records and ends calls, writes the TwiML, and validates every signature."""
 
 import asyncio
 import os
@@ -68,7 +68,7 @@ class Application:
     async def voice(self, request):
         self.webhooks.put_nowait(await self.validate(request, "http"))
         response, connect = VoiceResponse(), Connect()
-        response.say("Please wait")
+        response.say("Hi")
         connect.stream(url=f"ws://{self.host}/ws?token=a%20b").parameter(name="customer", value="Müller & <Sons>")
         response.append(connect)
         return web.Response(text=str(response), content_type="text/xml")
@@ -144,6 +144,35 @@ async def hang_up(call, application, carrier):
     assert await refusal(call.update, status="completed") == (404, 20404)
 
 
+async def record_conference(client, application):
+    """Two calls meet in a conference, which is recorded. The second ends it."""
+    def place_into_conference(number, **attributes):
+        response = VoiceResponse()
+        response.dial().conference("transfer", **attributes)
+        return client.calls.create(to=number, from_=OWN, twiml=str(response))
+
+    callback = dict(recording_status_callback=f"http://{application.host}/status", recording_status_callback_method="GET")
+    customer = await asyncio.to_thread(
+        place_into_conference, CUSTOMER, record="record-from-start", recording_status_callback_event="in-progress completed", **callback)
+    colleague = await asyncio.to_thread(place_into_conference, COLLEAGUE, end_conference_on_exit=True)
+    assert (await next_of(application.statuses))["RecordingStatus"] == "in-progress"
+    await asyncio.to_thread(colleague.update, status="completed")
+
+    told = await next_of(application.statuses)
+    assert (told["RecordingStatus"], told["CallSid"]) == ("completed", customer.sid), told
+    [recording] = await asyncio.to_thread(client.recordings.list, call_sid=customer.sid)
+    assert (recording.sid, recording.status) == (told["RecordingSid"], "completed"), vars(recording)
+    file = await asyncio.to_thread(client.request, "GET", told["RecordingUrl"] + ".wav")
+    assert file.text.startswith("RIFF"), file.status_code
+    assert await asyncio.to_thread(recording.delete)
+
+
+def attach_number(client):
+    [number] = client.incoming_phone_numbers.list(phone_number=OWN)
+    assert number.update(voice_url="https://bot.test/voice").voice_url == "https://bot.test/voice"
+    assert number.update(voice_url="").voice_url == ""
+
+
 async def main():
     carrier = Carrier()
     application, client = Application(), client_with(SECRET)
@@ -153,6 +182,8 @@ async def main():
     call = await place(client, application, carrier)
     await transfer(call, application, carrier)
     await hang_up(call, application, carrier)
+    await record_conference(client, application)
+    await asyncio.to_thread(attach_number, client)
 
     twiml = str(VoiceResponse())
     assert await refusal(client_with("wrong").calls.create, to=CUSTOMER, from_=OWN, twiml=twiml) == (401, 20003)

@@ -32,7 +32,7 @@ pub use commands::{
     save_recording,
 };
 pub use error::{CliError, Exit, FileError};
-pub use files::references::expand_references;
+pub use input::references::expand_references;
 pub use output::table::record;
 pub use output::{Output, show};
 pub use progress::Progress;

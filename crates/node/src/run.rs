@@ -24,12 +24,14 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail};
 use tandem_api::{Backends, Running};
-use tandem_gateway::{Callbacks, Services};
+use tandem_gateway::{Callbacks, Recordings, Services};
 use tandem_membership::enrolment::JoinError;
 use tandem_node::certificates::{Reloader, reload};
 use tandem_node::config::{Config, Threads, sections, warnings};
 use tandem_node::managed::{Managed, NodeFiles};
 use tandem_node::member;
+use tandem_node::sounds::speak_sounds;
+use tandem_prompts::Prompts;
 use tandem_rooms::RoomMover;
 use tandem_sip_io::SipIo;
 use tandem_sip_proto::OwnPort;
@@ -139,7 +141,7 @@ impl Node {
         let metrics = instruments::install().context("metrics")?;
         instruments::limit_trunks(config.telemetry.max_trunks);
         // Sounds and the cluster's certificates are read first, so that a bad file is reported before any write.
-        let gateway = signalling::gateway_config(config)?;
+        let mut gateway = signalling::gateway_config(config)?;
         let credentials = Credentials::read(config)?;
 
         let state = State::open(config, &credentials).await?;
@@ -205,6 +207,12 @@ impl Node {
         }
 
         let callbacks = Callbacks::start(http()?, keys, &call_tasks);
+        let prompts = Prompts::new(Arc::clone(callbacks.http()), config.speech.service());
+        let spoken = speak_sounds(config, &prompts).await;
+        if let Some(sound) = spoken.get(&config.recordings.announcement) {
+            gateway.recording_announcement = Some(sound.clone());
+        }
+        gateway.sounds.extend(spoken);
         // With port 0 in the configuration, the ports of the API are known only now.
         let api_ports = [api.http, api.grpc].map(OwnPort::not_sip);
         let services = Services {
@@ -220,6 +228,11 @@ impl Node {
             media: media.handle().clone(),
             callbacks,
             streams,
+            prompts,
+            recordings: Some(Recordings {
+                recorder: api.egress.recorder().clone(),
+                base_url: api.egress.base_url().into(),
+            }),
             capture: capture.handle().clone(),
             refused: refused_networks(config).with_own_ports(api_ports),
         };

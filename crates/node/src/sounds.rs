@@ -1,21 +1,26 @@
-//! The operator's WAV files.
+//! The operator's sounds: files, and texts that are spoken at the start.
 
 use std::collections::BTreeMap;
 use std::path::Path;
 
 use anyhow::{Context as _, Result, bail};
 use tandem_audio::Sound;
+use tandem_model::WaitPolicy;
+use tandem_prompts::Prompts;
 
 use crate::config::Config;
 
-/// Reads the WAV file that a key of the configuration names.
+/// Reads the file that a key of the configuration names. A text gets the built-in voice.
 ///
 /// # Errors
 /// The file cannot be read or played. The error names key and file.
 pub fn load_sound(key: &str, file: &Path) -> Result<Sound> {
+    if let Some(text) = text_of(file) {
+        return Ok(Sound::from_text(text));
+    }
     let place = || format!("{key} is \"{}\"", file.display());
     let octets = std::fs::read(file).with_context(place)?;
-    Sound::from_wav(&octets).with_context(place)
+    Sound::from_file(&octets).with_context(place)
 }
 
 /// Reads all files of `[sounds]`.
@@ -28,6 +33,27 @@ pub fn load_sounds(config: &Config) -> Result<BTreeMap<String, Sound>> {
         .iter()
         .map(|(name, file)| Ok((name.clone(), load_sound(&format!("sounds.{name}"), file)?)))
         .collect()
+}
+
+/// Speaks the texts of `[sounds]` again with the node's speech service. One that fails keeps the built-in voice.
+pub async fn speak_sounds(config: &Config, prompts: &Prompts) -> BTreeMap<String, Sound> {
+    let texts = config
+        .sounds
+        .iter()
+        .filter_map(|(name, value)| Some((name, text_of(value)?)));
+    let spoken = texts.map(async |(name, text)| {
+        let speech = prompts.speak(text, "sounds").await.ok()?;
+        Some((name.clone(), speech.sound.sound().clone()))
+    });
+    futures::future::join_all(spoken)
+        .await
+        .into_iter()
+        .flatten()
+        .collect()
+}
+
+fn text_of(value: &Path) -> Option<&str> {
+    value.to_str()?.strip_prefix(WaitPolicy::TEXT_PREFIX)
 }
 
 /// Reads the sound that `recordings.announcement` names; `None` if it names none.

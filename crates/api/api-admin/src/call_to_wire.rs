@@ -95,7 +95,11 @@ pub fn call_to_wire(record: &CallRecord) -> wire::Call {
         codec: record.codec.unwrap_or_default().to_owned(),
         media_encryption: encryption.unwrap_or_default().to_owned(),
         media: record.media.map(media),
-        notices: record.notices.iter().copied().map(notice).collect(),
+        notices: record
+            .notices
+            .iter()
+            .map(|reason| notice(*reason, &record.details.skipped_twiml))
+            .collect(),
         start_time: Some(timestamp(record.times.started)),
         ring_time: record.times.ringing.map(timestamp),
         answer_time: record.times.answered.map(timestamp),
@@ -200,10 +204,14 @@ fn candidate(kind: &str, id: &str, outcome: Considered) -> wire::Candidate {
     }
 }
 
-fn notice(reason: ReasonCode) -> wire::Notice {
+fn notice(reason: ReasonCode, skipped_twiml: &[Box<str>]) -> wire::Notice {
+    let mut cause = reason.cause().to_owned();
+    if reason == ReasonCode::TwimlVerbSkipped {
+        cause += &format!(" Skipped: {}.", skipped_twiml.join(", "));
+    }
     wire::Notice {
         reason: reason.code().to_owned(),
-        cause: reason.cause().to_owned(),
+        cause,
         remedy: reason.remedy().to_owned(),
     }
 }

@@ -20,3 +20,4 @@ pub use egress::EgressService;
 pub use egress::config::{CallLayout, RecordingsConfig};
 pub use egress::index::{CallRecordings, ClusterIndex, ErasedRecordings, recorded_call};
 pub use methods::LiveKitMethods;
+pub use sip::SipService;

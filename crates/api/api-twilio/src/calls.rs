@@ -8,6 +8,8 @@
 
 use std::sync::Arc;
 
+use percent_encoding::percent_decode_str;
+use serde_json::{Value, json};
 use tandem_api_base::auth::Grant;
 use tandem_api_base::call_changes::CallChanges;
 use tandem_api_base::call_scope::CallScope;
@@ -20,14 +22,14 @@ use tandem_api_livekit::CallService;
 use tandem_call_log::{CallRecord, CallState};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{CallId, IdSuffix, PhoneNumber, ReasonCode, RoomName, TrunkId};
-use tandem_outbound::{LocalGateway, ScriptRefusal, ScriptRequest};
+use tandem_outbound::{LocalGateway, ScriptRefusal, ScriptRequest, ScriptState};
 use tandem_rooms::Cluster;
-use tandem_twiml::{ScriptChange, Verb};
+use tandem_twiml::{ScriptChange, ScriptError};
 
 use crate::error::TwilioCode;
-use crate::form::Form;
+use crate::form::{Form, wrong};
 use crate::from_wire::{self, Update};
-use crate::to_wire::CallResource;
+use crate::to_wire::{CallResource, call_sid};
 
 /// The beginning of the name of a new call's room.
 const ROOM_PREFIX: &str = "call-";
@@ -106,7 +108,10 @@ impl Calls {
             // succeeds.
             Update::Cancel if record.state == CallState::Active => {}
             Update::Cancel | Update::Complete => self.hang_up(&mut record).await?,
-            Update::Replace(verbs) => self.replace_verbs(context, &record.id, verbs).await?,
+            Update::Replace(document) => {
+                self.change_script(context, sid, Some(ScriptChange::Replace(document)))
+                    .await?;
+            }
         }
         Ok(CallResource::of(&record, context.caller.key()))
     }
@@ -121,13 +126,42 @@ impl Calls {
         Ok(())
     }
 
-    /// Makes a live call run `verbs` in place of its present script.
-    async fn replace_verbs(
+    /// Ends a stream that runs beside the verbs, by its name or its sid.
+    pub(crate) async fn stop_stream(
         &self,
         context: &Context,
-        call: &CallId,
-        verbs: Vec<Verb>,
-    ) -> Result<(), ApiError> {
+        call: &str,
+        name: &str,
+        form: &mut Form,
+    ) -> Result<Value, ApiError> {
+        let status = form.take("Status").unwrap_or_default();
+        if status != "stopped" {
+            return Err(wrong("Status", &status, "write stopped"));
+        }
+        let name = percent_decode_str(name).decode_utf8_lossy();
+        self.change_script(
+            context,
+            call,
+            Some(ScriptChange::RemoveStream((*name).into())),
+        )
+        .await?;
+        Ok(
+            json!({"sid": name, "name": name, "call_sid": call_sid(call), "account_sid": context.caller.key(), "status": status}),
+        )
+    }
+
+    /// Changes the script of a live call. `None` only reads its state.
+    pub(crate) async fn change_script(
+        &self,
+        context: &Context,
+        sid: &str,
+        change: Option<ScriptChange>,
+    ) -> Result<ScriptState, ApiError> {
+        context.caller.check(Grant::SipCall)?;
+        let call = &self.record(context, sid)?.id;
+        self.scope
+            .check_call(&context.caller, call.as_str())
+            .await?;
         // The owner carries the API key's limits. The iterator is for the names of the request's own SIP headers, and
         // Twilio's form has none.
         let owner = self
@@ -135,16 +169,23 @@ impl Calls {
             .call_owner(&context.caller, std::iter::empty())?;
         let changed = self.gateway.change_script(ScriptRequest {
             call: call.clone(),
-            change: Some(ScriptChange::Replace(verbs)),
+            change,
             owner: Some(owner),
         });
-        changed.await.map_err(|refusal| match refusal {
+        let state = changed.await.map_err(|refusal| match refusal {
             ScriptRefusal::UnknownCall => not_found(),
             ScriptRefusal::GatewayBusy => ApiError::new(Code::Unavailable, refusal.to_string()),
-            ScriptRefusal::Script(error) => TwilioCode::NotInProgress.with_text(error.to_string()),
+            ScriptRefusal::Script(ScriptError::NotInProgress) => {
+                TwilioCode::NotInProgress.with_text(refusal.to_string())
+            }
+            ScriptRefusal::Script(ScriptError::DialDenied(reason)) => TwilioCode::CallNotAllowed
+                .with_text(refusal.to_string())
+                .with("reason", reason.code()),
+            ScriptRefusal::Script(_) => TwilioCode::InvalidParameter.with_text(refusal.to_string()),
         })?;
         // Waits until the call's copies at other nodes have the new script, so that a take-over cannot undo the change.
-        self.call_changes.flush_facts(call).await
+        self.call_changes.flush_facts(call).await?;
+        Ok(state)
     }
 
     /// The first outbound trunk that lists the number `from`, preferring the trunks that the API key is limited to.
@@ -173,7 +214,7 @@ impl Calls {
     }
 
     /// This node's record of a call. A hidden number is masked unless the requester's role may see it.
-    fn record(&self, context: &Context, sid: &str) -> Result<CallRecord, ApiError> {
+    pub(crate) fn record(&self, context: &Context, sid: &str) -> Result<CallRecord, ApiError> {
         let id = CallId::try_new(sid).ok();
         let record = id.and_then(|id| self.plane.calls().get(&id));
         let record = record.ok_or_else(not_found)?;

@@ -4,7 +4,8 @@ use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use tandem_api_base::ApiError;
-use tandem_model::{HttpMethod, WebhookUrl};
+use tandem_model::{CallbackUrl, HttpMethod};
+use tandem_twiml::Target;
 
 use crate::error::TwilioCode;
 
@@ -13,26 +14,91 @@ const MAX_FIELDS: usize = 100;
 /// The most warnings of one response, each of which is a header.
 const MAX_WARNINGS: usize = 8;
 
-/// The fields that have not been read yet. Empty values count as absent.
-pub(crate) struct Form(Vec<(String, String)>);
+/// The fields that have not been read yet. Empty values count as absent, except for [`Self::take_or_empty`].
+pub(crate) struct Form {
+    fields: Vec<(String, String)>,
+    warnings: Vec<String>,
+}
 
 impl Form {
     /// Decodes `application/x-www-form-urlencoded`.
     pub(crate) fn decode(body: &[u8]) -> Result<Self, ApiError> {
         let fields = form_urlencoded::parse(body).into_owned();
-        let fields = fields.filter(|(_, value)| !value.is_empty());
         let fields = Vec::from_iter(fields.take(MAX_FIELDS + 1));
         if fields.len() > MAX_FIELDS {
             let text = format!("the form has too many fields: send at most {MAX_FIELDS}");
             return Err(TwilioCode::InvalidParameter.with_text(text));
         }
-        Ok(Self(fields))
+        Ok(Self {
+            fields,
+            warnings: Vec::new(),
+        })
     }
 
     /// All values of a field that may be repeated.
     pub(crate) fn take_all(&mut self, name: &str) -> Vec<String> {
-        let taken = self.0.extract_if(.., |(other, _)| other == name);
-        taken.map(|(_, value)| value).collect()
+        let taken = self.fields.extract_if(.., |(other, _)| other == name);
+        taken
+            .map(|(_, value)| value)
+            .filter(|value| !value.is_empty())
+            .collect()
+    }
+
+    /// The last value of a field that an empty value clears.
+    pub(crate) fn take_or_empty(&mut self, name: &str) -> Option<String> {
+        let is_present = self.fields.iter().any(|(other, _)| other == name);
+        is_present.then(|| self.take(name).unwrap_or_default())
+    }
+
+    /// A value that `parse` knows. `remedy` lists those.
+    pub(crate) fn take_with<T>(
+        &mut self,
+        name: &str,
+        parse: fn(&str) -> Option<T>,
+        remedy: &str,
+    ) -> Result<Option<T>, ApiError> {
+        let text = self.take(name);
+        text.map(|text| parse(&text).ok_or_else(|| wrong(name, &text, remedy)))
+            .transpose()
+    }
+
+    /// The events of a status callback. Clients repeat the field, or separate the events by blanks. As at Twilio, an unknown
+    /// event is only a warning.
+    pub(crate) fn take_events<Event>(
+        &mut self,
+        name: &str,
+        parse: fn(&str) -> Option<Event>,
+    ) -> Vec<Event> {
+        let text = self.take_all(name).join(" ");
+        let mut events = Vec::new();
+        for word in text.split([' ', ',']).filter(|word| !word.is_empty()) {
+            match parse(word) {
+                Some(event) => events.push(event),
+                None => self.warn(&format!("{name} {word}")),
+            }
+        }
+        events
+    }
+
+    /// The URL in one field, with the method in another.
+    pub(crate) fn take_target(
+        &mut self,
+        url: &str,
+        method: &str,
+        error: TwilioCode,
+    ) -> Result<Option<Target>, ApiError> {
+        let method = self.take_method(method)?;
+        Ok(self.take_url(url, error)?.map(|url| Target { url, method }))
+    }
+
+    /// Tells the client that this part of its request is ignored.
+    pub(crate) fn warn(&mut self, part: &str) {
+        if self.warnings.len() < MAX_WARNINGS {
+            self.warnings.push(format!(
+                "{:.80} is ignored",
+                part.escape_default().to_string()
+            ));
+        }
     }
 
     /// The last value of a field.
@@ -40,18 +106,14 @@ impl Form {
         self.take_all(name).pop()
     }
 
-    pub(crate) fn take_url(
-        &mut self,
-        name: &str,
-        error: TwilioCode,
-    ) -> Result<Option<WebhookUrl>, ApiError> {
-        let url = self.take(name).map(|text| WebhookUrl::try_new(&text));
+    fn take_url(&mut self, name: &str, error: TwilioCode) -> Result<Option<CallbackUrl>, ApiError> {
+        let url = self.take(name).map(|text| CallbackUrl::try_new(&text));
         url.transpose()
             .map_err(|remedy| error.with_text(format!("{name} {remedy}")))
     }
 
     /// POST by default.
-    pub(crate) fn take_method(&mut self, name: &str) -> Result<HttpMethod, ApiError> {
+    fn take_method(&mut self, name: &str) -> Result<HttpMethod, ApiError> {
         let Some(text) = self.take(name) else {
             return Ok(HttpMethod::default());
         };
@@ -76,12 +138,14 @@ impl Form {
         }
     }
 
-    /// A warning for each field that was not read. A refusal would stop bots that send `Record=false` with every call.
-    pub(crate) fn into_warnings(self) -> Vec<String> {
-        let unread = self.0.iter().take(MAX_WARNINGS);
-        unread
-            .map(|(name, _)| format!("{:.40} is ignored", name.escape_default().to_string()))
-            .collect()
+    /// A warning for each field that was not read. A refusal would stop bots that send `Trim` with every call.
+    pub(crate) fn into_warnings(mut self) -> Vec<String> {
+        for (name, value) in std::mem::take(&mut self.fields) {
+            if !value.is_empty() {
+                self.warn(&name);
+            }
+        }
+        self.warnings
     }
 }
 

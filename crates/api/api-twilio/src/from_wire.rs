@@ -8,9 +8,11 @@ use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use tandem_api_base::ApiError;
-use tandem_model::{PhoneNumber, StatusEvent};
+use tandem_model::{PhoneNumber, StatusEvent, StreamSides};
 use tandem_settings::write_duration;
-use tandem_twiml::{Target, Verb};
+use tandem_twiml::{
+    Document, RecordingEvent, RecordingSource, RecordingSpec, StatusCallback, Target, Verb,
+};
 use tandem_wire::livekit::CreateSipParticipantRequest;
 
 use crate::error::TwilioCode;
@@ -30,13 +32,22 @@ pub(crate) enum Update {
     /// `Status=canceled` ends it unless it is answered.
     Cancel,
     /// `Url` or `Twiml` gives it other verbs.
-    Replace(Vec<Verb>),
+    Replace(Document),
 }
 
 /// The source of a call's verbs.
 enum Instructions {
     Url(Target),
-    Twiml { text: String, verbs: Vec<Verb> },
+    Twiml { text: String, document: Document },
+}
+
+impl Instructions {
+    fn into_document(self) -> Document {
+        match self {
+            Self::Url(target) => vec![Verb::Redirect(target)].into(),
+            Self::Twiml { document, .. } => document,
+        }
+    }
 }
 
 /// The request for a new call, without its trunk and its room.
@@ -70,8 +81,7 @@ pub(crate) fn update(form: &mut Form) -> Result<Update, ApiError> {
         None => {}
     }
     match instructions(form)? {
-        Some(Instructions::Url(target)) => Ok(Update::Replace(vec![Verb::Redirect(target)])),
-        Some(Instructions::Twiml { verbs, .. }) => Ok(Update::Replace(verbs)),
+        Some(instructions) => Ok(Update::Replace(instructions.into_document())),
         None => {
             Err(TwilioCode::InvalidParameter
                 .with_text("the form is empty: send Status, Url or Twiml"))
@@ -94,54 +104,104 @@ fn callee(form: &mut Form) -> Result<String, ApiError> {
     }
 }
 
+/// The settings of a recording, without the field that asks for it.
+pub(crate) fn recording(
+    form: &mut Form,
+    source: RecordingSource,
+) -> Result<RecordingSpec, ApiError> {
+    let is_dual = form.take_with(
+        "RecordingChannels",
+        RecordingSpec::parse_channels,
+        "write mono or dual",
+    )?;
+    let sides = form.take_with(
+        "RecordingTrack",
+        RecordingSpec::parse_sides,
+        "write inbound, outbound or both",
+    )?;
+    let target = form.take_target(
+        "RecordingStatusCallback",
+        "RecordingStatusCallbackMethod",
+        TwilioCode::InvalidStatusCallback,
+    )?;
+    let mut events = form.take_events("RecordingStatusCallbackEvent", RecordingEvent::parse);
+    if events.is_empty() {
+        events.push(RecordingEvent::Completed);
+    }
+    Ok(RecordingSpec {
+        sides: sides.unwrap_or(StreamSides::Both),
+        is_dual: is_dual.unwrap_or(false),
+        status: target.map(|target| StatusCallback { target, events }),
+        ..RecordingSpec::new(source)
+    })
+}
+
 /// `Url` comes before `Twiml`, as at Twilio.
 fn instructions(form: &mut Form) -> Result<Option<Instructions>, ApiError> {
-    if let Some(url) = form.take_url("Url", TwilioCode::InvalidUrl)? {
-        let method = form.take_method("Method")?;
-        return Ok(Some(Instructions::Url(Target { url, method })));
+    if let Some(target) = form.take_target("Url", "Method", TwilioCode::InvalidUrl)? {
+        return Ok(Some(Instructions::Url(target)));
     }
     let Some(text) = form.take("Twiml") else {
         return Ok(None);
     };
-    match tandem_twiml::parse(&text, None) {
-        Ok(verbs) => Ok(Some(Instructions::Twiml { text, verbs })),
-        Err(error) => Err(TwilioCode::InvalidTwiml.with_text(format!("Twiml: {error}"))),
+    let document = tandem_twiml::parse(&text, None)
+        .map_err(|error| TwilioCode::InvalidTwiml.with_text(format!("Twiml: {error}")))?;
+    for part in &document.skipped {
+        // Without it the document would end, and hang up on a caller who was promised a transfer.
+        if part.is_essential() {
+            let text = format!("Twiml: {part} is not supported: docs/twilio.md lists the verbs");
+            return Err(TwilioCode::InvalidTwiml.with_text(text));
+        }
+        form.warn(&part.to_string());
     }
+    Ok(Some(Instructions::Twiml { text, document }))
 }
 
 /// The participant attributes `tandem.voice.*`, which tell the gateway the call's script and its status callback.
 fn voice_attributes(form: &mut Form) -> Result<BTreeMap<String, String>, ApiError> {
-    let mut attributes = BTreeMap::new();
-    let mut set = |key: &str, value: &str| {
-        attributes.insert(format!("tandem.voice.{key}"), value.to_owned());
+    let mut values = Vec::new();
+    let mut add_target = |url, method, target: Target| {
+        values.push((url, target.url.to_string()));
+        values.push((method, target.method.as_str().to_owned()));
     };
-    match instructions(form)? {
-        Some(Instructions::Url(target)) => {
-            set("url", target.url.as_str());
-            set("method", target.method.as_str());
+    let missing = || TwilioCode::InvalidUrl.with_text("Url is missing: send Url or Twiml");
+    let instructions = instructions(form)?.ok_or_else(missing)?;
+    let is_recorded = form.take_with(
+        "Record",
+        |text| text.to_ascii_lowercase().parse().ok(),
+        "write true or false",
+    )?;
+    let mut twiml = None;
+    match instructions {
+        _ if is_recorded == Some(true) => {
+            let start = Verb::StartRecording(recording(form, RecordingSource::OutboundApi)?);
+            twiml = Some(tandem_twiml::write(
+                &[vec![start], instructions.into_document().verbs].concat(),
+            ));
         }
-        Some(Instructions::Twiml { text, .. }) => set("twiml", &text),
-        None => return Err(TwilioCode::InvalidUrl.with_text("Url is missing: send Url or Twiml")),
+        Instructions::Url(target) => add_target("url", "method", target),
+        Instructions::Twiml { text, .. } => twiml = Some(text),
     }
-    if let Some(url) = form.take_url("StatusCallback", TwilioCode::InvalidStatusCallback)? {
-        set("status_url", url.as_str());
-        set(
-            "status_method",
-            form.take_method("StatusCallbackMethod")?.as_str(),
-        );
-        set("status_events", &status_events(form)?);
+    if let Some(target) =
+        form.take_target("FallbackUrl", "FallbackMethod", TwilioCode::InvalidUrl)?
+    {
+        add_target("fallback_url", "fallback_method", target);
     }
-    Ok(attributes)
-}
-
-/// Clients repeat the field, or separate the events by blanks.
-fn status_events(form: &mut Form) -> Result<String, ApiError> {
-    const FIELD: &str = "StatusCallbackEvent";
-    let events = form.take_all(FIELD).join(" ");
-    for event in events.split([' ', ',']).filter(|event| !event.is_empty()) {
-        StatusEvent::parse(event).map_err(|remedy| wrong(FIELD, event, &remedy))?;
+    if let Some(target) = form.take_target(
+        "StatusCallback",
+        "StatusCallbackMethod",
+        TwilioCode::InvalidStatusCallback,
+    )? {
+        add_target("status_url", "status_method", target);
+        let events = form.take_events("StatusCallbackEvent", |name| StatusEvent::parse(name).ok());
+        let names = Vec::from_iter(events.into_iter().map(StatusEvent::as_str));
+        values.push(("status_events", names.join(" ")));
     }
-    Ok(events)
+    values.extend(twiml.map(|text| ("twiml", text)));
+    let attributes = values
+        .into_iter()
+        .map(|(key, value)| (format!("tandem.voice.{key}"), value));
+    Ok(attributes.collect())
 }
 
 #[cfg(test)]
@@ -155,8 +215,8 @@ mod tests {
     #[test]
     fn fields_of_a_new_call() {
         let mut form = form(
-            "To=%2B4930222&From=100&Url=http://a.test/v&Twiml=x&SendDigits=1W2&TimeLimit=9&Record=true\
-             &StatusCallback=http://a.test/s&StatusCallbackEvent=ringing&StatusCallbackEvent=answered+completed",
+            "To=%2B4930222&From=100&Url=http://a.test/v&Twiml=x&SendDigits=1W2&TimeLimit=9&Trim=x\
+             &StatusCallback=http://a.test/s&StatusCallbackEvent=ringing&StatusCallbackEvent=answered+busy+completed",
         );
         let request = new_call(&mut form).expect("valid");
         let attributes = &request.participant_attributes;
@@ -171,7 +231,11 @@ mod tests {
         );
         assert_eq!(
             form.into_warnings(),
-            ["Twiml is ignored", "Record is ignored"]
+            [
+                "StatusCallbackEvent busy is ignored",
+                "Twiml is ignored",
+                "Trim is ignored"
+            ]
         );
     }
 
@@ -185,6 +249,7 @@ mod tests {
             ("To=2&From=1", "21205"),
             ("To=2&From=1&Url=ftp://a.test", "21205"),
             ("To=2&From=1&Twiml=<Dial/>", "12100"),
+            ("To=2&From=1&Twiml=<Response><Enqueue/></Response>", "12100"),
             ("To=2&From=1&Url=http://a.test&Timeout=0", "20001"),
             ("To=2&From=1&Url=http://a.test&StatusCallback=a", "21609"),
         ] {

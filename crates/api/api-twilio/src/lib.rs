@@ -13,10 +13,12 @@ mod endpoint;
 mod error;
 mod form;
 mod from_wire;
+mod numbers;
+mod recordings;
 mod serve;
 mod to_wire;
 
 pub use auth::{Unauthorized, caller, proof};
-pub use endpoint::PATH_PREFIX;
+pub use endpoint::{PATH_PREFIX, recording_file};
 pub use error::failure;
 pub use serve::{SERVICE, Twilio};

@@ -10,9 +10,10 @@ use axum::body::Body;
 use axum::extract::Request;
 use axum::response::{IntoResponse as _, Response};
 use futures::future::BoxFuture;
-use http::StatusCode;
+use http::Method;
 use http::request::Parts;
-use tandem_api_base::auth::Keys;
+use serde::Serialize;
+use tandem_api_base::auth::{Caller, Keys};
 use tandem_api_base::call::{Call, Encoding, Reply};
 use tandem_api_base::commands::Commands;
 use tandem_api_base::context::Context;
@@ -22,6 +23,7 @@ use tandem_api_base::request::{RequestLimits, client_address, collected, header}
 use tandem_api_base::timeouts::too_slow;
 use tandem_api_base::traced::{code_of, traced};
 use tandem_api_base::{ApiError, Code, Handles};
+use tandem_api_livekit::EgressService;
 use tandem_telemetry::instruments::ApiRequest;
 use tandem_telemetry::spans::{self, TRACEPARENT};
 
@@ -30,6 +32,8 @@ use crate::calls::Calls;
 use crate::endpoint::Endpoint;
 use crate::error::failure;
 use crate::form::Form;
+use crate::numbers::Numbers;
+use crate::recordings::Recordings;
 
 /// The service name of these requests in metrics, and between nodes.
 pub const SERVICE: &str = "twilio.v2010";
@@ -41,18 +45,31 @@ pub struct Twilio {
     commands: Commands,
     forwarder: Forwarder,
     calls: Arc<Calls>,
+    recordings: Arc<Recordings>,
+    numbers: Arc<Numbers>,
 }
 
 impl Twilio {
     /// Twilio's API for the holders of these keys.
     #[must_use]
-    pub fn new(handles: &Handles, keys: Keys) -> Self {
+    pub fn new(handles: &Handles, egress: EgressService, keys: Keys) -> Self {
+        let calls = Arc::new(Calls::new(handles));
         Self {
             keys,
             commands: handles.commands.clone(),
             forwarder: handles.forwarder.clone(),
-            calls: Arc::new(Calls::new(handles)),
+            recordings: Arc::new(Recordings::new(Arc::clone(&calls), egress)),
+            numbers: Arc::new(Numbers::new(handles)),
+            calls,
         }
+    }
+
+    /// Authenticates by the value of `Authorization`.
+    ///
+    /// # Errors
+    /// `unauthenticated`.
+    pub fn caller(&self, authorization: &str) -> Result<Caller, ApiError> {
+        Ok(auth::caller(&self.keys, authorization)?)
     }
 
     /// Serves a path after [`PATH_PREFIX`](crate::PATH_PREFIX).
@@ -99,7 +116,7 @@ impl Twilio {
         limits: RequestLimits,
     ) -> Result<Response, ApiError> {
         let header = |name| header(&parts.headers, name);
-        let caller = auth::caller(&self.keys, header("authorization"))?;
+        let caller = self.caller(header("authorization"))?;
         // Nodes forward a request by name and body, so the name must carry the method and the path.
         let name = format!("{} {path}", parts.method);
         let endpoint = Endpoint::find(&name)?;
@@ -111,6 +128,11 @@ impl Twilio {
                 let too_large = || ApiError::new(Code::OutOfRange, "the body is too large");
                 refusal.err().unwrap_or_else(too_large)
             })?;
+        // A query has the form of a body, and travels to other nodes as one.
+        let body = match parts.uri.query() {
+            Some(query) if parts.method == Method::GET => query.to_owned().into(),
+            Some(_) | None => body,
+        };
         let call = Call {
             encoding: Ok(Encoding::Json),
             body,
@@ -122,11 +144,7 @@ impl Twilio {
         let serving = self.forwarder.serve((SERVICE, &name), call, here);
         let served = traced(spans::request(header(TRACEPARENT)), serving).await;
         request.answered(code_of(&served));
-        let status = match endpoint {
-            Endpoint::Create => StatusCode::CREATED,
-            Endpoint::Update(_) | Endpoint::Fetch(_) => StatusCode::OK,
-        };
-        Ok((status, served?).into_response())
+        Ok((endpoint.status(), served?).into_response())
     }
 
     /// Serves one request on this node. If that does not have the request's call, the other nodes are asked.
@@ -134,6 +152,12 @@ impl Twilio {
         let endpoint = Endpoint::find(name)?;
         spans::method(SERVICE, endpoint.label());
         self.commands.wait_for_revision(&call.context).await?;
+        if let Endpoint::UpdateNumber(_) = endpoint {
+            return self
+                .commands
+                .decide_here(&call.context, self.reply(endpoint, &call))
+                .await;
+        }
         match self.reply(endpoint, &call).await {
             Err(error) if is_unknown_call(&error) => {
                 self.forwarder
@@ -147,12 +171,36 @@ impl Twilio {
     async fn reply(&self, endpoint: Endpoint<'_>, call: &Call) -> Result<Reply, ApiError> {
         let context = &call.context;
         let mut form = Form::decode(&call.body)?;
-        let resource = match endpoint {
-            Endpoint::Create => self.calls.create(context, &mut form).await?,
-            Endpoint::Update(sid) => self.calls.update(context, sid, &mut form).await?,
-            Endpoint::Fetch(sid) => self.calls.fetch(context, sid)?,
+        let Self {
+            calls,
+            recordings,
+            numbers,
+            ..
+        } = self;
+        let body = match endpoint {
+            Endpoint::CreateCall => json(&calls.create(context, &mut form).await?),
+            Endpoint::UpdateCall(sid) => json(&calls.update(context, sid, &mut form).await?),
+            Endpoint::FetchCall(sid) => json(&calls.fetch(context, sid)?),
+            Endpoint::StopStream(call, name) => {
+                json(&calls.stop_stream(context, call, name, &mut form).await?)
+            }
+            Endpoint::StartRecording(call) => {
+                json(&recordings.start(context, call, &mut form).await?)
+            }
+            Endpoint::UpdateRecording(call, sid) => {
+                json(&recordings.update(context, call, sid, &mut form).await?)
+            }
+            Endpoint::ListRecordings(call) => {
+                json(&recordings.list(context, call, &mut form).await?)
+            }
+            Endpoint::FetchRecording(sid) => json(&recordings.fetch(context, sid).await?),
+            Endpoint::DeleteRecording(sid) => {
+                recordings.delete(context, sid).await.map(|()| Vec::new())?
+            }
+            Endpoint::ListNumbers => json(&numbers.list(context, &mut form)?),
+            Endpoint::FetchNumber(sid) => json(&numbers.fetch(context, sid)?),
+            Endpoint::UpdateNumber(sid) => json(&numbers.update(context, sid, &mut form).await?),
         };
-        let body = serde_json::to_vec(&resource).expect("texts have a JSON form");
         Ok(Reply {
             encoding: Encoding::Json,
             body: body.into(),
@@ -160,4 +208,8 @@ impl Twilio {
             warnings: form.into_warnings(),
         })
     }
+}
+
+fn json(resource: &impl Serialize) -> Vec<u8> {
+    serde_json::to_vec(resource).expect("texts have a JSON form")
 }

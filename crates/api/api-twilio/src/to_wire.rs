@@ -1,10 +1,9 @@
 //! A call in Twilio's JSON.
 
-use std::time::Duration;
-
 use serde::Serialize;
 use tandem_call_log::{CallRecord, CallState, Direction};
-use tandem_model::Timestamp;
+use tandem_model::CallId;
+use tandem_twiml::rfc2822;
 
 use crate::endpoint::PATH_PREFIX;
 
@@ -28,9 +27,10 @@ pub(crate) struct CallResource {
 
 impl CallResource {
     /// A call whose INVITE has just been sent. `account` is the requester's API key.
-    pub(crate) fn queued(sid: &str, account: &str, from: &str, to: &str) -> Self {
+    pub(crate) fn queued(id: &str, account: &str, from: &str, to: &str) -> Self {
+        let sid = call_sid(id);
         Self {
-            sid: sid.to_owned(),
+            sid: sid.clone(),
             account_sid: account.to_owned(),
             from: from.to_owned(),
             to: to.to_owned(),
@@ -65,6 +65,13 @@ impl CallResource {
     }
 }
 
+/// Twilio's form of a call's id.
+pub(crate) fn call_sid(id: &str) -> String {
+    CallId::try_new(id)
+        .map(|id| id.to_sid())
+        .unwrap_or_default()
+}
+
 fn status(record: &CallRecord) -> &'static str {
     let was_answered = record.times.answered.is_some();
     let is_dialling = record.direction == Direction::Outbound && record.times.ringing.is_none();
@@ -76,8 +83,4 @@ fn status(record: &CallRecord) -> &'static str {
             tandem_twiml::end_status(was_answered, record.final_status, record.reason)
         }
     }
-}
-
-fn rfc2822(at: Timestamp) -> String {
-    (chrono::DateTime::UNIX_EPOCH + Duration::from_nanos(at.unix_nanos)).to_rfc2822()
 }

@@ -81,6 +81,8 @@ pub struct Running {
     pub metrics: Option<SocketAddr>,
     /// The bound address of WebRTC; `None` if it is not served.
     pub webrtc: Option<SocketAddr>,
+    /// The recordings of this node.
+    pub egress: EgressService,
     /// Serves forwarded requests. Mount it only where other nodes connect, as it trusts their claims.
     pub forward: ForwardServer<ForwardService>,
     /// Keeps `forward` working until shutdown.
@@ -219,7 +221,7 @@ async fn start(
         ],
     ));
     let videosdk = VideoSdk::new(&handles, egress.clone(), config.videosdk_keys.clone());
-    let twilio = Twilio::new(&handles, config.keys.clone());
+    let twilio = Twilio::new(&handles, egress.clone(), config.keys.clone());
 
     let provider = config.oidc.take();
     let provider = provider.map(|oidc| start_provider(oidc, &tasks));
@@ -232,7 +234,7 @@ async fn start(
         commands: handles.commands.clone(),
         audit: handles.audit.clone(),
         dispatcher: Arc::clone(&dispatcher),
-        egress,
+        egress: egress.clone(),
         videosdk: videosdk.clone(),
         twilio: twilio.clone(),
         watchers: Watchers::new(&handles, options.watch, stopping.clone()),
@@ -266,6 +268,7 @@ async fn start(
         .max_decoding_message_size(config.max_body + FORWARD_HEADER);
     Ok(Running {
         url,
+        egress,
         diagnosis,
         http,
         grpc,

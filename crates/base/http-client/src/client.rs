@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use http::header::HOST;
+use http::header::{HOST, LOCATION, SET_COOKIE};
 use http::{Request, Response, StatusCode, Uri};
 use rustls::ClientConfig;
 use tandem_tasks::lock;
@@ -58,7 +58,7 @@ impl HttpClient {
     }
 
     /// Like [`Self::send`], but returns a body of up to `max_body` bytes if the status is 2xx. Other responses have only
-    /// their status.
+    /// their status, and a redirection also its `Location` and its cookies.
     ///
     /// # Errors
     /// [`RequestError`].
@@ -76,6 +76,15 @@ impl HttpClient {
         // Only the status is passed on, or a requester could read the error pages of other servers through this node.
         let mut failure = Response::default();
         *failure.status_mut() = head.status;
+        if head.status.is_redirection() {
+            let fields = head
+                .headers
+                .iter()
+                .filter(|(name, _)| [LOCATION, SET_COOKIE].contains(name));
+            failure
+                .headers_mut()
+                .extend(fields.map(|(name, value)| (name.clone(), value.clone())));
+        }
         Ok(failure)
     }
 

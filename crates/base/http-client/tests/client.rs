@@ -126,7 +126,10 @@ async fn failures_have_no_body_and_redirections_are_not_followed() {
     for status in [302, 307, 400, 500] {
         let response = fetch(status, BODY.len()).await.expect("a response");
         assert_eq!(response.status(), status);
-        assert!(response.body().is_empty() && response.headers().is_empty());
+        assert!(response.body().is_empty());
+        let names = Vec::from_iter(response.headers().keys().map(http::HeaderName::as_str));
+        let kept: &[&str] = if status < 400 { &["location"] } else { &[] };
+        assert_eq!(names, kept);
     }
     assert_eq!(
         fetch(200, BODY.len()).await.expect("a response").body(),

@@ -58,7 +58,7 @@ pub enum InvalidId {
 const MAX_ID_BYTES: usize = 256;
 
 macro_rules! identifier {
-    ($(#[$doc:meta])* $name:ident, $prefix:literal) => {
+    ($(#[$doc:meta])* $name:ident, $prefix:literal $(, $from_alias:path)?) => {
         $(#[$doc])*
         #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
         pub struct $name(Arc<str>);
@@ -80,6 +80,9 @@ macro_rules! identifier {
                 if text.len() > MAX_ID_BYTES {
                     return Err(InvalidId::TooLong { max: MAX_ID_BYTES, actual: text.len() });
                 }
+                $(if let Some(id) = $from_alias(text) {
+                    return Ok(Self(id.into()));
+                })?
                 Ok(Self(text.into()))
             }
 
@@ -152,9 +155,10 @@ identifier!(
     "JT_"
 );
 identifier!(
-    /// Identifies a call; also its local SIP tag. Not the SIP `Call-ID` header.
+    /// Identifies a call; also its local SIP tag. Not the SIP `Call-ID` header. Twilio's form of it is accepted too.
     CallId,
-    "SCL_"
+    "SCL_",
+    crate::call_sid::id_of_sid
 );
 identifier!(
     /// Identifies a room's request for an agent.
@@ -192,13 +196,36 @@ identifier!(
     "TR_"
 );
 
+/// The form of a new API key's id.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub enum ApiKeyForm {
+    /// [`ApiKeyId::from_random`].
+    #[default]
+    LiveKit,
+    /// [`ApiKeyId::for_twilio`].
+    Twilio,
+}
+
 impl ApiKeyId {
-    /// Whether [`Self::from_random`] can return this text.
+    /// The beginning of Twilio's account SIDs, which 32 hexadecimal digits follow.
+    const TWILIO_PREFIX: &str = "AC";
+
+    /// Generates an identifier in the form of Twilio's account SIDs, which some of its clients insist on.
+    #[must_use]
+    pub fn for_twilio(random: u128) -> Self {
+        Self(format!("{}{random:032x}", Self::TWILIO_PREFIX).into())
+    }
+
+    /// Whether [`Self::from_random`] or [`Self::for_twilio`] can return this text.
     #[must_use]
     pub fn is_generated(text: &str) -> bool {
-        text.strip_prefix(Self::PREFIX).is_some_and(|suffix| {
-            suffix.len() == IdSuffix::LENGTH && suffix.bytes().all(|byte| ALPHABET.contains(&byte))
-        })
+        let has_form = |prefix, length, alphabet: &[u8]| {
+            text.strip_prefix(prefix).is_some_and(|suffix| {
+                suffix.len() == length && suffix.bytes().all(|byte| alphabet.contains(&byte))
+            })
+        };
+        has_form(Self::PREFIX, IdSuffix::LENGTH, ALPHABET)
+            || has_form(Self::TWILIO_PREFIX, 32, b"0123456789abcdef")
     }
 }
 

@@ -7,7 +7,10 @@ mod account;
 mod address;
 mod api_key;
 mod asserted;
+mod call_sid;
 mod call_status;
+mod callback_url;
+mod conference;
 mod dialtone;
 mod erasure;
 mod header_rules;
@@ -50,13 +53,19 @@ pub use address::{AllowedAddress, InvalidAddress};
 pub use api_key::{ApiKey, ApiKeySpec, KeyLimits, KeyState};
 pub use asserted::AssertedAttribute;
 pub use call_status::{CallStatus, SEND_ONLY_ATTRIBUTE, is_listening};
+pub use callback_url::CallbackUrl;
+pub use conference::{
+    CONFERENCE_ATTRIBUTE, CONFERENCE_EVENTS_ATTRIBUTE, CONFERENCE_ROOM_PREFIX,
+    CONFERENCE_STATUS_ATTRIBUTE, ConferenceEvent, ConferenceEventKind, ConferenceRole,
+    ConferenceState, ConferenceStatus,
+};
 pub use dialtone::Dialtone;
 pub use erasure::Erasure;
 pub use header_rules::{HeaderRules, IncludeHeaders};
 pub use hold::Hold;
 pub use id::{
-    AccountId, ApiKeyId, CallId, DispatchId, DispatchRuleId, EventId, IdSuffix, InvalidId, JobId,
-    JoinTokenId, ParticipantSid, RoomSid, TrackId, TrunkId, WebhookId, WorkerId,
+    AccountId, ApiKeyForm, ApiKeyId, CallId, DispatchId, DispatchRuleId, EventId, IdSuffix,
+    InvalidId, JobId, JoinTokenId, ParticipantSid, RoomSid, TrackId, TrunkId, WebhookId, WorkerId,
 };
 pub use media::{CodecChoice, MediaConfig, MediaEncryption};
 pub use number::{InvalidNumber, PhoneNumber, international, normalize};
@@ -69,7 +78,7 @@ pub use numbering::{
 pub use options::{
     RuleDirection, RuleOptions, TrunkOptions, TrunkOptionsUpdate, international_prefix,
 };
-pub use other_party::{EARLY_MEDIA_ATTRIBUTE, OtherParty};
+pub use other_party::{ACCEPTED_ATTRIBUTE, EARLY_MEDIA_ATTRIBUTE, OtherParty};
 pub use parties::{MIN_SEARCHED_LEN, PartyNumbers};
 pub use pattern::{CallerPattern, InvalidPattern, matches_pattern};
 pub use place::{CountryCode, InvalidPlace, Region};

@@ -249,7 +249,7 @@ reasons! {
     /// The URL of a stream or a callback leads into a network that is not allowed.
     UrlForbidden = "url-forbidden", "The URL of a stream or a callback leads into a network that is not allowed.", "Use a public address, or add the network to webhooks.allowed_networks.";
     /// The bot of a media stream does not read the call's audio.
-    StreamStalled = "stream-stalled", "The bot of a media stream does not read the call's audio.", "Let the bot read its WebSocket all the time, also while it computes.";
+    StreamStalled = "stream-stalled", "The bot of a media stream does not read the call's audio.", "Let the bot read its WebSocket also while it computes, or raise streams.stall_timeout.";
     /// The bot of a media stream has sent more audio or marks ahead than the queue holds.
     StreamOverflow = "stream-overflow", "The bot of a media stream has sent more audio or marks ahead than the queue holds.", "Let the bot send audio no faster than it is played, for example by waiting for its marks.";
     /// The bot of a media stream has sent broken JSON, broken Base64 or too large a message.
@@ -266,8 +266,8 @@ reasons! {
     TwimlInvalid = "twiml-invalid", "The TwiML of the call is malformed, or has a DTD.", "Search the gateway's log for the call's id, which names the fault.";
     /// The TwiML of the call has redirected too often in a row.
     TwimlLoop = "twiml-loop", "The TwiML of the call has redirected too often in a row.", "Remove the loop of Redirect verbs.";
-    /// The TwiML of the call has a verb that is not supported, such as Say.
-    TwimlVerbSkipped = "twiml-verb-skipped", "The TwiML of the call has a verb that is not supported, such as Say.", "Let the bot of a stream speak and collect keys.";
+    /// The TwiML of the call has a verb or an attribute that is not supported, or has a wrong value.
+    TwimlVerbSkipped = "twiml-verb-skipped", "The TwiML of the call has a verb or an attribute that is not supported, or has a wrong value.", "Remove or correct it. docs/twilio.md lists the verbs and their attributes.";
     /// The TwiML of the call has rejected it.
     TwimlRejected = "twiml-rejected", "The TwiML of the call has rejected it.", "Nothing, if the application has meant it.";
     /// The target of a Dial verb did not answer, or could not be called.
@@ -294,6 +294,12 @@ reasons! {
     NotSigned = "not-signed", "The gateway lacks the secret of the API key that signs, and no voter has signed for it.", "Use a key with the role application, or restore the link to the voters.";
     /// One call has dialled too many numbers.
     TooManyDials = "too-many-dials", "The call has dialled as many numbers as one call may.", "Shorten its TwiML, or raise sip.outbound.max_dials.";
+    /// The file of a Play verb could not be fetched or decoded, and was left out.
+    PromptFailed = "prompt-failed", "The file of a Play verb could not be fetched or decoded, and was left out.", "Serve WAV or MP3 of at most 16 MiB and 10 minutes within 15 s. The gateway's log names the fault under the call's id.";
+    /// The speech service has failed, so the built-in voice has spoken.
+    SpeechFailed = "speech-failed", "The speech service has failed, so the built-in voice has spoken.", "Check speech.url and speech.api_key. The gateway's log names the fault.";
+    /// The recording that the TwiML or the request of the call has asked for could not begin.
+    RecordingFailed = "recording-failed", "The recording that the TwiML or the request of the call has asked for could not begin.", "Search the gateway's log for the call's id, and check recordings.dir.";
 }
 
 impl fmt::Display for ReasonCode {

@@ -11,8 +11,7 @@ pub const BRIDGE_ATTRIBUTE: &str = "sip.bridgeID";
 /// The `sip.callID` of the other party of a bridge. A call with this attribute ends if its room lacks that party for too long.
 pub const BRIDGED_CALL_ATTRIBUTE: &str = "sip.bridgedCallID";
 /// For how many seconds a call has waited for the other party of its bridge. Saved with the call, so that the wait does
-/// not begin
-/// again in each new room.
+/// not begin again in each new room.
 pub const BRIDGE_WAIT_ATTRIBUTE: &str = "sip.bridgeWaitSeconds";
 /// The attribute of a call that stays in its room when it is the last one of its bridge, because its TwiML goes on.
 pub const OUTLASTS_BRIDGE_ATTRIBUTE: &str = "sip.outlastsBridge";
@@ -23,8 +22,12 @@ pub const REFERRER_ATTRIBUTE: &str = "sip.referrerCallID";
 
 /// The attributes that tie a participant to a call or an account, or that its carrier asserts. No request and no
 /// mapping of header fields sets them.
-pub const RESERVED_ATTRIBUTES: [&str; 14] = [
+pub const RESERVED_ATTRIBUTES: [&str; 18] = [
     "sip.callID",
+    crate::ACCEPTED_ATTRIBUTE,
+    crate::CONFERENCE_ATTRIBUTE,
+    crate::CONFERENCE_STATUS_ATTRIBUTE,
+    crate::CONFERENCE_EVENTS_ATTRIBUTE,
     crate::EARLY_MEDIA_ATTRIBUTE,
     BRIDGE_ATTRIBUTE,
     BRIDGED_CALL_ATTRIBUTE,

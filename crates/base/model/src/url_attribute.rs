@@ -1,7 +1,7 @@
 //! The attributes of a rule that have URLs. A *token* is a part of a URL that may be a credential: a value in the query, or a
 //! path segment that looks random. A stored rule has `***` in its place, and the whole value sealed beside it.
 
-use crate::{SocketUrl, WebhookUrl};
+use crate::{CallbackUrl, SocketUrl};
 
 /// An attribute whose value is a URL, or contains some.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -14,6 +14,8 @@ pub enum UrlAttribute {
     StreamStatus,
     /// The application that responds with TwiML.
     Voice,
+    /// The application that is asked if that one fails.
+    VoiceFallback,
     /// The status callback of the call.
     VoiceStatus,
     /// TwiML in the rule itself.
@@ -22,11 +24,12 @@ pub enum UrlAttribute {
 
 impl UrlAttribute {
     /// All of them.
-    pub const ALL: [Self; 6] = [
+    pub const ALL: [Self; 7] = [
         Self::Route,
         Self::Stream,
         Self::StreamStatus,
         Self::Voice,
+        Self::VoiceFallback,
         Self::VoiceStatus,
         Self::Twiml,
     ];
@@ -39,6 +42,7 @@ impl UrlAttribute {
             Self::Stream => "tandem.stream.url",
             Self::StreamStatus => "tandem.stream.status_url",
             Self::Voice => "tandem.voice.url",
+            Self::VoiceFallback => "tandem.voice.fallback_url",
             Self::VoiceStatus => "tandem.voice.status_url",
             Self::Twiml => "tandem.voice.twiml",
         }
@@ -87,8 +91,8 @@ impl UrlAttribute {
 
 /// Any other text stays, so that its error can quote it.
 fn url_without_tokens(text: &str) -> String {
-    match WebhookUrl::try_new(text) {
-        Ok(url) => url.without_tokens().as_str().to_owned(),
+    match CallbackUrl::try_new(text) {
+        Ok(url) => url.without_tokens().to_string(),
         Err(_) => {
             SocketUrl::try_new(text).map_or_else(|_| text.to_owned(), |url| url.without_tokens())
         }

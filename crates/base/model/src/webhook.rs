@@ -140,8 +140,8 @@ pub enum InvalidUrl {
 }
 
 impl WebhookUrl {
-    /// The longest URL, in bytes.
-    pub const MAX_BYTES: usize = 2_048;
+    /// The longest URL, in bytes. Twilio allows 4,000, and applications put whole prompts into a query.
+    pub const MAX_BYTES: usize = 4_096;
     /// Replaces each token in API answers.
     pub const HIDDEN: &str = "***";
 
@@ -153,8 +153,7 @@ impl WebhookUrl {
         if text.len() > Self::MAX_BYTES {
             return Err(InvalidUrl::TooLong);
         }
-        let is_refused = |byte: u8| !byte.is_ascii_graphic() || b"\"<>\\^`{|}#".contains(&byte);
-        if text.bytes().any(is_refused) {
+        if !text.bytes().all(Self::allows) {
             return Err(InvalidUrl::Character);
         }
         let url = Self(text.into());
@@ -178,6 +177,10 @@ impl WebhookUrl {
             return Err(InvalidUrl::Port);
         }
         Ok(url)
+    }
+
+    pub(crate) fn allows(byte: u8) -> bool {
+        byte.is_ascii_graphic() && !b"\"<>\\^`{|}#".contains(&byte)
     }
 
     /// The URL as it was given.
@@ -385,7 +388,7 @@ mod tests {
             assert_eq!(url.lacks_token(), text != shown);
             assert_eq!(url.without_tokens(), url);
         }
-        let long = format!("http://a/?{}", "a=&".repeat(600));
+        let long = format!("http://a/?{}", "a=&".repeat(1_200));
         let shown = WebhookUrl::try_new(&long).expect("a URL").without_tokens();
         assert_eq!(shown.as_str(), "http://a/?***");
     }

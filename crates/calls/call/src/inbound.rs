@@ -233,9 +233,9 @@ impl InboundCall {
             }
             Input::Transferred => self.end(480, ReasonCode::Transferred),
             Input::Rung(outcome) => self.on_rung(outcome),
-            Input::Dialling(is_dialling) => {
+            Input::SuspendWait(is_suspended) => {
                 if let Some(wait) = &mut self.wait {
-                    wait.suspend(is_dialling, now);
+                    wait.suspend(is_suspended, now);
                 }
             }
             Input::BotFailed(reason) => self.on_bot_failed(reason, now),

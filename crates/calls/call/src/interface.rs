@@ -69,8 +69,9 @@ pub enum Input {
     Rung(RingOutcome),
     /// The call's script needs an answered call.
     AnswerRequested,
-    /// The call's script begins or ceases to ring a second party. The timeout of a wait does not run meanwhile.
-    Dialling(bool),
+    /// The call's script begins or ceases to ring a second party, or to speak with the peer. The timeout of a wait does not run
+    /// meanwhile.
+    SuspendWait(bool),
     /// The call's bot has failed. The fallback of the wait policy is used at once; without one, the call ends.
     BotFailed(ReasonCode),
     /// The call's script ends the call.

@@ -159,9 +159,9 @@ impl OutboundCall {
             // Our 200 to a re-INVITE was never acknowledged (RFC 3261 §14.2).
             Input::AckTimedOut => self.end(ReasonCode::NoAck),
             Input::Transferred => self.end(ReasonCode::Transferred),
-            Input::Dialling(is_dialling) => {
+            Input::SuspendWait(is_suspended) => {
                 if let Some(wait) = &mut self.wait {
-                    wait.suspend(is_dialling, now);
+                    wait.suspend(is_suspended, now);
                 }
             }
             Input::BotFailed(reason) => self.on_bot_failed(reason, now),

@@ -18,7 +18,7 @@ pub(crate) struct Wait {
     has_fallback: bool,
     /// `None` if the policy has no timeout, or if it has passed: a call falls back only once.
     timeout: Option<Duration>,
-    /// A second party rings, which has a timeout of its own.
+    /// A second party rings, which has a timeout of its own, or the call's script speaks.
     is_suspended: bool,
     state: State,
 }

@@ -1,6 +1,6 @@
 //! Settings of a gateway.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 use std::time::Duration;
 
@@ -54,8 +54,10 @@ pub struct GatewayConfig {
     pub advertised_media: Advertised,
     /// Host name in Via and Contact, unless the trunk sets another one or the peer is in an internal network.
     pub advertised_host: HostName,
-    /// The operator's announcements and music, by the names that rules use.
+    /// The operator's announcements and music, by the names that rules use, and its own prompts for a PIN.
     pub sounds: BTreeMap<String, Sound>,
+    /// The API keys of this node's file that have the limit `own_calls_only`.
+    pub own_calls_keys: BTreeSet<String>,
     /// Played to a caller when its room begins to record it; none by default.
     pub recording_announcement: Option<Sound>,
     /// The external recorder; none by default.
@@ -156,6 +158,7 @@ impl Default for GatewayConfig {
             advertised_media: Advertised::default(),
             advertised_host: HostName::default(),
             sounds: BTreeMap::new(),
+            own_calls_keys: BTreeSet::new(),
             recording_announcement: None,
             siprec: None,
         }

@@ -52,7 +52,7 @@ pub use failover::resumer::Resumer;
 pub use forwarders::MediaEventForwarder;
 pub use gateway::Gateway;
 pub use outbound::originator::Originator;
-pub use services::Services;
+pub use services::{Recordings, Services};
 pub use tandem_call::AnswerPolicy;
 pub use tandem_limits::LockoutPolicy;
 pub use tandem_registrar::Policy as RegistrarPolicy;

@@ -13,6 +13,8 @@ use tandem_membership::nodes::Nodes;
 use tandem_model::{CallId, OutboundTrunk, PhoneNumber, ReasonCode, TrunkId};
 use tandem_outbound::{NamedTrunk, OutboundRequest};
 use tandem_outbound::{Outbound, Ringer};
+use tandem_prompts::Prompts;
+use tandem_recorder::Recorder;
 use tandem_registrar_io::phones::PhoneRegistry;
 use tandem_registrar_io::sip_relay::SipRelay;
 use tandem_rooms::Rooms;
@@ -53,10 +55,23 @@ pub struct Services {
     pub callbacks: Callbacks,
     /// Media streams to bots.
     pub streams: Streams,
+    /// Speech and files for callers.
+    pub prompts: Prompts,
+    /// The recordings that scripts ask for; `None` for a gateway without an API.
+    pub recordings: Option<Recordings>,
     /// Traces of calls.
     pub capture: Capture,
     /// Networks that a peer cannot make this node send to.
     pub refused: RefusedNetworks,
+}
+
+/// The node's recorder, and the server of its files.
+#[derive(Clone)]
+pub struct Recordings {
+    /// Makes the recordings.
+    pub recorder: Recorder,
+    /// The URL under which applications reach the API, without a final slash.
+    pub base_url: Arc<str>,
 }
 
 impl Services {

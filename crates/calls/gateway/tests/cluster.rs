@@ -103,6 +103,8 @@ impl Node {
             tasks,
         ));
         let services = Services {
+            prompts: tandem_prompts::Prompts::new(callbacks.http().clone(), None),
+            recordings: None,
             callbacks,
             streams,
             capture: tandem_sip_trace::Capture::new(tandem_sip_trace::Bounds::default()),

@@ -54,7 +54,7 @@ pub use ring::Branch;
 pub use ring_step::{RingStep, RingSteps};
 pub use ringer::{RingHandle, Ringer};
 pub use save::{CallChange, SaveOutcome};
-pub use script::{ScriptOutcome, ScriptRefusal, ScriptRequest};
+pub use script::{ScriptOutcome, ScriptRefusal, ScriptRequest, ScriptState};
 pub use service::CallsService;
 pub use transfer::{TransferError, TransferRequest, Transferred};
 pub use trunk_choice::{ChoiceStage, ChosenTrunk, LimitCheck, TrunkChooser};

@@ -17,8 +17,17 @@ pub struct ScriptRequest {
     pub owner: Option<CallOwner>,
 }
 
-/// The streams that a call has after a [`ScriptRequest`].
-pub type ScriptOutcome = Result<Vec<StreamSpec>, ScriptRefusal>;
+/// The result of a [`ScriptRequest`].
+pub type ScriptOutcome = Result<ScriptState, ScriptRefusal>;
+
+/// The work that runs beside the verbs of a call.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ScriptState {
+    /// Its streams.
+    pub streams: Vec<StreamSpec>,
+    /// The id of its recording.
+    pub recording: Option<String>,
+}
 
 /// Why a [`ScriptRequest`] has changed nothing.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]

@@ -1,18 +1,30 @@
-//! The script of a call: the part of Twilio's markup language (TwiML) that voice bots use.
+//! The script of a call in Twilio's markup language (TwiML): bots, menus, transfers, conferences and voicemail.
 //!
 //! [`parse`] turns a document into [`Verb`]s, and a [`Script`] decides when each one runs. The gateway carries out its
 //! [`Action`]s. [`form`] makes the signed requests that ask an application for a document. Read [`Script`] first.
 
+mod cookies;
 mod parse;
 mod request;
+mod retry;
 mod script;
 mod status;
 mod verb;
 mod write;
 
-pub use parse::{InvalidTwiml, MAX_DOCUMENT_LEN, check_inline, parse};
-pub use request::{SIGNATURE_HEADER, form, signature};
-pub use script::{Action, DialOutcome, Script, ScriptChange, ScriptError, StreamEnd, StreamId};
-pub use status::end_status;
-pub use verb::{Callee, Dial, Target, Verb};
+pub use cookies::Cookies;
+pub use parse::{
+    Document, InvalidTwiml, MAX_DOCUMENT_LEN, Skipped, check_inline, parse, parse_saved, resolve,
+};
+pub use request::{SIGNATURE_HEADER, basic_authorization, form, signature};
+pub use retry::{RequestFailure, RetryPolicy};
+pub use script::{
+    Action, ConferenceReport, DialOutcome, RecordingScope, Script, ScriptChange, ScriptError,
+    StreamEnd, StreamId, Trigger,
+};
+pub use status::{end_status, rfc2822};
+pub use verb::{
+    Address, Callee, Conference, Cue, Dial, DialAnswer, DialOptions, Gather, Play, Prompt, Record,
+    RecordingEvent, RecordingSource, RecordingSpec, StatusCallback, Target, Verb, WaitAudio,
+};
 pub use write::write;

@@ -5,9 +5,10 @@ use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
 use hmac::{Hmac, Mac as _};
 use http::Request;
-use http::header::CONTENT_TYPE;
+use http::header::{AUTHORIZATION, CONTENT_TYPE};
+use percent_encoding::percent_decode_str;
 use sha1::Sha1;
-use tandem_model::HttpMethod;
+use tandem_model::{CallbackUrl, HttpMethod};
 
 use crate::Target;
 
@@ -35,6 +36,13 @@ fn signed_text(url: &str, fields: &[(String, String)]) -> String {
         .fold(url.to_owned(), |text, (name, value)| text + name + value)
 }
 
+/// The value of `Authorization` for a URL with a user and a password (RFC 7617 §2).
+#[must_use]
+pub fn basic_authorization(url: &CallbackUrl) -> Option<String> {
+    let credentials = Vec::from_iter(percent_decode_str(url.user_info()));
+    (!credentials.is_empty()).then(|| format!("Basic {}", STANDARD.encode(credentials)))
+}
+
 /// A request with these fields, and the text that its [`signature`] covers.
 ///
 /// # Errors
@@ -43,13 +51,18 @@ pub fn form(
     target: &Target,
     fields: &[(String, String)],
 ) -> Result<(Request<Bytes>, String), http::Error> {
-    let url = target.url.as_str();
+    let url = target.url.endpoint().as_str();
+    let mut request = Request::builder().method(target.method.as_str());
+    if let Some(credentials) = basic_authorization(&target.url) {
+        request = request.header(AUTHORIZATION, credentials);
+    }
     let encoded = form_urlencoded::Serializer::new(String::new())
         .extend_pairs(fields)
         .finish();
     match target.method {
         HttpMethod::Post => {
-            let request = Request::post(url)
+            let request = request
+                .uri(url)
                 .header(CONTENT_TYPE, "application/x-www-form-urlencoded")
                 .body(encoded.into())?;
             Ok((request, signed_text(url, fields)))
@@ -57,15 +70,13 @@ pub fn form(
         HttpMethod::Get => {
             let separator = if url.contains('?') { '&' } else { '?' };
             let url = format!("{url}{separator}{encoded}");
-            Ok((Request::get(&url).body(Bytes::new())?, url))
+            Ok((request.uri(&url).body(Bytes::new())?, url))
         }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use tandem_model::WebhookUrl;
-
     use super::*;
 
     fn request(url: &str, method: HttpMethod) -> Request<Bytes> {
@@ -75,7 +86,7 @@ mod tests {
             ("From", "+15550111"),
         ];
         let fields = fields.map(|(name, value)| (name.to_owned(), value.to_owned()));
-        let url = WebhookUrl::try_new(url).expect("a URL");
+        let url = CallbackUrl::try_new(url).expect("a URL");
         let (mut request, text) = form(&Target { url, method }, &fields).expect("a request");
         request.headers_mut().insert(
             SIGNATURE_HEADER,
@@ -96,6 +107,21 @@ mod tests {
         );
         assert_eq!(post.body(), "To=%2B15550100&CallSid=CA1&From=%2B15550111");
         assert_eq!(upgrade, "ZP1CdL+sV2pQZPttopnfF5CMYMM=");
+    }
+
+    #[test]
+    fn password_is_sent_and_not_signed() {
+        let post = request(
+            "https://ann:p%40ss@bot.example/voice#rc=1",
+            HttpMethod::Post,
+        );
+
+        assert_eq!(post.uri(), "https://bot.example/voice");
+        assert_eq!(post.headers()[AUTHORIZATION], "Basic YW5uOnBAc3M=");
+        assert_eq!(
+            post.headers()[SIGNATURE_HEADER],
+            "V0x7Ppu+hiqB3/SfeXW6qV8tQm0="
+        );
     }
 
     #[test]

@@ -1,6 +1,11 @@
+//! The instructions of a document, and their attributes.
+
 use std::time::Duration;
 
-use tandem_model::{HttpMethod, PhoneNumber, StreamSpec, WebhookUrl};
+use tandem_model::{
+    CallId, CallbackUrl, ConferenceEventKind, ConferenceRole, HttpMethod, PhoneNumber, StatusEvent,
+    StreamSides, StreamSpec, Timestamp,
+};
 
 /// One instruction of a document.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -14,8 +19,24 @@ pub enum Verb {
     },
     /// `<Start><Stream>`: a stream runs beside the following verbs.
     Start(StreamSpec),
+    /// `<Stop><Stream>`: ends the stream with this name or sid.
+    Stop(Box<str>),
+    /// `<Start><Recording>`: the call is recorded beside the following verbs.
+    StartRecording(RecordingSpec),
+    /// `<Stop><Recording>`.
+    StopRecording,
+    /// `<Say>`, or `<Play>` with a URL.
+    Play(Play),
+    /// `<Play digits>`: sends these keys. `w` is a pause of half a second.
+    SendKeys(Box<str>),
+    /// `<Gather>`: takes the caller's keys.
+    Gather(Box<Gather>),
+    /// `<Record>`: takes a voicemail.
+    Record(Box<Record>),
     /// `<Dial>`: a second party is called. The next verb waits for the end of that call.
-    Dial(Dial),
+    Dial(Box<Dial>),
+    /// `<Dial><Conference>`: the next verb waits until the caller has left the conference.
+    Conference(Box<Conference>),
     /// `<Pause>`. It does not answer a ringing call.
     Pause(Duration),
     /// `<Reject reason="busy">` is 486, and every other `<Reject>` 603.
@@ -24,47 +45,371 @@ pub enum Verb {
     Hangup,
     /// `<Redirect>`: the document at this URL replaces the remaining verbs.
     Redirect(Target),
-    /// Any other verb, such as `<Say>`. It is skipped.
+    /// A verb that would connect the caller and is not supported, such as `<Enqueue>`. It counts as a party that has failed.
     Unsupported,
+    /// Begins the *screening* of a `<Dial>`'s callee: documents that it hears alone, and can decline the call by. Not in TwiML.
+    Screen,
+    /// The end of a document. It hangs up, or connects a screened callee. Not in TwiML.
+    End,
 }
 
 /// A URL of an application, and the method by which it is asked.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Target {
     /// The absolute URL.
-    pub url: WebhookUrl,
+    pub url: CallbackUrl,
     /// POST by default.
     pub method: HttpMethod,
 }
 
-/// The settings of `<Dial>`.
+/// A URL that is told of these events.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Dial {
-    /// The party to call.
-    pub callee: Callee,
-    /// The number to show. The outbound trunk must list it.
-    pub caller_id: Option<PhoneNumber>,
-    /// How long the callee rings; 30 s by default.
-    pub timeout: Duration,
-    /// Is asked for the next document, which replaces the remaining verbs.
-    pub action: Option<Target>,
+pub struct StatusCallback<Event> {
+    /// The application.
+    pub target: Target,
+    /// The chosen events, or Twilio's default for them.
+    pub events: Vec<Event>,
 }
 
-/// The party of a `<Dial>`.
+/// Audio for the caller.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Callee {
+pub enum Prompt {
+    /// A text to speak.
+    Text(Box<str>),
+    /// WAV or MP3.
+    File(CallbackUrl),
+    /// The built-in music.
+    Music,
+    /// The built-in beep.
+    Beep,
+}
+
+/// A prompt, and how often it is played.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Play {
+    /// The audio.
+    pub prompt: Prompt,
+    /// 1 to [`Self::MAX_TIMES`].
+    pub times: u16,
+}
+
+/// A verb that can be nested in `<Gather>`, or fill the wait for a conference.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Cue {
+    /// `<Say>` or `<Play>`.
+    Play(Play),
+    /// `<Pause>`.
+    Pause(Duration),
+}
+
+/// The settings of `<Gather>`.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Gather {
+    /// The nested verbs. The first key stops them.
+    pub cues: Vec<Cue>,
+    /// Gets the keys. `None` in a document without a URL of its own, which then goes on with its next verb.
+    pub action: Option<Target>,
+    /// `numDigits`; 1 to [`Self::MAX_KEYS`], which is the default.
+    pub max_keys: usize,
+    /// `finishOnKey`; `#` by default, and empty for none.
+    pub finish_keys: Box<str>,
+    /// The time for the first key after the last cue, and for each further one; 5 s by default.
+    pub timeout: Duration,
+    /// `actionOnEmptyResult`.
+    pub reports_empty: bool,
+}
+
+/// The settings of `<Record>`.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Record {
+    /// Is told the recording, as for [`Gather::action`].
+    pub action: Option<Target>,
+    /// The silence that ends the recording; 5 s by default, and zero for none.
+    pub timeout: Duration,
+    /// `finishOnKey`; all keys by default.
+    pub finish_keys: Box<str>,
+    /// `maxLength`; an hour by default.
+    pub max_length: Duration,
+    /// `playBeep`.
+    pub plays_beep: bool,
+    /// The recording of the caller alone.
+    pub recording: RecordingSpec,
+}
+
+/// A recording of the audio that a call receives and is sent.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct RecordingSpec {
+    /// The verb or request that has asked for it.
+    pub source: RecordingSource,
+    /// The directions that are recorded.
+    pub sides: StreamSides,
+    /// The caller is on the left channel, and all others on the right.
+    pub is_dual: bool,
+    /// Whether it begins paused, as after the take-over of a paused one.
+    pub is_paused: bool,
+    /// `recordingStatusCallback`.
+    pub status: Option<StatusCallback<RecordingEvent>>,
+}
+
+/// Twilio's field `RecordingSource`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum RecordingSource {
+    /// `Record=true` of a new call.
+    OutboundApi,
+    /// `POST Calls/{sid}/Recordings.json`.
+    StartApi,
+    /// `<Start><Recording>`.
+    StartVerb,
+    /// `<Dial record>`.
+    Dial,
+    /// `<Conference record>`.
+    Conference,
+    /// `<Record>`.
+    Record,
+}
+
+/// A step of a recording that a status callback reports.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum RecordingEvent {
+    /// It has begun.
+    InProgress,
+    /// Its file can be downloaded.
+    Completed,
+    /// It has no file.
+    Absent,
+}
+
+/// The attributes of `<Dial>` that apply to callees and to a conference alike.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct DialOptions {
+    /// Is asked for the next document, which replaces the remaining verbs.
+    pub action: Option<Target>,
+    /// `timeLimit`, from the answer; four hours by default.
+    pub time_limit: Duration,
+    /// `hangupOnStar`.
+    pub ends_on_star: bool,
+    /// `record` of the `<Dial>`, or else of its `<Conference>`.
+    pub recording: Option<RecordingSpec>,
+}
+
+/// The settings of a `<Dial>` that calls somebody.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Dial {
+    /// 1 to 10 parties. The first to answer is connected.
+    pub callees: Vec<Callee>,
+    /// They ring one after the other, and not together.
+    pub is_sequential: bool,
+    /// The number to show. The outbound trunk must list it.
+    pub caller_id: Option<PhoneNumber>,
+    /// How long a callee rings; 30 s by default.
+    pub timeout: Duration,
+    /// The other attributes.
+    pub options: DialOptions,
+    /// `None` until a callee has answered. A saved `<Dial>` that has it calls nobody again.
+    pub answer: Option<DialAnswer>,
+}
+
+/// The callee that has answered a `<Dial>`.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct DialAnswer {
+    /// Its call.
+    pub call: CallId,
+    /// The time of the answer, by the wall clock, which other processes share.
+    pub at: Timestamp,
+}
+
+/// One party of a `<Dial>`.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Callee {
+    /// Where it is called.
+    pub address: Address,
+    /// `sendDigits`, as [`Verb::SendKeys`].
+    pub keys: Box<str>,
+    /// `url`: the first document of its [screening](Verb::Screen).
+    pub screening: Option<Target>,
+    /// `statusCallback`.
+    pub status: Option<StatusCallback<StatusEvent>>,
+}
+
+/// The address of a [`Callee`].
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Address {
     /// A number, as text or in `<Number>`. It is called over an outbound trunk.
     Number(PhoneNumber),
     /// The phones of an account: `<Client>USER</Client>` or `<Sip>sip:USER@accounts</Sip>`.
     Account(Box<str>),
+    /// Any other `<Sip>`. It is called over the outbound trunk that has its server.
+    Sip {
+        /// The user part, without escapes.
+        user: PhoneNumber,
+        /// The host, with its port if the URI has one.
+        server: Box<str>,
+        /// The `X-` fields of the URI's query.
+        headers: Vec<(Box<str>, Box<str>)>,
+    },
+}
+
+/// The settings of `<Dial><Conference>`.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Conference {
+    /// Calls with the same name meet.
+    pub name: Box<str>,
+    /// The attributes that the room decides by.
+    pub role: ConferenceRole,
+    /// `waitUrl`.
+    pub wait: WaitAudio,
+    /// `statusCallback`.
+    pub status: Option<StatusCallback<ConferenceEventKind>>,
+    /// The attributes of the `<Dial>`.
+    pub options: DialOptions,
+}
+
+/// The audio that a caller hears until its conference starts.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum WaitAudio {
+    /// The built-in music, by default.
+    Music,
+    /// `waitUrl=""`.
+    Silence,
+    /// A file, or TwiML with cues.
+    Url(Target),
 }
 
 impl Verb {
-    /// Whether the verb can give the caller somebody to talk with.
-    pub(crate) fn can_connect(&self) -> bool {
+    /// Whether the verb can give the caller something to hear, so that the call is worth keeping for it.
+    pub(crate) fn is_audible(&self) -> bool {
+        self.needs_answer()
+            || matches!(
+                self,
+                Self::Connect { .. } | Self::Dial(_) | Self::Redirect(_)
+            )
+    }
+
+    /// Whether the verb answers a ringing call, and waits until its audio flows.
+    pub(crate) fn needs_answer(&self) -> bool {
         matches!(
             self,
-            Self::Connect { .. } | Self::Dial(_) | Self::Redirect(_)
+            Self::Play(_)
+                | Self::SendKeys(_)
+                | Self::Gather(_)
+                | Self::Record(_)
+                | Self::Conference(_)
         )
+    }
+
+    /// Whether the verb may run in a screening. A callee that could dial would evade the limits of its caller.
+    pub(crate) fn may_screen(&self) -> bool {
+        matches!(
+            self,
+            Self::Play(_)
+                | Self::SendKeys(_)
+                | Self::Gather(_)
+                | Self::Pause(_)
+                | Self::Redirect(_)
+                | Self::Reject(_)
+                | Self::Hangup
+                | Self::End
+        )
+    }
+
+    pub(crate) fn into_cue(self) -> Option<Cue> {
+        if let Self::Pause(length) = self {
+            return Some(Cue::Pause(length));
+        }
+        let Self::Play(play) = self else { return None };
+        Some(Cue::Play(play))
+    }
+}
+
+impl From<Cue> for Verb {
+    fn from(cue: Cue) -> Self {
+        match cue {
+            Cue::Play(play) => Self::Play(play),
+            Cue::Pause(length) => Self::Pause(length),
+        }
+    }
+}
+
+impl Play {
+    /// The count that `loop="0"` stands for, as at Twilio.
+    pub const MAX_TIMES: u16 = 1_000;
+}
+
+impl Gather {
+    /// The most keys of one `<Gather>`.
+    pub const MAX_KEYS: usize = 128;
+}
+
+impl Dial {
+    /// Whether the caller waits for a screening after the answer.
+    #[must_use]
+    pub fn is_screened(&self) -> bool {
+        self.callees.iter().any(|callee| callee.screening.is_some())
+    }
+}
+
+impl RecordingSpec {
+    /// Both directions in one channel, without a status callback.
+    #[must_use]
+    pub fn new(source: RecordingSource) -> Self {
+        Self {
+            source,
+            sides: StreamSides::Both,
+            is_dual: false,
+            is_paused: false,
+            status: None,
+        }
+    }
+
+    /// Reads Twilio's name of the recorded directions: `inbound`, `outbound` or `both`.
+    #[must_use]
+    pub fn parse_sides(text: &str) -> Option<StreamSides> {
+        match text {
+            "inbound" => Some(StreamSides::Inbound),
+            "outbound" => Some(StreamSides::Outbound),
+            "both" => Some(StreamSides::Both),
+            _ => None,
+        }
+    }
+
+    /// Reads Twilio's name of the channels, `mono` or `dual`, as [`Self::is_dual`].
+    #[must_use]
+    pub fn parse_channels(text: &str) -> Option<bool> {
+        ["mono", "dual"].contains(&text).then_some(text == "dual")
+    }
+}
+
+impl RecordingSource {
+    /// Twilio's name.
+    #[must_use]
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::OutboundApi => "OutboundAPI",
+            Self::StartApi => "StartCallRecordingAPI",
+            Self::StartVerb => "StartCallRecordingTwiML",
+            Self::Dial => "DialVerb",
+            Self::Conference => "Conference",
+            Self::Record => "RecordVerb",
+        }
+    }
+}
+
+impl RecordingEvent {
+    /// Twilio's name, which is also the value of `RecordingStatus`.
+    #[must_use]
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::InProgress => "in-progress",
+            Self::Completed => "completed",
+            Self::Absent => "absent",
+        }
+    }
+
+    /// Reads [`Self::as_str`].
+    #[must_use]
+    pub fn parse(text: &str) -> Option<Self> {
+        [Self::InProgress, Self::Completed, Self::Absent]
+            .into_iter()
+            .find(|event| event.as_str() == text)
     }
 }

@@ -1,10 +1,20 @@
 //! Writes verbs as a document, in which they travel to other nodes.
 
-use tandem_model::{StreamFormat, StreamSides, StreamSpec};
+use std::fmt::Display;
+use std::time::Duration;
 
-use crate::{Callee, Dial, Target, Verb};
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
+use tandem_model::{
+    ConferenceEventKind, PhoneNumber, StatusEvent, StreamFormat, StreamSides, StreamSpec,
+    WebhookUrl,
+};
 
-/// The document from which [`parse`](crate::parse) reads these verbs again. All its URLs are absolute.
+use crate::{
+    Address, Callee, Conference, Dial, DialOptions, Gather, Play, Prompt, Record, RecordingEvent,
+    RecordingSource, RecordingSpec, StatusCallback, Target, Verb, WaitAudio,
+};
+
+/// The document from which [`parse_saved`](crate::parse_saved) reads these verbs again. All its URLs are absolute.
 #[must_use]
 pub fn write(verbs: &[Verb]) -> String {
     Tag::new("Response").around(&String::from_iter(verbs.iter().map(verb)))
@@ -16,24 +26,32 @@ fn verb(verb: &Verb) -> String {
             .with_action(action.as_ref())
             .around(&stream_in(Tag::new("Stream"), stream)),
         Verb::Start(stream) => Tag::new("Start").around(&side_stream(stream)),
+        Verb::Stop(name) => Tag::new("Stop").around(&Tag::new("Stream").with("name", name).empty()),
+        Verb::StartRecording(spec) => Tag::new("Start").around(&recording(spec)),
+        Verb::StopRecording => Tag::new("Stop").around(&Tag::new("Recording").empty()),
+        Verb::Play(settings) => play(settings),
+        Verb::SendKeys(keys) => Tag::new("Play").with("digits", keys).empty(),
+        Verb::Gather(settings) => gather(settings),
+        Verb::Record(settings) => record(settings),
         Verb::Dial(settings) => dial(settings),
-        Verb::Pause(length) => Tag::new("Pause")
-            .with("length", &length.as_secs().to_string())
-            .around(""),
-        Verb::Reject(486) => Tag::new("Reject").with("reason", "busy").around(""),
-        Verb::Reject(_) => Tag::new("Reject").around(""),
-        Verb::Hangup => Tag::new("Hangup").around(""),
+        Verb::Conference(settings) => conference(settings),
+        Verb::Pause(length) => Tag::new("Pause").with_seconds("length", *length).empty(),
+        Verb::Reject(486) => Tag::new("Reject").with("reason", "busy").empty(),
+        Verb::Reject(_) => Tag::new("Reject").empty(),
+        Verb::Hangup => Tag::new("Hangup").empty(),
         Verb::Redirect(target) => Tag::new("Redirect")
             .with("method", target.method.as_str())
-            .around(&escape(target.url.as_str())),
-        Verb::Unsupported => Tag::new("Say").around(""),
+            .around_text(&target.url),
+        Verb::Unsupported => Tag::new("Enqueue").empty(),
+        Verb::Screen => Tag::new("Screen").empty(),
+        Verb::End => Tag::new("End").empty(),
     }
 }
 
 fn side_stream(stream: &StreamSpec) -> String {
     let tag = Tag::new("Stream");
     let tag = match stream.listen {
-        None => tag.with("bidirectional", "true"),
+        None => tag.with("bidirectional", true),
         Some(StreamSides::Inbound) => tag,
         Some(StreamSides::Outbound) => tag.with("track", "outbound_track"),
         Some(StreamSides::Both) => tag.with("track", "both_tracks"),
@@ -44,38 +62,148 @@ fn side_stream(stream: &StreamSpec) -> String {
 fn stream_in(tag: Tag, stream: &StreamSpec) -> String {
     let mut tag = tag
         .with("url", stream.url.as_str())
-        .with("name", &stream.name);
+        .with("name", &stream.name)
+        .with_optional(
+            "statusCallback",
+            stream.status_url.as_ref().map(WebhookUrl::as_str),
+        )
+        .with_optional("addedBy", stream.added_by.as_ref());
     if let StreamFormat::Pcm(rate) = stream.format {
-        tag = tag
-            .with("format", "pcm")
-            .with("sampleRate", &rate.to_string());
-    }
-    if let Some(url) = &stream.status_url {
-        tag = tag.with("statusCallback", url.as_str());
-    }
-    if let Some(key) = &stream.added_by {
-        tag = tag.with("addedBy", key);
+        tag = tag.with("format", "pcm").with("sampleRate", rate);
     }
     let parameters = stream.parameters.iter().map(|(name, value)| {
         Tag::new("Parameter")
             .with("name", name)
             .with("value", value)
-            .around("")
+            .empty()
     });
     tag.around(&String::from_iter(parameters))
 }
 
+fn play(play: &Play) -> String {
+    match &play.prompt {
+        Prompt::Text(text) => Tag::new("Say").with("loop", play.times).around_text(text),
+        Prompt::File(url) => Tag::new("Play").with("loop", play.times).around_text(url),
+        // These belong to other verbs, which play them again.
+        Prompt::Music | Prompt::Beep => String::new(),
+    }
+}
+
+fn gather(gather: &Gather) -> String {
+    let cues = gather.cues.iter().map(|cue| verb(&cue.clone().into()));
+    Tag::new("Gather")
+        .with_action(gather.action.as_ref())
+        .with("numDigits", gather.max_keys)
+        .with("finishOnKey", &gather.finish_keys)
+        .with_seconds("timeout", gather.timeout)
+        .with("actionOnEmptyResult", gather.reports_empty)
+        .around(&String::from_iter(cues))
+}
+
+fn record(record: &Record) -> String {
+    Tag::new("Record")
+        .with_action(record.action.as_ref())
+        .with_seconds("timeout", record.timeout)
+        .with("finishOnKey", &record.finish_keys)
+        .with_seconds("maxLength", record.max_length)
+        .with("playBeep", record.plays_beep)
+        .with_recording(&record.recording)
+        .empty()
+}
+
+fn recording(spec: &RecordingSpec) -> String {
+    Tag::new("Recording")
+        .with("source", spec.source.as_str())
+        .with("track", sides(spec))
+        .with("channels", if spec.is_dual { "dual" } else { "mono" })
+        .with_recording(spec)
+        .empty()
+}
+
+fn sides(spec: &RecordingSpec) -> &'static str {
+    match spec.sides {
+        StreamSides::Inbound => "inbound",
+        StreamSides::Outbound => "outbound",
+        StreamSides::Both => "both",
+    }
+}
+
 fn dial(dial: &Dial) -> String {
-    let mut tag = Tag::new("Dial")
-        .with("timeout", &dial.timeout.as_secs().to_string())
-        .with_action(dial.action.as_ref());
-    if let Some(number) = &dial.caller_id {
-        tag = tag.with("callerId", number.as_str());
-    }
-    match &dial.callee {
-        Callee::Number(number) => tag.around(&escape(number.as_str())),
-        Callee::Account(user) => tag.around(&Tag::new("Client").around(&escape(user))),
-    }
+    let answer = dial.answer.as_ref();
+    dial_tag(&dial.options)
+        .with_seconds("timeout", dial.timeout)
+        .with("sequential", dial.is_sequential)
+        .with_optional("callerId", dial.caller_id.as_ref().map(PhoneNumber::as_str))
+        .with_optional("answeredBy", answer.map(|answer| &answer.call))
+        .with_optional("answeredAt", answer.map(|answer| answer.at.unix_nanos))
+        .around(&String::from_iter(dial.callees.iter().map(callee)))
+}
+
+fn dial_tag(options: &DialOptions) -> Tag {
+    Tag::new("Dial")
+        .with_action(options.action.as_ref())
+        .with_seconds("timeLimit", options.time_limit)
+        .with("hangupOnStar", options.ends_on_star)
+        .with_record(options, RecordingSource::Dial)
+}
+
+fn callee(callee: &Callee) -> String {
+    let (name, text) = match &callee.address {
+        Address::Number(number) => ("Number", number.as_str().to_owned()),
+        Address::Account(user) => ("Client", user.to_string()),
+        Address::Sip {
+            user,
+            server,
+            headers,
+        } => {
+            let encoded = |text| utf8_percent_encode(text, NON_ALPHANUMERIC);
+            let fields = headers
+                .iter()
+                .map(|(name, value)| format!("{}={}", encoded(name), encoded(value)));
+            let query = Vec::from_iter(fields).join("&");
+            (
+                "Sip",
+                format!("sip:{}@{server}?{query}", encoded(user.as_str())),
+            )
+        }
+    };
+    Tag::new(name)
+        .with("sendDigits", &callee.keys)
+        .with_target("url", "method", callee.screening.as_ref())
+        .with_callback(
+            "statusCallback",
+            callee.status.as_ref(),
+            StatusEvent::as_str,
+        )
+        .around_text(&text)
+}
+
+fn conference(conference: &Conference) -> String {
+    let role = conference.role;
+    let beep = match (role.beeps_on_enter, role.beeps_on_exit) {
+        (true, true) => "true",
+        (true, false) => "onEnter",
+        (false, true) => "onExit",
+        (false, false) => "false",
+    };
+    let tag = Tag::new("Conference")
+        .with("startConferenceOnEnter", role.starts)
+        .with("endConferenceOnExit", role.ends)
+        .with("muted", role.is_muted)
+        .with("beep", beep)
+        .with("maxParticipants", role.max_participants)
+        .with_callback(
+            "statusCallback",
+            conference.status.as_ref(),
+            ConferenceEventKind::as_str,
+        )
+        .with_record(&conference.options, RecordingSource::Conference);
+    let tag = match &conference.wait {
+        WaitAudio::Music => tag,
+        WaitAudio::Silence => tag.with("waitUrl", ""),
+        WaitAudio::Url(target) => tag.with_target("waitUrl", "waitMethod", Some(target)),
+    };
+    dial_tag(&conference.options).around(&tag.around_text(&conference.name))
 }
 
 /// An element without its content.
@@ -92,18 +220,75 @@ impl Tag {
         }
     }
 
-    fn with(mut self, name: &str, value: &str) -> Self {
-        self.attributes += &format!(" {name}=\"{}\"", escape(value));
+    fn with(mut self, name: &str, value: impl Display) -> Self {
+        self.attributes += &format!(" {name}=\"{}\"", escape(&value.to_string()));
         self
     }
 
-    fn with_action(self, action: Option<&Target>) -> Self {
-        match action {
-            Some(target) => self
-                .with("action", target.url.as_str())
-                .with("method", target.method.as_str()),
+    fn with_optional(self, name: &str, value: Option<impl Display>) -> Self {
+        match value {
+            Some(value) => self.with(name, value),
             None => self,
         }
+    }
+
+    fn with_seconds(self, name: &str, time: Duration) -> Self {
+        self.with(name, time.as_secs())
+    }
+
+    fn with_action(self, action: Option<&Target>) -> Self {
+        self.with_target("action", "method", action)
+    }
+
+    fn with_target(self, url: &str, method: &str, target: Option<&Target>) -> Self {
+        self.with_optional(url, target.map(|target| &target.url))
+            .with_optional(method, target.map(|target| target.method.as_str()))
+    }
+
+    fn with_callback<Event: Copy>(
+        self,
+        name: &str,
+        callback: Option<&StatusCallback<Event>>,
+        name_of: fn(Event) -> &'static str,
+    ) -> Self {
+        let Some(callback) = callback else {
+            return self;
+        };
+        let events = Vec::from_iter(callback.events.iter().copied().map(name_of));
+        self.with_target(name, &format!("{name}Method"), Some(&callback.target))
+            .with(&format!("{name}Event"), events.join(" "))
+    }
+
+    /// Adds the attribute `record`, if this element has asked for the recording of the `<Dial>`.
+    fn with_record(self, options: &DialOptions, source: RecordingSource) -> Self {
+        let Some(spec) = options
+            .recording
+            .as_ref()
+            .filter(|spec| spec.source == source)
+        else {
+            return self;
+        };
+        let suffix = if spec.is_dual { "-dual" } else { "" };
+        self.with("record", format!("record-from-answer{suffix}"))
+            .with("recordingTrack", sides(spec))
+            .with_recording(spec)
+    }
+
+    fn with_recording(self, spec: &RecordingSpec) -> Self {
+        self.with_optional("paused", spec.is_paused.then_some(true))
+            .with_callback(
+                "recordingStatusCallback",
+                spec.status.as_ref(),
+                RecordingEvent::as_str,
+            )
+    }
+
+    fn empty(self) -> String {
+        self.around("")
+    }
+
+    fn around_text(self, text: &impl Display) -> String {
+        self.around(&escape(&text.to_string()))
     }
 
     fn around(self, content: &str) -> String {

@@ -6,12 +6,13 @@ use serde_json::{Value, json};
 use tandem_wire::admin::Problem;
 use tandem_wire::document::Section;
 
-use super::{conform, find, is_test, message, references};
+use super::{conform, find, is_test, message};
 use crate::CliError;
 use crate::client::ClientError;
 use crate::error::FileError;
 use crate::input::document::Document;
 use crate::input::pointer::{child, field_pointer, snake};
+use crate::input::references;
 use crate::suggest::suggest;
 
 /// The most mistakes in a report. In generated files, one cause can have thousands.

@@ -5,7 +5,6 @@
 
 pub(crate) mod draft_args;
 mod loaded;
-pub(crate) mod references;
 pub(crate) mod test_files;
 
 use std::path::{Path, PathBuf};
@@ -16,6 +15,7 @@ use tandem_wire::admin;
 use tandem_wire::document::{self, Section};
 
 use crate::CliError;
+use crate::input::references;
 use crate::input::schema::{self, Violation};
 use crate::suggest::suggest;
 

@@ -6,6 +6,7 @@ use serde_json::Value;
 
 use crate::client::ClientError;
 use crate::input::document::Document;
+use crate::input::references;
 use crate::{CliError, files};
 
 /// The policy tests of `*.test.yaml` files.
@@ -45,15 +46,13 @@ impl TestFiles {
             if let Some(Value::String(pin)) = test.pointer_mut("/call/pin") {
                 let folder = Path::new(&document.name).parent().unwrap_or(Path::new(""));
                 // A literal is allowed, because tests also dial wrong PINs.
-                *pin = files::references::expand(pin, false, folder).map_err(
-                    |(problem, remedy)| {
-                        CliError::Mistakes(vec![document.mistake(
-                            &format!("{pointer}/call/pin"),
-                            problem,
-                            remedy,
-                        )])
-                    },
-                )?;
+                *pin = references::expand(pin, false, folder).map_err(|(problem, remedy)| {
+                    CliError::Mistakes(vec![document.mistake(
+                        &format!("{pointer}/call/pin"),
+                        problem,
+                        remedy,
+                    )])
+                })?;
             }
             Ok(test)
         };

@@ -4,6 +4,7 @@
 
 pub(crate) mod document;
 pub(crate) mod pointer;
+pub(crate) mod references;
 pub(crate) mod schema;
 
 use std::path::Path;
@@ -12,8 +13,8 @@ use serde::{Serialize, Serializer};
 use serde_json::{Map, Value, json};
 
 use self::document::Document;
+use self::references::resolve_password;
 use crate::CliError;
-use crate::files::references::resolve_password;
 
 pub(crate) type Fields = Map<String, Value>;
 

@@ -49,7 +49,7 @@ pub enum SecretKind {
 
 impl SecretKind {
     /// Every kind.
-    pub const ALL: [Self; 14] = [
+    pub const ALL: [Self; 15] = [
         Self::InboundPassword,
         Self::OutboundPassword,
         Self::AccountPassword,
@@ -62,6 +62,7 @@ impl SecretKind {
         Self::RuleUrl(UrlAttribute::Stream),
         Self::RuleUrl(UrlAttribute::StreamStatus),
         Self::RuleUrl(UrlAttribute::Voice),
+        Self::RuleUrl(UrlAttribute::VoiceFallback),
         Self::RuleUrl(UrlAttribute::VoiceStatus),
         Self::RuleUrl(UrlAttribute::Twiml),
     ];

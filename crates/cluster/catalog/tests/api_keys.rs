@@ -31,7 +31,11 @@ impl Log {
     fn try_create(&mut self, spec: ApiKeySpec) -> Result<ApiKeyId, Refusal> {
         let events = self.run_as(
             "operator",
-            KeyCommand::Create(Box::new(spec), sealed("secret")),
+            KeyCommand::Create(
+                Box::new(spec),
+                sealed("secret"),
+                tandem_model::ApiKeyForm::LiveKit,
+            ),
         )?;
         let [Event::ApiKey(created)] = &events[..] else {
             panic!("{events:?}");
@@ -133,7 +137,11 @@ fn revoked_key_neither_returns_nor_makes_another() {
     let stolen = log.create(admin());
     assert_eq!(log.outcome(&owner, revoke(&stolen)), "accepted");
 
-    let another = KeyCommand::Create(Box::new(admin()), sealed("secret"));
+    let another = KeyCommand::Create(
+        Box::new(admin()),
+        sealed("secret"),
+        tandem_model::ApiKeyForm::LiveKit,
+    );
     assert_eq!(log.outcome(&stolen, another), "no-longer-admin");
     assert_eq!(
         log.outcome(&owner, update(&stolen, |key| key.expires_at = Some(None))),

@@ -130,7 +130,7 @@ fn is_key_change(command: &KeyCommand, event: &Event) -> bool {
         return false;
     };
     match (command, event) {
-        (KeyCommand::Create(spec, _), KeyEvent::Created(key)) => key.spec == **spec,
+        (KeyCommand::Create(spec, ..), KeyEvent::Created(key)) => key.spec == **spec,
         (KeyCommand::Update(id, change, _), KeyEvent::Updated { key, before }) => {
             key.id == *id && change.applied_to(before) == key.spec
         }

@@ -35,7 +35,7 @@ pub use opus::{encoder_rate, is_same_encoding};
 pub use prompt::Prompt;
 pub use resample::{Downsampler, Upsampler};
 pub use signal::{Ringback, Signal, SignalTone};
-pub use sound::{Sound, WavError};
+pub use sound::{Sound, SoundError};
 pub use speech::SpeechDetector;
 
 /// The highest sample rate of a room's mix, in hertz.

@@ -1,12 +1,40 @@
+mod mp3;
+mod resample;
 mod wav;
 
 use std::fmt;
+use std::ops::RangeInclusive;
 use std::sync::{Arc, LazyLock};
 
-pub use wav::WavError;
-
+use self::resample::resampled;
 use crate::prompt::decoded;
+use crate::tone::Sine;
 use crate::{Prompt, Ringback, Signal, SignalTone};
+
+const RATES: RangeInclusive<u32> = 8_000..=192_000;
+/// The longest sound, which takes 19 MB of memory.
+const MAX_SECONDS: usize = 600;
+/// The amplitude at which speech has begun: -40 dBFS.
+const SPEECH_ONSET: f32 = 330.0;
+/// What is kept before the onset, for a soft consonant.
+const SPEECH_LEAD_MILLIS: usize = 50;
+const BEEP_HERTZ: f32 = 1_000.0;
+const BEEP_AMPLITUDE: i16 = 6_000;
+/// 300 ms.
+const BEEP_SAMPLES: usize = 4_800;
+
+/// Why a file cannot be played.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum SoundError {
+    #[error("it is not a WAV file or MP3: convert it, as with \"sox IN -b 16 OUT.wav\"")]
+    Malformed,
+    #[error("it has format {tag} with {bits} bits: convert it to PCM with 16 bits")]
+    Encoding { tag: u16, bits: u16 },
+    #[error("its sample rate is {0} Hz: convert it to 8 to 192 kHz")]
+    Rate(u32),
+    #[error("it lasts {0} s: use a file that has audio, and at most {MAX_SECONDS} s")]
+    Length(usize),
+}
 
 /// Audio in memory that can be played to callers. Clones share the samples.
 #[derive(Clone, PartialEq, Eq)]
@@ -16,12 +44,48 @@ impl Sound {
     /// Sample rate in hertz.
     pub const RATE: u32 = Prompt::RATE;
 
-    /// Decodes a WAV file with PCM, floats, A-law or µ-law at 8 to 192 kHz. Its channels are mixed.
+    /// Decodes MP3, or a WAV file with PCM, floats, A-law or µ-law at 8 to 192 kHz. Its channels are mixed.
     ///
     /// # Errors
-    /// [`WavError`].
-    pub fn from_wav(file: &[u8]) -> Result<Self, WavError> {
-        wav::decode(file).map(Self::from)
+    /// [`SoundError`].
+    pub fn from_file(file: &[u8]) -> Result<Self, SoundError> {
+        let (mono, rate) = if file.starts_with(b"RIFF") {
+            wav::decode(file)?
+        } else {
+            mp3::decode(file)?
+        };
+        if !RATES.contains(&rate) {
+            return Err(SoundError::Rate(rate));
+        }
+        match mono.len().div_ceil(rate as usize) {
+            1..=MAX_SECONDS => Ok(Self::resampled(&mono, rate)),
+            seconds => Err(SoundError::Length(seconds)),
+        }
+    }
+
+    /// Speaks English with the built-in voice. Ten seconds of speech take about 20 ms to compute.
+    #[must_use]
+    pub fn from_text(text: &str) -> Self {
+        static ENGINE: LazyLock<flite_rs::Engine> = LazyLock::new(flite_rs::Engine::new);
+        let speech = ENGINE.synthesize(text);
+        let mono = Vec::from_iter(mixed(&speech.samples, 1));
+        // The voice begins with a pause of a quarter of a second, which a caller would hear as delay.
+        let onset = mono.iter().position(|sample| sample.abs() > SPEECH_ONSET);
+        let lead = speech.sample_rate as usize * SPEECH_LEAD_MILLIS / 1_000;
+        let start = onset.unwrap_or(0).saturating_sub(lead);
+        Self::resampled(&mono[start..], speech.sample_rate)
+    }
+
+    fn resampled(mono: &[f32], rate: u32) -> Self {
+        resampled(mono, rate as usize, Self::RATE as usize).into()
+    }
+
+    /// The tone before a voicemail, and for a party that joins or leaves a conference.
+    #[must_use]
+    pub fn beep() -> Self {
+        let mut samples = vec![0; BEEP_SAMPLES];
+        Sine::new(BEEP_HERTZ, Self::RATE, BEEP_AMPLITUDE).fill(&mut samples);
+        samples.into()
     }
 
     /// "Please hold the line. We will be with you shortly."
@@ -64,6 +128,13 @@ impl Sound {
     }
 }
 
+/// The mean of interleaved channels.
+fn mixed(samples: &[i16], channels: usize) -> impl Iterator<Item = f32> {
+    let mean =
+        move |frame: &[i16]| frame.iter().copied().map(f32::from).sum::<f32>() / channels as f32;
+    samples.chunks_exact(channels).map(mean)
+}
+
 impl From<Vec<i16>> for Sound {
     /// Takes samples at [`Self::RATE`].
     fn from(samples: Vec<i16>) -> Self {
@@ -74,5 +145,18 @@ impl From<Vec<i16>> for Sound {
 impl fmt::Debug for Sound {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "Sound({} samples)", self.0.len())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn speech_begins_at_once() {
+        let sound = Sound::from_text("Welcome. For sales, press one.");
+
+        let first_100_ms = &sound.samples()[..Sound::RATE as usize / 10];
+        assert!(first_100_ms.iter().any(|sample| sample.abs() > 300));
     }
 }

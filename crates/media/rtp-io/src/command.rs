@@ -9,7 +9,7 @@ use tandem_rtp_proto::sdp::{AudioStream, WebRtcParameters};
 use tandem_rtp_proto::{DialString, Signalling};
 
 use crate::leg::Leg;
-use crate::player::{Clip, Music};
+use crate::player::{Clip, Music, Playback};
 use crate::relay::{RelayEnd, RelayedFrame, RelayedLeg};
 use crate::shared_port::{Datagram, SharedPort};
 use crate::stream::{StreamEnds, Tap, TapSide};
@@ -38,6 +38,7 @@ pub(crate) enum Command {
     Echo(LegId),
     Play(LegId, Clip),
     Music(LegId, Option<Music>),
+    Playback(LegId, Option<Playback>),
     Fork(LegId, Box<[Option<ForkTarget>; 2]>),
     Tap(LegId, TapSide, Box<Tap>),
     Dial(LegId, Box<DialString>),
@@ -85,6 +86,7 @@ impl Command {
             | Self::Echo(leg)
             | Self::Play(leg, _)
             | Self::Music(leg, _)
+            | Self::Playback(leg, _)
             | Self::Fork(leg, _)
             | Self::Tap(leg, ..)
             | Self::Dial(leg, _)

@@ -282,6 +282,9 @@ impl Engine {
             Command::Music(leg, music) => {
                 self.with(leg, |leg| leg.transcoder_mut().set_music(music))
             }
+            Command::Playback(leg, playback) => {
+                self.with(leg, |leg| leg.transcoder_mut().set_playback(playback))
+            }
             Command::Fork(leg, targets) => self.with(leg, |leg| leg.forks_mut().set(*targets)),
             Command::Tap(leg, side, tap) => self.with(leg, |leg| leg.forks_mut().add(side, *tap)),
             Command::Dial(leg, digits) => self.with(leg, |leg| leg.queue_keys(&digits)),
@@ -597,9 +600,8 @@ impl Engine {
             && let Some((payload, ended)) = leg.transcoder_mut().prompt()
         {
             leg.send_prompt(&payload);
-            if let Some(prompt) = ended {
-                self.events
-                    .media_event(leg.cookie(), MediaEvent::PromptDone(prompt));
+            if let Some(event) = ended {
+                self.events.media_event(leg.cookie(), event);
             }
         }
     }

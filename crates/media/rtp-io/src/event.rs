@@ -27,6 +27,8 @@ pub enum MediaEvent {
     Beep,
     /// A prompt has ended.
     PromptDone(Prompt),
+    /// The [`Playback`](crate::Playback) with this id has been played to its end.
+    PlaybackDone(u32),
     /// All keys of [`Media::dial`](crate::Media::dial) have been sent.
     Dialled,
     /// The peer was sent speech of its room, after [`Media::await_speech`](crate::Media::await_speech).

@@ -116,6 +116,7 @@ impl KeptCommands {
             | Kind::SignalToPeer
             | Kind::SignalToRoom
             | Kind::Music
+            | Kind::Playback
             | Kind::Fork
             | Kind::Noise
             | Kind::Speech
@@ -157,6 +158,7 @@ enum Kind {
     Relay,
     Prompt,
     Music,
+    Playback,
     Fork,
     Tap,
     Dial,
@@ -186,6 +188,7 @@ impl Kind {
             Command::Join(..) | Command::Leave(_) | Command::Echo(_) => Self::Route,
             Command::Play(..) => Self::Prompt,
             Command::Music(..) => Self::Music,
+            Command::Playback(..) => Self::Playback,
             Command::Fork(..) => Self::Fork,
             Command::Tap(..) => Self::Tap,
             Command::Dial(..) => Self::Dial,
@@ -245,6 +248,7 @@ mod tests {
             | Command::Early(_)
             | Command::Dial(..)
             | Command::Music(..)
+            | Command::Playback(..)
             | Command::Fork(..)
             | Command::Trust(..)
             | Command::Signal(..)

@@ -61,7 +61,7 @@ pub use event::{LegReport, MediaEvent, MediaEvents, PeerReport};
 pub use fork::ForkTarget;
 pub use id::{LegId, MixId};
 pub use media::{COMMAND_BOUND, Media, MediaOwner, StreamLeg, TrackInput, start};
-pub use player::{Music, Toward};
+pub use player::{Music, Playback, Toward};
 pub use ports::{NoPort, PortRange, Reservation};
 pub use relay::{
     DatagramSession, DatagramSink, NoSession, RELAY_TIMEOUT, RelayConfig, RelayCounters, RelayKeys,

@@ -30,7 +30,7 @@ use crate::counters::Counters;
 use crate::engine::Engine;
 use crate::event::MediaEvents;
 use crate::id::{LegId, MixId};
-use crate::player::{Clip, Music, Toward};
+use crate::player::{Clip, Music, Playback, Toward};
 use crate::ports::Ports;
 use crate::queue::bounded;
 use crate::relay::{RelayEnd, RelayedLeg};
@@ -295,6 +295,11 @@ impl Media {
         self.send(leg, Command::Play(leg, Clip::Prompt(prompt)));
     }
 
+    /// Like [`Self::play`], with this sound in place of the built-in one.
+    pub fn play_as(&self, leg: LegId, prompt: Prompt, sound: Sound) {
+        self.send(leg, Command::Play(leg, Clip::OwnPrompt(prompt, sound)));
+    }
+
     /// Plays a sound once to the peer, in place of its room, after the queued prompts and sounds. Before the answer, the
     /// sound waits. No event follows.
     pub fn announce(&self, leg: LegId, sound: Sound) {
@@ -304,6 +309,12 @@ impl Media {
     /// Plays music to the peer in place of its room; `None` stops it. Prompts and announcements interrupt it.
     pub fn set_music(&self, leg: LegId, music: Option<Music>) {
         self.send(leg, Command::Music(leg, music));
+    }
+
+    /// Plays a sound to the peer in place of its room and its music; `None` stops it.
+    /// [`MediaEvent::PlaybackDone`](crate::MediaEvent::PlaybackDone) follows unless it is stopped or replaced.
+    pub fn set_playback(&self, leg: LegId, playback: Option<Playback>) {
+        self.send(leg, Command::Playback(leg, playback));
     }
 
     /// Copies the audio from the peer to the first target, and the audio for the peer to the second. `None` ends a copy.

@@ -1,9 +1,12 @@
 //! Audio that a peer hears in place of its room. A *clip* is played once: either a `Prompt`, whose end is reported, or
-//! a `Sound`, whose end is not. Music repeats until it is stopped.
+//! a `Sound`, whose end is not. Music repeats until it is stopped. A *playback* is a sound of the call's script: it is
+//! played once and its end is reported, but it can be stopped.
 
 use std::collections::VecDeque;
 
 use tandem_audio::{PcmFrame, Prompt, Sound};
+
+use crate::MediaEvent;
 
 /// Clips that may be queued; a call needs four at most.
 pub(crate) const PROMPT_BOUND: usize = 8;
@@ -18,18 +21,30 @@ pub struct Music {
     pub repeated: Sound,
 }
 
+/// A sound that is played once, unless it is stopped.
+#[derive(Clone, Debug)]
+pub struct Playback {
+    pub sound: Sound,
+    /// Comes back in [`MediaEvent::PlaybackDone`].
+    pub id: u32,
+}
+
 /// Audio that is played once, to its end.
 pub(crate) enum Clip {
     Prompt(Prompt),
+    /// The operator's sound in place of a built-in prompt.
+    OwnPrompt(Prompt, Sound),
     Sound(Sound),
 }
 
-/// Plays the clips and the music of one leg. Clips interrupt the music.
+/// Plays the sounds of one leg. Clips interrupt the playback, and both interrupt the music.
 #[derive(Default)]
 pub(crate) struct Player {
     clips: VecDeque<Clip>,
     /// Played samples of the first clip.
     clip_position: usize,
+    playback: Option<Playback>,
+    playback_position: usize,
     music: Option<Music>,
     music_position: usize,
 }
@@ -46,22 +61,33 @@ impl Player {
         self.music_position = 0;
     }
 
-    pub(crate) fn is_idle(&self) -> bool {
-        self.clips.is_empty() && self.music.is_none()
+    pub(crate) fn set_playback(&mut self, playback: Option<Playback>) {
+        self.playback = playback;
+        self.playback_position = 0;
     }
 
-    /// The next 20 ms at [`Sound::RATE`], and the prompt that ends with them.
-    pub(crate) fn next_frame(&mut self) -> (PcmFrame, Option<Prompt>) {
+    pub(crate) fn is_idle(&self) -> bool {
+        self.clips.is_empty() && self.playback.is_none() && self.music.is_none()
+    }
+
+    /// The next 20 ms at [`Sound::RATE`], and the event of a prompt or playback that ends with them.
+    pub(crate) fn next_frame(&mut self) -> (PcmFrame, Option<MediaEvent>) {
         let mut frame = [0; SOUND_FRAME];
         let mut ended = None;
         if let Some(clip) = self.clips.front() {
             let (samples, prompt) = match clip {
                 Clip::Prompt(prompt) => (prompt.samples(), Some(*prompt)),
+                Clip::OwnPrompt(prompt, sound) => (sound.samples(), Some(*prompt)),
                 Clip::Sound(sound) => (sound.samples(), None),
             };
             if read_frame(samples, &mut self.clip_position, &mut frame) {
                 self.clips.pop_front();
-                ended = prompt;
+                ended = prompt.map(MediaEvent::PromptDone);
+            }
+        } else if let Some(Playback { sound, id }) = &self.playback {
+            if read_frame(sound.samples(), &mut self.playback_position, &mut frame) {
+                ended = Some(MediaEvent::PlaybackDone(*id));
+                self.playback = None;
             }
         } else if let Some(music) = &mut self.music {
             let sound = music.intro.as_ref().unwrap_or(&music.repeated);

@@ -15,7 +15,8 @@ use crate::config::sections::{
 };
 use crate::config::values::{Network, PortRange, Secret, parse_origin};
 use crate::config::{
-    Config, DEV_KEY, DEV_SECRET, DEV_VIDEOSDK_KEY, DEV_VIDEOSDK_SECRET, SettingError,
+    Config, DEV_KEY, DEV_SECRET, DEV_TWILIO_KEY, DEV_VIDEOSDK_KEY, DEV_VIDEOSDK_SECRET,
+    SettingError,
 };
 use crate::dev_certificate::{self, CERTIFICATE_FILE, KEY_FILE};
 
@@ -75,9 +76,15 @@ pub struct DevArgs {
     /// UDP ports for media
     #[arg(long, value_name = "FIRST-LAST", default_value = "10000-20000")]
     pub rtp_ports: PortRange,
-    /// WAV file for waiting callers; rules name it without folder and extension. Repeat for several
+    /// WAV or MP3 file for waiting callers; rules name it without folder and extension. Repeat for several
     #[arg(long, value_name = "FILE")]
     pub sound: Vec<PathBuf>,
+    /// Add an API key in the form of Twilio's accounts, which also signs the requests to applications
+    #[arg(long)]
+    pub twilio: bool,
+    /// Speak with the server at this URL, in the form of OpenAI's speech API, in place of the built-in voice
+    #[arg(long, value_name = "URL")]
+    pub speech_url: Option<ReceiverUrl>,
 }
 
 impl DevArgs {
@@ -89,6 +96,11 @@ impl DevArgs {
         let mut config = Config::default();
         let api = &mut config.api;
         api.keys.insert(DEV_KEY.to_owned(), Secret::new(DEV_SECRET));
+        // It is the first key by name, and so the default for signatures.
+        if self.twilio {
+            api.keys
+                .insert(DEV_TWILIO_KEY.to_owned(), Secret::new(DEV_SECRET));
+        }
         api.videosdk_keys.insert(
             DEV_VIDEOSDK_KEY.to_owned(),
             Secret::new(DEV_VIDEOSDK_SECRET),
@@ -119,6 +131,7 @@ impl DevArgs {
             let name = file.file_stem().unwrap_or_default().to_string_lossy();
             config.sounds.insert(name.into_owned(), file.clone());
         }
+        config.speech.url.clone_from(&self.speech_url);
         config.storage.dir.clone_from(&self.data_dir);
         config.checked()
     }

@@ -34,7 +34,8 @@ pub use self::mistakes::{ConfigError, GivenKeys, Position, SettingError};
 use self::schema::Schema;
 use self::sections::{
     Api, Capture, Cluster, Failover, Grpc, Http, Limits, Metrics, Node, Oidc, Public, Recordings,
-    Records, Rooms, Rtp, Secrets, Sip, Siprec, Storage, Streams, Telemetry, WebRtc, Webhooks,
+    Records, Rooms, Rtp, Secrets, Sip, Siprec, Speech, Storage, Streams, Telemetry, WebRtc,
+    Webhooks,
 };
 pub use self::threads::Threads;
 pub use self::warnings::warnings;
@@ -46,7 +47,9 @@ pub(crate) const KEY_FILE: &str = "vault.key";
 
 /// API key of `tandem dev`.
 pub const DEV_KEY: &str = "devkey";
-/// Secret of [`DEV_KEY`].
+/// The API key of `tandem dev --twilio`, in the form of an account SID.
+pub const DEV_TWILIO_KEY: &str = "AC00000000000000000000000000000000";
+/// Secret of [`DEV_KEY`] and of [`DEV_TWILIO_KEY`].
 pub const DEV_SECRET: &str = "secret";
 
 /// API key of `tandem dev` for the VideoSDK API.
@@ -138,9 +141,12 @@ pub struct Config {
     pub webrtc: WebRtc,
     /// Defaults for rooms that a client created. Rooms that a call created close with their last participant.
     pub rooms: Rooms,
-    /// WAV files for waiting callers, by the names that rules use.
+    /// WAV or MP3 files for waiting callers, by the names that rules use. `say:TEXT` speaks a text in place of a file. The names
+    /// `enter-pin`, `wrong-pin` and `joining` replace the prompts for a PIN.
     #[schemars(extend("additionalProperties" = { "type": "string", "minLength": 1 }))]
     pub sounds: BTreeMap<String, PathBuf>,
+    /// The voice of `<Say>` and of spoken announcements.
+    pub speech: Speech,
     /// Limits of the node as a whole.
     pub limits: Limits,
     /// Recorded SIP messages and media events, for `tandem call trace` and Homer.

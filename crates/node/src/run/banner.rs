@@ -6,7 +6,7 @@ use std::io::Write as _;
 use tandem_cli::Terminal;
 use tandem_node::config::Config;
 use tandem_node::config::sections::Role;
-use tandem_node::config::{DEV_KEY, DEV_VIDEOSDK_KEY};
+use tandem_node::config::{DEV_KEY, DEV_TWILIO_KEY, DEV_VIDEOSDK_KEY};
 use tandem_node::managed::NodeFiles;
 use tandem_node::member;
 
@@ -96,11 +96,22 @@ pub(super) fn print(config: &Config, node: &Node, mode: Mode) {
         .api
         .keys
         .iter()
-        .next()
+        .find(|(key, _)| *key != DEV_TWILIO_KEY)
         .filter(|(key, _)| *key == DEV_KEY)
     {
         text.push_str(&format!(
             "export LIVEKIT_API_KEY={key}\nexport LIVEKIT_API_SECRET={}\n",
+            secret.reveal()
+        ));
+    }
+    if let Some(secret) = config
+        .api
+        .keys
+        .get(DEV_TWILIO_KEY)
+        .filter(|_| mode == Mode::Dev)
+    {
+        text.push_str(&format!(
+            "export TWILIO_ACCOUNT_SID={DEV_TWILIO_KEY}\nexport TWILIO_AUTH_TOKEN={}\n",
             secret.reveal()
         ));
     }

@@ -295,6 +295,7 @@ pub(super) fn gateway_config(config: &Config) -> Result<GatewayConfig> {
         advertised_media: advertised(config, config.rtp.advertised_ip.or(sip.advertised_ip)),
         advertised_host: HostName::new(sip.advertised_host.as_deref().unwrap_or_default()),
         sounds: load_sounds(config)?,
+        own_calls_keys: config.api.own_calls_keys().cloned().collect(),
         recording_announcement: load_recording_announcement(config)?,
         siprec: config.siprec.as_ref().map(Into::into),
         ..GatewayConfig::default()

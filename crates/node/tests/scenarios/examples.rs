@@ -101,7 +101,7 @@ fn recorder_saves_a_call() {
         let output = example.processes.output();
         std::fs::read(output.split_once(" s as ")?.1.lines().next()?).ok()
     });
-    let sound = tandem_audio::Sound::from_wav(&file).expect("a WAV file");
+    let sound = tandem_audio::Sound::from_file(&file).expect("a WAV file");
     assert!(sound.samples().iter().any(|sample| *sample > 3_000));
 }
 

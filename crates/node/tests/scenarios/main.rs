@@ -74,6 +74,7 @@ mod trunk_monitoring;
 mod trunkless;
 mod twilio;
 mod twiml;
+mod twiml_menus;
 mod unusual;
 mod upgrades;
 mod vault;

@@ -52,7 +52,10 @@ fn streams_of_a_room_and_its_call_through_other_nodes() {
     let call = live_call(cluster.http(0));
     let talker = add(&cluster, "talker", &[]);
     let listener = add(&cluster, "listener", &["--listen", "both", "--call", &call]);
-    assert_eq!(talker.expect("start")["start"]["callSid"], call);
+    assert_eq!(
+        crate::twiml::id_of(&talker.expect("start")["start"]["callSid"]),
+        call
+    );
     assert_eq!(
         listener.expect("start")["start"]["tracks"],
         json!(["inbound", "outbound"])

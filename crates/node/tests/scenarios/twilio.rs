@@ -168,6 +168,28 @@ fn dial_keeps_the_destinations_of_the_inbound_trunk() {
 }
 
 #[test]
+fn impossible_transfer_leaves_the_call_as_it_is() {
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), &[]);
+    node.sip_api("CreateSIPDispatchRule", &direct("echo", ""));
+    let mut anna = Phone::new(node.sip, "anna", OWN, Codec::Pcmu, 440.0);
+    anna.call();
+    let sid = live_call(node.http);
+    let update = |verbs| {
+        let twiml = format!("<Response>{verbs}</Response>");
+        outcome(Client::of(node.http).update(&sid, "Twiml", &twiml))
+    };
+
+    assert_eq!(update("<Enqueue>support</Enqueue>"), "400 12100");
+    assert_eq!(update("<Dial>+14155550122</Dial>"), "400 20001");
+    assert_eq!(
+        update("<Dial><Sip>sip:a@pbx.test</Sip></Dial>"),
+        "400 20001"
+    );
+    expect_echo(&mut anna);
+}
+
+#[test]
 fn guessed_secrets_lead_to_a_lockout() {
     let data = tempfile::tempdir().expect("a folder");
     let node = Node::serve(&write_node_config(

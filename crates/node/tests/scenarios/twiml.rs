@@ -65,6 +65,21 @@ impl Application {
         assert_eq!(asked, path);
         form
     }
+
+    /// Waits for two requests that may come in either order, and returns them by their paths.
+    pub(crate) fn next_two(&self) -> BTreeMap<String, Form> {
+        let next = |_| self.requests.recv_timeout(TIMEOUT).expect("a request");
+        (0..2).map(next).collect()
+    }
+}
+
+/// The id of the call with this `CallSid`, which must have Twilio's form.
+pub(crate) fn id_of(sid: &Value) -> String {
+    let sid = sid.as_str().expect("a text");
+    assert!(sid.starts_with("CA") && sid.len() == 34, "{sid}");
+    tandem_model::CallId::try_new(sid)
+        .expect("an id")
+        .to_string()
 }
 
 /// A rule for one number, whose callers get rooms of their own.
@@ -97,7 +112,7 @@ fn ringing_calls_end_with_status_and_reason() {
     let node = Node::start(data.path(), &[]);
     let huge = format!("<Say>{}</Say>", "a".repeat(100_000));
     let application = Application::start(&[
-        ("/busy", r#"<Say>Sorry</Say><Reject reason="busy"/>"#),
+        ("/busy", r#"<Sms>Sorry</Sms><Reject reason="busy"/>"#),
         ("/empty", ""),
         ("/loop", "<Redirect>loop</Redirect>"),
         ("/broken", "<Connect>"),
@@ -154,7 +169,11 @@ fn webhook_has_the_facts_that_the_room_may_see() {
     // Guests of the room must not learn the URL.
     let list = in_only_room(&node, "ListParticipants", json!({}));
     let shown = &list["participants"][0]["attributes"];
-    assert_eq!(shown["sip.callID"], form["CallSid"], "{list}");
+    assert_eq!(
+        shown["sip.callID"],
+        id_of(&json!(form["CallSid"])),
+        "{list}"
+    );
     assert_eq!(shown["team"], "sales");
     assert!(!shown.to_string().contains("tandem.voice"), "{shown}");
 

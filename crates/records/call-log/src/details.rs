@@ -35,6 +35,8 @@ pub struct CallDetails {
     pub transfers: Vec<TransferRecord>,
     /// The outcome of the routing callback; `None` if the rule has none.
     pub route: Option<Box<RouteRecord>>,
+    /// The first parts of the call's TwiML that had no effect, such as `<Enqueue>` or `<Dial ringTone>`.
+    pub skipped_twiml: Vec<Box<str>>,
     /// The attributes of the call's participant when the call ended.
     pub attributes: Vec<(Box<str>, Box<str>)>,
     /// The quality of the audio that the peer has received, from its RTCP reports; `None` if it sent none.

@@ -4,6 +4,8 @@ use serde::{Deserialize, Serialize};
 
 const PREFIX: &str = "EG_";
 const DIGITS: usize = 24;
+/// The beginning of Twilio's form of an id, which has 32 digits.
+const SID_PREFIX: &str = "RE00000000";
 
 /// Identifies a recording: `EG_` and 24 hexadecimal digits.
 ///
@@ -25,13 +27,20 @@ impl RecordingId {
         Self(u128::from(unix_nanos / 1_000_000) << 48)
     }
 
-    /// `None` if the text does not have the form of an id.
+    /// `None` if the text does not have the form of an id, or of [`Self::to_sid`].
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         let digits = text
             .strip_prefix(PREFIX)
+            .or_else(|| text.strip_prefix(SID_PREFIX))
             .filter(|digits| digits.len() == DIGITS)?;
         u128::from_str_radix(digits, 16).ok().map(Self)
+    }
+
+    /// Twilio's `RecordingSid`.
+    #[must_use]
+    pub fn to_sid(self) -> String {
+        format!("{SID_PREFIX}{:0DIGITS$x}", self.0)
     }
 
     /// The start in Unix nanoseconds, rounded down to milliseconds.

@@ -6,7 +6,8 @@
 //! ```
 //!
 //! A recorder is a hidden participant of a room on this node. `tandem-api` decides which recordings start. Read
-//! [`Recorder`] and `session.rs` first. A track may go to a WebSocket in place of a file: `socket_session.rs`.
+//! [`Recorder`] and `session.rs` first. A track may go to a WebSocket in place of a file: `socket_session.rs`. The recordings of TwiML
+//! tap the leg of their call in place of a room: `leg.rs`.
 
 mod archive;
 mod audio_file;
@@ -20,6 +21,7 @@ mod format;
 mod http_client;
 mod id;
 mod index;
+mod leg;
 mod participant;
 mod pcm_socket;
 mod publisher;
@@ -44,6 +46,7 @@ pub use foreign::ForeignFiles;
 pub use format::Format;
 pub use id::RecordingId;
 pub use index::Filter;
+pub use leg::{LegRecording, LegRequest};
 pub use participant::Layout;
 pub use publisher::SharedIndex;
 pub use recorder::{Recorder, RecorderOwner};

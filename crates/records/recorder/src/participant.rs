@@ -4,7 +4,7 @@
 use std::sync::{Mutex, MutexGuard};
 use std::time::Instant;
 
-use tandem_model::{ParticipantSid, TrackId};
+use tandem_model::{ParticipantSid, Residency, TrackId};
 use tandem_rooms::{
     ParticipantInfo, ParticipantKind, ParticipantSink, RecorderSink, RoomEvent, RoomUpdate,
     VoiceSource,
@@ -93,6 +93,8 @@ pub(crate) struct State {
     pub(crate) ended_at: Option<Instant>,
     /// Only for [`Layout::Track`]; `None` until it is known.
     pub(crate) is_track_muted: Option<bool>,
+    /// The regions of the call, for the recording of a leg. Other recordings ask their room.
+    pub(crate) residency: Option<Residency>,
     /// The last keys, if they are the beginning of the sequence that pauses or resumes.
     pressed: String,
 }
@@ -110,6 +112,7 @@ impl Participant {
             is_paused_by_keys,
             ended_at: None,
             is_track_muted: None,
+            residency: None,
             pressed: String::new(),
         };
         Self {
@@ -136,7 +139,17 @@ impl Participant {
         state.is_paused_by_keys && state.ended_at.is_none()
     }
 
-    fn press(&self, key: char) {
+    /// Adds 20 ms to these channels, unless the recording is paused or has ended.
+    pub(crate) fn add(&self, channels: Channels, at: Instant, samples: &[i16]) {
+        let mut state = self.state();
+        if !state.is_paused && state.ended_at.is_none() {
+            for channel in channels.indexes(self.layout.channels()) {
+                state.timeline.add(channel, at, samples);
+            }
+        }
+    }
+
+    pub(crate) fn press(&self, key: char) {
         let mut state = self.state();
         let sequence = if state.is_paused {
             &self.keys.resume
@@ -177,14 +190,8 @@ impl ParticipantSink for Participant {
 impl RecorderSink for Participant {
     fn voice(&self, source: &VoiceSource, at: Instant, samples: &[i16]) {
         let channels = self.layout.channels_of(source);
-        if channels == Channels::Neither {
-            return;
-        }
-        let mut state = self.state();
-        if !state.is_paused && state.ended_at.is_none() {
-            for channel in channels.indexes(self.layout.channels()) {
-                state.timeline.add(channel, at, samples);
-            }
+        if channels != Channels::Neither {
+            self.add(channels, at, samples);
         }
     }
 

@@ -10,8 +10,11 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use futures::StreamExt as _;
-use tandem_model::{RoomName, Timestamp};
-use tandem_rooms::{ChangedCalls, Halt, RecorderSink as _, Rooms};
+use tandem_model::{CallId, RoomName, Timestamp};
+use tandem_rooms::{
+    ChangedCall, ChangedCalls, Halt, ParticipantHandle, RecorderSink as _, Rooms, Subject,
+};
+use tandem_rtp_io::Media;
 use tandem_tasks::lock;
 use tandem_telemetry::instruments;
 use tokio::sync::{mpsc, watch};
@@ -28,8 +31,9 @@ use crate::socket_session::SocketSession;
 use crate::upload_queue::{Endpoint, Upload};
 use crate::uploads::Uploads;
 use crate::{
-    FilePart, Filter, ForeignFiles, RecorderConfig, Recording, RecordingError, RecordingEvents,
-    RecordingId, Request, SharedIndex, Status,
+    FilePart, Filter, ForeignFiles, Format, Layout, LegRecording, LegRequest, RecorderConfig,
+    Recording, RecordingError, RecordingEvents, RecordingId, Request, SampleRate, SharedIndex,
+    Status,
 };
 
 /// The most uploads that a sweep has found, and the owner has not queued yet.
@@ -52,6 +56,8 @@ pub struct Recorder {
 #[derive(Clone)]
 struct Live {
     room: RoomName,
+    /// The call, for the recording of a leg.
+    call: Option<CallId>,
     participant: Arc<Participant>,
     saved: watch::Receiver<Recording>,
 }
@@ -87,7 +93,7 @@ impl Recorder {
     /// # Errors
     /// [`RecordingError::NoRoom`] and [`RecordingError::Busy`].
     pub fn start(&self, request: Request) -> Result<RecordingId, RecordingError> {
-        self.begin(request, false)
+        Ok(self.begin(request, false, None)?.0)
     }
 
     /// [`Self::start`] for a room that has come from another node during a pause. Keys or an API client end the pause.
@@ -95,10 +101,45 @@ impl Recorder {
     /// # Errors
     /// As [`Self::start`].
     pub fn start_paused(&self, request: Request) -> Result<RecordingId, RecordingError> {
-        self.begin(request, true)
+        Ok(self.begin(request, true, None)?.0)
     }
 
-    fn begin(&self, request: Request, is_paused: bool) -> Result<RecordingId, RecordingError> {
+    /// Records the leg of a call of this node, until the result is dropped.
+    ///
+    /// # Errors
+    /// [`RecordingError::Busy`].
+    pub fn start_leg(
+        &self,
+        leg: &LegRequest,
+        media: &Media,
+    ) -> Result<LegRecording, RecordingError> {
+        let request = Request {
+            room: leg.room.clone(),
+            subject: Subject::Room,
+            layout: if leg.is_dual {
+                Layout::Alternate
+            } else {
+                Layout::Mix
+            },
+            // Applications for Twilio expect WAV.
+            format: Format::Wav,
+            sample_rate: SampleRate::WIDEBAND,
+            stem: format!("calls/{}", leg.call),
+            bucket: None,
+            socket: None,
+            labels: leg.labels.clone(),
+        };
+        let (id, participant) = self.begin(request, leg.is_paused, Some(leg))?;
+        Ok(LegRecording::new(id, participant, leg, media))
+    }
+
+    /// With `leg`, the recording does not join its room.
+    fn begin(
+        &self,
+        request: Request,
+        is_paused: bool,
+        leg: Option<&LegRequest>,
+    ) -> Result<(RecordingId, Arc<Participant>), RecordingError> {
         let archive = Arc::clone(&self.archive);
         let unix_nanos = now();
         let started_at = Instant::now();
@@ -120,29 +161,18 @@ impl Recorder {
                 .values()
                 .any(|other| other.room == request.room && other.participant.is_paused_by_keys());
         let participant = Arc::new(Participant::new(
-            request.layout,
+            request.layout.clone(),
             archive.config.pause_keys.clone(),
             started_at,
             is_paused,
         ));
-        let joined = self.rooms.add_recorder(
-            &request.room,
-            &id.to_string(),
-            request.subject,
-            participant.clone(),
-            Timestamp { unix_nanos },
-        );
-        let Ok(handle) = joined else {
-            tracing::debug!(recording = %id, "a recording was refused: its room has ended");
-            return Err(RecordingError::NoRoom);
+        participant.state().residency = leg.map(|leg| leg.residency.clone());
+        let handle = match leg {
+            Some(_) => None,
+            None => Some(self.join(id, &request, &participant, unix_nanos)?),
         };
-        if is_paused {
-            // No request waits for this change.
-            let _ = self
-                .rooms
-                .set_halt(&request.room, &id.to_string(), Some(Halt::Paused));
-        }
-        tracing::debug!(recording = %id, participant = %handle.participant, is_paused, "a recording begins");
+        let sid = handle.as_ref().map(|handle| handle.participant.as_str());
+        tracing::debug!(recording = %id, participant = sid, is_paused, "a recording begins");
         let bucket_location = archive.config.location_of(request.bucket.as_ref()).cloned();
         let store = match request.socket {
             // A streamed recording has no file; `is_streamed` says so.
@@ -170,7 +200,8 @@ impl Recorder {
         live.insert(
             id,
             Live {
-                room: request.room,
+                room: request.room.clone(),
+                call: leg.map(|leg| leg.call.clone()),
                 participant: Arc::clone(&participant),
                 saved: saved.subscribe(),
             },
@@ -180,21 +211,62 @@ impl Recorder {
             archive,
             claim,
             rooms: self.rooms.clone(),
+            room: request.room,
             handle,
-            participant,
+            participant: Arc::clone(&participant),
             sample_rate: request.sample_rate,
             socket: request.socket,
             started_at,
             saved,
         });
-        Ok(id)
+        Ok((id, participant))
     }
 
-    /// The state of a recording. Waits for the file of one that is starting.
+    fn join(
+        &self,
+        id: RecordingId,
+        request: &Request,
+        participant: &Arc<Participant>,
+        unix_nanos: u64,
+    ) -> Result<ParticipantHandle, RecordingError> {
+        let identity = id.to_string();
+        let joined = self.rooms.add_recorder(
+            &request.room,
+            &identity,
+            request.subject.clone(),
+            participant.clone(),
+            Timestamp { unix_nanos },
+        );
+        let Ok(handle) = joined else {
+            tracing::debug!(recording = %id, "a recording was refused: its room has ended");
+            return Err(RecordingError::NoRoom);
+        };
+        if participant.is_paused() {
+            // No request waits for this change.
+            let _ = self
+                .rooms
+                .set_halt(&request.room, &identity, Some(Halt::Paused));
+        }
+        Ok(handle)
+    }
+
+    /// Waits until a recording has ended, and its file is complete.
+    ///
+    /// # Errors
+    /// [`RecordingError::Unknown`].
+    pub async fn ended(&self, id: RecordingId) -> Result<Recording, RecordingError> {
+        self.wait_for(id, |saved| saved.ended_at.is_some()).await
+    }
+
+    /// The state of a recording. Waits for the file of one that is starting, or has just been ended.
     ///
     /// # Errors
     /// [`RecordingError::Unknown`].
     pub async fn get(&self, id: RecordingId) -> Result<Recording, RecordingError> {
+        let live = self.live().get(&id).cloned();
+        if live.is_some_and(|live| live.participant.state().ended_at.is_some()) {
+            return self.ended(id).await;
+        }
         self.wait_for(id, |saved| saved.status != Status::Starting)
             .await
     }
@@ -217,15 +289,22 @@ impl Recorder {
         let calls = self.set_halt(id, Some(Halt::Stopped));
         participant.end();
         tracing::debug!(recording = %id, "a recording is stopped on request");
-        let recording = self.wait_for(id, |saved| saved.ended_at.is_some()).await?;
-        Ok((recording, calls))
+        Ok((self.ended(id).await?, calls))
     }
 
     /// Tells the room that the recording is paused or stopped, or with `None` that it runs again.
     fn set_halt(&self, id: RecordingId, halt: Option<Halt>) -> ChangedCalls {
-        let room = self.live().get(&id).map(|live| live.room.clone());
-        room.map(|room| self.rooms.set_halt(&room, &id.to_string(), halt))
-            .unwrap_or_default()
+        let live = self.live().get(&id).cloned();
+        match live {
+            None => ChangedCalls::default(),
+            // The gateway reads the state of a leg's recording whenever it saves the call.
+            Some(Live { call: Some(id), .. }) => ChangedCalls(vec![ChangedCall {
+                id,
+                gateway: None,
+                version: Some(0),
+            }]),
+            Some(live) => self.rooms.set_halt(&live.room, &id.to_string(), halt),
+        }
     }
 
     /// Pauses or resumes a recording. `Self::list` shows the new status only once the session has saved it.
@@ -270,7 +349,7 @@ impl Recorder {
     /// # Errors
     /// As [`Self::delete`].
     pub async fn read(&self, id: RecordingId, position: u64) -> Result<FilePart, RecordingError> {
-        let recording = self.archive.get(id).await?;
+        let recording = self.get(id).await?;
         recording.ended_at.ok_or(RecordingError::InProgress)?;
         match self.archive.read(&recording, position).await {
             // The file may have moved to its bucket meanwhile.

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use futures::FutureExt as _;
-use tandem_model::{Region, SocketUrl};
+use tandem_model::{Region, Residency, RoomName, SocketUrl};
 use tandem_rooms::{ParticipantHandle, RecorderSink as _, Rooms};
 use tokio::sync::watch;
 
@@ -31,7 +31,9 @@ pub(crate) struct Session {
     /// The exclusive right to change or delete the recording.
     pub(crate) claim: Claim,
     pub(crate) rooms: Rooms,
-    pub(crate) handle: ParticipantHandle,
+    pub(crate) room: RoomName,
+    /// `None` for the recording of a leg, which is in no room.
+    pub(crate) handle: Option<ParticipantHandle>,
     pub(crate) participant: Arc<Participant>,
     pub(crate) sample_rate: SampleRate,
     /// Gets the audio in place of a file.
@@ -60,7 +62,10 @@ impl Session {
 
     /// Returns the ended recording, which may still need its upload.
     pub(crate) async fn end(self, mut recording: Recording) -> Recording {
-        self.rooms.leave(&self.handle);
+        self.participant.end();
+        if let Some(handle) = &self.handle {
+            self.rooms.leave(handle);
+        }
         if self.participant.state().timeline.has_dropped() {
             recording
                 .labels
@@ -74,10 +79,16 @@ impl Session {
         recording
     }
 
+    /// The regions of the recorded room or call; `None` if the room has ended.
+    pub(crate) fn residency(&self) -> Option<Residency> {
+        let of_call = self.participant.state().residency.clone();
+        of_call.or_else(|| self.rooms.residency(&self.room))
+    }
+
     /// Keeps the file on this node if its bucket is not known to be within the room's regions. Called after every write,
     /// because a call that is bound to regions may enter the room later.
     fn keep_within_regions(&self, recording: &mut Recording) {
-        let Some(residency) = self.rooms.residency(&self.handle.room) else {
+        let Some(residency) = self.residency() else {
             return;
         };
         recording.bind_to(&residency);

@@ -98,7 +98,7 @@ impl<'a> SocketSession<'a> {
 
     /// Reads whether the track is muted at the start, because the room reports only changes.
     fn read_first_muting(&self) {
-        let Some(room) = self.session.rooms.snapshot(&self.session.handle.room) else {
+        let Some(room) = self.session.rooms.snapshot(&self.session.room) else {
             return;
         };
         let participant = &self.session.participant;
@@ -113,7 +113,7 @@ impl<'a> SocketSession<'a> {
     /// Narrows the recording's regions to those of the room. Fails if the room is bound to any, because the region of
     /// the WebSocket's server is unknown.
     fn check_residency(&mut self) -> Result<(), SocketError> {
-        let Some(residency) = self.session.rooms.residency(&self.session.handle.room) else {
+        let Some(residency) = self.session.residency() else {
             return Ok(());
         };
         self.recording.bind_to(&residency);

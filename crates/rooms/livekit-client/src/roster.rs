@@ -9,8 +9,8 @@
 use std::collections::BTreeMap;
 
 use tandem_model::{
-    Attributes, BRIDGE_ATTRIBUTE, CallStatus, EARLY_MEDIA_ATTRIBUTE, Hold, OtherParty,
-    ParticipantSid, WaitPolicy,
+    ACCEPTED_ATTRIBUTE, Attributes, BRIDGE_ATTRIBUTE, CallStatus, EARLY_MEDIA_ATTRIBUTE, Hold,
+    OtherParty, ParticipantSid, WaitPolicy,
 };
 use tandem_rtp_io::{Media, MixId, TrackInput, TrackPacket};
 use tandem_wire::livekit as wire;
@@ -40,6 +40,8 @@ struct Member {
     is_holding: bool,
     /// The bridge of the caller that it sends early media to.
     early_media_for: Option<Box<str>>,
+    /// Whether it is a callee that has passed its screening.
+    is_accepted: bool,
 }
 
 struct Track {
@@ -93,6 +95,7 @@ impl Roster {
         let is_call = info.kind() == Kind::Sip;
         let member = Member {
             is_holding: is_call && Hold::of(&attributes) == Some(Hold::ByPeer),
+            is_accepted: is_call && attributes.contains_key(ACCEPTED_ATTRIBUTE),
             early_media_for: attributes
                 .get(EARLY_MEDIA_ATTRIBUTE)
                 .filter(|_| is_call)
@@ -147,10 +150,14 @@ impl Roster {
     pub(crate) fn other_party(&self, bridge: Option<&str>) -> OtherParty {
         let mut members = self.members.values();
         let mut audible = members.clone().filter(|member| member.is_audible);
+        let has_accepted =
+            |member: &Member| member.is_accepted && member.bridge.as_deref() == bridge;
         if bridge.is_some() && members.any(|member| member.early_media_for.as_deref() == bridge) {
             OtherParty::EarlyMedia
         } else if self.has_audible() && audible.all(|member| member.is_holding) {
             OtherParty::Holding
+        } else if bridge.is_some() && self.members.values().any(has_accepted) {
+            OtherParty::Accepted
         } else {
             OtherParty::Normal
         }

@@ -8,9 +8,10 @@
 use std::time::{Duration, Instant};
 
 use tandem_model::{
-    BRIDGE_ATTRIBUTE, BRIDGE_WAIT_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, CallStatus,
-    EARLY_MEDIA_ATTRIBUTE, Hold, OUTLASTS_BRIDGE_ATTRIBUTE, OtherParty, ParticipantSid,
-    RECORDING_ATTRIBUTE, REFERRER_ATTRIBUTE, TrackId, is_listening,
+    ACCEPTED_ATTRIBUTE, BRIDGE_ATTRIBUTE, BRIDGE_WAIT_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE,
+    CallStatus, ConferenceRole, ConferenceState, ConferenceStatus, EARLY_MEDIA_ATTRIBUTE, Hold,
+    OUTLASTS_BRIDGE_ATTRIBUTE, OtherParty, ParticipantSid, RECORDING_ATTRIBUTE, REFERRER_ATTRIBUTE,
+    TrackId, is_listening,
 };
 
 use crate::output::Outputs;
@@ -175,6 +176,28 @@ impl Participant {
     pub(crate) fn call_id(&self) -> Option<&str> {
         self.attribute("sip.callID")
             .filter(|_| self.profile.kind == ParticipantKind::Sip)
+    }
+
+    /// Only calls hold conferences. Clients may set their own attributes.
+    pub(crate) fn conference_role(&self) -> Option<ConferenceRole> {
+        ConferenceRole::of(&self.profile.attributes).filter(|_| self.call_id().is_some())
+    }
+
+    pub(crate) fn conference_status(&self) -> Option<ConferenceStatus> {
+        ConferenceStatus::of(&self.profile.attributes)
+    }
+
+    /// Whether this call is in a conference, and is muted there or does not take part yet.
+    fn is_muted_by_conference(&self) -> bool {
+        self.conference_role().is_some_and(|role| {
+            let state = self.conference_status().map(|status| status.state);
+            role.is_muted || state != Some(ConferenceState::Started)
+        })
+    }
+
+    /// The bridge of a callee that has passed its screening.
+    pub(crate) fn accepted_bridge(&self) -> Option<&str> {
+        self.attribute(ACCEPTED_ATTRIBUTE).and(self.bridge())
     }
 
     pub(crate) fn restrictions(&self) -> Restrictions {
@@ -406,8 +429,9 @@ impl Participant {
     /// Stops or resumes the tracks after a change.
     pub(crate) fn update_muting(&mut self, outputs: &mut Outputs) {
         let hold = self.hold();
+        let is_silenced = hold == Some(Hold::ByApplication) || self.is_muted_by_conference();
         for track in &mut self.tracks {
-            let is_muted = track.info.is_muted || hold == Some(Hold::ByApplication);
+            let is_muted = track.info.is_muted || is_silenced;
             if track.is_stopped != is_muted {
                 track.is_stopped = is_muted;
                 let track = track.info.id.clone();

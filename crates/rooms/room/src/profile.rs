@@ -1,6 +1,6 @@
 //! The description of a participant, as its adapter gives it to the room.
 
-use tandem_model::{Attributes, ParticipantSid, Timestamp, WaitPolicy};
+use tandem_model::{Attributes, CONFERENCE_ATTRIBUTE, ParticipantSid, Timestamp, WaitPolicy};
 
 use crate::TrackSource;
 
@@ -27,7 +27,10 @@ pub struct Profile {
 impl Profile {
     /// Whether this is a caller whose rule has a [`WaitPolicy`].
     pub(crate) fn has_wait_policy(&self) -> bool {
-        self.kind == ParticipantKind::Sip && matches!(WaitPolicy::of(&self.attributes), Ok(Some(_)))
+        // The calls of a conference hear each other, which waiting callers do not.
+        self.kind == ParticipantKind::Sip
+            && !self.attributes.contains_key(CONFERENCE_ATTRIBUTE)
+            && matches!(WaitPolicy::of(&self.attributes), Ok(Some(_)))
     }
 }
 

@@ -15,8 +15,8 @@ use crate::stereo::Stereo;
 use crate::twilio::TwilioWriter;
 use crate::{Command, Message, ProtocolError, StreamInfo, Track, jambonz};
 
-/// The most messages that may wait for a bot, besides those in the socket: 30 s of one track.
-pub const MAX_UNSENT_MESSAGES: usize = 1_500;
+/// The most messages that may wait for a bot, besides those in the socket: 40 s of two tracks.
+pub const MAX_UNSENT_MESSAGES: usize = 4_000;
 
 /// The exchange with one bot: the messages for it, and the audio from it.
 ///

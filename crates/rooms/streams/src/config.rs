@@ -13,7 +13,7 @@ pub struct StreamLimits {
     pub max_streams: usize,
     /// How long a bot may take from the DNS look-up to the end of the handshake. Default: 5 s.
     pub connect_timeout: Duration,
-    /// How long a bot may take to answer a ping. Default: 10 s.
+    /// How long a bot may take to answer a ping. Default: 40 s, so that it may be busy for 30 s.
     pub stall_timeout: Duration,
 }
 
@@ -22,14 +22,15 @@ impl Default for StreamLimits {
         Self {
             max_streams: 10_000,
             connect_timeout: Duration::from_secs(5),
-            stall_timeout: Duration::from_secs(10),
+            stall_timeout: Duration::from_secs(40),
         }
     }
 }
 
 impl StreamLimits {
     /// How long the bot's host may take to acknowledge data. It ends before the wait for a pong, so that a host that
-    /// has vanished can be distinguished from a program that does not read.
+    /// has vanished can be distinguished from a program that does not read. The kernel also counts the time for which such a program
+    /// keeps its window closed, so it cannot be much shorter.
     pub(crate) fn ack_timeout(&self) -> Duration {
         self.stall_timeout * 4 / 5
     }

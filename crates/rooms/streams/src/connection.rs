@@ -23,6 +23,10 @@ use crate::pipe::Pipe;
 /// How long a bot may take to read the last messages, and to confirm the end.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 
+/// The most invalid messages in a row. As at Twilio, each is dropped. But a bot that sends nothing else has the wrong format, and its
+/// caller would hear silence without end.
+const MAX_BAD_MESSAGES: u8 = 10;
+
 /// The WebSocket of one bot.
 pub(crate) struct Connection {
     socket: Socket,
@@ -33,6 +37,10 @@ pub(crate) struct Connection {
     ticks: Interval,
     is_ping_due: bool,
     writing: Writing,
+    /// The invalid messages since the last audio.
+    bad_messages: u8,
+    /// Is called for the first invalid message.
+    on_bad_message: Option<Box<dyn FnOnce() + Send + Sync>>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -64,6 +72,7 @@ impl Connection {
         pipe: Arc<Pipe>,
         spec: &StreamSpec,
         stall_timeout: Duration,
+        on_bad_message: impl FnOnce() + Send + Sync + 'static,
     ) -> Self {
         let mut ticks = interval_at(Instant::now() + Watchdog::TICK, Watchdog::TICK);
         // After a pause of this process, a burst of ticks would blame the bot.
@@ -77,6 +86,8 @@ impl Connection {
             ticks,
             is_ping_due: false,
             writing: Writing::Idle,
+            bad_messages: 0,
+            on_bad_message: Some(Box::new(on_bad_message)),
         }
     }
 
@@ -155,15 +166,37 @@ impl Connection {
         }
     }
 
-    fn obey(&self, command: Result<Command, ProtocolError>) -> ControlFlow<BotEnd> {
+    fn obey(&mut self, command: Result<Command, ProtocolError>) -> ControlFlow<BotEnd> {
+        if let Ok(Command::Audio(_)) = command {
+            self.bad_messages = 0;
+        }
         let result = match command {
             Ok(Command::Disconnect) => return Break(BotEnd::Finished),
             Ok(command) => self.pipe.session().handle_command(command),
-            // A transcriber may send its results in any form.
-            Err(_) if self.listens => Ok(()),
             Err(fault) => Err(fault),
         };
-        result.map_or_else(|fault| Break(BotEnd::ProtocolError(fault)), Continue)
+        match result {
+            Ok(()) => Continue(()),
+            Err(fault) if fault.reason() == ReasonCode::StreamBadMessage => {
+                self.drop_message(fault)
+            }
+            Err(fault) => Break(BotEnd::ProtocolError(fault)),
+        }
+    }
+
+    fn drop_message(&mut self, fault: ProtocolError) -> ControlFlow<BotEnd> {
+        // A transcriber may send its results in any form.
+        if self.listens {
+            return Continue(());
+        }
+        self.bad_messages += 1;
+        if self.bad_messages == MAX_BAD_MESSAGES {
+            return Break(BotEnd::ProtocolError(fault));
+        }
+        if let Some(report) = self.on_bad_message.take() {
+            report();
+        }
+        Continue(())
     }
 
     /// Ready when all messages are in the kernel.
@@ -196,6 +229,11 @@ impl Connection {
 }
 
 impl BotEnd {
+    /// Whether the speech that has arrived is still played. A handler of FastAPI that returns after its goodbye sends no close frame.
+    pub(crate) fn keeps_speech(&self) -> bool {
+        matches!(self, Self::Finished | Self::Closed(_) | Self::Lost)
+    }
+
     /// `None` if the bot has finished.
     pub(crate) fn failure(&self) -> Option<ReasonCode> {
         match self {

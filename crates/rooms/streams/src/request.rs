@@ -3,7 +3,7 @@
 //! A *stream* connects a call or a room to a *bot*, a server that exchanges audio over a WebSocket.
 
 use tandem_model::{
-    CallId, DispatchRuleId, ReasonCode, Residency, RoomName, StreamSides, StreamSpec,
+    CallId, DispatchRuleId, ReasonCode, Residency, RoomName, StreamFormat, StreamSides, StreamSpec,
 };
 use tandem_rtp_io::LegId;
 use tandem_stream_proto::{CallInfo, StreamInfo};
@@ -43,13 +43,15 @@ pub struct StreamCall {
     pub rule: Option<DispatchRuleId>,
 }
 
-/// An event of a stream. All but the first variant end it. A stream that is stopped by its handle or by a shutdown has no
+/// An event of a stream. All but the first two variants end it. A stream that is stopped by its handle or by a shutdown has no
 /// last event.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum StreamEvent {
     /// The bot has accepted the connection, and the stream is in its room. It does not wait for
     /// [`StreamHandle::begin`](crate::StreamHandle::begin).
     Started,
+    /// The bot has sent an invalid message, which was dropped. Reported once.
+    DroppedMessage,
     /// The bot has closed the stream cleanly, and its last speech has been played.
     Finished,
     /// The bot, its connection or its room has failed.
@@ -80,7 +82,10 @@ impl StreamRequest {
 
     pub(crate) fn info(&self, sid: &str, account: &str) -> StreamInfo {
         let call = self.call.as_ref().map(|call| CallInfo {
-            id: call.id.as_str().into(),
+            id: match self.spec.format {
+                StreamFormat::Twilio => call.id.to_sid().into(),
+                StreamFormat::Pcm(_) => call.id.as_str().into(),
+            },
             from: call.from.clone(),
             to: call.to.clone(),
             is_outbound: call.is_outbound,
@@ -107,14 +112,14 @@ impl StreamEvent {
     pub(crate) fn failure(self) -> Option<ReasonCode> {
         match self {
             Self::Failed(reason) => Some(reason),
-            Self::Started | Self::Finished | Self::Removed => None,
+            Self::Started | Self::DroppedMessage | Self::Finished | Self::Removed => None,
         }
     }
 
     /// The label of the metric for the last event of a stream.
     pub(crate) fn label(self) -> &'static str {
         match self {
-            Self::Started => "started",
+            Self::Started | Self::DroppedMessage => "started",
             Self::Finished => "finished",
             Self::Failed(reason) => reason.code(),
             Self::Removed => "removed",

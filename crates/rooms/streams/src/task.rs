@@ -23,7 +23,7 @@ use tracing::field::{DisplayValue, display};
 
 use crate::config::Context;
 use crate::connect::connect_with;
-use crate::connection::Connection;
+use crate::connection::{BotEnd, Connection};
 use crate::participant::{Participant, stream_audio};
 use crate::pipe::Pipe;
 use crate::{StreamEvent, StreamRequest};
@@ -40,7 +40,7 @@ pub(crate) struct StreamTask {
     request: StreamRequest,
     signer: Signer,
     pipe: Arc<Pipe>,
-    on_event: Box<dyn Fn(StreamEvent) + Send + Sync>,
+    on_event: Arc<dyn Fn(StreamEvent) + Send + Sync>,
     context: Arc<Context>,
     /// `None` before the handshake, and once the bot has finished.
     connection: Option<Connection>,
@@ -74,7 +74,7 @@ impl StreamTask {
             request,
             signer,
             pipe,
-            on_event,
+            on_event: on_event.into(),
             context,
             connection: None,
             audio: Attachment::None,
@@ -109,9 +109,13 @@ impl StreamTask {
         self.connection = Some(connection);
         self.audio = self.attach().await?;
         (self.on_event)(StreamEvent::Started);
-        self.converse().await?;
-        self.play_last_speech().await?;
-        Err(StreamEvent::Finished)
+        let end = self.converse().await?;
+        if end.keeps_speech() {
+            self.play_last_speech(end.failure()).await?;
+        }
+        Err(end
+            .failure()
+            .map_or(StreamEvent::Finished, StreamEvent::Failed))
     }
 
     async fn connect(&self) -> Result<Connection, ReasonCode> {
@@ -130,11 +134,13 @@ impl StreamTask {
             debug!(call = self.call(), stream = %self.sid, %error, "the bot of a stream cannot be used");
             error.reason()
         })?;
+        let on_event = Arc::clone(&self.on_event);
         Ok(Connection::new(
             socket,
             Arc::clone(&self.pipe),
             spec,
             limits.stall_timeout,
+            move || on_event(StreamEvent::DroppedMessage),
         ))
     }
 
@@ -142,7 +148,8 @@ impl StreamTask {
         let url = Unsigned::Form(self.request.spec.url.as_str().to_owned());
         let signature = self.signer.sign(&url).await.map_err(|error| {
             debug!(call = self.call(), stream = %self.sid, %error, "the handshake of a stream is not signed");
-ReasonCode::NotSigned })?;
+            ReasonCode::NotSigned
+        })?;
         let mut headers = HeaderMap::new();
         headers.insert(
             SIGNATURE_HEADER,
@@ -179,8 +186,8 @@ ReasonCode::NotSigned })?;
         Attachment::Taps { _sinks: sinks }
     }
 
-    /// Succeeds when the bot has finished.
-    async fn converse(&mut self) -> Result<(), StreamEvent> {
+    /// Succeeds when the bot is gone, and fails when the room ends the stream.
+    async fn converse(&mut self) -> Result<BotEnd, StreamEvent> {
         let connection = self.connection.as_mut().expect("the bot is connected");
         let end = tokio::select! {
             biased;
@@ -188,16 +195,15 @@ ReasonCode::NotSigned })?;
             end = connection.exchange() => end,
         };
         debug!(call = self.call(), stream = %self.sid, %end, "the bot of a stream is gone");
-        end.failure()
-            .map_or(Ok(()), |reason| Err(StreamEvent::Failed(reason)))
+        Ok(end)
     }
 
     /// The socket is closed meanwhile, because the bot waits for the confirmation.
-    async fn play_last_speech(&mut self) -> Result<(), StreamEvent> {
+    async fn play_last_speech(&mut self, failure: Option<ReasonCode>) -> Result<(), StreamEvent> {
         let speech = self.pipe.session().finish();
         let connection = self.connection.take().expect("the bot is connected");
         let closing = async {
-            connection.close(None).await;
+            connection.close(failure).await;
             pending().await
         };
         tokio::select! {

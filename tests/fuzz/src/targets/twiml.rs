@@ -2,26 +2,32 @@
 
 use std::time::Instant;
 
-use tandem_model::WebhookUrl;
-use tandem_twiml::{Script, ScriptChange, parse, write};
+use tandem_model::CallbackUrl;
+use tandem_twiml::{Cookies, RetryPolicy, Script, ScriptChange, parse, parse_saved, write};
 
 pub(super) fn run(octets: &[u8]) {
     let Ok(text) = str::from_utf8(octets) else {
         return;
     };
-    let base = WebhookUrl::try_new("https://bot.test/voice").expect("a URL");
-    let Ok(verbs) = parse(text, Some(&base)) else {
+    let base = CallbackUrl::try_new("https://bot.test/voice").expect("a URL");
+    Cookies::default().set(base.endpoint(), text);
+    if let Ok(url) = CallbackUrl::try_new(text) {
+        assert_eq!(CallbackUrl::try_new(&url.to_string()).as_ref(), Ok(&url));
+        assert!(!RetryPolicy::of_document(&url).timeout.is_zero());
+    }
+    let Ok(document) = parse(text, Some(&base)) else {
         return;
     };
-    let written = write(&verbs);
-    // Written verbs have all their attributes, and so may exceed the limits.
-    if written.len() < 1_000 {
-        assert_eq!(
-            parse(&written, None).map(|again| again.len()),
-            Ok(verbs.len())
-        );
-    }
+    let saved = parse_saved(&write(&document.verbs));
+    assert_eq!(saved.map(|verbs| verbs.len()), Some(document.verbs.len()));
+
     let mut script = Script::default();
-    assert_eq!(script.change(ScriptChange::Replace(verbs)), Ok(()));
-    while script.poll_action(Instant::now()).is_some() {}
+    script.handle_active();
+    assert_eq!(script.change(ScriptChange::Replace(document)), Ok(()));
+    let now = Instant::now();
+    for key in ['1', '#', '*'] {
+        while script.poll_action(now).is_some() {}
+        script.handle_key(key, now);
+        script.handle_prompt_end(Ok(()), now);
+    }
 }

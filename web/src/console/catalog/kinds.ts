@@ -199,6 +199,7 @@ const TWILIO: Setting[] = [
     options: {"": "Default", POST: "POST", GET: "GET"},
     hint: "POST by default.",
   },
+  {...VOICE, name: "tandem.voice.fallback_url", label: "Fallback URL", hint: "Is asked if the voice URL fails."},
   {...VOICE, name: "tandem.voice.trunk", label: "Trunk for Dial", hint: "The name or id of an outbound trunk."},
   {...VOICE, name: "tandem.voice.status_url", label: "Call status URL", hint: "Gets Twilio's status callbacks."},
   {

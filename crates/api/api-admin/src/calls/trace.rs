@@ -24,7 +24,7 @@ use super::CallLogService;
 use super::list::unix_nanos;
 use crate::call_to_wire::unknown;
 use crate::hidden_numbers::HiddenNumbers;
-use crate::records::FoundCall;
+use crate::records::{FoundCall, id_of};
 
 impl CallLogService {
     pub(crate) async fn trace_call(
@@ -72,8 +72,9 @@ impl CallLogService {
     ) -> Result<Option<FoundCall>, ApiError> {
         let room = Some(request.room_name.as_str()).filter(|room| !room.is_empty());
         let identity = &request.call;
+        let id = id_of(&request.call);
         let names = [
-            CallName::Id(&request.call),
+            CallName::Id(&id),
             CallName::Key(CallKey::SipCallId(&request.call)),
             CallName::Key(CallKey::Participant { identity, room }),
         ];

@@ -25,7 +25,7 @@ use super::replay::{attempt, changes};
 use super::{ExplainService, to_wire};
 use crate::call_to_wire::{call_to_wire, quality_to_wire, unknown};
 use crate::hidden_numbers::{HiddenNumbers, as_seen_by};
-use crate::records::FoundCall;
+use crate::records::{FoundCall, id_of};
 
 const UNKNOWN_CALL_REMEDY: &str = "Take an id from `tandem call list`. If the call is not listed, its record has expired or \
     its INVITE reached no node.";
@@ -38,7 +38,8 @@ impl ExplainService {
         request: &wire::ExplainRequest,
     ) -> Result<wire::ExplainResponse, ApiError> {
         let name = &request.call_id;
-        let names = [CallName::Id(name), CallName::Key(CallKey::SipCallId(name))];
+        let id = id_of(name);
+        let names = [CallName::Id(&id), CallName::Key(CallKey::SipCallId(name))];
         let found = self.records.find(context, &names).await;
         let here = match &found {
             Ok(Some(found)) if found.is_complete => {

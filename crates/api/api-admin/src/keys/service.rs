@@ -10,7 +10,7 @@ use tandem_api_base::keys::{KeyRing, LimitsByKey};
 use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
 use tandem_catalog::{Command, Event, KeyCommand, OperatorKey, RunningCalls};
 use tandem_control_plane::{ControlPlane, ExecuteError, Receipt, StoredKeys, Vault};
-use tandem_model::{ApiKey, ApiKeyId, Role};
+use tandem_model::{ApiKey, ApiKeyForm, ApiKeyId, Role};
 use tandem_wire::admin as wire;
 
 use super::{from_wire, to_wire};
@@ -40,10 +40,15 @@ impl KeyService {
         request: wire::CreateKeyRequest,
     ) -> Outcome<wire::CreateKeyResponse> {
         self.commands.check_operator(&context.caller)?;
+        let form = if request.twilio_form {
+            ApiKeyForm::Twilio
+        } else {
+            ApiKeyForm::LiveKit
+        };
         let spec = Box::new(from_wire::spec(request)?);
         let drawn = StoredKeys::new_secret();
         let sealed = self.plane.vault().seal_api_secret(&drawn, spec.role);
-        let command = KeyCommand::Create(spec, sealed);
+        let command = KeyCommand::Create(spec, sealed, form);
         let receipt = self.execute(context, command).await?;
         let key = self.key_after(&receipt, None)?;
         // An earlier attempt may have been recorded, whose answer was lost between two nodes.

@@ -120,7 +120,12 @@ impl CallScripts {
             change,
             owner: None,
         };
-        let streams = self.gateway.change_script(request).await.map_err(refused)?;
+        let streams = self
+            .gateway
+            .change_script(request)
+            .await
+            .map_err(refused)?
+            .streams;
         if is_change {
             self.call_changes.flush_facts(&call).await?;
         }
@@ -141,7 +146,13 @@ fn refused(refusal: ScriptRefusal) -> ApiError {
             return unknown_call("call_id is not a live call of the room").with("field", "call_id");
         }
         ScriptRefusal::GatewayBusy => Code::Unavailable,
-        ScriptRefusal::Script(ScriptError::NotInProgress) => Code::FailedPrecondition,
+        ScriptRefusal::Script(
+            ScriptError::NotInProgress
+            | ScriptError::AlreadyRecorded
+            | ScriptError::RecordingFailed
+            | ScriptError::NoRoute
+            | ScriptError::DialDenied(_),
+        ) => Code::FailedPrecondition,
         ScriptRefusal::Script(ScriptError::NameTaken) => Code::AlreadyExists,
         ScriptRefusal::Script(ScriptError::UnknownStream) => Code::NotFound,
         ScriptRefusal::Script(ScriptError::TooManyStreams) => Code::ResourceExhausted,

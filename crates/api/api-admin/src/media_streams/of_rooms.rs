@@ -65,7 +65,9 @@ impl RoomStreams {
             call: None,
         })?;
         match events.recv().await {
-            Some(StreamEvent::Started | StreamEvent::Finished) => Ok(()),
+            Some(StreamEvent::Started | StreamEvent::DroppedMessage | StreamEvent::Finished) => {
+                Ok(())
+            }
             Some(StreamEvent::Failed(reason)) => {
                 let text = format!("{} {}", reason.cause(), reason.remedy());
                 Err(ApiError::new(Code::FailedPrecondition, text).with("reason", reason.code()))
@@ -119,7 +121,7 @@ impl RoomStreams {
     ) -> impl Fn(StreamEvent) + Send + Sync + use<> {
         let table = Arc::downgrade(&self.table);
         move |event| {
-            if event != StreamEvent::Started
+            if !matches!(event, StreamEvent::Started | StreamEvent::DroppedMessage)
                 && let Some(table) = table.upgrade()
             {
                 table.take(&room, |one| one.number == number);

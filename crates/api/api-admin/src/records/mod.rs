@@ -269,3 +269,8 @@ fn tests_a_guess(record: &CallRecord, names: &[CallName<'_>], context: &Context)
     };
     record.sip_call_ids().any(is_named) && HiddenNumbers::of(record, &context.caller).is_some()
 }
+
+/// The id of a call, if `name` is Twilio's form of one. Any other name stays as it is.
+pub(crate) fn id_of(name: &str) -> String {
+    CallId::try_new(name).map_or_else(|_| name.to_owned(), |id| id.to_string())
+}

@@ -76,6 +76,10 @@ impl Caller {
     pub(super) fn of_secret(key: String, role: Role) -> Self {
         let mut caller = Self::without_grants(key, role);
         caller.sip.call = true;
+        // For the numbers and the recordings of Twilio's API. The role still limits them.
+        caller.sip.read = true;
+        caller.sip.admin = true;
+        caller.video.room_record = true;
         caller
     }
 

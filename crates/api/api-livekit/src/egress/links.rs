@@ -35,6 +35,10 @@ impl Links {
         }
     }
 
+    pub(super) fn base(&self) -> &str {
+        &self.base
+    }
+
     /// `now` is in Unix seconds. The link names the key or person that it is `issued_to`, unless that is empty.
     pub(super) fn url(&self, id: &str, issued_to: &str, now: u64) -> String {
         let expires = now + LIFETIME.as_secs();

@@ -143,6 +143,25 @@ impl EgressService {
         &self.index
     }
 
+    /// The recorder of this node, for the gateway's recordings of legs.
+    #[must_use]
+    pub fn recorder(&self) -> &Recorder {
+        &self.recorder
+    }
+
+    /// The beginning of the URLs under which clients download recordings, without a final slash.
+    #[must_use]
+    pub fn base_url(&self) -> &str {
+        self.links.base()
+    }
+
+    /// Notes the API key that has asked a gateway of this node for a recording, so that its revocation can end that.
+    pub fn add_requester(&self, id: &str, key: &str) {
+        if let Some(id) = RecordingId::parse(id) {
+            self.requesters.add(id, key);
+        }
+    }
+
     /// The key or person that a link to a recording was issued to; empty if it names none. `None` if the signature is not
     /// valid at `now`, in seconds since 1970.
     #[must_use]
@@ -198,7 +217,8 @@ impl EgressService {
             .await
     }
 
-    pub(crate) async fn pause_egress(
+    /// `PauseEgress`: pauses or resumes a recording of any node.
+    pub async fn pause_egress(
         &self,
         context: &Context,
         request: wire::PauseEgressRequest,

@@ -27,7 +27,7 @@ use list::{is_after_cursor, matches_ids, numbers_overlap};
 
 /// The methods of `livekit.SIP` for trunks and dispatch rules.
 #[derive(Clone)]
-pub(crate) struct SipService {
+pub struct SipService {
     plane: ControlPlane,
     commands: Commands,
     secrets: Secrets,
@@ -35,7 +35,9 @@ pub(crate) struct SipService {
 }
 
 impl SipService {
-    pub(crate) fn new(handles: &Handles) -> Self {
+    /// The service on these handles.
+    #[must_use]
+    pub fn new(handles: &Handles) -> Self {
         Self {
             plane: handles.plane.clone(),
             commands: handles.commands.clone(),
@@ -314,7 +316,8 @@ impl SipService {
         Ok(Answer::at(receipt.revision, message))
     }
 
-    pub(crate) async fn create_sip_dispatch_rule(
+    /// `CreateSIPDispatchRule`.
+    pub async fn create_sip_dispatch_rule(
         &self,
         context: &Context,
         request: wire::CreateSipDispatchRuleRequest,
@@ -335,7 +338,8 @@ impl SipService {
         self.rule_answer(&receipt, None)
     }
 
-    pub(crate) async fn update_sip_dispatch_rule(
+    /// `UpdateSIPDispatchRule`.
+    pub async fn update_sip_dispatch_rule(
         &self,
         context: &Context,
         request: wire::UpdateSipDispatchRuleRequest,

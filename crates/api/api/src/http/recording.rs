@@ -19,6 +19,7 @@ use tandem_api_base::request::{access_token, actor, header};
 use tandem_api_base::{ApiError, Code};
 use tandem_api_livekit::EgressService;
 use tandem_catalog::{Actor, AuditedAction};
+use tandem_recorder::RecordingId;
 use tandem_wire::livekit::ReadEgressRequest;
 
 use super::state::Http;
@@ -34,12 +35,35 @@ pub(super) async fn download(
     Path(id): Path<String>,
     request: Parts,
 ) -> Result<Response, ApiError> {
+    let requester = Requester::of(&http, &id, &request)
+        .map_err(|text| ApiError::new(Code::Unauthenticated, text))?;
+    send(http, id, requester).await
+}
+
+/// Twilio's `RecordingUrl`, with an API key and its secret.
+pub(super) async fn download_for_twilio(http: Http, sid: &str, request: Parts) -> Response {
+    let download = async {
+        let caller = http
+            .twilio
+            .caller(header(&request.headers, "authorization"))?;
+        // The audit entry names the recording as all other entries do.
+        let id = RecordingId::parse(sid)
+            .map(String::from)
+            .unwrap_or_default();
+        let requester = Requester::of_caller(caller, &id, &request);
+        send(http, id, requester).await
+    };
+    download
+        .await
+        .unwrap_or_else(|error| tandem_api_twilio::failure(&error))
+}
+
+async fn send(http: Http, id: String, requester: Requester) -> Result<Response, ApiError> {
     let Requester {
         caller,
         actor,
         action,
-    } = Requester::of(&http, &id, &request)
-        .map_err(|text| ApiError::new(Code::Unauthenticated, text))?;
+    } = requester;
     // The actor of a link is the key that it was issued to, so the link ends with that key.
     let lease = http
         .key_leases
@@ -113,11 +137,15 @@ impl Requester {
         let caller = http
             .callers
             .caller(authorization, &access_token(&request.uri))?;
-        Ok(Self {
+        Ok(Self::of_caller(caller, id, request))
+    }
+
+    fn of_caller(caller: Caller, id: &str, request: &Parts) -> Self {
+        Self {
             actor: actor(&caller, &request.extensions, &request.headers),
             caller,
             action: AuditedAction::RecordingDownloaded(id.into()),
-        })
+        }
     }
 
     fn of_link(http: &Http, id: &str, signature: &str, request: &Parts) -> Result<Self, String> {

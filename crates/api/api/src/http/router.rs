@@ -158,6 +158,11 @@ async fn dispatch(State(http): State<Http>, request: Request) -> Response {
         return http.videosdk.serve(path, request, http.limits).await;
     }
     if let Some(path) = path.strip_prefix(tandem_api_twilio::PATH_PREFIX) {
+        if let Some(sid) =
+            tandem_api_twilio::recording_file(path).filter(|_| request.method() == Method::GET)
+        {
+            return recording::download_for_twilio(http, sid, request.into_parts().0).await;
+        }
         return http.twilio.serve(path, request, http.limits).await;
     }
     let Some(route) = path.strip_prefix("/twirp/") else {

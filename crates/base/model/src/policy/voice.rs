@@ -1,5 +1,5 @@
-use super::{InvalidAttribute, http_url, read_policy, required};
-use crate::{Attributes, TrunkId, WebhookUrl};
+use super::{InvalidAttribute, read_policy, required};
+use crate::{Attributes, CallId, CallbackUrl, TrunkId};
 
 pub(super) const PREFIX: &str = "tandem.voice.";
 
@@ -9,15 +9,21 @@ pub(super) const PREFIX: &str = "tandem.voice.";
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct VoicePolicy {
     /// Gets Twilio's voice webhook, and responds with TwiML.
-    pub url: Option<WebhookUrl>,
+    pub url: Option<CallbackUrl>,
     /// The method of that request.
     pub method: HttpMethod,
     /// TwiML in place of `url`. It is not parsed here.
     pub twiml: Option<Box<str>>,
+    /// Is asked in place of any URL of the call that fails, or responds with invalid TwiML.
+    pub fallback_url: Option<CallbackUrl>,
+    /// The method of that request.
+    pub fallback_method: HttpMethod,
+    /// The call whose `<Dial>` has placed this one. Its gateway sets it. `url` is then a screening.
+    pub parent: Option<CallId>,
     /// The outbound trunk for `<Dial>`.
     pub trunk: Option<TrunkId>,
     /// Gets Twilio's status callbacks.
-    pub status_url: Option<WebhookUrl>,
+    pub status_url: Option<CallbackUrl>,
     /// The method of those requests.
     pub status_method: HttpMethod,
     /// The events that are reported. Empty stands for [`StatusEvent::Completed`] alone.
@@ -58,7 +64,7 @@ impl VoicePolicy {
 
     fn set(&mut self, key: &str, value: &str, attributes: &Attributes) -> Result<(), String> {
         match key {
-            "url" => self.url = Some(http_url(value)?),
+            "url" => self.url = Some(callback_url(value)?),
             "method" => {
                 required(PREFIX, "url", attributes)?;
                 self.method = HttpMethod::parse(value)?;
@@ -67,8 +73,14 @@ impl VoicePolicy {
                 return Err(format!("set either this or {PREFIX}url"));
             }
             "twiml" => self.twiml = Some(value.into()),
+            "fallback_url" => self.fallback_url = Some(callback_url(value)?),
+            "fallback_method" => {
+                required(PREFIX, "fallback_url", attributes)?;
+                self.fallback_method = HttpMethod::parse(value)?;
+            }
+            "parent" => self.parent = Some(CallId::try_new(value).map_err(|e| e.to_string())?),
             "trunk" => self.trunk = Some(TrunkId::try_new(value).map_err(|e| e.to_string())?),
-            "status_url" => self.status_url = Some(http_url(value)?),
+            "status_url" => self.status_url = Some(callback_url(value)?),
             "status_method" => {
                 required(PREFIX, "status_url", attributes)?;
                 self.status_method = HttpMethod::parse(value)?;
@@ -80,12 +92,16 @@ impl VoicePolicy {
             }
             _ => {
                 return Err(format!(
-                    "after {PREFIX:?} write url, method, twiml, trunk, status_url, status_method or status_events"
+                    "after {PREFIX:?} write url, method, twiml, fallback_url, fallback_method, trunk, status_url, status_method or status_events"
                 ));
             }
         }
         Ok(())
     }
+}
+
+fn callback_url(text: &str) -> Result<CallbackUrl, String> {
+    CallbackUrl::try_new(text).map_err(|fault| format!("the URL {fault}"))
 }
 
 impl HttpMethod {
@@ -116,12 +132,27 @@ impl StatusEvent {
     /// # Errors
     /// A text that tells the user what to write.
     pub fn parse(text: &str) -> Result<Self, String> {
-        match text {
-            "initiated" => Ok(Self::Initiated),
-            "ringing" => Ok(Self::Ringing),
-            "answered" => Ok(Self::Answered),
-            "completed" => Ok(Self::Completed),
-            _ => Err("write initiated, ringing, answered or completed, separated by commas".into()),
+        [
+            Self::Initiated,
+            Self::Ringing,
+            Self::Answered,
+            Self::Completed,
+        ]
+        .into_iter()
+        .find(|event| event.as_str() == text)
+        .ok_or_else(|| {
+            "write initiated, ringing, answered or completed, separated by commas".into()
+        })
+    }
+
+    /// Twilio's name.
+    #[must_use]
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Initiated => "initiated",
+            Self::Ringing => "ringing",
+            Self::Answered => "answered",
+            Self::Completed => "completed",
         }
     }
 }

@@ -10,7 +10,7 @@ const PREFIX: &str = "tandem.wait.";
 /// A dispatch rule sets it by the attributes `tandem.wait.*`, because LiveKit's SDKs cannot send other fields.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct WaitPolicy {
-    /// The name of a sound that is played once.
+    /// The name of a sound that is played once, or a text after [`Self::TEXT_PREFIX`].
     pub announcement: Option<Box<str>>,
     /// The name of a sound that is repeated in place of ringing.
     pub music: Option<Box<str>>,
@@ -23,6 +23,8 @@ pub struct WaitPolicy {
 impl WaitPolicy {
     /// The name of the built-in announcement, and of the built-in music.
     pub const BUILT_IN_SOUND: &'static str = "default";
+    /// Precedes a text that is spoken in place of a sound, as in `say:Please hold.`
+    pub const TEXT_PREFIX: &'static str = "say:";
 
     /// Reads the attributes of a rule, or of its caller. `None` if they set no policy. Empty values count as absent.
     ///
@@ -39,12 +41,17 @@ impl WaitPolicy {
             .as_deref()
             .into_iter()
             .chain(self.music.as_deref());
-        names.filter(|name| *name != Self::BUILT_IN_SOUND)
+        names.filter(|name| *name != Self::BUILT_IN_SOUND && !name.starts_with(Self::TEXT_PREFIX))
     }
 
     fn set(&mut self, key: &str, value: &str, attributes: &Attributes) -> Result<(), String> {
         match key {
             "announcement" => self.announcement = Some(value.into()),
+            "music" if value.starts_with(Self::TEXT_PREFIX) => {
+                return Err(format!(
+                    "write the name of a sound, and the text in {PREFIX}announcement"
+                ));
+            }
             "music" => self.music = Some(value.into()),
             "timeout" => self.timeout = Some(timeout(value)?),
             "fallback" => {

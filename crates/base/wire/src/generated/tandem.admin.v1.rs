@@ -1487,6 +1487,9 @@ pub struct CreateKeyRequest {
     pub expires_at: ::core::option::Option<crate::well_known::Timestamp>,
     #[prost(bool, tag = "5")]
     pub signs: bool,
+    /// Give the key the form of Twilio's account SIDs, AC and 32 hexadecimal digits, which some of its clients insist on.
+    #[prost(bool, tag = "6")]
+    pub twilio_form: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CreateKeyResponse {

@@ -7121,6 +7121,9 @@ impl serde::Serialize for CreateKeyRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.CreateKeyRequest", len)?;
         if true {
             struct_ser.serialize_field("description", &self.description)?;
@@ -7132,6 +7135,9 @@ impl serde::Serialize for CreateKeyRequest {
         struct_ser.serialize_field("expires_at", &self.expires_at)?;
         if true {
             struct_ser.serialize_field("signs", &self.signs)?;
+        }
+        if true {
+            struct_ser.serialize_field("twilio_form", &self.twilio_form)?;
         }
         struct_ser.end()
     }
@@ -7149,6 +7155,8 @@ impl<'de> serde::Deserialize<'de> for CreateKeyRequest {
             "expires_at",
             "expiresAt",
             "signs",
+            "twilio_form",
+            "twilioForm",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -7158,6 +7166,7 @@ impl<'de> serde::Deserialize<'de> for CreateKeyRequest {
             Limits,
             ExpiresAt,
             Signs,
+            TwilioForm,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -7185,6 +7194,7 @@ impl<'de> serde::Deserialize<'de> for CreateKeyRequest {
                             "limits" => Ok(GeneratedField::Limits),
                             "expiresAt" | "expires_at" => Ok(GeneratedField::ExpiresAt),
                             "signs" => Ok(GeneratedField::Signs),
+                            "twilioForm" | "twilio_form" => Ok(GeneratedField::TwilioForm),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -7209,6 +7219,7 @@ impl<'de> serde::Deserialize<'de> for CreateKeyRequest {
                 let mut limits__ = None;
                 let mut expires_at__ = None;
                 let mut signs__ = None;
+                let mut twilio_form__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Description => {
@@ -7241,6 +7252,12 @@ impl<'de> serde::Deserialize<'de> for CreateKeyRequest {
                             }
                             signs__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::TwilioForm => {
+                            if twilio_form__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("twilioForm"));
+                            }
+                            twilio_form__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -7252,6 +7269,7 @@ impl<'de> serde::Deserialize<'de> for CreateKeyRequest {
                     limits: limits__,
                     expires_at: expires_at__,
                     signs: signs__.unwrap_or_default(),
+                    twilio_form: twilio_form__.unwrap_or_default(),
                 })
             }
         }

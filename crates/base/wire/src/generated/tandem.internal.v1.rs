@@ -2430,6 +2430,9 @@ pub struct StoredDetails {
         ::prost::alloc::string::String,
         bool,
     >,
+    /// The parts of TwiML that had no effect, such as "<Enqueue>".
+    #[prost(string, repeated, tag = "112")]
+    pub skipped_twiml: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// The outcome of a routing callback.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -3504,6 +3507,9 @@ pub struct SavedScript {
     /// A CallOwner: the API client that has last replaced the verbs.
     #[prost(bytes = "bytes", optional, tag = "2")]
     pub owner: ::core::option::Option<::prost::bytes::Bytes>,
+    /// The cookies that the application has set: its origin, a blank, and name=value.
+    #[prost(string, repeated, tag = "3")]
+    pub cookies: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SavedPhone {
@@ -6574,6 +6580,8 @@ pub enum OtherParty {
     EarlyMedia = 1,
     /// All participants that the caller could hear have put their calls on hold.
     Holding = 2,
+    /// The callee of a Dial verb has passed its screening.
+    Accepted = 3,
 }
 impl OtherParty {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -6585,6 +6593,7 @@ impl OtherParty {
             Self::Normal => "OTHER_PARTY_NORMAL",
             Self::EarlyMedia => "OTHER_PARTY_EARLY_MEDIA",
             Self::Holding => "OTHER_PARTY_HOLDING",
+            Self::Accepted => "OTHER_PARTY_ACCEPTED",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -6593,6 +6602,7 @@ impl OtherParty {
             "OTHER_PARTY_NORMAL" => Some(Self::Normal),
             "OTHER_PARTY_EARLY_MEDIA" => Some(Self::EarlyMedia),
             "OTHER_PARTY_HOLDING" => Some(Self::Holding),
+            "OTHER_PARTY_ACCEPTED" => Some(Self::Accepted),
             _ => None,
         }
     }

@@ -331,10 +331,10 @@ fn wait_has_no_timeout_while_a_second_party_rings() {
     let mut script = waiting(Some("default"), Some("other"));
     script.after(Input::Acked);
 
-    script.after(Input::Dialling(true));
+    script.after(Input::SuspendWait(true));
     assert_eq!(script.wait(2 * WAIT_TIMEOUT), []);
 
-    script.after(Input::Dialling(false));
+    script.after(Input::SuspendWait(false));
     assert_eq!(script.wait(WAIT_TIMEOUT / 2), []);
     assert!(script.wait(WAIT_TIMEOUT / 2).contains(&Output::FallBack));
 }

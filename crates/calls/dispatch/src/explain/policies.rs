@@ -61,10 +61,16 @@ fn stream(stream: &StreamSpec) -> String {
 }
 
 fn voice(policy: &VoicePolicy) -> Option<String> {
-    if policy.twiml.is_some() {
-        return Some(" The call follows the TwiML of the rule.".to_owned());
+    if let Some(twiml) = &policy.twiml {
+        let skipped = tandem_twiml::parse(twiml, None).unwrap_or_default().skipped;
+        let skipped = Vec::from_iter(skipped.iter().map(ToString::to_string)).join(", ");
+        let exception = Some(format!(", but skips {skipped}")).filter(|_| !skipped.is_empty());
+        return Some(format!(
+            " The call follows the TwiML of the rule{}.",
+            exception.unwrap_or_default()
+        ));
     }
-    let url = quoted(policy.url.as_ref()?.without_tokens().as_str());
+    let url = quoted(&policy.url.as_ref()?.without_tokens().to_string());
     Some(format!(
         " The call follows the TwiML of the voice URL {url}."
     ))

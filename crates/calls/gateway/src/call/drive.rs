@@ -25,6 +25,7 @@ use super::inbound::routing;
 use super::media::info_keys::InfoStep;
 use super::media::trace;
 use super::outbound::{early_media, responses};
+use super::room::conference;
 use super::session_timer::SessionStep;
 use super::wait::fallback_call;
 use super::{CallContext, LiveCall, Side, failover, recording, ringing, script, wait};
@@ -143,12 +144,29 @@ impl LiveCall {
             } else if let Some(inputs) = responses::next_inputs(self, cx) {
                 self.handle_inputs(inputs, cx.now);
             } else if let Some(action) = script::poll_action(self, cx.services, cx.now) {
-                let input = carry_out_action(self, action, cx);
+                let input = self.carry_out_action(action, cx);
                 self.handle_inputs(input, cx.now);
             } else {
                 return self.settle(cx);
             }
         }
+    }
+
+    /// Carries out one action of the script. Returns the resulting input.
+    #[expect(
+        clippy::wildcard_enum_match_arm,
+        reason = "`script::carry_out` names every action"
+    )]
+    fn carry_out_action(&mut self, action: Action, cx: &mut CallContext<'_>) -> Option<Input> {
+        match action {
+            Action::Dial(dial) => return ringing::dial::begin(self, &dial, cx),
+            Action::CancelDial => return Some(ringing::dial::leave(self, cx)),
+            Action::Ringback(rings) => ringing::dial::set_ringback(self, rings, cx),
+            Action::JoinConference(name, role) => conference::join(self, &name, role, cx),
+            Action::LeaveConference => conference::leave(self, cx),
+            own => return script::carry_out(self, own, cx),
+        }
+        None
     }
 
     /// Follows up on whatever an event may have changed, so that no handler has to remember it.
@@ -213,7 +231,7 @@ impl LiveCall {
             Output::Answer => self.answer(cx),
             Output::Refuse { status, reason } => self.refuse(status, reason, cx),
             Output::Hangup(reason) => self.send_bye(reason, cx),
-            Output::Play(prompt) => self.media.play(prompt, cx.services),
+            Output::Play(prompt) => self.media.play(prompt, cx.node()),
             Output::CheckPin(pin) => {
                 return Some(Input::PinChecked(self.check_pin(pin.as_deref(), cx)));
             }
@@ -295,6 +313,16 @@ impl LiveCall {
         }
     }
 
+    /// Sends keys to the peer, in the way that its trunk asks for. [`Self::drive`] must follow.
+    pub(super) fn send_keys(&mut self, keys: &str, cx: &CallContext<'_>) {
+        // Before the answer, there is no dialog for an INFO.
+        if self.is_answered() && self.profile().dtmf_method() == DtmfMethod::Info {
+            self.info_keys.queue(keys, cx.now);
+        } else {
+            self.media.play_keys(keys, cx.services);
+        }
+    }
+
     /// Opens the media leg, once.
     pub(super) fn open_leg(&mut self, cx: &CallContext<'_>) {
         if self.media.awaits_leg() {
@@ -323,7 +351,10 @@ impl LiveCall {
         if let Some(leg) = self.media.leg()
             && let Some(playing) = self.hold.poll_music(self.hold_music.is_playing())
         {
-            let music = playing.music(&self.id, self.profile().wait_policy(), cx.node());
+            let policy = self.profile().wait_policy();
+            let music = self
+                .hold
+                .music(&playing, policy, &self.id, self.slot, cx.node());
             cx.services.media.set_music(leg, music);
         }
         // Before the answer, `sendonly` is early media.
@@ -364,7 +395,7 @@ impl LiveCall {
         self.failover
             .end(&self.id, self.slot, cx.failover, cx.services);
         cx.siprec.end(&self.id, cx.endpoint, cx.now);
-        script::end(self, cx.node());
+        script::end(self, reason, cx);
         fallback_call::end(self, reason, cx);
         ringing::end(self, reason, cx);
         cx.calls.set_deadline(self.slot, &mut self.deadline, None);
@@ -459,29 +490,4 @@ impl LiveCall {
         self.facts.account = None;
         self.peer.forget_phone();
     }
-}
-
-/// Carries out one action of a call's script. Returns the resulting input for the call's state machine.
-fn carry_out_action(
-    call: &mut LiveCall,
-    action: Action,
-    cx: &mut CallContext<'_>,
-) -> Option<Input> {
-    match action {
-        Action::Fetch { target, dialled } => script::fetch(call, target, dialled, cx.node()),
-        Action::CancelFetch => call.script.cancel_fetch(),
-        Action::StartStream {
-            id,
-            stream,
-            is_continued,
-        } => script::start_stream(call, id, *stream, is_continued, cx.node()),
-        Action::StopStream(id) => call.script.stop_stream(id, &call.id, cx.services),
-        Action::Dial(dial) => return ringing::dial::begin(call, &dial, cx),
-        Action::CancelDial => return Some(ringing::dial::leave(call, cx)),
-        Action::Answer => return Some(Input::AnswerRequested),
-        Action::Notice(reason) => script::note(call, reason, cx.node()),
-        Action::Fail(reason) => return Some(Input::BotFailed(reason)),
-        Action::End { status, reason } => return Some(Input::End { status, reason }),
-    }
-    None
 }

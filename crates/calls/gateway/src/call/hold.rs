@@ -11,7 +11,13 @@ use tandem_rtp_io::Music;
 use tandem_rtp_proto::sdp::Direction;
 
 use super::node::LocalNode;
+use crate::callbacks::PendingCallback;
+use crate::command::ScriptEvent;
 use crate::services::Services;
+use crate::slot::Slot;
+
+/// The owner of all spoken announcements in the pools of prompts.
+const ANNOUNCEMENTS: &str = "tandem.wait.announcement";
 
 /// The hold state of one call.
 #[derive(Default)]
@@ -24,7 +30,18 @@ pub(crate) struct CallHold {
     reported: Option<Hold>,
     /// Whether the peer waits for an agent or a person, and so hears the sounds of its wait policy.
     is_waiting: bool,
+    /// Whether the call's script talks with the peer, which then does not wait.
+    is_attended: bool,
+    /// Whether the peer is a callee that must not hear its caller yet.
+    is_screened: bool,
+    /// The spoken announcement of the wait policy; `None` until it has been asked for.
+    speech: Option<Box<SpokenAnnouncement>>,
     playing: Playing,
+}
+
+enum SpokenAnnouncement {
+    Pending { _task: PendingCallback },
+    Ready(Sound),
 }
 
 /// Whether the peer accepts audio.
@@ -78,14 +95,18 @@ pub(super) enum Playing {
     Nothing,
     WaitPolicy,
     Hold(Box<str>),
+    Silence,
 }
 
-impl Playing {
-    /// The sounds to play. A built-in one replaces each that this node does not have.
+impl CallHold {
+    /// The sounds to play. A built-in one replaces each that this node does not have. `None` also while an announcement is being
+    /// spoken: [`ScriptEvent::Announcement`] follows.
     pub(super) fn music(
-        &self,
-        call: &CallId,
+        &mut self,
+        playing: &Playing,
         wait_policy: Option<WaitPolicy>,
+        call: &CallId,
+        slot: Slot,
         node: LocalNode<'_>,
     ) -> Option<Music> {
         let sound = |name: &str, built_in: fn() -> Sound| {
@@ -95,26 +116,64 @@ impl Playing {
             }
             own.unwrap_or_else(built_in)
         };
-        match self {
-            Self::Nothing => None,
-            Self::Hold(name) => Some(Music {
+        let repeat = |repeated| {
+            Some(Music {
                 intro: None,
-                repeated: sound(name, Sound::music),
-            }),
-            // Without music, a caller that is answered hears ringback.
-            Self::WaitPolicy => wait_policy.map(|policy| Music {
-                intro: policy
-                    .announcement
-                    .map(|name| sound(&name, Sound::please_hold)),
-                repeated: policy
-                    .music
-                    .map_or_else(Sound::ringback, |name| sound(&name, Sound::music)),
-            }),
+                repeated,
+            })
+        };
+        let policy = match playing {
+            Playing::Nothing => return None,
+            Playing::Silence => return repeat(Sound::from(Vec::new())),
+            Playing::Hold(name) => return repeat(sound(name, Sound::music)),
+            Playing::WaitPolicy => wait_policy?,
+        };
+        let announcement = policy.announcement.as_deref();
+        let intro = match announcement.and_then(|name| name.strip_prefix(WaitPolicy::TEXT_PREFIX)) {
+            Some(text) => Some(self.spoken(text, slot, node)?),
+            None => announcement.map(|name| sound(name, Sound::please_hold)),
+        };
+        // Without music, a caller that is answered hears ringback.
+        let repeated = policy
+            .music
+            .map_or_else(Sound::ringback, |name| sound(&name, Sound::music));
+        Some(Music { intro, repeated })
+    }
+
+    fn spoken(&mut self, text: &str, slot: Slot, node: LocalNode<'_>) -> Option<Sound> {
+        let speech = self.speech.get_or_insert_with(|| {
+            let prompts = node.services.prompts.clone();
+            let sender = node.command_sender.clone();
+            let text = text.to_owned();
+            let task = node.services.callbacks.spawn("announcement", async move {
+                let speech = prompts.speak(&text, ANNOUNCEMENTS).await;
+                ScriptEvent::Announcement(speech.map_err(|error| error.reason()))
+                    .post(slot, &sender);
+            });
+            Box::new(SpokenAnnouncement::Pending { _task: task })
+        });
+        match &**speech {
+            SpokenAnnouncement::Pending { .. } => None,
+            SpokenAnnouncement::Ready(sound) => Some(sound.clone()),
         }
     }
-}
 
-impl CallHold {
+    /// Takes the spoken announcement, so that the sounds of the wait policy begin.
+    pub(super) fn handle_announcement(&mut self, sound: Sound) {
+        self.speech = Some(Box::new(SpokenAnnouncement::Ready(sound)));
+        if self.playing == Playing::WaitPolicy {
+            self.playing = Playing::Nothing;
+        }
+    }
+
+    pub(super) fn set_attended(&mut self, is_attended: bool) {
+        self.is_attended = is_attended;
+    }
+
+    pub(super) fn set_screened(&mut self, is_screened: bool) {
+        self.is_screened = is_screened;
+    }
+
     /// Takes the attributes with which the call enters its room. A resumed call has reported its hold before.
     pub(super) fn enter(&mut self, attributes: &Attributes, is_resumed: bool) {
         if is_resumed {
@@ -145,7 +204,8 @@ impl CallHold {
     fn wanted(&self, is_held_by_other: bool) -> Playing {
         match &self.music {
             Some(name) => Playing::Hold(name.clone()),
-            None if self.is_waiting => Playing::WaitPolicy,
+            None if self.is_screened => Playing::Silence,
+            None if self.is_waiting && !self.is_attended => Playing::WaitPolicy,
             None if is_held_by_other => Playing::Hold(WaitPolicy::BUILT_IN_SOUND.into()),
             None => Playing::Nothing,
         }

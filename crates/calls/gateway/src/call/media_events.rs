@@ -73,6 +73,10 @@ pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContex
                 call.feed(Input::PromptPlayed(prompt), cx);
             }
         }
+        MediaEvent::PlaybackDone(id) => {
+            call.script.handle_playback_end(id, cx.now);
+            call.drive(cx);
+        }
         MediaEvent::Beep => beep::report(&call.id, &mut call.participant, cx.services),
         MediaEvent::Dialled => call.feed(Input::DtmfSent, cx),
         // The participant's task watches the same audio, and looks for the room again. Only that task may give the room
@@ -109,8 +113,10 @@ fn handle_key(call: &mut LiveCall, source: DtmfSource, key: char, cx: &mut CallC
     }
     // Before the call is in a room, keys belong to its PIN.
     if call.participant.exists() {
-        call.participant.send_key(key, cx.services);
-        call.script.handle_key(key);
+        if !call.script.is_screening() {
+            call.participant.send_key(key, cx.services);
+        }
+        call.script.handle_key(key, cx.now);
         cx.services
             .plane
             .calls()

@@ -8,7 +8,7 @@ use std::net::{IpAddr, SocketAddr};
 
 use tandem_call::Input;
 use tandem_call_log::{CallEvent, MoveStep};
-use tandem_model::{Attributes, CallId, DtmfMethod, ReasonCode};
+use tandem_model::{Attributes, CallId, ReasonCode};
 use tandem_outbound::{MoveError, ScriptRefusal, ScriptRequest, TransferError};
 use tandem_rtp_io::MediaEvent;
 use tandem_sip_io::LookupResult;
@@ -16,7 +16,7 @@ use tandem_sip_proto::{DialogError, ServerTx};
 use tandem_sip_trace::MediaFact;
 
 use super::room::{RoomParticipant, move_room};
-use super::{CallContext, Side, media_events, recording, script, transfer};
+use super::{CallContext, Side, media_events, recording, ringing, script, transfer};
 use crate::command::orders::{MoveOrder, ScriptOrder, TransferOrder};
 use crate::sip::dialog_tags::named_call;
 use crate::sip::request::IncomingRequest;
@@ -97,13 +97,9 @@ pub(crate) fn last_attributes(slot: Slot, attributes: Attributes, cx: &mut CallC
 /// Passes on a key that another participant has sent to the peer.
 pub(crate) fn key(slot: Slot, key: char, cx: &mut CallContext<'_>) {
     cx.with_call(slot, |call, cx| {
-        // Before the answer, there is no dialog for an INFO.
-        if call.is_answered() && call.profile().dtmf_method() == DtmfMethod::Info {
-            call.info_keys.queue(key.encode_utf8(&mut [0; 4]), cx.now);
-            call.drive(cx);
-        } else {
-            call.media.play_key(key, cx.services);
-        }
+        call.script.handle_key_of_room(key);
+        call.send_keys(key.encode_utf8(&mut [0; 4]), cx);
+        call.drive(cx);
     });
 }
 
@@ -161,9 +157,9 @@ pub(crate) fn script_order(order: ScriptOrder, cx: &mut CallContext<'_>) {
     let outcome = cx.calls.slot_of(call.as_str()).and_then(|slot| {
         cx.try_with_call(slot, |call, cx| {
             if let Some(change) = change {
-                script::change(call, change, owner, cx)?;
+                script::change(call, change, owner, ringing::dial::check_document, cx)?;
             }
-            Ok(call.script.streams())
+            Ok(call.script.state())
         })
     });
     // The requester may have disconnected.

@@ -17,12 +17,13 @@ use tandem_failover_io::{Advice, LocalCall, OfferOutcome};
 use tandem_model::{Attributes, CallId, OutboundTrunk, ReasonCode, Residency};
 use tandem_outbound::lines::LineDuty;
 use tandem_outbound::{Branch, CallChange, PlaceError, PlacedCall, SaveOutcome, Settlement};
+use tandem_prompts::Speech;
 use tandem_rooms::{RoomEvent, RpcRequest};
 use tandem_rtp_io::MediaEvent;
 use tandem_sip_io::{CommandSender, LookupResult, Resolver};
 use tandem_sip_proto::Flow;
 use tandem_streams::StreamEvent;
-use tandem_twiml::{StreamId, Verb};
+use tandem_twiml::{Document, StreamId};
 use tokio::sync::oneshot;
 
 use self::orders::{
@@ -123,9 +124,15 @@ impl fmt::Debug for RouteResponse {
 #[derive(Debug)]
 pub enum ScriptEvent {
     /// The outcome of the voice webhook with this sequence number.
-    Document(u32, Result<Vec<Verb>, ReasonCode>),
+    Document(u32, Result<Document, ReasonCode>),
     /// A stream has started or ended.
     Stream(StreamId, StreamEvent),
+    /// The prompt with this sequence number is ready to be played, or has failed.
+    Prompt(u32, Result<Speech, ReasonCode>),
+    /// A recording of the call has ended.
+    RecordingEnded,
+    /// The text that the call's wait policy announces has been spoken, or has failed.
+    Announcement(Result<Speech, ReasonCode>),
 }
 
 impl ScriptEvent {

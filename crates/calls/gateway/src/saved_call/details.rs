@@ -60,6 +60,7 @@ mod tests {
             first_word: Some(Duration::from_millis(300)),
             beep: Some(Duration::from_secs(9)),
             residency: Residency::within([region("eu"), region("uk")]),
+            skipped_twiml: vec!["<Enqueue>".into()],
             route_set: tandem_model::TrunkId::try_new("SRS_all").ok(),
             attempts: vec![DialAttempt {
                 trunk: tandem_model::TrunkId::try_new("ST_first").ok(),

@@ -108,7 +108,8 @@ pub(crate) fn call(id: &CallId, facts: Bytes) -> Option<SavedCall> {
 
 fn script(saved: wire::SavedScript) -> Option<SavedScript> {
     Some(SavedScript {
-        verbs: tandem_twiml::parse(&saved.twiml, None).ok()?,
+        verbs: tandem_twiml::parse_saved(&saved.twiml)?,
+        cookies: tandem_twiml::Cookies::resumed(&saved.cookies),
         owner: optional(saved.owner, CallOwner::decode)?,
     })
 }

@@ -23,7 +23,7 @@ use tandem_rtp_proto::Trust;
 use tandem_rtp_proto::sdp::SavedSession;
 use tandem_sip_io::Locals;
 use tandem_sip_proto::{Flow, PendingInvite, SavedDialog};
-use tandem_twiml::Verb;
+use tandem_twiml::{Cookies, Verb};
 use tandem_usage::CallOwner;
 
 use crate::facts::Facts;
@@ -74,6 +74,7 @@ pub(crate) struct SavedScript {
     pub(crate) verbs: Vec<Verb>,
     /// The API client that has last replaced the verbs.
     pub(crate) owner: Option<CallOwner>,
+    pub(crate) cookies: Cookies,
 }
 
 impl SavedCall {

@@ -103,6 +103,7 @@ pub(crate) fn call(call: SavedCall) -> Bytes {
         script: script.map(|script| wire::SavedScript {
             twiml: tandem_twiml::write(&script.verbs),
             owner: script.owner.map(|owner| owner.encode()),
+            cookies: script.cookies.save(),
         }),
     };
     message.encode_to_vec().into()

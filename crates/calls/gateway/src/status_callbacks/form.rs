@@ -3,21 +3,25 @@
 //! All its fields come from the call's record. So a process that takes a call over goes on with the right sequence number,
 //! and one that cannot continue it can still report its end.
 
+use std::sync::Arc;
+
 use tandem_call_log::{CallRecord, Direction};
 use tandem_model::{StatusEvent, VoicePolicy};
-use tandem_signing::UnsignedRequest;
-use tandem_twiml::{Target, end_status};
+use tandem_signing::Signer;
+use tandem_twiml::{Target, end_status, rfc2822};
+
+use crate::callbacks::{FormRequest, field};
 
 /// Stands for a number that the call hides, as in the voice webhook.
 const HIDDEN: &str = "anonymous";
 
-/// `None` if the policy does not ask for the event, or if the fields do not fit into the URL of a GET.
+/// `None` if the policy does not ask for the event.
 pub(super) fn request(
     event: StatusEvent,
     policy: &VoicePolicy,
     record: &CallRecord,
-    key: &str,
-) -> Option<UnsignedRequest> {
+    signer: Signer,
+) -> Option<FormRequest> {
     let target = Target {
         url: policy
             .status_url
@@ -26,17 +30,21 @@ pub(super) fn request(
         method: policy.status_method,
     };
     let mut fields = vec![
-        field("AccountSid", key),
+        field("AccountSid", signer.name()),
         field("ApiVersion", "2010-04-01"),
         field("CallbackSource", "call-progress-events"),
-        field("CallSid", record.id.as_str()),
+        field("CallSid", record.id.to_sid()),
+        field("Timestamp", rfc2822(tandem_telemetry::now())),
         field("CallStatus", status(event, record)),
-        field(
-            "SequenceNumber",
-            &sequence_number(event, policy, record).to_string(),
-        ),
+        field("SequenceNumber", sequence_number(event, policy, record)),
     ];
-    fields.extend(parties(record));
+    fields.extend(parties(record, policy));
+    fields.extend(
+        policy
+            .parent
+            .as_ref()
+            .map(|parent| field("ParentCallSid", parent.to_sid())),
+    );
     if event == StatusEvent::Completed {
         let seconds = record
             .times
@@ -44,11 +52,19 @@ pub(super) fn request(
             .unwrap_or_default()
             .as_secs_f64()
             .ceil();
-        fields.push(field("CallDuration", &seconds.to_string()));
+        fields.push(field("CallDuration", seconds));
+        // Twilio bills whole minutes.
+        fields.push(field("Duration", (seconds / 60.0).ceil()));
         let status = record.final_status.filter(|status| *status != 0);
-        fields.extend(status.map(|status| field("SipResponseCode", &status.to_string())));
+        fields.extend(status.map(|status| field("SipResponseCode", status)));
     }
-    UnsignedRequest::twilio(&target, &fields).ok()
+    Some(FormRequest {
+        call: record.id.clone(),
+        target,
+        fields,
+        signer,
+        cookies: Arc::default(),
+    })
 }
 
 fn is_chosen(event: StatusEvent, policy: &VoicePolicy) -> bool {
@@ -84,12 +100,15 @@ fn status(event: StatusEvent, record: &CallRecord) -> &'static str {
     }
 }
 
-fn parties(record: &CallRecord) -> [(String, String); 5] {
+fn parties(record: &CallRecord, policy: &VoicePolicy) -> [(String, String); 5] {
     let peer = record.peer_number().as_str();
     let is_hidden = record.details.is_number_hidden || peer.is_empty();
     let peer = if is_hidden { HIDDEN } else { peer };
     let (direction, from, to) = match record.direction {
         Direction::Inbound => ("inbound", peer, record.parties.to.as_str()),
+        Direction::Outbound if policy.parent.is_some() => {
+            ("outbound-dial", record.parties.from.as_str(), peer)
+        }
         Direction::Outbound => ("outbound-api", record.parties.from.as_str(), peer),
     };
     [
@@ -99,8 +118,4 @@ fn parties(record: &CallRecord) -> [(String, String); 5] {
         field("Caller", from),
         field("Called", to),
     ]
-}
-
-fn field(name: &str, value: &str) -> (String, String) {
-    (name.to_owned(), value.to_owned())
 }

@@ -180,6 +180,8 @@ impl Bench {
         );
         let callbacks = Callbacks::start(http(), SigningKeys::default(), &tasks);
         let services = Services {
+            prompts: tandem_prompts::Prompts::new(callbacks.http().clone(), None),
+            recordings: None,
             callbacks,
             streams,
             plane: plane.clone(),

@@ -1,9 +1,9 @@
 //! Inputs and outputs of a `Script`, which runs the TwiML verbs of one call. A *stream* carries the call's audio over a
 //! WebSocket to a *bot*.
 
-use tandem_model::{ReasonCode, StreamSpec};
+use tandem_model::{ConferenceEventKind, ConferenceRole, ReasonCode, StreamSpec};
 
-use crate::{Dial, Target, Verb};
+use crate::{Dial, DialAnswer, Document, Prompt, RecordingSpec, Skipped, Target};
 
 /// Tells the streams of one script apart, also those that have ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -13,12 +13,9 @@ pub struct StreamId(pub(super) u32);
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Action {
     /// Send the voice webhook, then call [`Script::handle_document`](super::Script::handle_document).
-    Fetch {
-        /// The application.
-        target: Target,
-        /// The outcome of the `<Dial>` whose action this is.
-        dialled: Option<DialOutcome>,
-    },
+    Fetch(Target, Trigger),
+    /// Send the same request, and ignore its response.
+    Notify(Target, Trigger),
     /// Drop the pending request.
     CancelFetch,
     /// Connect to a bot, then call [`Script::handle_stream_end`](super::Script::handle_stream_end).
@@ -32,14 +29,47 @@ pub enum Action {
     },
     /// Close a stream.
     StopStream(StreamId),
+    /// Play a prompt, then call [`Script::handle_prompt_end`](super::Script::handle_prompt_end).
+    Play {
+        /// The audio.
+        prompt: Prompt,
+        /// Whether its verb has played it before, so that a file need not be fetched again.
+        is_repeat: bool,
+        /// A text that follows, and can be prepared meanwhile.
+        next: Option<Prompt>,
+    },
+    /// Stop the prompt. Its end is not reported.
+    StopPlaying,
+    /// Send these keys to the peer.
+    SendKeys(Box<str>),
+    /// Begin a recording. If it fails or is stopped by others, call
+    /// [`Script::handle_recording_end`](super::Script::handle_recording_end).
+    StartRecording(RecordingScope, Box<RecordingSpec>),
+    /// End a recording, if it runs.
+    StopRecording(RecordingScope),
+    /// Move the call to the room of the conference with this name, then call
+    /// [`Script::handle_conference`](super::Script::handle_conference) for each change.
+    JoinConference(Box<str>, ConferenceRole),
+    /// Move the call from its conference to a room of its own.
+    LeaveConference,
+    /// Send a status callback of the conference.
+    ReportConference(Box<ConferenceReport>),
     /// Call a second party, then call [`Script::handle_dial_end`](super::Script::handle_dial_end).
-    Dial(Dial),
+    Dial(Box<Dial>),
     /// End the call to the second party, if it is still there. Follows every [`Self::Dial`].
     CancelDial,
+    /// Start or stop the ringback for a caller whose callee is being screened.
+    Ringback(bool),
+    /// With `true`, keep the room from this callee. With `false`, connect it, and tell its caller.
+    Screen(bool),
+    /// With `true`, the script talks with the caller, so the music and the timeout of a wait policy pause.
+    Attend(bool),
     /// Answer the call, if it still rings.
     Answer,
     /// Add a notice to the call's record.
     Notice(ReasonCode),
+    /// Name a part of a document in the call's record.
+    Skip(Skipped),
     /// Turn to the rule's fallback. Without one, end the call with this reason.
     Fail(ReasonCode),
     /// End the call.
@@ -49,6 +79,45 @@ pub enum Action {
         /// For the record.
         reason: ReasonCode,
     },
+}
+
+/// The cause of a request for a document, with the fields that it adds.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Trigger {
+    /// The voice URL, a `<Redirect>`, or the `action` of a `<Connect>`.
+    Redirect,
+    /// The `waitUrl` of a conference.
+    Wait,
+    /// The `action` of a `<Gather>`, with its `Digits`.
+    Gather(Box<str>),
+    /// The `action` of a `<Record>`, with its `Digits`: the finishing key, `hangup`, or nothing.
+    Record(Box<str>),
+    /// The `action` of a `<Dial>`, with the callee if it was connected.
+    Dial(DialOutcome, Option<DialAnswer>),
+}
+
+/// The two recordings that a call can have at a time.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum RecordingScope {
+    /// It runs beside the verbs.
+    Call,
+    /// It ends with its `<Dial>` or `<Record>`.
+    Verb,
+}
+
+/// A status callback of a conference.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ConferenceReport {
+    /// The application.
+    pub target: Target,
+    /// The name of the conference.
+    pub name: Box<str>,
+    /// The event; never a beep.
+    pub kind: ConferenceEventKind,
+    /// The id of the call that has caused it; `None` for the reporting call.
+    pub call: Option<Box<str>>,
+    /// Orders the events of the conference.
+    pub sequence: u32,
 }
 
 /// How a stream has ended by itself.
@@ -71,19 +140,25 @@ pub enum DialOutcome {
     Busy,
     /// The callee has not answered in time.
     NoAnswer,
-    /// The callee could not be called.
+    /// The callee could not be called, or the conference could not be entered.
     Failed,
+    /// The caller or an API client has ended the `<Dial>` before the answer.
+    Canceled,
+    /// The caller has been in a conference.
+    Answered,
 }
 
 /// A request of an API client for a running call.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum ScriptChange {
-    /// End the current verb, and run these in place of the remaining ones. A URL is one [`Verb::Redirect`].
-    Replace(Vec<Verb>),
+    /// End the current verb, and run these in place of the remaining ones. A URL is one `<Redirect>`.
+    Replace(Document),
     /// Start a stream beside the verbs. Its end does not end the call.
     AddStream(StreamSpec),
-    /// Close the stream with this name. The call stays in its room.
+    /// Close the stream with this name or sid. The call stays in its room.
     RemoveStream(Box<str>),
+    /// Record the call beside its verbs.
+    StartRecording(RecordingSpec),
 }
 
 /// Why a [`ScriptChange`] is refused.
@@ -101,6 +176,20 @@ pub enum ScriptError {
     /// The call has as many streams as it may.
     #[error("the call has too many streams: remove one first")]
     TooManyStreams,
+    /// A recording runs beside the verbs already.
+    #[error("the call is being recorded: stop that recording first")]
+    AlreadyRecorded,
+    /// The recording could not begin.
+    #[error("the node cannot record now: look into its log")]
+    RecordingFailed,
+    /// No callee of a `<Dial>` can be called.
+    #[error(
+        "a <Dial> has no account or outbound trunk for its callees: set tandem.voice.trunk, or for <Sip> create a trunk with that address"
+    )]
+    NoRoute,
+    /// The limits of the requester or of the trunk forbid all callees of a `<Dial>`.
+    #[error("a <Dial> may not call its callees ({0}). {remedy}", remedy = .0.remedy())]
+    DialDenied(ReasonCode),
 }
 
 impl DialOutcome {
@@ -112,6 +201,8 @@ impl DialOutcome {
             Self::Busy => "busy",
             Self::NoAnswer => "no-answer",
             Self::Failed => "failed",
+            Self::Canceled => "canceled",
+            Self::Answered => "answered",
         }
     }
 }

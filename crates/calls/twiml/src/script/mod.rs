@@ -2,71 +2,89 @@
 //!
 //! A *verb* is one instruction of a TwiML *document*, which is fetched from an application or given directly. A
 //! `Script` does no I/O: the gateway reports events through the `handle_` methods, and carries out the actions that
-//! `poll_action` returns.
+//! `poll_action` returns. A verb that takes time is the script's `Step`, and has its state in a file of its own.
 //!
 //! A *party* is the bot of a `<Connect>` or the callee of a `<Dial>`. If a party fails, the script goes on with its
-//! next verb. If it then reaches its end without having connected another party, it returns `Action::Fail`, and the
+//! next verb. If it then reaches its end without having served the caller in another way, it returns `Action::Fail`, and the
 //! call turns to the fallback of its dispatch rule.
 
+mod conferring;
+mod dialling;
+mod events;
+mod gathering;
 mod interface;
+mod playback;
+mod step;
 mod streams;
 #[cfg(test)]
 mod tests;
+mod voicemail;
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
 use tandem_model::{ReasonCode, StreamSpec};
 
-pub use self::interface::{Action, DialOutcome, ScriptChange, ScriptError, StreamEnd, StreamId};
+use self::conferring::Conferring;
+use self::dialling::Dialling;
+use self::gathering::Gathering;
+pub use self::interface::{
+    Action, ConferenceReport, DialOutcome, RecordingScope, ScriptChange, ScriptError, StreamEnd,
+    StreamId, Trigger,
+};
+use self::playback::Playback;
+use self::step::Step;
 use self::streams::Streams;
-use crate::{Dial, Target, Verb};
+use self::voicemail::Voicemail;
+use crate::{Cue, Document, RecordingSpec, Skipped, Target, Verb};
 
-/// The most documents that are fetched without a conversation between them. This ends loops of redirects.
+/// The most documents that are fetched without progress between them, such as a prompt, a key or a conversation. This ends loops
+/// of redirects.
 const MAX_FETCHES: u8 = 10;
-/// A stream or a dialled call that lasts this long counts as a conversation.
+/// A stream, a dialled call or a conference that lasts this long counts as a conversation.
 const MIN_CONVERSATION: Duration = Duration::from_secs(5);
 /// The longest pause after a failed party, or between the end of a bot and that of its call.
 const MAX_LAST_PAUSE: Duration = Duration::from_secs(3);
+/// The time that the end of a prompt needs to pass the peer's jitter buffer. A hang-up waits for it.
+const LAST_WORD_DELAY: Duration = Duration::from_millis(200);
+/// The time for sending one key, or one `w`.
+const KEY_TIME: Duration = Duration::from_millis(500);
 /// The status of a ringing call whose script has ended without answering it.
 const UNANSWERED_STATUS: u16 = 480;
 
-/// The verbs and the streams of one call. The default has none, and leaves the call to its room.
+/// The verbs, the streams and the recording of one call. The default has none, and leaves the call to its room.
 ///
 /// After every method call, drain [`Self::poll_action`] until it returns `None`.
 #[derive(Default)]
 pub struct Script {
     step: Step,
-    /// The verbs after the current one. Those of a document end with [`Verb::Hangup`].
+    /// The verbs after the current one. Those of a document end with [`Verb::End`].
     verbs: VecDeque<Verb>,
     streams: Streams,
+    /// The recording that runs beside the verbs, or waits for the answer.
+    recording: Option<RecordingSpec>,
     actions: VecDeque<Action>,
-    /// How many documents were fetched since the last conversation.
+    /// How many documents were fetched since the last progress.
     fetches: u8,
-    /// Whether the call is answered, and its audio flows.
-    is_active: bool,
-    /// Why the last party of the caller has failed, until the next one is connected.
+    answer: Answer,
+    /// Why the last party of the caller has failed, until the caller is served in another way.
     failure: Option<ReasonCode>,
-    /// Whether the next streams are those that a former gateway has had.
+    /// Whether the next verbs are those that a former gateway was running.
     is_resuming: bool,
+    /// The last [`Action::Attend`].
+    is_attending: bool,
+    /// Between [`Verb::Screen`] and the end of its documents.
+    is_screening: bool,
 }
 
-/// The verb that is running.
-#[derive(Default)]
-enum Step {
+/// How far the call is answered.
+#[derive(Clone, Copy, PartialEq, Eq, Default)]
+enum Answer {
     #[default]
-    None,
-    Fetching(Target),
-    Connected {
-        stream: StreamId,
-        action: Option<Target>,
-        since: Instant,
-    },
-    Dialling {
-        dial: Dial,
-        answered_at: Option<Instant>,
-    },
-    PausingUntil(Instant),
+    Ringing,
+    Requested,
+    /// Its audio flows.
+    Active,
 }
 
 impl Script {
@@ -80,25 +98,27 @@ impl Script {
         }
     }
 
-    /// The verbs with which another process goes on: the running streams, the current verb and the remaining ones.
+    /// The verbs with which another process goes on: the running streams and recording, the current verb from its beginning, and the
+    /// remaining ones. Keys that the caller has pressed are never saved, so a `<Gather>` asks again.
     #[must_use]
     pub fn save(&self, now: Instant) -> Vec<Verb> {
-        let mut verbs = Vec::from_iter(self.streams.side_streams().cloned().map(Verb::Start));
+        let mut verbs = Vec::from_iter(self.is_screening.then_some(Verb::Screen));
+        verbs.extend(self.streams.side_streams().cloned().map(Verb::Start));
+        verbs.extend(self.recording.clone().map(Verb::StartRecording));
         match &self.step {
             Step::None => {}
-            Step::Fetching(target) => verbs.push(Verb::Redirect(target.clone())),
+            Step::Fetching(verb) => verbs.extend([Verb::clone(verb), Verb::End]),
             Step::Connected { stream, action, .. } => {
                 verbs.extend(self.streams.get(*stream).map(|stream| Verb::Connect {
                     stream: stream.clone(),
                     action: action.clone(),
                 }));
             }
-            // The two calls may be taken over by different gateways. Their room then ends them together.
-            Step::Dialling {
-                answered_at: Some(_),
-                ..
-            } => return verbs,
-            Step::Dialling { dial, .. } => verbs.push(Verb::Dial(dial.clone())),
+            Step::Playing(playback) => verbs.extend(playback.remaining().map(Verb::from)),
+            Step::Gathering(gathering) => verbs.push(Verb::Gather(gathering.verb.clone())),
+            Step::Recording(voicemail) => verbs.push(Verb::Record(voicemail.verb.clone())),
+            Step::Dialling(dialling) => verbs.push(Verb::Dial(dialling.verb.clone())),
+            Step::Conferring(conferring) => verbs.push(Verb::Conference(conferring.verb.clone())),
             Step::PausingUntil(end) => verbs.push(Verb::Pause(end.saturating_duration_since(now))),
         }
         verbs.extend(self.verbs.iter().cloned());
@@ -113,7 +133,13 @@ impl Script {
     /// Whether the callee of a `<Dial>` rings or talks.
     #[must_use]
     pub fn is_dialling(&self) -> bool {
-        matches!(self.step, Step::Dialling { .. })
+        matches!(self.step, Step::Dialling(_))
+    }
+
+    /// Whether the call is a callee that hears its screening, so that its keys are not for its caller.
+    #[must_use]
+    pub fn is_screening(&self) -> bool {
+        self.is_screening
     }
 
     /// Gives the call its first verbs or streams, or changes them for an API client.
@@ -122,12 +148,13 @@ impl Script {
     /// [`ScriptError`]. Nothing is changed then.
     pub fn change(&mut self, change: ScriptChange) -> Result<(), ScriptError> {
         match change {
-            ScriptChange::Replace(verbs) => {
+            ScriptChange::Replace(document) => {
+                self.report_interruption();
                 self.interrupt();
                 self.is_resuming = false;
                 self.fetches = 0;
                 self.failure = None;
-                self.load(verbs);
+                self.load(document);
             }
             ScriptChange::AddStream(stream) => self.streams.add_side(stream, false)?,
             ScriptChange::RemoveStream(name) => {
@@ -137,166 +164,69 @@ impl Script {
                     self.interrupt();
                 }
             }
+            ScriptChange::StartRecording(_) if self.answer != Answer::Active => {
+                return Err(ScriptError::NotInProgress);
+            }
+            ScriptChange::StartRecording(_) if self.recording.is_some() => {
+                return Err(ScriptError::AlreadyRecorded);
+            }
+            ScriptChange::StartRecording(spec) => self.start_recording(spec),
         }
         Ok(())
     }
 
-    /// The call is answered, and its audio flows.
-    pub fn handle_active(&mut self) {
-        self.is_active = true;
-    }
-
-    /// The call has moved to another room, or to its fallback. Its verbs end, and so do the streams whose bots can
-    /// speak. Streams that only listen stay.
-    pub fn handle_move(&mut self) {
-        // The second party goes on in the old room, as after a warm transfer.
-        if matches!(self.step, Step::Dialling { answered_at, .. } if answered_at.is_some()) {
-            self.step = Step::None;
-        }
+    /// Ends the script with its call, and returns the last actions. Among them is the request to the `action` of a running
+    /// `<Dial>` or `<Record>`.
+    #[must_use]
+    pub fn finish(mut self) -> Vec<Action> {
+        self.report_interruption();
         self.interrupt();
-        for id in self.streams.talkers() {
-            self.streams.stop(id, &mut self.actions);
-        }
-    }
-
-    /// The author of the verbs has lost its rights, so they end. The call stays in its room, with a callee that has answered.
-    pub fn handle_revocation(&mut self) {
-        let mut has_work = !self.verbs.is_empty();
-        if let Step::Dialling {
-            dial,
-            answered_at: Some(_),
-        } = &mut self.step
-        {
-            dial.action = None;
-            self.verbs.clear();
-        } else {
-            has_work |= !matches!(self.step, Step::None);
-            self.interrupt();
-        }
-        self.actions
-            .retain(|action| !matches!(action, Action::Fetch { .. } | Action::Dial(_)));
-        if has_work {
-            self.actions.push_back(Action::Notice(ReasonCode::KeyEnded));
-        }
-    }
-
-    /// [`Action::Dial`] is refused, and so would all later ones be.
-    pub fn handle_dial_limit(&mut self) {
-        self.interrupt();
-        self.fail(ReasonCode::TooManyDials);
-    }
-
-    /// The result of [`Action::Fetch`].
-    pub fn handle_document(&mut self, document: Result<Vec<Verb>, ReasonCode>) {
-        if !matches!(self.step, Step::Fetching(_)) {
-            return;
-        }
-        self.step = Step::None;
-        match document {
-            Ok(verbs) => self.load(verbs),
-            Err(reason) => self.fail(reason),
-        }
-    }
-
-    /// A stream has ended by itself.
-    pub fn handle_stream_end(&mut self, id: StreamId, end: StreamEnd, now: Instant) {
-        let was_last_talker = self.streams.talkers() == [id];
-        if !self.streams.stop(id, &mut self.actions) {
-            return;
-        }
-        if !self.is_connected_to(id) {
-            match (end, &mut self.step) {
-                // The last bot that could speak has failed. The rest of the pause would be silence, so it ends now.
-                (StreamEnd::Failed(reason), Step::PausingUntil(until)) if was_last_talker => {
-                    *until = now;
-                    self.note_failure(reason);
-                }
-                (StreamEnd::Failed(reason), _) => self.actions.push_back(Action::Notice(reason)),
-                (StreamEnd::Finished | StreamEnd::Removed, _) => {}
-            }
-            return;
-        }
-        let Step::Connected { action, since, .. } = std::mem::take(&mut self.step) else {
-            return;
-        };
-        let has_successor = action.is_some() || self.verbs.iter().any(Verb::can_connect);
-        match end {
-            // An API client that removes the bot has other plans for the caller, such as another agent. So the call
-            // stays in its room.
-            StreamEnd::Removed => return self.verbs.clear(),
-            StreamEnd::Failed(reason) if !has_successor => return self.fail(reason),
-            StreamEnd::Failed(reason) => self.note_failure(reason),
-            StreamEnd::Finished => self.note_conversation(since, now),
-        }
-        if !has_successor {
-            self.shorten_pauses();
-        }
-        if let Some(target) = action {
-            self.fetch(target, None);
-        }
-    }
-
-    /// The callee of [`Action::Dial`] has answered.
-    pub fn handle_dial_answer(&mut self, now: Instant) {
-        if let Step::Dialling { answered_at, .. } = &mut self.step {
-            answered_at.get_or_insert(now);
-            self.failure = None;
-        }
-    }
-
-    /// The call of [`Action::Dial`] has ended.
-    pub fn handle_dial_end(&mut self, outcome: DialOutcome, now: Instant) {
-        let Step::Dialling { dial, answered_at } = &mut self.step else {
-            return;
-        };
-        let action = dial.action.take();
-        let answered_at = *answered_at;
-        self.step = Step::None;
-        self.actions.push_back(Action::CancelDial);
-        if let Some(since) = answered_at {
-            self.note_conversation(since, now);
-        }
-        if outcome != DialOutcome::Completed {
-            self.note_failure(ReasonCode::DialFailed);
-        }
-        if let Some(target) = action {
-            self.fetch(target, Some(outcome));
-        } else if outcome == DialOutcome::Completed && !self.verbs.iter().any(Verb::can_connect) {
-            self.end(UNANSWERED_STATUS, ReasonCode::OtherPartyHangup);
-        }
+        self.actions.into()
     }
 
     /// The next instant at which [`Self::poll_action`] must run.
     #[must_use]
     pub fn poll_timeout(&self) -> Option<Instant> {
-        match self.step {
-            Step::PausingUntil(end) => Some(end),
-            Step::None | Step::Fetching(_) | Step::Connected { .. } | Step::Dialling { .. } => None,
-        }
+        self.step.poll_timeout()
     }
 
     /// Runs the verbs that are due, and returns the next action to carry out.
     pub fn poll_action(&mut self, now: Instant) -> Option<Action> {
-        if self.poll_timeout().is_some_and(|end| end <= now) {
-            self.step = Step::None;
-        }
         loop {
             let action = self.actions.pop_front();
-            let action = action.or_else(|| self.streams.start_next(self.is_active));
-            if action.is_some() || !matches!(self.step, Step::None) {
+            let action = action.or_else(|| self.streams.start_next(self.answer == Answer::Active));
+            if action.is_some() {
                 return action;
             }
-            let verb = self.verbs.pop_front()?;
-            self.run(verb, now);
+            if !matches!(self.step, Step::None) {
+                self.advance(now);
+                if self.actions.is_empty() && !matches!(self.step, Step::None) {
+                    return None;
+                }
+            } else if self.answer != Answer::Active && self.verbs.front()?.needs_answer() {
+                let former = std::mem::replace(&mut self.answer, Answer::Requested);
+                return (former == Answer::Ringing).then_some(Action::Answer);
+            } else {
+                let verb = self.verbs.pop_front()?;
+                self.run(verb, now);
+            }
         }
     }
 
+    /// Begins a verb.
     fn run(&mut self, verb: Verb, now: Instant) {
         let is_continued = self.is_resuming;
-        // A saved script has its running streams first, and then the verb that was running.
-        self.is_resuming &= matches!(verb, Verb::Start(_));
+        // A saved script has these first, and then the verb that was running.
+        self.is_resuming &= matches!(
+            verb,
+            Verb::Screen | Verb::Start(_) | Verb::StartRecording(_)
+        );
+        if verb.needs_answer() {
+            self.attend(true);
+        }
         match verb {
             Verb::Connect { stream, action } => {
+                self.attend(false);
                 self.failure = None;
                 self.step = Step::Connected {
                     stream: self.streams.add_connected(stream, is_continued),
@@ -312,61 +242,280 @@ impl Script {
                         .push_back(Action::Notice(ReasonCode::TooManyStreams));
                 }
             }
+            // A stream that has ended by itself needs no stop.
+            Verb::Stop(name) => {
+                if let Some(id) = self.streams.find(&name) {
+                    self.streams.stop(id, &mut self.actions);
+                }
+            }
+            Verb::StartRecording(_) if self.recording.is_some() => {}
+            Verb::StartRecording(spec) => self.start_recording(spec),
+            Verb::StopRecording => {
+                self.recording = None;
+                self.actions
+                    .push_back(Action::StopRecording(RecordingScope::Call));
+            }
+            Verb::Play(play) => self.play(Cue::Play(play)),
+            Verb::SendKeys(keys) => {
+                let count = u32::try_from(keys.len()).unwrap_or(u32::MAX);
+                self.step = Step::PausingUntil(now + KEY_TIME * count);
+                self.fetches = 0;
+                self.actions.push_back(Action::SendKeys(keys));
+            }
+            Verb::Gather(gather) => self.step = Step::Gathering(Gathering::new(gather)),
+            Verb::Record(record) => {
+                self.failure = None;
+                self.step = Step::Recording(Voicemail::new(record));
+            }
             Verb::Dial(dial) => {
-                self.actions.push_back(Action::Dial(dial.clone()));
-                self.step = Step::Dialling {
-                    dial,
-                    answered_at: None,
-                };
+                self.attend(false);
+                self.step = Step::Dialling(Dialling::new(dial, now, &mut self.actions));
+            }
+            Verb::Conference(conference) => {
+                self.failure = None;
+                // A bot that talks would stay behind in the call's former room.
+                self.stop_talkers();
+                let conferring = Conferring::new(conference, is_continued, now, &mut self.actions);
+                self.step = Step::Conferring(Box::new(conferring));
             }
             Verb::Pause(length) if self.failure.is_some() => {
                 self.step = Step::PausingUntil(now + length.min(MAX_LAST_PAUSE));
             }
             Verb::Pause(length) => self.step = Step::PausingUntil(now + length),
             Verb::Reject(status) => self.end(status, ReasonCode::TwimlRejected),
-            Verb::Hangup => self.hang_up(),
-            Verb::Redirect(target) => self.fetch(target, None),
-            Verb::Unsupported => self
-                .actions
-                .push_back(Action::Notice(ReasonCode::TwimlVerbSkipped)),
+            Verb::Redirect(target) => self.fetch(target, Trigger::Redirect),
+            Verb::Unsupported => self.failure = Some(ReasonCode::TwimlVerbSkipped),
+            Verb::Screen => self.set_screening(true),
+            Verb::End if self.is_screening => self.set_screening(false),
+            Verb::Hangup | Verb::End => self.hang_up(),
         }
     }
 
-    /// Replaces the remaining verbs. A call ends after the last verb of a document, so a `<Hangup>` is added.
-    fn load(&mut self, verbs: Vec<Verb>) {
-        self.verbs = verbs.into();
-        self.verbs.push_back(Verb::Hangup);
+    /// Plays a prompt together with the prompts that follow it, so that each text is prepared during the one before.
+    fn play(&mut self, first: Cue) {
+        let more = self
+            .verbs
+            .iter()
+            .take_while(|verb| matches!(verb, Verb::Play(_)))
+            .count();
+        let others = self.verbs.drain(..more).filter_map(Verb::into_cue);
+        self.step = Step::Playing(Playback::new([first].into_iter().chain(others)));
     }
 
-    fn fetch(&mut self, target: Target, dialled: Option<DialOutcome>) {
+    /// Lets the running verb go on, and ends it if its time is over.
+    fn advance(&mut self, now: Instant) {
+        let actions = &mut self.actions;
+        let is_over = match &mut self.step {
+            Step::Playing(playback) => playback.advance(now, actions),
+            Step::Gathering(gathering) => gathering.advance(now, actions),
+            Step::Recording(voicemail) => voicemail.advance(now, actions),
+            Step::Conferring(conferring) => conferring.advance(now, actions),
+            Step::Dialling(_) | Step::PausingUntil(_) => {
+                self.poll_timeout().is_some_and(|end| end <= now)
+            }
+            Step::None | Step::Fetching(_) | Step::Connected { .. } => false,
+        };
+        if is_over {
+            self.complete(None, now);
+        }
+    }
+
+    /// Ends the running verb by its own rules, which may name a key.
+    fn complete(&mut self, key: Option<char>, now: Instant) {
+        match self.take_step() {
+            Step::Playing(_)
+                if self
+                    .verbs
+                    .front()
+                    .is_some_and(|next| matches!(next, Verb::Hangup | Verb::End)) =>
+            {
+                self.step = Step::PausingUntil(now + LAST_WORD_DELAY);
+            }
+            Step::Gathering(gathering) => self.complete_gather(gathering),
+            Step::Recording(voicemail) => {
+                // As at Twilio, silence alone is no message.
+                let has_message = voicemail.has_speech() || key.is_some();
+                if let Some(target) = voicemail.verb.action.filter(|_| has_message) {
+                    self.fetches = 0;
+                    self.fetch(
+                        target,
+                        Trigger::Record(key.map(String::from).unwrap_or_default().into()),
+                    );
+                }
+            }
+            Step::Dialling(dialling) => self.complete_dial(&dialling, DialOutcome::Canceled, now),
+            Step::Conferring(conferring) => {
+                self.complete_conference(&conferring, DialOutcome::Answered, now)
+            }
+            Step::None | Step::Fetching(_) | Step::Connected { .. } => {}
+            Step::Playing(_) | Step::PausingUntil(_) => {}
+        }
+    }
+
+    fn complete_gather(&mut self, gathering: Gathering) {
+        let keys = Box::<str>::from(gathering.keys());
+        let is_reported = !keys.is_empty() || gathering.verb.reports_empty;
+        if let Some(target) = gathering.verb.action.clone().filter(|_| is_reported) {
+            self.fetch(target, Trigger::Gather(keys));
+            if let Step::Fetching(again) = &mut self.step {
+                **again = Verb::Gather(gathering.verb);
+            }
+        }
+    }
+
+    /// `unconnected` is the outcome unless the parties have heard each other.
+    fn complete_dial(&mut self, dialling: &Dialling, unconnected: DialOutcome, now: Instant) {
+        match dialling.connected_at() {
+            Some(since) => {
+                self.failure = None;
+                self.note_conversation(since, now);
+            }
+            None => self.note_failure(ReasonCode::DialFailed),
+        }
+        self.after_party(
+            dialling.verb.options.action.clone(),
+            dialling.trigger(unconnected),
+        );
+    }
+
+    fn complete_conference(&mut self, conferring: &Conferring, outcome: DialOutcome, now: Instant) {
+        self.note_conversation(conferring.entered_at, now);
+        if outcome == DialOutcome::Failed {
+            self.note_failure(ReasonCode::DialFailed);
+        }
+        self.after_party(
+            conferring.verb.options.action.clone(),
+            Trigger::Dial(outcome, None),
+        );
+        // A call that ends now needs no other room, and its record then names the conference.
+        if matches!(self.actions.back(), Some(Action::End { .. })) {
+            self.actions
+                .retain(|action| *action != Action::LeaveConference);
+        }
+    }
+
+    /// Asks the `action` of a `<Dial>`, or ends a call that has nothing left to hear.
+    fn after_party(&mut self, action: Option<Target>, trigger: Trigger) {
+        if let Some(target) = action {
+            self.fetch(target, trigger);
+        } else if self.failure.is_none() && !self.verbs.iter().any(Verb::is_audible) {
+            self.end(UNANSWERED_STATUS, ReasonCode::OtherPartyHangup);
+        }
+    }
+
+    /// Replaces the remaining verbs.
+    fn load(&mut self, mut document: Document) {
+        if self.is_screening && !document.verbs.iter().all(Verb::may_screen) {
+            document.verbs.retain(Verb::may_screen);
+            document.skipped.push(Skipped::in_screening());
+        }
+        self.actions
+            .extend(document.skipped.into_iter().map(Action::Skip));
+        self.verbs = document.verbs.into();
+        self.verbs.push_back(Verb::End);
+    }
+
+    fn fetch(&mut self, target: Target, trigger: Trigger) {
         if self.fetches == MAX_FETCHES {
             return self.fail(ReasonCode::TwimlLoop);
         }
         self.fetches += 1;
         self.verbs.clear();
-        self.step = Step::Fetching(target.clone());
-        self.actions.push_back(Action::Fetch { target, dialled });
+        self.step = Step::Fetching(Box::new(Verb::Redirect(target.clone())));
+        self.actions.push_back(Action::Fetch(target, trigger));
+    }
+
+    fn start_recording(&mut self, spec: RecordingSpec) {
+        if self.answer == Answer::Active {
+            self.actions.push_back(Action::StartRecording(
+                RecordingScope::Call,
+                Box::new(spec.clone()),
+            ));
+        }
+        self.recording = Some(spec);
+    }
+
+    /// Tells the `action` of the running verb that it is cut short. Applications log and bill their calls there.
+    fn report_interruption(&mut self) {
+        let (action, trigger) = match &self.step {
+            Step::Dialling(dialling) => (
+                &dialling.verb.options.action,
+                dialling.trigger(DialOutcome::Canceled),
+            ),
+            Step::Conferring(conferring) => (
+                &conferring.verb.options.action,
+                Trigger::Dial(DialOutcome::Answered, None),
+            ),
+            Step::Recording(voicemail) if voicemail.has_begun() => {
+                (&voicemail.verb.action, Trigger::Record("hangup".into()))
+            }
+            Step::None | Step::Fetching(_) | Step::Connected { .. } | Step::PausingUntil(_) => {
+                return;
+            }
+            Step::Playing(_) | Step::Gathering(_) | Step::Recording(_) => return,
+        };
+        let notification = action.clone().map(|target| Action::Notify(target, trigger));
+        // First, so that the request names a recording that has ended.
+        self.take_step();
+        self.actions.extend(notification);
     }
 
     /// Ends the current verb, and forgets the remaining ones.
     fn interrupt(&mut self) {
         self.verbs.clear();
-        match std::mem::take(&mut self.step) {
-            Step::None | Step::PausingUntil(_) => {}
-            Step::Fetching(_) => self.actions.push_back(Action::CancelFetch),
-            Step::Connected { stream, .. } => {
-                self.streams.stop(stream, &mut self.actions);
+        self.take_step();
+    }
+
+    /// Takes the running verb, and releases all that it uses.
+    fn take_step(&mut self) -> Step {
+        let mut step = std::mem::take(&mut self.step);
+        let actions = &mut self.actions;
+        if let Some(playback) = step.playback() {
+            playback.stop(actions);
+        }
+        if matches!(step, Step::Recording(_))
+            || step.dial_recording().is_some_and(|spec| spec.is_some())
+        {
+            actions.push_back(Action::StopRecording(RecordingScope::Verb));
+        }
+        match &mut step {
+            Step::Fetching(_) => actions.push_back(Action::CancelFetch),
+            Step::Connected { stream, .. } => drop(self.streams.stop(*stream, actions)),
+            Step::Dialling(_) => actions.push_back(Action::CancelDial),
+            Step::Conferring(conferring) => {
+                conferring.leave(actions);
+                actions.push_back(Action::LeaveConference);
             }
-            Step::Dialling { .. } => self.actions.push_back(Action::CancelDial),
+            Step::None | Step::PausingUntil(_) => {}
+            Step::Playing(_) | Step::Gathering(_) | Step::Recording(_) => {}
+        }
+        step
+    }
+
+    fn stop_talkers(&mut self) {
+        for id in self.streams.talkers() {
+            self.streams.stop(id, &mut self.actions);
         }
     }
 
-    /// Ends the call, or leaves it to its fallback if no party has followed a failed one.
+    fn attend(&mut self, is_attending: bool) {
+        if std::mem::replace(&mut self.is_attending, is_attending) != is_attending {
+            self.actions.push_back(Action::Attend(is_attending));
+        }
+    }
+
+    fn set_screening(&mut self, is_screening: bool) {
+        self.is_screening = is_screening;
+        self.actions.push_back(Action::Screen(is_screening));
+    }
+
+    /// Ends the call, or leaves it to its fallback if nothing has made up for a failed party.
     fn hang_up(&mut self) {
         let Some(reason) = self.failure.take() else {
             return self.end(UNANSWERED_STATUS, ReasonCode::BotFinished);
         };
         self.verbs.clear();
+        self.attend(false);
         self.actions.push_back(Action::Fail(reason));
     }
 
@@ -376,9 +525,8 @@ impl Script {
     }
 
     fn fail(&mut self, reason: ReasonCode) {
-        self.verbs.clear();
-        self.actions.push_back(Action::Notice(reason));
-        self.actions.push_back(Action::Fail(reason));
+        self.note_failure(reason);
+        self.hang_up();
     }
 
     fn end(&mut self, status: u16, reason: ReasonCode) {
@@ -394,14 +542,6 @@ impl Script {
     fn note_conversation(&mut self, since: Instant, now: Instant) {
         if now >= since + MIN_CONVERSATION {
             self.fetches = 0;
-        }
-    }
-
-    fn shorten_pauses(&mut self) {
-        for verb in &mut self.verbs {
-            if let Verb::Pause(length) = verb {
-                *length = MAX_LAST_PAUSE.min(*length);
-            }
         }
     }
 }

@@ -22,6 +22,8 @@ pub(super) struct Streams {
 struct Stream {
     id: StreamId,
     spec: StreamSpec,
+    /// The `streamSid`; empty until the stream is started.
+    sid: Box<str>,
     /// Whether it runs beside the verbs, and not for a `<Connect>`.
     is_side: bool,
     /// Whether the stream already ran at another gateway, from which this one has taken the call over. The bot is told
@@ -76,9 +78,17 @@ impl Streams {
         true
     }
 
+    /// Finds a stream by its name or its sid.
     pub(super) fn find(&self, name: &str) -> Option<StreamId> {
-        let stream = self.list.iter().find(|one| *one.spec.name == *name)?;
-        Some(stream.id)
+        let has_name =
+            |one: &&Stream| *one.spec.name == *name || (one.is_started && *one.sid == *name);
+        Some(self.list.iter().find(has_name)?.id)
+    }
+
+    pub(super) fn set_sid(&mut self, id: StreamId, sid: &str) {
+        if let Some(stream) = self.list.iter_mut().find(|one| one.id == id) {
+            stream.sid = sid.into();
+        }
     }
 
     pub(super) fn get(&self, id: StreamId) -> Option<&StreamSpec> {
@@ -106,6 +116,7 @@ impl Streams {
         self.list.push(Stream {
             id,
             spec,
+            sid: Box::default(),
             is_side,
             is_continued,
             is_started: false,

@@ -39,6 +39,9 @@ pub struct CreateArgs {
     /// The most that its tokens can grant
     #[arg(long, value_parser = ROLES)]
     role: String,
+    /// Name the key like an account of Twilio, and print the variables of its clients
+    #[arg(long)]
+    twilio: bool,
     #[command(flatten)]
     settings: Settings,
     #[command(flatten)]
@@ -91,16 +94,18 @@ pub(crate) fn run(command: KeyCommand, out: &mut dyn Write) -> Result<(), CliErr
 }
 
 fn create(args: CreateArgs, out: &mut dyn Write) -> Result<(), CliError> {
-    let request = args.settings.into_creation(args.role);
+    let request = args.settings.into_creation(args.role, args.twilio);
     let created = args.write.client()?.call(&methods::CREATE_KEY, &request)?;
     let output = &args.write.common.output;
     // The text has nothing but these lines, so that a shell can read it.
     show(output, created.json(), out, |_| {
         let id = created.key.as_ref().map_or("", |key| &key.id);
-        format!(
-            "export LIVEKIT_API_KEY={id}\nexport LIVEKIT_API_SECRET={}\n",
-            created.secret
-        )
+        let secret = &created.secret;
+        if args.twilio {
+            format!("export TWILIO_ACCOUNT_SID={id}\nexport TWILIO_AUTH_TOKEN={secret}\n")
+        } else {
+            format!("export LIVEKIT_API_KEY={id}\nexport LIVEKIT_API_SECRET={secret}\n")
+        }
     })?;
     if output.is_text() {
         Style::Dim.report("note", "store the secret now: it is never shown again");

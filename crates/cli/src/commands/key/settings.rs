@@ -62,7 +62,7 @@ enum Expiry {
 }
 
 impl Settings {
-    pub(super) fn into_creation(self, role: String) -> CreateKeyRequest {
+    pub(super) fn into_creation(self, role: String, twilio_form: bool) -> CreateKeyRequest {
         let limits = KeyLimits {
             allowed_destinations: self
                 .allowed_destinations
@@ -85,6 +85,7 @@ impl Settings {
             limits: Some(limits),
             expires_at: self.expires.and_then(Expiry::timestamp),
             signs: self.sign.unwrap_or_default(),
+            twilio_form,
         }
     }
 

@@ -3,7 +3,9 @@
 //! These keys are stored in the replicated log. A node's configuration file may have further keys, which no command
 //! changes.
 
-use tandem_model::{AllowedDestinations, ApiKeyId, ApiKeySpec, KeyLimits, Role, Sealed, Timestamp};
+use tandem_model::{
+    AllowedDestinations, ApiKeyForm, ApiKeyId, ApiKeySpec, KeyLimits, Role, Sealed, Timestamp,
+};
 
 use crate::merge::set;
 
@@ -11,7 +13,7 @@ use crate::merge::set;
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum KeyCommand {
     /// Adds a key with this secret.
-    Create(Box<ApiKeySpec>, Sealed),
+    Create(Box<ApiKeySpec>, Sealed, ApiKeyForm),
     /// Changes the fields that the update sets.
     Update(ApiKeyId, Box<KeyUpdate>, OperatorKey),
     /// Revokes a key for ever. Revoking it again succeeds.

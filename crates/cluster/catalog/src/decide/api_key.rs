@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use tandem_model::{ApiKey, ApiKeyId, ApiKeySpec, KeyState, Role, Sealed, Timestamp};
+use tandem_model::{ApiKey, ApiKeyForm, ApiKeyId, ApiKeySpec, KeyState, Role, Sealed, Timestamp};
 
 use super::{Facts, first_free};
 use crate::api_keys::RunningCalls;
@@ -25,8 +25,10 @@ pub(super) fn decide(
     check_requester(keys, facts)?;
     let now = facts.recorded_at;
     let (event, operator_key) = match command {
-        KeyCommand::Create(spec, secret) => {
-            return Ok(vec![Event::ApiKey(create(keys, spec, secret, facts)?)]);
+        KeyCommand::Create(spec, secret, form) => {
+            return Ok(vec![Event::ApiKey(create(
+                keys, spec, secret, *form, facts,
+            )?)]);
         }
         KeyCommand::Update(id, change, operator_key) => {
             (update(stored(keys, id)?, change, now)?, operator_key)
@@ -64,6 +66,7 @@ fn create(
     keys: &ApiKeys,
     spec: &ApiKeySpec,
     secret: &Sealed,
+    form: ApiKeyForm,
     facts: &Facts,
 ) -> Result<KeyEvent, Refusal> {
     check_api_key(spec)?;
@@ -76,8 +79,12 @@ fn create(
         return Err(refused("too-many-keys", text));
     }
     let is_free = |id: &ApiKeyId| keys.get(id.as_str()).is_none();
+    let id_of = match form {
+        ApiKeyForm::LiveKit => ApiKeyId::from_random,
+        ApiKeyForm::Twilio => ApiKeyId::for_twilio,
+    };
     Ok(KeyEvent::Created(Arc::new(ApiKey {
-        id: first_free(facts.random, ApiKeyId::from_random, is_free),
+        id: first_free(facts.random, id_of, is_free),
         stamps: stamps(None, facts.recorded_at),
         spec: spec.clone(),
         secret: Some(secret.clone()),

@@ -105,6 +105,7 @@ fn kind_to_wire(kind: SecretKind) -> wire::SecretKind {
         SecretKind::RuleUrl(UrlAttribute::Stream) => wire::SecretKind::StreamUrl,
         SecretKind::RuleUrl(UrlAttribute::StreamStatus) => wire::SecretKind::StreamStatusUrl,
         SecretKind::RuleUrl(UrlAttribute::Voice) => wire::SecretKind::VoiceUrl,
+        SecretKind::RuleUrl(UrlAttribute::VoiceFallback) => wire::SecretKind::VoiceFallbackUrl,
         SecretKind::RuleUrl(UrlAttribute::VoiceStatus) => wire::SecretKind::VoiceStatusUrl,
         SecretKind::RuleUrl(UrlAttribute::Twiml) => wire::SecretKind::TwimlUrls,
     }

@@ -480,6 +480,7 @@ pub enum SecretKind {
     VoiceUrl = 12,
     VoiceStatusUrl = 13,
     TwimlUrls = 14,
+    VoiceFallbackUrl = 15,
 }
 impl SecretKind {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -503,6 +504,7 @@ impl SecretKind {
             Self::VoiceUrl => "SECRET_KIND_VOICE_URL",
             Self::VoiceStatusUrl => "SECRET_KIND_VOICE_STATUS_URL",
             Self::TwimlUrls => "SECRET_KIND_TWIML_URLS",
+            Self::VoiceFallbackUrl => "SECRET_KIND_VOICE_FALLBACK_URL",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -523,6 +525,7 @@ impl SecretKind {
             "SECRET_KIND_VOICE_URL" => Some(Self::VoiceUrl),
             "SECRET_KIND_VOICE_STATUS_URL" => Some(Self::VoiceStatusUrl),
             "SECRET_KIND_TWIML_URLS" => Some(Self::TwimlUrls),
+            "SECRET_KIND_VOICE_FALLBACK_URL" => Some(Self::VoiceFallbackUrl),
             _ => None,
         }
     }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use tandem_catalog::{Actor, Command, Event, KeyCommand};
-use tandem_model::{ApiKeySpec, SigningKey};
+use tandem_model::{ApiKeyForm, ApiKeySpec, SigningKey};
 
 use super::voters::Voters;
 use super::{ControlPlane, ExecuteError};
@@ -31,7 +31,7 @@ impl ControlPlane {
     ) -> Result<SigningKey, ExecuteError> {
         let secret = StoredKeys::new_secret();
         let sealed = self.vault().seal_api_secret(&secret, spec.role);
-        let command = KeyCommand::Create(Box::new(spec), sealed);
+        let command = KeyCommand::Create(Box::new(spec), sealed, ApiKeyForm::default());
         let receipt = self.execute(actor, Command::ApiKey(command)).await?;
         let Some(Event::ApiKey(created)) = receipt.envelope.events.first() else {
             unreachable!("an accepted creation records its key");

@@ -1,13 +1,10 @@
 //! Decodes WAV files (RIFF; the format tags are those of RFC 2361).
 
-use std::ops::RangeInclusive;
-
 use audio_codec::Decoder as _;
 use audio_codec::pcma::PcmaDecoder;
 use audio_codec::pcmu::PcmuDecoder;
 
-use super::Sound;
-use crate::low_pass::kaiser_sinc;
+use super::SoundError;
 
 const PCM: u16 = 1;
 const FLOAT: u16 = 3;
@@ -15,26 +12,6 @@ const A_LAW: u16 = 6;
 const MU_LAW: u16 = 7;
 /// The real tag follows later in the chunk.
 const EXTENSIBLE: u16 = 0xfffe;
-const RATES: RangeInclusive<u32> = 8_000..=192_000;
-/// The longest sound, which takes 19 MB of memory.
-const MAX_SECONDS: usize = 600;
-/// The length of the resampling filter in samples of the lower rate.
-const TAPS: usize = 16;
-/// Filter coefficients per sample of the lower rate.
-const PHASES: usize = 512;
-
-/// Why a file cannot be played.
-#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
-pub enum WavError {
-    #[error("it is not a WAV file: convert it, as with \"sox IN -b 16 OUT.wav\"")]
-    Malformed,
-    #[error("it has format {tag} with {bits} bits: convert it to PCM with 16 bits")]
-    Encoding { tag: u16, bits: u16 },
-    #[error("its sample rate is {0} Hz: convert it to 8 to 192 kHz")]
-    Rate(u32),
-    #[error("it lasts {0} s: use a file that has audio, and at most {MAX_SECONDS} s")]
-    Length(usize),
-}
 
 /// The chunk `fmt `.
 struct Format {
@@ -44,28 +21,15 @@ struct Format {
     bits: u16,
 }
 
-/// The audio of a file as one channel at [`Sound::RATE`].
-pub(super) fn decode(file: &[u8]) -> Result<Vec<i16>, WavError> {
+/// The audio of a file as one channel, and its sample rate.
+pub(super) fn decode(file: &[u8]) -> Result<(Vec<f32>, u32), SoundError> {
     let format = chunk(file, *b"fmt ").and_then(Format::parse);
     let (format, data) = format
         .zip(chunk(file, *b"data"))
-        .ok_or(WavError::Malformed)?;
-    if !RATES.contains(&format.rate) {
-        return Err(WavError::Rate(format.rate));
-    }
+        .ok_or(SoundError::Malformed)?;
     let samples = format.samples(data)?;
-    let mean = |frame: &[i16]| {
-        frame.iter().copied().map(f32::from).sum::<f32>() / f32::from(format.channels)
-    };
-    let mono: Vec<f32> = samples
-        .chunks_exact(format.channels.into())
-        .map(mean)
-        .collect();
-    let rate = format.rate as usize;
-    match mono.len().div_ceil(rate) {
-        1..=MAX_SECONDS => Ok(resampled(&mono, rate, Sound::RATE as usize)),
-        seconds => Err(WavError::Length(seconds)),
-    }
+    let mono = super::mixed(&samples, format.channels.into());
+    Ok((mono.collect(), format.rate))
 }
 
 /// The content of the first chunk with this id.
@@ -99,7 +63,7 @@ impl Format {
     }
 
     /// The interleaved samples of all channels.
-    fn samples(&self, data: &[u8]) -> Result<Vec<i16>, WavError> {
+    fn samples(&self, data: &[u8]) -> Result<Vec<i16>, SoundError> {
         Ok(match (self.tag, self.bits) {
             // Samples of 8 bits are unsigned, unlike all wider ones.
             (PCM, 8) => data
@@ -122,41 +86,20 @@ impl Format {
             }
             (A_LAW, 8) => PcmaDecoder::new().decode(data),
             (MU_LAW, 8) => PcmuDecoder::new().decode(data),
-            (tag, bits) => return Err(WavError::Encoding { tag, bits }),
+            (tag, bits) => return Err(SoundError::Encoding { tag, bits }),
         })
     }
-}
-
-/// Converts between any two rates. The resamplers of calls are faster, but only know whole ratios.
-fn resampled(input: &[f32], from: usize, to: usize) -> Vec<i16> {
-    if from == to {
-        return input.iter().map(|sample| *sample as i16).collect();
-    }
-    let filter = kaiser_sinc(PHASES, TAPS);
-    // The distance of two inputs in the filter, and half of the filter's length in inputs.
-    let step = (PHASES * from.min(to)) as f64 / from as f64;
-    let reach = filter.len() as f64 / 2.0 / step;
-    let output = |index: usize| {
-        let start = index as f64 * from as f64 / to as f64 - reach;
-        let first = start.ceil().max(0.0);
-        let mut at = (first - start) * step;
-        let mut sum = 0.0;
-        for sample in input.iter().skip(first as usize) {
-            let Some(tap) = filter.get(at as usize) else {
-                break;
-            };
-            sum += sample * tap;
-            at += step;
-        }
-        (sum * step as f32).round() as i16
-    };
-    (0..(input.len() * to).div_ceil(from)).map(output).collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::Sound;
     use crate::tone::{Sine, power};
+
+    fn decode(file: &[u8]) -> Result<Vec<i16>, SoundError> {
+        Ok(Sound::from_file(file)?.samples().to_vec())
+    }
 
     /// One second of a tone in stereo, after a chunk of odd length, as written to a pipe.
     fn file(hertz: f32, rate: u32, bits: u8) -> Vec<u8> {
@@ -193,10 +136,10 @@ mod tests {
     fn unusable_files() {
         let whole = file(440.0, 8_000, 16);
         assert!((0..58).all(|length| decode(&whole[..length]).is_err()));
-        assert_eq!(decode(&file(440.0, 0, 16)), Err(WavError::Rate(0)));
+        assert_eq!(decode(&file(440.0, 0, 16)), Err(SoundError::Rate(0)));
         assert_eq!(
             decode(&file(440.0, 8_000, 0)),
-            Err(WavError::Encoding { tag: PCM, bits: 0 })
+            Err(SoundError::Encoding { tag: PCM, bits: 0 })
         );
     }
 }

@@ -9,16 +9,17 @@ mod splicer;
 use std::sync::Weak;
 
 use tandem_audio::{
-    Decoder, EDGE_FRAME, Encoder, LevelMeter, NoiseSuppressor, PcmFrame, Prompt, RateConverter,
-    Signal, SignalTone, encoder_rate, is_same_encoding, level_below,
+    Decoder, EDGE_FRAME, Encoder, LevelMeter, NoiseSuppressor, PcmFrame, RateConverter, Signal,
+    SignalTone, encoder_rate, is_same_encoding, level_below,
 };
 use tandem_rtp_proto::sdp::OpusPreferences;
 use tandem_rtp_proto::{Codec, prefetch};
 
 use self::splicer::{Source, Splicer};
+use crate::MediaEvent;
 use crate::VoiceSink;
 use crate::input::{InputFrame, Payload};
-use crate::player::{Clip, Music, Player, Toward};
+use crate::player::{Clip, Music, Playback, Player, Toward};
 
 /// Frames of G.711 needed to conceal a loss, because a decoder uses the last 40 ms.
 const G711_HISTORY: usize = 2;
@@ -303,6 +304,11 @@ impl Transcoder {
         self.player.take_if(|player| player.is_idle());
     }
 
+    pub(crate) fn set_playback(&mut self, playback: Option<Playback>) {
+        self.player.get_or_insert_default().set_playback(playback);
+        self.player.take_if(|player| player.is_idle());
+    }
+
     /// Whether the peer hears a clip, music or a signal instead of the room.
     pub(crate) fn is_prompting(&self) -> bool {
         self.player.is_some() || self.to_peer.is_some()
@@ -343,8 +349,8 @@ impl Transcoder {
         self.encode_from(Source::Tone, frame)
     }
 
-    /// Encodes the next 20 ms of the current clip, music or signal. Also returns the prompt if it ends with them.
-    pub(crate) fn prompt(&mut self) -> Option<(Payload, Option<Prompt>)> {
+    /// Encodes the next 20 ms of the current clip, music or signal. Also returns the event of a sound that ends with them.
+    pub(crate) fn prompt(&mut self) -> Option<(Payload, Option<MediaEvent>)> {
         let Some(player) = &mut self.player else {
             let mut tone = self.to_peer.take()?;
             let payload = self.encode_tone(&mut tone);

@@ -3,6 +3,8 @@
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 
+use tandem_audio::Prompt;
+
 use super::*;
 use tandem_audio::{ROOM_FRAME, ROOM_RATE};
 
@@ -173,7 +175,7 @@ fn lost_g722_frames_repeat_the_last_one() {
 
 #[test]
 fn prompt_continues_in_another_codec() {
-    let frames = |transcoder: &mut Transcoder, most| -> Vec<Option<Prompt>> {
+    let frames = |transcoder: &mut Transcoder, most| -> Vec<Option<MediaEvent>> {
         std::iter::from_fn(|| transcoder.prompt().map(|(_, ended)| ended))
             .take(most)
             .collect()
@@ -186,5 +188,8 @@ fn prompt_continues_in_another_codec() {
     transcoder.change(Codec::G722, OpusPreferences::default());
     let after = frames(&mut transcoder, usize::MAX);
     assert_eq!(before + after.len(), whole);
-    assert_eq!(after.last(), Some(&Some(Prompt::Joining)));
+    assert_eq!(
+        after.last(),
+        Some(&Some(MediaEvent::PromptDone(Prompt::Joining)))
+    );
 }

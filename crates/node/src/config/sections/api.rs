@@ -58,6 +58,15 @@ impl Api {
         }
     }
 
+    /// Returns the keys that have the limit `own_calls_only`.
+    pub fn own_calls_keys(&self) -> impl Iterator<Item = &String> {
+        let limited = self
+            .key_limits
+            .iter()
+            .filter(|(_, limits)| limits.own_calls_only);
+        limited.map(|(key, _)| key)
+    }
+
     /// Returns the names in `key_limits` that belong to no API key.
     pub(crate) fn limits_without_key(&self) -> impl Iterator<Item = &String> {
         self.key_limits.keys().filter(|name| {

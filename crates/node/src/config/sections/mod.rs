@@ -21,6 +21,7 @@ mod rtp;
 mod servers;
 mod sip;
 mod siprec;
+mod speech;
 mod storage;
 mod streams;
 mod telemetry;
@@ -47,6 +48,7 @@ pub use self::sip::{
     SipCertificate, SipLimits, SipTls, Transport,
 };
 pub use self::siprec::Siprec;
+pub use self::speech::Speech;
 pub use self::storage::{Secrets, Storage};
 pub use self::streams::Streams;
 pub use self::telemetry::{LogFormat, Telemetry};

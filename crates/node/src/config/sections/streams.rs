@@ -21,7 +21,7 @@ pub struct Streams {
     pub connect_timeout: Duration,
     /// Time that a bot may take to answer a ping; after that, the stream fails with `stream-stalled`. It fails a little
     /// earlier, with `stream-lost`, if the bot's host does not respond either.
-    #[serde(with = "Between::<SECOND, { 30 * SECOND }>")]
+    #[serde(with = "Between::<SECOND, { 2 * MINUTE }>")]
     pub stall_timeout: Duration,
 }
 

@@ -126,6 +126,12 @@ impl Webhooks {
 #[schemars(with = "String")]
 pub struct ReceiverUrl(WebhookUrl);
 
+impl From<ReceiverUrl> for WebhookUrl {
+    fn from(url: ReceiverUrl) -> Self {
+        url.0
+    }
+}
+
 impl FromStr for ReceiverUrl {
     type Err = String;
 

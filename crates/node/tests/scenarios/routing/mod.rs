@@ -138,7 +138,10 @@ fn stream_of_the_answer_replaces_that_of_the_rule() {
     asked.respond(500, "");
     bert.answered(1);
     let start = fallback.stream().expect("start");
-    assert_eq!(start["start"]["callSid"], call["call_id"]);
+    assert_eq!(
+        call["call_id"],
+        crate::twiml::id_of(&start["start"]["callSid"])
+    );
 }
 
 #[test]

@@ -68,14 +68,20 @@ fn bad_messages_end_only_their_own_call() {
     let bot = Bot::start();
     let mut bystander = call(&desk, "100", bot.url());
     let good_stream = bot.stream();
+    // Single invalid messages of a working bot are dropped.
+    (0..9).for_each(|_| good_stream.send_text("{"));
     let misdeeds: [(&str, Misdeed); 8] = [
         ("stream-bad-message", |stream| {
-            stream.send_text("{\"event\":")
+            (0..10).for_each(|_| stream.send_text("{\"event\":"))
         }),
         ("stream-bad-message", |stream| {
-            stream.send_json(&json!({"event": "media", "media": {"payload": "!"}}))
+            (0..10).for_each(|_| {
+                stream.send_json(&json!({"event": "media", "media": {"payload": "!"}}))
+            })
         }),
-        ("stream-bad-message", |stream| stream.send_binary(&[0; 160])),
+        ("stream-bad-message", |stream| {
+            (0..10).for_each(|_| stream.send_binary(&[0; 160]))
+        }),
         ("stream-bad-message", |stream| {
             stream.send_text(&" ".repeat(3 << 20))
         }),

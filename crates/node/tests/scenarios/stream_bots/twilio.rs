@@ -77,8 +77,8 @@ fn course_of_a_call() {
     assert_eq!(stream.expect_close(), 1000);
     assert_eq!(stream.texts().last().expect("messages")["event"], "stop");
     assert_eq!(
-        start["callSid"],
-        ended_call(desk.node.http, "100")["call_id"]
+        ended_call(desk.node.http, "100")["call_id"],
+        crate::twiml::id_of(&start["callSid"])
     );
     desk.node.wait_until_rooms_close();
     wait_until("the task ends", || {

@@ -42,6 +42,11 @@ pub fn encode(details: &CallDetails) -> wire::StoredDetails {
             .and_then(|time| time.as_nanos().try_into().ok()),
         residency: details.residency.names(),
         attempts: attempts.map(attempt).collect(),
+        skipped_twiml: details
+            .skipped_twiml
+            .iter()
+            .map(ToString::to_string)
+            .collect(),
         route_set_id: text(details.route_set.as_ref().map(TrunkId::as_str)),
         transfers: transfers
             .map(|one| step(one.started, &one.target, one.status))
@@ -90,6 +95,11 @@ pub fn decode(stored: &wire::StoredDetails) -> Option<CallDetails> {
         beep: stored.beep_nanos.map(Duration::from_nanos),
         residency: Residency::from_names(&stored.residency).ok()?,
         attempts: attempts.collect(),
+        skipped_twiml: stored
+            .skipped_twiml
+            .iter()
+            .map(|part| part.as_str().into())
+            .collect(),
         route_set: TrunkId::try_new(&stored.route_set_id).ok(),
         transfers: transfers.collect(),
         attributes: attributes

@@ -86,6 +86,7 @@ fn full_record() -> CallRecord {
             first_word: Some(Duration::from_millis(300)),
             beep: Some(Duration::from_secs(9)),
             residency: Residency::within(["eu", "us"].map(|name| Region::try_new(name).unwrap())),
+            skipped_twiml: vec!["<Enqueue>".into()],
             route_set: tandem_model::TrunkId::try_new("SRS_all").ok(),
             attempts: vec![DialAttempt {
                 trunk: tandem_model::TrunkId::try_new("ST_first").ok(),

@@ -144,7 +144,7 @@ impl Room {
     }
 
     /// Changes the attributes of a call, and has its gateway save it again.
-    fn save_attributes(&mut self, index: usize, changes: &[(&str, &str)]) {
+    pub(super) fn save_attributes(&mut self, index: usize, changes: &[(&str, &str)]) {
         let participant = &mut self.participants[index];
         participant.merge_attributes(changes);
         participant.mark_changed();

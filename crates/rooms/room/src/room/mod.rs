@@ -6,6 +6,7 @@
 //! tracks, and `moves.rs` continues a room on another node.
 
 mod bridges;
+mod conference;
 mod listeners;
 mod media;
 mod moves;
@@ -201,6 +202,7 @@ impl Room {
         self.update_mix();
         self.announce_change(index);
         self.pair(index);
+        self.join_conference(index);
         // `RoomInfo::is_recorded` may have changed.
         if self.participants[index].is_recorder() {
             self.show_room();
@@ -218,7 +220,8 @@ impl Room {
     /// [`ARRIVAL_TIMEOUT`](crate::ARRIVAL_TIMEOUT).
     pub fn leave(&mut self, participant: &ParticipantSid, mut reason: Departure, now: Instant) {
         if let Some(index) = self.position(participant) {
-            if reason == Departure::Rejoining
+            let is_rejoining = reason == Departure::Rejoining;
+            if is_rejoining
                 && !self.participants[index].sees_room()
                 && !self.participants[index].is_dependent()
             {
@@ -228,6 +231,9 @@ impl Room {
                 reason = Departure::Left;
             }
             let participant = self.take(index);
+            if !is_rejoining {
+                self.leave_conference(&participant);
+            }
             self.dispatches
                 .note_departure(participant.profile(), reason);
             self.show_left(&participant, reason);
@@ -551,6 +557,7 @@ impl Room {
         // The identity stays in the room, so the others only see its new participant.
         if reason != RemovalReason::DuplicateIdentity {
             self.show_left(&participant, Departure::Removed(reason));
+            self.leave_conference(&participant);
         }
         self.notify_removed(participant, reason);
     }

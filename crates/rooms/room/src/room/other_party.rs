@@ -2,6 +2,7 @@
 //!
 //! A caller gets `EarlyMedia` while a ringing callee sends early media for the caller's bridge, the group of calls that
 //! end together. A call gets `Holding` if every other audible participant is a call whose peer has put it on hold.
+//! The calls of a bridge get `Accepted` once its callee has passed the screening of a `<Dial>`.
 
 use tandem_model::OtherParty;
 
@@ -19,6 +20,10 @@ impl Room {
             .clone()
             .filter_map(|one| one.early_media_for().map(Box::from))
             .collect();
+        let accepted: Vec<Box<str>> = everybody
+            .clone()
+            .filter_map(|one| one.accepted_bridge().map(Box::from))
+            .collect();
         // Music replaces the whole room, so it is only for a call that has nobody else to hear.
         let mut speakers = everybody
             .clone()
@@ -30,6 +35,11 @@ impl Room {
                 OtherParty::EarlyMedia
             } else if is_held && participant.is_audible() && !participant.is_held_by_peer() {
                 OtherParty::Holding
+            } else if accepted
+                .iter()
+                .any(|id| participant.bridge() == Some(&**id))
+            {
+                OtherParty::Accepted
             } else {
                 OtherParty::Normal
             };

@@ -176,6 +176,7 @@ pub(crate) fn session(id: u64, entered: &wire::Entered) -> Result<RelaySession, 
 fn other_party(state: i32) -> OtherParty {
     match wire::OtherParty::try_from(state).unwrap_or_default() {
         wire::OtherParty::Normal => OtherParty::Normal,
+        wire::OtherParty::Accepted => OtherParty::Accepted,
         wire::OtherParty::EarlyMedia => OtherParty::EarlyMedia,
         wire::OtherParty::Holding => OtherParty::Holding,
     }

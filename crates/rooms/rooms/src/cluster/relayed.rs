@@ -531,7 +531,10 @@ impl MediaEvents for EventForwarder {
         match event {
             MediaEvent::RelayLost => self.forward(ParticipantEvent::RelayLost),
             MediaEvent::Digit(_) | MediaEvent::DtmfDetected(_) | MediaEvent::Beep => {}
-            MediaEvent::PromptDone(_) | MediaEvent::Dialled | MediaEvent::SpeechSent => {}
+            MediaEvent::PromptDone(_)
+            | MediaEvent::PlaybackDone(_)
+            | MediaEvent::Dialled
+            | MediaEvent::SpeechSent => {}
             MediaEvent::Silent(_) | MediaEvent::Returned | MediaEvent::Flowing(_) => {}
             MediaEvent::OtherPayloadType(_) => {}
             MediaEvent::Latched(_) | MediaEvent::Closed(_) | MediaEvent::WebRtcFailed => {}

@@ -263,6 +263,7 @@ pub(crate) fn moving_room(room: &MovingRoom) -> wire::AdoptRequest {
 pub(crate) fn other_party(state: OtherParty) -> wire::OtherParty {
     match state {
         OtherParty::Normal => wire::OtherParty::Normal,
+        OtherParty::Accepted => wire::OtherParty::Accepted,
         OtherParty::EarlyMedia => wire::OtherParty::EarlyMedia,
         OtherParty::Holding => wire::OtherParty::Holding,
     }

@@ -5,6 +5,7 @@
 
 use tandem_call_log::CallRecord;
 use tandem_call_store::RecordingSearch;
+use tandem_model::CONFERENCE_ROOM_PREFIX;
 use tandem_recorder::Recording;
 use tandem_wire::internal::{FindRecordingsRequest, RecordedCall};
 
@@ -74,11 +75,13 @@ pub(super) fn selects(request: &FindRecordingsRequest, recording: &Recording) ->
 /// Whether the recording is of this call, or of its participant or its whole room during the call.
 fn has_call(recording: &Recording, call: &RecordedCall) -> bool {
     let labels = &recording.labels;
-    if !labels.call.is_empty() {
+    // One call records a conference for all.
+    let is_conference = recording.room.starts_with(CONFERENCE_ROOM_PREFIX);
+    if labels.call == call.id || (!labels.call.is_empty() && !is_conference) {
         return labels.call == call.id;
     }
     recording.room == call.room
-        && (labels.identity.is_empty() || labels.identity == call.identity)
+        && (is_conference || labels.identity.is_empty() || labels.identity == call.identity)
         && call
             .ended_unix_nanos
             .is_none_or(|end| recording.started_at <= end)

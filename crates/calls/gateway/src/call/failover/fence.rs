@@ -20,7 +20,7 @@ use tandem_telemetry::instruments;
 use super::CallFailover;
 use crate::call::media::probe;
 use crate::call::room::events;
-use crate::call::{CallContext, LiveCall, script};
+use crate::call::{CallContext, LiveCall};
 use crate::command::orders::RoomBridge;
 use crate::pending_byes::MAX_SKIPPED_REQUESTS;
 
@@ -55,7 +55,7 @@ fn hold_end(call: &mut LiveCall, cx: &mut CallContext<'_>) {
         .begin(call.slot, &mut cx.failover.lease);
     call.details.note_end();
     call.media.stop_sending(call.peer.flow(), cx.services);
-    script::end(call, cx.node());
+    call.script.stop();
     if !call.failover.end_guard.has_media() {
         send_probe(call, cx);
         step_out_of_bridge(call, cx);

@@ -222,13 +222,19 @@ impl CallMedia {
         }
     }
 
-    pub(super) fn play(&self, prompt: PinPrompt, services: &Services) {
-        let prompt = match prompt {
-            PinPrompt::EnterPin => Prompt::EnterPin,
-            PinPrompt::WrongPin => Prompt::WrongPin,
-            PinPrompt::Joining => Prompt::Joining,
+    /// Plays the built-in prompt, unless `[sounds]` has its name.
+    pub(super) fn play(&self, prompt: PinPrompt, node: LocalNode<'_>) {
+        let (prompt, name) = match prompt {
+            PinPrompt::EnterPin => (Prompt::EnterPin, "enter-pin"),
+            PinPrompt::WrongPin => (Prompt::WrongPin, "wrong-pin"),
+            PinPrompt::Joining => (Prompt::Joining, "joining"),
         };
-        self.with_leg(services, |media, leg| media.play(leg, prompt));
+        self.with_leg(node.services, |media, leg| {
+            match node.config.sounds.get(name) {
+                Some(sound) => media.play_as(leg, prompt, sound.clone()),
+                None => media.play(leg, prompt),
+            }
+        });
     }
 
     /// Plays early media of the callee's side into the room in place of our ringback.
@@ -548,8 +554,8 @@ impl CallMedia {
     }
 
     /// Plays a key that another participant has sent.
-    pub(super) fn play_key(&self, key: char, services: &Services) {
-        if let Ok(keys) = DialString::parse(key.encode_utf8(&mut [0; 4])) {
+    pub(super) fn play_keys(&self, keys: &str, services: &Services) {
+        if let Ok(keys) = DialString::parse(keys) {
             self.with_leg(services, |media, leg| media.dial(leg, keys));
         }
     }

@@ -67,6 +67,7 @@ pub(in crate::call) fn media_event(
         MediaEvent::Foreign(source) => MediaFact::Foreign { source },
         MediaEvent::Digit(_) | MediaEvent::DtmfDetected(_) => MediaFact::Key,
         MediaEvent::PromptDone(_)
+        | MediaEvent::PlaybackDone(_)
         | MediaEvent::Dialled
         | MediaEvent::Beep
         | MediaEvent::SpeechSent

@@ -17,8 +17,6 @@ use tandem_model::{
     RingStrategy, RoomName, TrunkId, international, international_prefix,
 };
 use tandem_outbound::{Dial, NamedTrunk, OutboundRequest, OwnAddresses, RingStep, RingSteps};
-use tandem_twiml as twiml;
-use tandem_usage::CallOwner;
 
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
@@ -30,8 +28,8 @@ const MAX_NAME: usize = 64;
 
 /// Builds calls on behalf of one call.
 pub(super) struct Callees<'a> {
-    node: LocalNode<'a>,
-    call: CallProfile<'a>,
+    pub(super) node: LocalNode<'a>,
+    pub(super) call: CallProfile<'a>,
     pub(super) catalog: Arc<Catalog>,
     /// The identity of the call's participant.
     identity: Box<str>,
@@ -138,93 +136,6 @@ impl Callees<'_> {
         self.call.facts.account.is_some() && !self.call.is_answered
     }
 
-    /// The callee of a `<Dial>`. `None` if the account is unknown, or if there is no trunk.
-    pub(super) fn dialled(
-        mut self,
-        dial: &twiml::Dial,
-        owner: CallOwner,
-    ) -> Option<OutboundRequest> {
-        self.timeout = Some(dial.timeout);
-        let mut request = match &dial.callee {
-            twiml::Callee::Account(name) => self.named(name)?,
-            twiml::Callee::Number(number) => {
-                self.dialled_number(number, dial.caller_id.as_ref())?
-            }
-        };
-        request.owner = CallOwner {
-            account: request.owner.account.or(owner.account),
-            ..owner
-        };
-        Some(request)
-    }
-
-    fn dialled_number(
-        &self,
-        number: &PhoneNumber,
-        caller_id: Option<&PhoneNumber>,
-    ) -> Option<OutboundRequest> {
-        let own = PhoneNumber::new(match self.call.side {
-            Side::Inbound(_) => &self.call.facts.called,
-            Side::Outbound(_) => &self.call.facts.caller,
-        });
-        let mut request = self.number(number, &self.dial_trunk(&own)?)?;
-        // An application may show only numbers that the operator has given the trunk.
-        let mut wanted = caller_id.into_iter().chain([&own]);
-        if let Some(shown) = wanted.find(|number| self.has_number(&request.dial, number)) {
-            request.dial.from_number = shown.clone();
-            if let Some(route) = &mut request.dial.route {
-                route.trunk_number = None;
-            }
-        }
-        // An application that has chosen the number to show does not want the caller shown.
-        if caller_id != Some(&request.dial.from_number) {
-            request.dial.origin = origin::forwarded(self.call, ForwardingReason::Unconditional);
-        }
-        Some(request)
-    }
-
-    /// Whether the trunk of a call, or another one that its route set offers, has this number.
-    fn has_number(&self, dial: &Dial, number: &PhoneNumber) -> bool {
-        let mut others = dial
-            .route
-            .iter()
-            .flat_map(|route| &route.untried)
-            .filter_map(|id| self.catalog.outbound_trunk(id));
-        dial.trunk.numbers.contains(number)
-            || others.any(|trunk| trunk.spec.numbers.contains(number))
-    }
-
-    /// The trunk of a `<Dial>`. It is the first of these that exists: the one in `tandem.voice.trunk`, that of an
-    /// outbound call itself, the one for the call's transfers, and one that has the call's own number.
-    fn dial_trunk(&self, own: &PhoneNumber) -> Option<TrunkId> {
-        if let Some(trunk) = self.call.voice_policy().and_then(|policy| policy.trunk) {
-            return Some(trunk);
-        }
-        let of_call = match self.call.side {
-            Side::Inbound(inbound) => match inbound.rule.spec.attributes.routing_policy() {
-                // The server of a callback may have chosen the TwiML, and gets no trunk that its rule does not name.
-                Some(policy) if policy.url.is_some() => return policy.trunk.clone(),
-                Some(_) | None => None,
-            },
-            Side::Outbound(outbound) => {
-                let dial = &outbound.request().dial;
-                let set = dial.route.as_ref().map(|route| &route.set);
-                set.or(dial.trunk_id.as_ref()).cloned()
-            }
-        };
-        let of_transfers = || self.call.options()?.refer_trunk.clone();
-        let of_number = || {
-            Some(
-                self.catalog
-                    .outbound_trunks_of_number(own)
-                    .next()?
-                    .id
-                    .clone(),
-            )
-        };
-        of_call.or_else(of_transfers).or_else(of_number)
-    }
-
     /// The call to the number or user that the peer's phone has dialled.
     pub(super) fn dialled_by_phone(&self, dialled: &str) -> Option<OutboundRequest> {
         let account = || Some(self.account(self.catalog.accounts().dialled(dialled)?));
@@ -286,7 +197,7 @@ impl Callees<'_> {
     }
 
     /// The call to a number over a trunk. The peer's account pays for it, also if a rule has chosen the number.
-    fn number(&self, number: &PhoneNumber, trunk: &TrunkId) -> Option<OutboundRequest> {
+    pub(super) fn number(&self, number: &PhoneNumber, trunk: &TrunkId) -> Option<OutboundRequest> {
         let router = self.node.services.outbound.router();
         self.over(router.resolve(&self.catalog, trunk, number)?)
     }

@@ -8,12 +8,14 @@ use tandem_call::Input;
 use tandem_model::{Dialtone, OUTLASTS_BRIDGE_ATTRIBUTE, ReasonCode};
 use tandem_outbound::{Branch, PlaceError, RingStep};
 use tandem_rtp_io::Toward;
-use tandem_twiml::Dial;
+use tandem_twiml::{Dial, Document, ScriptError, Verb};
+use tandem_usage::CallOwner;
 
 use super::callees::Callees;
 use super::{Purpose, bridge};
 use crate::call::media::ringback;
 use crate::call::{CallContext, LiveCall, script};
+use crate::toll;
 
 /// Lets the callee ring. Returns the resulting input.
 pub(in crate::call) fn begin(
@@ -21,7 +23,11 @@ pub(in crate::call) fn begin(
     dial: &Dial,
     cx: &mut CallContext<'_>,
 ) -> Option<Input> {
-    if !call.facts.count_dial(cx.config.max_dials) {
+    if !dial
+        .callees
+        .iter()
+        .all(|_| call.facts.count_dial(cx.config.max_dials))
+    {
         script::dial::handle_limit(call);
         return None;
     }
@@ -31,27 +37,76 @@ pub(in crate::call) fn begin(
         .set_attributes(&[(OUTLASTS_BRIDGE_ATTRIBUTE, "true")], cx.services);
     bridge::join(&id, &mut call.participant, &mut call.facts, cx.services);
     let owner = call.script.owner(call.profile());
-    let request = Callees::of(call.profile(), cx.node())
+    let requests = Callees::of(call.profile(), cx.node())
         .filter(|_| !cx.ringing.is_looping(call.profile(), cx.calls))
-        .and_then(|callees| callees.dialled(dial, owner));
-    let Some(request) = request else {
+        .map(|callees| callees.dialled(dial, &owner))
+        .unwrap_or_default();
+    if requests.is_empty() {
         tracing::debug!(call = %call.id, "a Dial has no such account, or no trunk");
         script::dial::handle_failure(call, ReasonCode::DialFailed, cx);
         return None;
-    };
+    }
+    if requests.len() < dial.callees.len() {
+        cx.services.notice(&call.id, ReasonCode::DialFailed);
+    }
     // The caller's recording will have the callee's voice.
     cx.services.plane.calls().update(&call.id, |record| {
-        record
-            .details
-            .other_parties
-            .add(request.dial.number.as_str(), None, false)
+        for request in &requests {
+            let parties = &mut record.details.other_parties;
+            parties.add(request.dial.number.as_str(), None, false);
+        }
     });
-    let steps = vec![RingStep::All(vec![request])];
+    let steps = if dial.is_sequential {
+        Vec::from_iter(
+            requests
+                .into_iter()
+                .map(|request| RingStep::All(vec![request])),
+        )
+    } else {
+        vec![RingStep::All(requests)]
+    };
     cx.ringing
         .start(call.profile(), steps, Purpose::Dial, cx.node());
     // Before the answer, the caller's own network plays the ringback.
     set_ringback(call, call.is_answered(), cx);
-    Some(Input::Dialling(true))
+    Some(Input::SuspendWait(true))
+}
+
+/// Refuses a transfer that cannot be made, before its verbs replace those that serve the caller now.
+pub(in crate::call) fn check_document(
+    call: &LiveCall,
+    document: &Document,
+    owner: &CallOwner,
+    cx: &CallContext<'_>,
+) -> Result<(), ScriptError> {
+    let mut outcome = Ok(());
+    for verb in &document.verbs {
+        let Verb::Dial(dial) = verb else { continue };
+        outcome = check(call, dial, owner, cx);
+        // An earlier `<Dial>` that fails leads to this one.
+        if outcome.is_ok() {
+            break;
+        }
+    }
+    outcome
+}
+
+/// Checks that a `<Dial>` of this owner could call somebody.
+fn check(
+    call: &LiveCall,
+    dial: &Dial,
+    owner: &CallOwner,
+    cx: &CallContext<'_>,
+) -> Result<(), ScriptError> {
+    let callees = Callees::of(call.profile(), cx.node()).ok_or(ScriptError::NotInProgress)?;
+    let mut error = ScriptError::NoRoute;
+    for request in callees.dialled(dial, owner) {
+        match toll::check_destination(&cx.services.plane, &request) {
+            Ok(()) => return Ok(()),
+            Err(denied) => error = ScriptError::DialDenied(denied.reason),
+        }
+    }
+    Err(error)
 }
 
 /// Ends the callee's call: the ring if it is pending, and else through the room. Returns the resulting input.
@@ -61,7 +116,7 @@ pub(in crate::call) fn leave(call: &mut LiveCall, cx: &mut CallContext<'_>) -> I
     bridge::leave(&mut call.participant, &mut call.facts, false, cx.services);
     call.participant
         .set_attributes(&[(OUTLASTS_BRIDGE_ATTRIBUTE, "")], cx.services);
-    Input::Dialling(false)
+    Input::SuspendWait(false)
 }
 
 /// The callee has answered, or cannot be reached.
@@ -72,13 +127,13 @@ pub(super) fn handle_outcome(
 ) {
     set_ringback(call, false, cx);
     match result {
-        Ok(_) => script::dial::handle_answer(call, cx),
+        Ok(branch) => script::dial::handle_answer(call, branch.id.clone(), cx),
         Err(error) => script::dial::handle_failure(call, error.reason(), cx),
     }
-    call.feed(Input::Dialling(false), cx);
+    call.feed(Input::SuspendWait(false), cx);
 }
 
-fn set_ringback(call: &LiveCall, rings: bool, cx: &CallContext<'_>) {
+pub(in crate::call) fn set_ringback(call: &LiveCall, rings: bool, cx: &CallContext<'_>) {
     let signal = rings.then(|| ringback(Dialtone::Etsi));
     call.media.with_leg(cx.services, |media, leg| {
         media.signal(leg, Toward::Peer, signal);

@@ -8,6 +8,7 @@
 pub(super) mod bridge;
 mod callees;
 pub(super) mod dial;
+mod dial_callees;
 pub(super) mod emergency;
 pub(crate) mod revocation;
 pub(super) mod transfer;

@@ -6,7 +6,7 @@ use tandem_rooms::{Checkpoint, RemovalReason, RoomEvent, RpcRequest};
 
 use super::rpc::PhoneMethod;
 use super::{RoomParticipant, relayed_audio, rpc};
-use crate::call::script::dial;
+use crate::call::script::{conference, dial};
 use crate::call::{CallContext, LiveCall, recording};
 use crate::forwarders::sink;
 
@@ -48,6 +48,9 @@ fn follow_other_party(call: &mut LiveCall, state: OtherParty, cx: &mut CallConte
     if state == OtherParty::EarlyMedia {
         call.pass_early_media(cx);
     }
+    if state == OtherParty::Accepted {
+        dial::handle_acceptance(call, cx);
+    }
     call.drive(cx);
 }
 
@@ -64,12 +67,15 @@ pub(crate) fn handle_rpc(call: &mut LiveCall, request: &RpcRequest, cx: &mut Cal
     call.drive(cx);
 }
 
-/// Follows a change by an API client, which may have put the call on hold.
+/// Follows a change by an API client, which may have put the call on hold, or a change of its conference.
 pub(crate) fn participant_updated(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     let attributes = call.participant.attributes(cx.services);
     call.hold.take_request(&attributes);
     call.follow_hold(cx);
     call.save_soon(cx.failover, cx.services, cx.now);
+    if conference::follow(call, &attributes, cx.now) {
+        call.drive(cx);
+    }
 }
 
 /// Notes an agent that the peer can hear, for the record.

@@ -1,6 +1,7 @@
 //! The participant of a call in its room.
 
 pub(super) mod announcement;
+pub(super) mod conference;
 mod entering;
 pub(super) mod entry;
 pub(crate) mod events;

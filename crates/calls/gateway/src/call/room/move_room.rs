@@ -1,8 +1,11 @@
-//! Moves a participant and its call to another room: for a warm transfer, a fallback, or a transfer to an account.
+//! Moves a participant and its call to another room: for a warm transfer, a fallback, a transfer to an account, or a conference.
 
 use std::time::Instant;
 
-use tandem_model::{BRIDGED_CALL_ATTRIBUTE, RoomName};
+use tandem_model::{
+    BRIDGED_CALL_ATTRIBUTE, CONFERENCE_ATTRIBUTE, CONFERENCE_EVENTS_ATTRIBUTE,
+    CONFERENCE_STATUS_ATTRIBUTE, ConferenceRole, RoomName,
+};
 use tandem_outbound::{MoveError, MoveRequest};
 use tandem_rooms::{Entering, Join, JoinError, ParticipantKind, Replaces, RoomEvent};
 
@@ -29,7 +32,8 @@ pub(crate) fn on_request(
         tracing::debug!(call = %call.id, "a move is refused: the room is outside the call's regions");
         return Err(MoveError::OutsideRegions);
     }
-    change_room(call, request, cx)?;
+    change_room(call, request, None, cx)?;
+    call.script.handle_move();
     call.drive(cx);
     Ok(())
 }
@@ -52,14 +56,35 @@ pub(crate) fn to_room(
     room: RoomName,
     cx: &mut CallContext<'_>,
 ) -> Result<(), MoveError> {
+    change_room(call, own_request(call, room, cx)?, None, cx)?;
+    call.script.handle_move();
+    Ok(())
+}
+
+/// Moves a call for its own script, which goes on: into a conference with this role, or out of one.
+pub(super) fn for_script(
+    call: &mut LiveCall,
+    room: RoomName,
+    role: Option<ConferenceRole>,
+    cx: &mut CallContext<'_>,
+) -> Result<(), MoveError> {
+    let mut request = own_request(call, room, cx)?;
+    // Two calls from one number would replace each other.
+    if role.is_some() && !request.identity.ends_with(call.id.as_str()) {
+        request.identity = format!("{}_{}", request.identity, call.id).into();
+    }
+    change_room(call, request, role, cx)
+}
+
+fn own_request(
+    call: &LiveCall,
+    room: RoomName,
+    cx: &CallContext<'_>,
+) -> Result<MoveRequest, MoveError> {
     let entry = first_entry(call.profile(), cx.node()).ok_or(MoveError::NotEstablished)?;
-    let identity = cx
-        .services
-        .plane
-        .calls()
-        .get(&call.id)
-        .and_then(|record| record.identity);
-    let request = MoveRequest {
+    let record = cx.services.plane.calls().get(&call.id);
+    let identity = record.and_then(|record| record.identity);
+    Ok(MoveRequest {
         call: call.id.clone(),
         room,
         room_region: None,
@@ -67,8 +92,7 @@ pub(crate) fn to_room(
         name: entry.name,
         metadata: entry.metadata,
         attributes: None,
-    };
-    change_room(call, request, cx)
+    })
 }
 
 /// Enters the new room, then leaves the old one, so that the call stays where it is if the new room is full. If
@@ -77,6 +101,7 @@ pub(crate) fn to_room(
 fn change_room(
     call: &mut LiveCall,
     request: MoveRequest,
+    role: Option<ConferenceRole>,
     cx: &mut CallContext<'_>,
 ) -> Result<(), MoveError> {
     let sink = sink(call.slot, cx.command_sender);
@@ -92,13 +117,21 @@ fn change_room(
         }
         RoomParticipant::Removed(_) => return Err(MoveError::CallGone),
     };
-    attributes.remove(BRIDGED_CALL_ATTRIBUTE);
+    for name in [
+        BRIDGED_CALL_ATTRIBUTE,
+        CONFERENCE_ATTRIBUTE,
+        CONFERENCE_STATUS_ATTRIBUTE,
+        CONFERENCE_EVENTS_ATTRIBUTE,
+    ] {
+        attributes.remove(name);
+    }
+    attributes.extend(role.map(|role| (CONFERENCE_ATTRIBUTE.into(), role.to_attribute().into())));
     // The new room announces its own recording.
     let is_announced = cx.config.recording_announcement.is_some();
     let announcement = Announcement::new(&mut attributes, is_announced);
     let join = Join {
         room: request.room.clone(),
-        identity: request.identity,
+        identity: request.identity.clone(),
         name: request.name,
         metadata: request.metadata,
         attributes,
@@ -145,9 +178,11 @@ fn change_room(
     former.part(&call.facts, cx.services);
     call.participant.succeed(former, cx.services);
     let calls = cx.services.plane.calls();
-    calls.update(&call.id, |record| record.room = Some(request.room));
+    calls.update(&call.id, |record| {
+        record.room = Some(request.room);
+        record.identity = Some(request.identity);
+    });
     call.failover.note_move();
-    call.script.handle_move();
     let now = Instant::now();
     call.announcement = announcement;
     // The new room reports a hold by itself.

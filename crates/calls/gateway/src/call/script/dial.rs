@@ -4,14 +4,28 @@
 //! which reports when the other party has left.
 
 use tandem_call::Input;
-use tandem_model::ReasonCode;
-use tandem_twiml::DialOutcome;
+use tandem_model::{CallId, ReasonCode};
+use tandem_twiml::{DialAnswer, DialOutcome};
 
 use crate::call::{CallContext, LiveCall};
 
 /// The callee has answered.
-pub(in crate::call) fn handle_answer(call: &mut LiveCall, cx: &CallContext<'_>) {
-    call.script.running().script.handle_dial_answer(cx.now);
+pub(in crate::call) fn handle_answer(call: &mut LiveCall, callee: CallId, cx: &CallContext<'_>) {
+    let answer = DialAnswer {
+        call: callee,
+        at: tandem_telemetry::now(),
+    };
+    call.script
+        .running()
+        .script
+        .handle_dial_answer(answer, cx.now);
+}
+
+/// The callee has passed its screening. The room tells the callee too, which may have no script.
+pub(in crate::call) fn handle_acceptance(call: &mut LiveCall, cx: &CallContext<'_>) {
+    if let Some(running) = &mut call.script.running {
+        running.script.handle_dial_acceptance(cx.now);
+    }
 }
 
 /// The call has dialled as many numbers as it may.
@@ -35,10 +49,11 @@ pub(in crate::call) fn handle_bridge_end(call: &mut LiveCall, cx: &mut CallConte
         return;
     }
     if call.script.running().script.is_dialling() {
-        finish(call, DialOutcome::Completed, cx);
+        // This outcome is that of a callee that has hung up in its screening.
+        finish(call, DialOutcome::NoAnswer, cx);
         call.drive(cx);
     } else {
-        // The call has been taken over or transferred since its Dial.
+        // The call has been transferred since its Dial.
         call.feed(Input::HangupRequested(ReasonCode::OtherPartyHangup), cx);
     }
 }

@@ -1,17 +1,17 @@
 //! Describes a call in the form fields that Twilio sends with its requests for TwiML and its status callbacks.
 
+use std::time::Duration;
+
 use tandem_model::CallId;
-use tandem_twiml::DialOutcome;
+use tandem_twiml::{DialAnswer, Trigger};
 
 use crate::call::Side;
 use crate::call::options::CallProfile;
+use crate::callbacks::{Fields, field};
 use crate::services::Services;
 
 /// Stands for a number that the call hides.
 const HIDDEN: &str = "anonymous";
-
-/// The fields of a form, in any order.
-pub(super) type Fields = Vec<(String, String)>;
 
 /// The calling and the called number. That of the peer is hidden if the room does not see it either.
 pub(super) fn parties(call: CallProfile<'_>) -> [&str; 2] {
@@ -24,34 +24,23 @@ pub(super) fn parties(call: CallProfile<'_>) -> [&str; 2] {
     }
 }
 
-/// The fields of every request. `key` is the API key that has requested the call, or empty.
-pub(super) fn of_call(call: &CallId, key: &str, services: &Services) -> Fields {
-    let account = services.callbacks.keys().signer(Some(key));
-    vec![
-        field("AccountSid", account.name()),
-        field("CallSid", call.as_str()),
-    ]
-}
-
-/// The fields of the voice webhook.
-pub(super) fn of_webhook(
-    call: CallProfile<'_>,
-    key: &str,
-    dialled: Option<DialOutcome>,
-    services: &Services,
-) -> Fields {
+/// The fields of the voice webhook, beside `AccountSid` and `CallSid`.
+pub(super) fn of_webhook(call: CallProfile<'_>, has_ended: bool, services: &Services) -> Fields {
+    let parent = call.voice_policy().and_then(|policy| policy.parent);
     let [from, to] = parties(call);
     let direction = match call.side {
         Side::Inbound(_) => "inbound",
+        Side::Outbound(_) if parent.is_some() => "outbound-dial",
         Side::Outbound(_) => "outbound-api",
     };
-    let status = if call.is_answered {
+    let status = if has_ended {
+        "completed"
+    } else if call.is_answered {
         "in-progress"
     } else {
         "ringing"
     };
-    let mut fields = of_call(call.id, key, services);
-    fields.extend([
+    let mut fields = vec![
         field("ApiVersion", "2010-04-01"),
         field("CallStatus", status),
         field("Direction", direction),
@@ -59,14 +48,46 @@ pub(super) fn of_webhook(
         field("To", to),
         field("Caller", from),
         field("Called", to),
-    ]);
-    fields.extend(dialled.map(|outcome| field("DialCallStatus", outcome.as_str())));
+    ];
+    fields.extend(
+        parent
+            .as_ref()
+            .map(CallId::to_sid)
+            .map(|sid| field("ParentCallSid", sid)),
+    );
     fields.extend(custom_headers(call, services));
     fields
 }
 
-pub(super) fn field(name: &str, value: &str) -> (String, String) {
-    (name.to_owned(), value.to_owned())
+/// The fields that the verb of an `action` adds.
+pub(super) fn of_trigger(trigger: &Trigger) -> Fields {
+    match trigger {
+        Trigger::Redirect | Trigger::Wait => Fields::new(),
+        Trigger::Gather(keys) | Trigger::Record(keys) => vec![field("Digits", keys)],
+        Trigger::Dial(outcome, answer) => {
+            let mut fields = vec![
+                field("DialCallStatus", outcome.as_str()),
+                field("DialBridged", answer.is_some()),
+            ];
+            fields.extend(answer.iter().flat_map(of_answer));
+            fields
+        }
+    }
+}
+
+fn of_answer(answer: &DialAnswer) -> [(String, String); 2] {
+    let nanos = tandem_telemetry::now()
+        .unix_nanos
+        .saturating_sub(answer.at.unix_nanos);
+    [
+        field("DialCallSid", answer.call.to_sid()),
+        field("DialCallDuration", seconds(Duration::from_nanos(nanos))),
+    ]
+}
+
+/// Twilio rounds durations up.
+pub(super) fn seconds(duration: Duration) -> u64 {
+    duration.as_secs() + u64::from(duration.subsec_nanos() > 0)
 }
 
 /// The peer's `X-` header fields, as far as its room may see them.

@@ -1,26 +1,38 @@
-//! Runs the script of a call: its media streams, its TwiML, and the calls of `<Dial>`.
+//! Runs the script of a call: its TwiML, its media streams, and the calls of `<Dial>`.
 //!
-//! [`Script`] is the state machine that decides on the next action. `drive.rs` carries out its actions, after the
+//! [`Script`] is the state machine that decides on the next action. `drive.rs` has `actions.rs` carry those out, after the
 //! outputs of the call's state machine. The first verbs come from the attributes of the call's rule or request, and an
 //! API client may replace them. A *stream* is a WebSocket to a *bot*, which either talks with the peer or only listens.
 
+mod actions;
+mod application;
+pub(super) mod conference;
 pub(super) mod dial;
 mod fields;
+mod prompts;
+mod recordings;
 mod streams;
 mod webhook;
 
+use std::sync::{Arc, Mutex};
 use std::time::Instant;
 
-use tandem_model::{AllowedDestinations, CallId, ReasonCode, StreamSpec, VoicePolicy};
-use tandem_telemetry::instruments;
+use tandem_audio::Sound;
+use tandem_model::{AllowedDestinations, ReasonCode, VoicePolicy};
+use tandem_outbound::ScriptState;
+use tandem_tasks::lock;
 use tandem_twiml::{
-    Action, DialOutcome, Script, ScriptChange, ScriptError, StreamEnd, StreamId, Target, Verb,
+    Action, Cookies, Document, RecordingScope, Script, ScriptChange, ScriptError, Target, Verb,
 };
 use tandem_usage::CallOwner;
 
+pub(super) use self::actions::carry_out;
+use self::application::Application;
+use self::conference::ConferenceReporter;
+use self::prompts::Prompter;
+use self::recordings::CallRecordings;
 use self::streams::CallStreams;
 use self::webhook::VoiceWebhook;
-use super::node::LocalNode;
 use super::options::CallProfile;
 use super::{CallContext, LiveCall, Side};
 use crate::command::ScriptEvent;
@@ -41,8 +53,16 @@ struct Running {
     script: Script,
     /// The API client that has last replaced the verbs. Its key signs, and its limits apply to `<Dial>`.
     owner: Option<CallOwner>,
+    cookies: Arc<Mutex<Cookies>>,
     webhook: VoiceWebhook,
     streams: CallStreams,
+    prompter: Prompter,
+    recordings: CallRecordings,
+    conference: ConferenceReporter,
+    /// Whether only the last requests of the script remain.
+    has_call_ended: bool,
+    /// Those requests. They wait until it is known that no other gateway continues the call.
+    last_reports: Vec<Action>,
 }
 
 impl CallScript {
@@ -51,6 +71,7 @@ impl CallScript {
         let running = saved.map(|saved| Running {
             script: Script::resumed(saved.verbs),
             owner: saved.owner,
+            cookies: Arc::new(Mutex::new(saved.cookies)),
             ..Running::default()
         });
         Self {
@@ -60,11 +81,13 @@ impl CallScript {
         }
     }
 
-    pub(super) fn save(&self, now: Instant) -> Option<SavedScript> {
-        let running = self.running.as_ref()?;
+    pub(super) fn save(&mut self, now: Instant) -> Option<SavedScript> {
+        let running = self.running.as_mut()?;
+        running.recordings.update(&mut running.script, now);
         Some(SavedScript {
             verbs: running.script.save(now),
             owner: running.owner.clone(),
+            cookies: lock(&running.cookies).clone(),
         })
     }
 
@@ -84,27 +107,62 @@ impl CallScript {
         }
     }
 
-    /// Passes a key of the peer to the streams that only listen. The others get it from the room.
-    pub(super) fn handle_key(&self, key: char) {
-        if let Some(running) = &self.running {
+    /// Takes a key of the peer. Streams that talk get it from the room.
+    pub(super) fn handle_key(&mut self, key: char, now: Instant) {
+        if let Some(running) = &mut self.running {
             running.streams.send_key(key);
+            running.recordings.handle_key(key);
+            running.script.handle_key(key, now);
         }
     }
 
-    pub(super) fn streams(&self) -> Vec<StreamSpec> {
-        let streams = self
-            .running
-            .iter()
-            .flat_map(|running| running.script.streams());
-        streams.cloned().collect()
+    /// Takes a key of another participant, which may pause a recording.
+    pub(super) fn handle_key_of_room(&self, key: char) {
+        if let Some(running) = &self.running {
+            running.recordings.handle_key(key);
+        }
     }
 
-    pub(super) fn cancel_fetch(&mut self) {
-        self.running().webhook.cancel();
+    /// The leg has played the prompt with this sequence number to its end.
+    pub(super) fn handle_playback_end(&mut self, sequence: u32, now: Instant) {
+        if let Some(running) = &mut self.running
+            && running.prompter.is_current(sequence)
+        {
+            running.script.handle_prompt_end(Ok(()), now);
+        }
     }
 
-    pub(super) fn stop_stream(&mut self, id: StreamId, call: &CallId, services: &Services) {
-        self.running().streams.stop(id, call, services);
+    /// Ends the verbs, the streams and the recordings. Returns whether the call has a script.
+    pub(super) fn stop(&mut self) -> bool {
+        let Some(running) = &mut self.running else {
+            return false;
+        };
+        running.has_call_ended = true;
+        let actions = std::mem::take(&mut running.script).finish().into_iter();
+        let is_report =
+            |action: &Action| matches!(action, Action::Notify(..) | Action::ReportConference(_));
+        running.last_reports.extend(actions.filter(is_report));
+        running.webhook.cancel();
+        running.recordings.stop(RecordingScope::Call);
+        running.recordings.stop(RecordingScope::Verb);
+        std::mem::take(&mut running.streams).stop_all();
+        true
+    }
+
+    pub(super) fn is_screening(&self) -> bool {
+        self.running
+            .as_ref()
+            .is_some_and(|running| running.script.is_screening())
+    }
+
+    pub(super) fn state(&self) -> ScriptState {
+        let running = self.running.as_ref();
+        let streams = running.iter().flat_map(|running| running.script.streams());
+        let recording = running.and_then(|running| running.recordings.id_of(RecordingScope::Call));
+        ScriptState {
+            streams: streams.cloned().collect(),
+            recording: recording.map(String::from),
+        }
     }
 
     pub(super) fn poll_timeout(&self) -> Option<Instant> {
@@ -129,11 +187,15 @@ impl CallScript {
             }),
             None => {}
         }
-        let of_policy = call.voice_policy().and_then(first_verbs);
+        let of_policy = call.voice_policy().and_then(first_document);
         if of_policy.is_some() || !verbs.is_empty() {
-            verbs.extend(of_policy.unwrap_or_default());
+            let mut document = of_policy.unwrap_or_default();
+            document.verbs.splice(..0, verbs);
             // Verbs are never refused.
-            let _ = self.running().script.change(ScriptChange::Replace(verbs));
+            let _ = self
+                .running()
+                .script
+                .change(ScriptChange::Replace(document));
         }
     }
 
@@ -151,24 +213,38 @@ impl CallScript {
 
     /// The API client whose key signs the requests of the script, and whose limits apply to `<Dial>`.
     pub(super) fn owner(&self, call: CallProfile<'_>) -> CallOwner {
-        let of_call = call.call_owner();
         let running = self.running.as_ref();
         let Some(mut of_change) = running.and_then(|running| running.owner.clone()) else {
-            return of_call;
+            return call.call_owner();
         };
-        // New verbs do not free a call from the destinations of its inbound trunk, or of the token that has placed it.
-        if of_call.narrowed != AllowedDestinations::default() {
-            of_change.narrowed = of_call.narrowed;
-        }
+        narrow(&mut of_change, call);
         of_change
+    }
+
+    fn application(&self, call: CallProfile<'_>, services: &Services) -> Application {
+        let cookies = self
+            .running
+            .as_ref()
+            .map(|running| Arc::clone(&running.cookies));
+        Application {
+            call: call.id.clone(),
+            signer: services
+                .callbacks
+                .keys()
+                .signer(Some(&self.owner(call).key)),
+            cookies: cookies.unwrap_or_default(),
+            callbacks: services.callbacks.clone(),
+        }
     }
 }
 
 /// `None` if the policy only asks for status callbacks.
-fn first_verbs(policy: VoicePolicy) -> Option<Vec<Verb>> {
+fn first_document(policy: VoicePolicy) -> Option<Document> {
     if let Some(url) = policy.url {
         let method = policy.method;
-        return Some(vec![Verb::Redirect(Target { url, method })]);
+        let mut verbs = Vec::from_iter(policy.parent.map(|_| Verb::Screen));
+        verbs.push(Verb::Redirect(Target { url, method }));
+        return Some(verbs.into());
     }
     // Rules and requests with malformed TwiML have been refused.
     Some(tandem_twiml::parse(&policy.twiml?, None).unwrap_or_default())
@@ -196,118 +272,117 @@ pub(super) fn poll_action(
     let key = of_change.map_or(call.profile().api_key(), |owner| &owner.key);
     // Every action passes here, so none runs with rights that its key has lost.
     let is_revoked = services.callbacks.keys().has_ended(key);
-    let script = &mut call.script.running().script;
+    let running = call.script.running();
     if is_revoked {
-        script.handle_revocation();
+        running.script.handle_revocation();
     }
-    script.poll_action(now)
+    running.recordings.bind_to(&call.facts.residency);
+    running.recordings.update(&mut running.script, now);
+    let action = running.script.poll_action(now);
+    // The `action` of a verb is asked in the same run of actions that ends its recording.
+    if action.is_none() && !running.has_call_ended {
+        running.recordings.take_result();
+    }
+    action
 }
 
-/// Asks the application for TwiML. [`ScriptEvent::Document`] follows.
-pub(super) fn fetch(
-    call: &mut LiveCall,
-    target: Target,
-    dialled: Option<DialOutcome>,
-    node: LocalNode<'_>,
-) {
-    tracing::debug!(call = %call.id, url = ?target.url, "a script asks for TwiML");
-    lend(call, |script, call| {
-        let key = script.owner(call).key;
-        let fields = fields::of_webhook(call, &key, dialled, node.services);
-        let webhook = &mut script.running().webhook;
-        webhook.send(target, &fields, &key, call, node);
-    });
-}
-
-/// Passes the result of a request, or an event of a stream, to the script.
+/// Passes the result of a task, or an event of a stream, to the script.
 pub(crate) fn handle_event(call: &mut LiveCall, event: ScriptEvent, cx: &mut CallContext<'_>) {
-    let Some(running) = &mut call.script.running else {
-        return;
-    };
-    match event {
-        ScriptEvent::Document(request, document) => {
+    match (event, &mut call.script.running) {
+        (ScriptEvent::Announcement(speech), _) => {
+            let sound = speech.map(|speech| prompts::sound_of(&speech, &call.id, cx.services));
+            let sound = sound.inspect_err(|reason| cx.services.notice(&call.id, *reason));
+            call.hold
+                .handle_announcement(sound.unwrap_or_else(|_| Sound::please_hold()));
+        }
+        (_, None) => return,
+        (ScriptEvent::Document(request, document), Some(running)) => {
             if running.webhook.finish(request) {
-                running.script.handle_document(document);
+                running.script.handle_document(document, cx.now);
             }
         }
-        ScriptEvent::Stream(id, event) => {
-            let end = running
+        (ScriptEvent::Stream(id, event), Some(running)) => {
+            if let Some(end) = running
                 .streams
-                .handle_event(id, event, &call.id, cx.services);
-            if let Some(end) = end {
+                .handle_event(id, event, &call.id, cx.services)
+            {
                 running.script.handle_stream_end(id, end, cx.now);
             }
         }
+        (ScriptEvent::Prompt(sequence, loaded), Some(running)) => {
+            let started = running.prompter.handle_loaded(
+                sequence,
+                loaded,
+                &call.id,
+                &call.media,
+                cx.services,
+            );
+            if started.is_err() {
+                running.script.handle_prompt_end(started, cx.now);
+            }
+        }
+        // `poll_action` asks the recordings.
+        (ScriptEvent::RecordingEnded, Some(_)) => {}
     }
     call.drive(cx);
 }
 
-/// Changes the script of a call for an API client, whose limits are those of `owner`.
+/// Changes the script of a call for an API client, whose limits are those of `owner`. `check` may refuse new verbs.
 pub(crate) fn change(
     call: &mut LiveCall,
     change: ScriptChange,
     owner: Option<CallOwner>,
+    check: fn(&LiveCall, &Document, &CallOwner, &CallContext<'_>) -> Result<(), ScriptError>,
     cx: &mut CallContext<'_>,
 ) -> Result<(), ScriptError> {
     // A frozen call is being handed to another gateway, which would run the script that it was saved with.
     if !call.script.has_begun || !may_run(call) || call.failover.is_frozen() {
         return Err(ScriptError::NotInProgress);
     }
+    if let ScriptChange::Replace(document) = &change {
+        let mut narrowed = owner.clone().unwrap_or_default();
+        narrow(&mut narrowed, call.profile());
+        check(call, document, &narrowed, cx)?;
+    }
     let running = call.script.running();
     let replaces_verbs = matches!(change, ScriptChange::Replace(_));
+    let starts_recording = matches!(change, ScriptChange::StartRecording(_));
     running.script.change(change)?;
     tracing::debug!(call = %call.id, replaces_verbs, "an API client has changed a script");
     if replaces_verbs {
         running.owner = owner;
     }
     call.drive(cx);
+    if starts_recording && call.script.state().recording.is_none() {
+        return Err(ScriptError::RecordingFailed);
+    }
     Ok(())
 }
 
-/// Closes the streams of an ended call, and drops its pending request.
-pub(super) fn end(call: &mut LiveCall, node: LocalNode<'_>) {
-    if let Some(running) = call.script.running.take() {
-        running.streams.stop_all(&call.id, node.services);
+/// New verbs do not free a call from the destinations of its inbound trunk, or of the token that has placed it.
+fn narrow(owner: &mut CallOwner, call: CallProfile<'_>) {
+    let of_call = call.call_owner().narrowed;
+    if of_call != AllowedDestinations::default() {
+        owner.narrowed = of_call;
     }
 }
 
-pub(super) fn start_stream(
-    call: &mut LiveCall,
-    id: StreamId,
-    stream: StreamSpec,
-    is_continued: bool,
-    node: LocalNode<'_>,
-) {
-    let leg = call.media.leg();
-    let key = call.script.owner(call.profile()).key;
-    let request = leg.and_then(|leg| {
-        streams::request(
-            call.profile(),
-            stream,
-            leg,
-            key,
-            is_continued,
-            node.services,
-        )
-    });
-    let running = call.script.running();
-    match request {
-        Some(request) => running.streams.start(id, request, call.slot, node),
-        None => {
-            let end = StreamEnd::Failed(ReasonCode::Internal);
-            running.script.handle_stream_end(id, end, Instant::now());
+/// Sends the last requests of an ended call, and closes its streams and recordings.
+pub(super) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<'_>) {
+    let is_stopped = call.script.stop();
+    // A call that goes on at another gateway has not ended for its application.
+    if is_stopped && reason != ReasonCode::TakenOver && !call.failover.is_reported_elsewhere() {
+        for action in std::mem::take(&mut call.script.running().last_reports) {
+            carry_out(call, action, cx);
         }
     }
-}
-
-pub(super) fn note(call: &LiveCall, reason: ReasonCode, node: LocalNode<'_>) {
-    instruments::script_fault(reason.code());
-    node.services.notice(&call.id, reason);
+    call.script.running = None;
 }
 
 /// Runs `work` on the script of a call, with a view of the rest.
-fn lend(call: &mut LiveCall, work: impl FnOnce(&mut CallScript, CallProfile<'_>)) {
+fn lend<T>(call: &mut LiveCall, work: impl FnOnce(&mut CallScript, CallProfile<'_>) -> T) -> T {
     let mut script = std::mem::take(&mut call.script);
-    work(&mut script, call.profile());
+    let result = work(&mut script, call.profile());
     call.script = script;
+    result
 }

@@ -3,26 +3,20 @@
 //! A *stream* is a WebSocket that carries the call's audio to a server, the *bot*. The bot either talks with the peer
 //! or only listens. A *status callback* is an HTTP request that reports the start, the failure or the end of a stream.
 
-use std::time::Duration;
-
-use tandem_model::{CallId, HttpMethod, ReasonCode, StreamSpec, WebhookUrl};
+use tandem_model::{CallId, HttpMethod, ReasonCode, StreamSpec};
 use tandem_rtp_io::LegId;
-use tandem_signing::UnsignedRequest;
 use tandem_streams::{StreamCall, StreamEvent, StreamHandle, StreamRequest};
-use tandem_twiml::{StreamEnd, StreamId, Target};
+use tandem_twiml::{StreamEnd, StreamId, Target, rfc2822};
 
-use super::fields::{self, field};
+use super::application::Application;
+use super::fields;
 use crate::call::Side;
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
+use crate::callbacks::{CallbackQueue, field};
 use crate::command::ScriptEvent;
 use crate::services::Services;
 use crate::slot::Slot;
-
-/// How long the server of a status callback may take.
-const STATUS_TIMEOUT: Duration = Duration::from_secs(10);
-/// The response to a status callback is ignored. This many bytes are read, to keep the connection.
-const MAX_STATUS_BODY: usize = 4 << 10;
 
 /// The running streams of one call.
 #[derive(Default)]
@@ -41,9 +35,10 @@ struct Stream {
 }
 
 struct StatusCallback {
-    url: WebhookUrl,
+    target: Target,
     name: Box<str>,
-    key: Box<str>,
+    application: Application,
+    queue: CallbackQueue,
 }
 
 /// The request that starts a stream. `key` names the API key of the script's owner, or is empty. `None` if the call is
@@ -78,18 +73,28 @@ pub(super) fn request(
 }
 
 impl CallStreams {
+    /// Returns the `streamSid`.
     pub(super) fn start(
         &mut self,
         id: StreamId,
         request: StreamRequest,
+        application: Application,
         slot: Slot,
         node: LocalNode<'_>,
-    ) {
+    ) -> String {
         let listens = request.spec.listen.is_some();
         let status = request.spec.status_url.clone().map(|url| StatusCallback {
-            url,
+            target: Target {
+                url: url.into(),
+                method: HttpMethod::Post,
+            },
             name: request.spec.name.clone(),
-            key: request.requester().unwrap_or_default().into(),
+            // Another API key may have added the stream.
+            application: Application {
+                signer: application.callbacks.keys().signer(request.requester()),
+                ..application
+            },
+            queue: CallbackQueue::default(),
         });
         let sender = node.command_sender.clone();
         let report = move |event| ScriptEvent::Stream(id, event).post(slot, &sender);
@@ -97,12 +102,14 @@ impl CallStreams {
         if self.has_begun {
             handle.begin();
         }
+        let sid = handle.sid().to_owned();
         self.list.push(Stream {
             id,
             handle,
             listens,
             status,
         });
+        sid
     }
 
     /// Lets the bots begin, also those that are started later.
@@ -131,64 +138,50 @@ impl CallStreams {
         tracing::debug!(%call, stream = %stream.handle.sid(), ?event, "a stream of a call has changed");
         match event {
             StreamEvent::Started => {
-                stream.report("stream-started", None, call, services);
+                stream.report("stream-started", None);
+                None
+            }
+            StreamEvent::DroppedMessage => {
+                services.notice(call, ReasonCode::StreamBadMessage);
                 None
             }
             StreamEvent::Finished => Some(StreamEnd::Finished),
             StreamEvent::Removed => Some(StreamEnd::Removed),
             StreamEvent::Failed(reason) => {
-                stream.report("stream-error", Some(reason), call, services);
+                stream.report("stream-error", Some(reason));
                 stream.status = None;
                 Some(StreamEnd::Failed(reason))
             }
         }
     }
 
-    pub(super) fn stop(&mut self, id: StreamId, call: &CallId, services: &Services) {
-        for stream in self.list.extract_if(.., |stream| stream.id == id) {
-            stream.report("stream-stopped", None, call, services);
+    pub(super) fn stop(&mut self, id: StreamId) {
+        for mut stream in self.list.extract_if(.., |stream| stream.id == id) {
+            stream.report("stream-stopped", None);
         }
     }
 
-    pub(super) fn stop_all(self, call: &CallId, services: &Services) {
-        for stream in self.list {
-            stream.report("stream-stopped", None, call, services);
+    pub(super) fn stop_all(self) {
+        for mut stream in self.list {
+            stream.report("stream-stopped", None);
         }
     }
 }
 
 impl Stream {
-    /// Sends the status callback, if there is one. As at Twilio, it is not repeated.
-    fn report(&self, event: &str, error: Option<ReasonCode>, call: &CallId, services: &Services) {
-        let Some(status) = &self.status else { return };
-        let mut fields = fields::of_call(call, &status.key, services);
-        fields.extend([
+    /// Sends the status callback, if there is one.
+    fn report(&mut self, event: &str, error: Option<ReasonCode>) {
+        let Some(status) = &mut self.status else {
+            return;
+        };
+        let mut fields = vec![
             field("StreamSid", self.handle.sid()),
             field("StreamName", &status.name),
             field("StreamEvent", event),
-        ]);
+            field("Timestamp", rfc2822(tandem_telemetry::now())),
+        ];
         fields.extend(error.map(|reason| field("StreamError", reason.code())));
-        let target = Target {
-            url: status.url.clone(),
-            method: HttpMethod::Post,
-        };
-        let callbacks = &services.callbacks;
-        let signer = callbacks.keys().signer(Some(&status.key));
-        let Ok(request) = UnsignedRequest::twilio(&target, &fields) else {
-            return;
-        };
-        let call = call.clone();
-        let pending = callbacks.send(
-            request,
-            signer,
-            STATUS_TIMEOUT,
-            MAX_STATUS_BODY,
-            move |response| {
-                if let Err(error) = response {
-                    tracing::debug!(%call, %error, "the status callback of a stream has failed");
-                }
-            },
-        );
-        pending.detach();
+        let request = status.application.request(status.target.clone(), fields);
+        status.queue.push(request, &status.application.callbacks);
     }
 }

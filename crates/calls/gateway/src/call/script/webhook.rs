@@ -1,22 +1,18 @@
 //! Asks an application for TwiML.
 
-use std::time::Duration;
-
-use bytes::Bytes;
-use http::Response;
 use tandem_http_client::RequestError;
-use tandem_model::{CallId, ReasonCode, WebhookUrl};
-use tandem_signing::UnsignedRequest;
-use tandem_twiml::{MAX_DOCUMENT_LEN, Target, Verb};
+use tandem_model::ReasonCode;
+use tandem_twiml::{Document, Target};
 
-use super::fields::Fields;
 use crate::call::node::LocalNode;
-use crate::call::options::CallProfile;
-use crate::callbacks::{CallbackError, PendingCallback};
+use crate::callbacks::{CallbackError, Callbacks, FormRequest, Page, PendingCallback, field};
 use crate::command::ScriptEvent;
+use crate::slot::Slot;
 
-/// How long an application may take. Twilio waits 15 s, by which time most callers have hung up.
-const TIMEOUT: Duration = Duration::from_secs(10);
+/// Twilio's `ErrorCode` for a URL that has failed.
+const RETRIEVAL_FAILURE: u32 = 11_200;
+/// The same for invalid TwiML.
+const PARSE_FAILURE: u32 = 12_100;
 
 /// The pending request of a call.
 #[derive(Default)]
@@ -27,29 +23,29 @@ pub(super) struct VoiceWebhook {
 }
 
 impl VoiceWebhook {
-    /// Sends a request that this API key signs. [`ScriptEvent::Document`] follows.
+    /// Sends a request, and if it fails the same to `fallback`. [`ScriptEvent::Document`] follows.
     pub(super) fn send(
         &mut self,
-        target: Target,
-        fields: &Fields,
-        key: &str,
-        call: CallProfile<'_>,
+        request: FormRequest,
+        fallback: Option<Target>,
+        slot: Slot,
         node: LocalNode<'_>,
     ) {
         self.cancel();
         let sequence = self.sequence;
-        let slot = call.slot;
         let sender = node.command_sender.clone();
-        let report = move |document| ScriptEvent::Document(sequence, document).post(slot, &sender);
-        let callbacks = &node.services.callbacks;
-        let signer = callbacks.keys().signer(Some(key));
-        let Ok(request) = UnsignedRequest::twilio(&target, fields) else {
-            return report(Err(ReasonCode::VoiceUrlFailed));
-        };
-        let id = call.id.clone();
+        let callbacks = node.services.callbacks.clone();
         // The document is parsed by the task of the request, and not on the SIP thread.
-        let on_done = move |response| report(read(response, &target.url, &id));
-        self.pending = Some(callbacks.send(request, signer, TIMEOUT, MAX_DOCUMENT_LEN, on_done));
+        let task = async move {
+            let document = match (fetch(&request, &callbacks).await, fallback) {
+                (Err(reason), Some(fallback)) => {
+                    fetch(&for_fallback(request, fallback, reason), &callbacks).await
+                }
+                (document, _) => document,
+            };
+            ScriptEvent::Document(sequence, document).post(slot, &sender);
+        };
+        self.pending = Some(node.services.callbacks.spawn("voice webhook", task));
     }
 
     pub(super) fn cancel(&mut self) {
@@ -67,12 +63,24 @@ impl VoiceWebhook {
     }
 }
 
-fn read(
-    response: Result<Response<Bytes>, CallbackError>,
-    url: &WebhookUrl,
-    call: &CallId,
-) -> Result<Vec<Verb>, ReasonCode> {
-    let response = response.map_err(|error| {
+fn for_fallback(mut request: FormRequest, fallback: Target, reason: ReasonCode) -> FormRequest {
+    let failed = std::mem::replace(&mut request.target, fallback);
+    let code = if reason == ReasonCode::TwimlInvalid {
+        PARSE_FAILURE
+    } else {
+        RETRIEVAL_FAILURE
+    };
+    request.fields.push(field("ErrorCode", code));
+    request
+        .fields
+        .push(field("ErrorUrl", failed.url.endpoint().as_str()));
+    request
+}
+
+async fn fetch(request: &FormRequest, callbacks: &Callbacks) -> Result<Document, ReasonCode> {
+    let call = &request.call;
+    let url = &request.target.url;
+    let Page { url, response } = request.fetch(callbacks).await.map_err(|error| {
         tracing::warn!(%call, ?url, %error, "the voice URL has failed");
         if matches!(error, CallbackError::Request(RequestError::Forbidden)) {
             ReasonCode::UrlForbidden
@@ -88,9 +96,9 @@ fn read(
     }
     // Handlers of an `action` often respond with nothing.
     if response.body().trim_ascii().is_empty() {
-        return Ok(Vec::new());
+        return Ok(Document::default());
     }
-    tandem_twiml::parse(&String::from_utf8_lossy(response.body()), Some(url)).map_err(|error| {
+    tandem_twiml::parse(&String::from_utf8_lossy(response.body()), Some(&url)).map_err(|error| {
         tracing::warn!(%call, ?url, %error, "the voice URL has sent invalid TwiML");
         ReasonCode::TwimlInvalid
     })

@@ -37,6 +37,7 @@ impl Failure {
                 ("too-large", ReasonCode::RouteBadAnswer)
             }
             Self::Request(CallbackError::Request(RequestError::Io(_) | RequestError::Http(_)))
+            | Self::Request(CallbackError::InvalidUrl)
             | Self::Url(_) => ("unreachable", ReasonCode::RouteUnreachable),
             Self::Request(CallbackError::Unsigned(_)) => ("unreachable", ReasonCode::NotSigned),
             Self::Status(_) => ("error-status", ReasonCode::RouteUnreachable),

@@ -8,8 +8,8 @@ use serde_json::Value;
 use tandem_model::WebhookUrl;
 use tandem_wire::document::{EGRESS, STORED, is_secret, visit_texts};
 
-use crate::input::pointer::{field_pointer, snake};
-use crate::input::schema::Violation;
+use super::pointer::{field_pointer, snake};
+use super::schema::Violation;
 
 const FALLBACK: &str = "|stored";
 const SYNTAX: &str = "write ${env:NAME} or ${file:PATH}, or $${ for a literal ${";
@@ -24,7 +24,7 @@ pub(crate) fn to_variable(name: &str) -> String {
 }
 
 /// Replaces the references of the object at `pointer`. Paths are relative to `folder`.
-pub(super) fn resolve(fields: &mut Value, pointer: &str, folder: &Path) -> Vec<Violation> {
+pub(crate) fn resolve(fields: &mut Value, pointer: &str, folder: &Path) -> Vec<Violation> {
     let mut violations = Vec::new();
     visit_texts(
         fields,
@@ -77,7 +77,7 @@ pub(crate) fn resolve_password(request: &mut Value, folder: &Path) -> Vec<Violat
 }
 
 /// Replaces the secrets of an object by references, and escapes all other texts.
-pub(super) fn insert(fields: &mut Value, refer: &mut impl FnMut(&str, &str) -> String) {
+pub(crate) fn insert(fields: &mut Value, refer: &mut impl FnMut(&str, &str) -> String) {
     // Shells allow neither `-` nor `.` in names. The ids `a-b`, `a.b` and `a_b` must still have different variables.
     let id = fields["id"]
         .as_str()

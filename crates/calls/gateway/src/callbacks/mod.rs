@@ -1,25 +1,33 @@
 //! HTTP requests that calls send to the servers of applications, without blocking their SIP thread.
 
+mod form;
+mod queue;
+
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use http::Response;
 use http::header::{HeaderValue, USER_AGENT};
 use http::uri::Authority;
+use http::{HeaderMap, Response};
 use tandem_http_client::{ChosenBy, HttpClient, RequestError};
 use tandem_pools::{Pool, PoolKind};
 use tandem_signing::{SignError, Signer, SigningKeys, UnsignedRequest};
 use tandem_tasks::Spawner;
 use tokio::task::AbortHandle;
 
+pub(crate) use self::form::{Fields, FormRequest, Page, field};
+pub(crate) use self::queue::CallbackQueue;
+
 /// How often unused connections are closed.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(5);
 
 /// The most requests under way at a node. Each has a socket.
 const MAX_REQUESTS: usize = 8_192;
+/// The most requests that wait for their next attempt.
+const MAX_RETRIES: usize = 4_096;
 
-/// Sends requests to URLs that API clients have chosen, under the network rules of webhooks. No request is repeated.
+/// Sends requests to URLs that API clients have chosen, under the network rules of webhooks.
 #[derive(Clone)]
 pub struct Callbacks(Arc<Inner>);
 
@@ -27,6 +35,7 @@ struct Inner {
     http: Arc<HttpClient>,
     keys: SigningKeys,
     requests: Pool,
+    retries: Pool,
     tasks: Spawner,
 }
 
@@ -46,6 +55,9 @@ pub enum CallbackError {
     /// The server's address is forbidden or unreachable, or its response is broken or too long.
     #[error("the server has failed: {0}")]
     Request(#[from] RequestError),
+    /// The request cannot be written, as for a redirection to another scheme.
+    #[error("the URL is not valid for HTTP")]
+    InvalidUrl,
     /// The request was not sent, because its API key cannot sign.
     #[error(transparent)]
     Unsigned(#[from] SignError),
@@ -64,6 +76,7 @@ impl Callbacks {
             http,
             keys,
             requests: Pool::new(PoolKind::Callbacks, MAX_REQUESTS),
+            retries: Pool::new(PoolKind::Retries, MAX_RETRIES),
             tasks: tasks.clone(),
         }))
     }
@@ -74,13 +87,18 @@ impl Callbacks {
         &self.0.keys
     }
 
-    /// Signs and sends a request. Never blocks, and works on any thread.
+    /// The client of the requests, whose idle connections are closed in time.
+    #[must_use]
+    pub fn http(&self) -> &Arc<HttpClient> {
+        &self.0.http
+    }
+
+    /// Signs and sends a request, once. Never blocks, and works on any thread.
     ///
     /// `timeout` runs from the signature to the end of the response. A response with 2xx has its body, of at most
     /// `max_body` octets; any other has only its status.
     ///
-    /// `on_done` must not block. It runs on the runtime, except for [`CallbackError::Busy`], for which it runs before
-    /// this function returns. It may still run just after the request was aborted.
+    /// `on_done` must not block. It runs on the runtime. It may still run just after the request was aborted.
     pub fn send(
         &self,
         request: UnsignedRequest,
@@ -89,25 +107,52 @@ impl Callbacks {
         max_body: usize,
         on_done: impl FnOnce(Result<Response<Bytes>, CallbackError>) + Send + 'static,
     ) -> PendingCallback {
+        let callbacks = self.clone();
+        self.spawn("callback", async move {
+            let exchange =
+                callbacks.exchange(request, HeaderMap::new(), &signer, timeout, max_body);
+            on_done(exchange.await);
+        })
+    }
+
+    /// Runs work for a call that must not block its SIP thread. A shutdown lets it finish.
+    pub(crate) fn spawn(
+        &self,
+        name: &'static str,
+        task: impl Future<Output = ()> + Send + 'static,
+    ) -> PendingCallback {
+        PendingCallback(Some(self.0.tasks.spawn_graceful(name, task)))
+    }
+
+    /// One request and its response. `headers` are added to the request, and are not signed.
+    async fn exchange(
+        &self,
+        request: UnsignedRequest,
+        headers: HeaderMap,
+        signer: &Signer,
+        timeout: Duration,
+        max_body: usize,
+    ) -> Result<Response<Bytes>, CallbackError> {
         let server = request.uri().authority().map_or("", Authority::as_str);
-        let Some(permit) = self
+        let permit = self
             .0
             .requests
-            .try_acquire(signer.requester().unwrap_or(server))
-        else {
-            on_done(Err(CallbackError::Busy));
-            return PendingCallback(None);
+            .try_acquire(signer.requester().unwrap_or(server));
+        let _permit = permit.ok_or(CallbackError::Busy)?;
+        let exchange = async {
+            let mut request = signer.sign_request(request).await?;
+            let agent = HeaderValue::from_static(concat!("tandem/", env!("CARGO_PKG_VERSION")));
+            request.headers_mut().entry(USER_AGENT).or_insert(agent);
+            request.headers_mut().extend(headers);
+            Ok(self
+                .0
+                .http
+                .fetch(request, ChosenBy::ApiClient, max_body)
+                .await?)
         };
-
-        let http = Arc::clone(&self.0.http);
-        let task = async move {
-            let response = tokio::time::timeout(timeout, fetch(&http, request, &signer, max_body))
-                .await
-                .unwrap_or(Err(CallbackError::Late(timeout)));
-            drop(permit);
-            on_done(response);
-        };
-        PendingCallback(Some(self.0.tasks.spawn_graceful("callback", task)))
+        tokio::time::timeout(timeout, exchange)
+            .await
+            .unwrap_or(Err(CallbackError::Late(timeout)))
     }
 }
 
@@ -117,18 +162,6 @@ async fn close_idle_connections(http: Arc<HttpClient>) {
         ticks.tick().await;
         http.close_idle(Instant::now());
     }
-}
-
-async fn fetch(
-    http: &HttpClient,
-    request: UnsignedRequest,
-    signer: &Signer,
-    max_body: usize,
-) -> Result<Response<Bytes>, CallbackError> {
-    let mut request = signer.sign_request(request).await?;
-    let agent = HeaderValue::from_static(concat!("tandem/", env!("CARGO_PKG_VERSION")));
-    request.headers_mut().entry(USER_AGENT).or_insert(agent);
-    Ok(http.fetch(request, ChosenBy::ApiClient, max_body).await?)
 }
 
 impl PendingCallback {

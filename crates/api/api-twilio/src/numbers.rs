@@ -1,0 +1,296 @@
+//! Twilio's list of an account's phone numbers.
+//!
+//! The numbers are those that trunks and dispatch rules list. The voice URL of a number is that of the rule that lists it, so
+//! setting one changes that rule, or creates it.
+
+use std::collections::BTreeMap;
+
+use serde::Serialize;
+use serde_json::{Value, json};
+use sha2::{Digest as _, Sha256};
+use tandem_api_base::auth::Grant;
+use tandem_api_base::context::Context;
+use tandem_api_base::{ApiError, Code, Handles};
+use tandem_api_livekit::SipService;
+use tandem_catalog::Catalog;
+use tandem_control_plane::ControlPlane;
+use tandem_model::{DispatchRule, PhoneNumber};
+use tandem_wire::livekit as wire;
+
+use crate::endpoint::PATH_PREFIX;
+use crate::form::Form;
+
+const DEFAULT_PAGE_SIZE: usize = 50;
+const MAX_PAGE_SIZE: usize = 1_000;
+/// The fields with a URL and its method, and the attributes of a rule that have them.
+const URL_FIELDS: [[&str; 4]; 3] = [
+    [
+        "VoiceUrl",
+        "VoiceMethod",
+        "tandem.voice.url",
+        "tandem.voice.method",
+    ],
+    [
+        "VoiceFallbackUrl",
+        "VoiceFallbackMethod",
+        "tandem.voice.fallback_url",
+        "tandem.voice.fallback_method",
+    ],
+    [
+        "StatusCallback",
+        "StatusCallbackMethod",
+        "tandem.voice.status_url",
+        "tandem.voice.status_method",
+    ],
+];
+
+/// The handlers of `IncomingPhoneNumbers`.
+pub(crate) struct Numbers {
+    plane: ControlPlane,
+    rules: SipService,
+}
+
+/// A number, and the first rule that lists it.
+struct Number<'a> {
+    number: &'a PhoneNumber,
+    rule: Option<&'a DispatchRule>,
+}
+
+/// Twilio's resource of a number. Its URLs have `***` in place of tokens, as in every answer.
+#[derive(Serialize)]
+pub(crate) struct NumberResource {
+    sid: String,
+    account_sid: String,
+    phone_number: String,
+    friendly_name: String,
+    voice_url: String,
+    voice_method: String,
+    voice_fallback_url: String,
+    status_callback: String,
+    capabilities: Value,
+    uri: String,
+}
+
+impl Numbers {
+    pub(crate) fn new(handles: &Handles) -> Self {
+        Self {
+            plane: handles.plane.clone(),
+            rules: SipService::new(handles),
+        }
+    }
+
+    /// `PhoneNumber` selects the numbers that contain it, as at Twilio.
+    pub(crate) fn list(&self, context: &Context, form: &mut Form) -> Result<Value, ApiError> {
+        context.caller.check(Grant::SipRead)?;
+        let wanted = PhoneNumber::new(&form.take("PhoneNumber").unwrap_or_default());
+        let page = form.take_with("Page", |text| text.parse().ok(), "write a number from 0")?;
+        let page: usize = page.unwrap_or(0);
+        let size = form.take_with(
+            "PageSize",
+            |text| text.parse().ok(),
+            "write a number from 1 to 1000",
+        )?;
+        let size = size.unwrap_or(DEFAULT_PAGE_SIZE).clamp(1, MAX_PAGE_SIZE);
+
+        let catalog = self.plane.catalog();
+        let mut found = numbers(&catalog)
+            .filter(|one| one.number.normalized().contains(&*wanted.normalized()))
+            .skip(page.saturating_mul(size));
+        let shown = Vec::from_iter(
+            found
+                .by_ref()
+                .take(size)
+                .map(|one| one.to_resource(context)),
+        );
+        let next = found.next().map(|_| {
+            let query =
+                form_urlencoded::Serializer::new(format!("Page={}&PageSize={size}&", page + 1))
+                    .append_pair("PhoneNumber", wanted.as_str())
+                    .finish();
+            format!(
+                "{PATH_PREFIX}Accounts/{}/IncomingPhoneNumbers.json?{query}",
+                context.caller.key()
+            )
+        });
+        Ok(
+            json!({"incoming_phone_numbers": shown, "page": page, "page_size": size, "next_page_uri": next}),
+        )
+    }
+
+    pub(crate) fn fetch(&self, context: &Context, sid: &str) -> Result<NumberResource, ApiError> {
+        context.caller.check(Grant::SipRead)?;
+        Ok(find(&self.plane.catalog(), sid)?.to_resource(context))
+    }
+
+    /// Sets the URLs of a number. An empty URL removes it.
+    pub(crate) async fn update(
+        &self,
+        context: &Context,
+        sid: &str,
+        form: &mut Form,
+    ) -> Result<NumberResource, ApiError> {
+        context.caller.check(Grant::SipAdmin)?;
+        let catalog = self.plane.catalog();
+        let Number { number, rule } = find(&catalog, sid)?;
+        let attributes = attributes(form);
+        let name = form.take("FriendlyName");
+        match rule {
+            Some(rule) if rule.spec.scope.numbers.len() > 1 => {
+                let text = format!(
+                    "rule {} has this number and others, which would change too: give the number a rule of its own",
+                    rule.id
+                );
+                return Err(ApiError::new(Code::FailedPrecondition, text));
+            }
+            Some(rule) => self.update_rule(context, rule, name, attributes).await?,
+            None => self.create_rule(context, number, name, attributes).await?,
+        }
+        self.fetch(context, sid)
+    }
+
+    async fn update_rule(
+        &self,
+        context: &Context,
+        rule: &DispatchRule,
+        name: Option<String>,
+        attributes: BTreeMap<String, String>,
+    ) -> Result<(), ApiError> {
+        let update = wire::SipDispatchRuleUpdate {
+            name,
+            attributes,
+            ..wire::SipDispatchRuleUpdate::default()
+        };
+        let request = wire::UpdateSipDispatchRuleRequest {
+            sip_dispatch_rule_id: rule.id.to_string(),
+            action: Some(wire::update_sip_dispatch_rule_request::Action::Update(
+                update,
+            )),
+        };
+        self.rules
+            .update_sip_dispatch_rule(context, request)
+            .await
+            .map(drop)
+    }
+
+    async fn create_rule(
+        &self,
+        context: &Context,
+        number: &PhoneNumber,
+        name: Option<String>,
+        mut attributes: BTreeMap<String, String>,
+    ) -> Result<(), ApiError> {
+        attributes.retain(|_, value| !value.is_empty());
+        // A rule without an application would take the number's calls from a more general rule.
+        if !attributes.contains_key("tandem.voice.url") {
+            return Ok(());
+        }
+        let individual = wire::SipDispatchRuleIndividual {
+            room_prefix: "call-".to_owned(),
+            ..wire::SipDispatchRuleIndividual::default()
+        };
+        let rule = wire::SipDispatchRuleInfo {
+            name: name.unwrap_or_default(),
+            numbers: vec![number.as_str().to_owned()],
+            rule: Some(wire::SipDispatchRule {
+                rule: Some(wire::sip_dispatch_rule::Rule::DispatchRuleIndividual(
+                    individual,
+                )),
+            }),
+            attributes,
+            ..wire::SipDispatchRuleInfo::default()
+        };
+        let request = wire::CreateSipDispatchRuleRequest {
+            dispatch_rule: Some(rule),
+            ..wire::CreateSipDispatchRuleRequest::default()
+        };
+        self.rules
+            .create_sip_dispatch_rule(context, request)
+            .await
+            .map(drop)
+    }
+}
+
+impl Number<'_> {
+    /// A hash, so that a sid needs no table, and stays while the number's trunks and rules change.
+    fn sid(&self) -> String {
+        let hash = format!("{:x}", Sha256::digest(self.number.normalized().as_bytes()));
+        format!("PN{hash:.32}")
+    }
+
+    fn to_resource(&self, context: &Context) -> NumberResource {
+        let attribute = |key: &str| {
+            let value = self
+                .rule?
+                .spec
+                .attributes
+                .get(&*format!("tandem.voice.{key}"));
+            value.map(ToString::to_string)
+        };
+        let name = self
+            .rule
+            .map(|rule| &*rule.spec.name)
+            .filter(|name| !name.is_empty());
+        let sid = self.sid();
+        let account = context.caller.key();
+        NumberResource {
+            uri: format!("{PATH_PREFIX}Accounts/{account}/IncomingPhoneNumbers/{sid}.json"),
+            sid,
+            account_sid: account.to_owned(),
+            phone_number: self.number.as_str().to_owned(),
+            friendly_name: name.unwrap_or(self.number.as_str()).to_owned(),
+            voice_url: attribute("url").unwrap_or_default(),
+            voice_method: attribute("method").unwrap_or_else(|| "POST".to_owned()),
+            voice_fallback_url: attribute("fallback_url").unwrap_or_default(),
+            status_callback: attribute("status_url").unwrap_or_default(),
+            capabilities: json!({"voice": true, "sms": false, "mms": false, "fax": false}),
+        }
+    }
+}
+
+/// Each number once, in the order of their digits.
+fn numbers(catalog: &Catalog) -> impl Iterator<Item = Number<'_>> {
+    let of_rules = catalog.dispatch_rules().flat_map(|rule| {
+        let numbers = rule.spec.scope.numbers.iter();
+        numbers.map(move |number| (number, Some(&**rule)))
+    });
+    let inbound = catalog
+        .inbound_trunks()
+        .flat_map(|trunk| &trunk.spec.numbers);
+    let outbound = catalog
+        .outbound_trunks()
+        .flat_map(|trunk| &trunk.spec.numbers);
+    let mut all = BTreeMap::new();
+    for (number, rule) in of_rules.chain(inbound.chain(outbound).map(|number| (number, None))) {
+        all.entry(number.normalized())
+            .or_insert(Number { number, rule });
+    }
+    // Blocks and ranges stand for many numbers.
+    all.into_values()
+        .filter(|one| one.number.check().is_ok() && !one.number.as_str().contains('*'))
+}
+
+fn find<'a>(catalog: &'a Catalog, sid: &str) -> Result<Number<'a>, ApiError> {
+    let found = numbers(catalog).find(|one| one.sid() == sid);
+    found.ok_or_else(|| {
+        ApiError::new(
+            Code::NotFound,
+            "no trunk or rule lists this number: list the numbers for their sids",
+        )
+    })
+}
+
+/// The changes of the rule's attributes. An empty value removes one.
+fn attributes(form: &mut Form) -> BTreeMap<String, String> {
+    let mut changes = BTreeMap::new();
+    for [url_field, method_field, url_name, method_name] in URL_FIELDS {
+        let url = form.take_or_empty(url_field);
+        let mut method = form.take(method_field);
+        // A rule with a method and no URL is refused.
+        if url.as_deref() == Some("") {
+            method = Some(String::new());
+        }
+        changes.extend(url.map(|url| (url_name.to_owned(), url)));
+        changes.extend(method.map(|method| (method_name.to_owned(), method)));
+    }
+    changes
+}

@@ -1,0 +1,218 @@
+//! Carries out the actions of a script.
+
+use tandem_call::Input;
+use tandem_model::{ACCEPTED_ATTRIBUTE, ReasonCode, StreamSpec};
+use tandem_telemetry::instruments;
+use tandem_twiml::{
+    Action, Prompt, RecordingScope, RecordingSpec, Skipped, StreamEnd, StreamId, Target, Trigger,
+};
+
+use super::prompts::{self, Listener};
+use super::{fields, lend, recordings, streams};
+use crate::call::{CallContext, LiveCall, Side};
+use crate::callbacks::Fields;
+
+/// The most skipped parts of TwiML that a record names.
+const MAX_SKIPPED: usize = 8;
+
+/// Returns the resulting input for the call's state machine.
+pub(in crate::call) fn carry_out(
+    call: &mut LiveCall,
+    action: Action,
+    cx: &mut CallContext<'_>,
+) -> Option<Input> {
+    match action {
+        Action::Fetch(target, trigger) => fetch(call, target, &trigger, cx),
+        Action::Notify(target, trigger) => notify(call, target, &trigger, cx),
+        Action::CancelFetch => call.script.running().webhook.cancel(),
+        Action::StartStream {
+            id,
+            stream,
+            is_continued,
+        } => start_stream(call, id, *stream, is_continued, cx),
+        Action::StopStream(id) => call.script.running().streams.stop(id),
+        Action::Play {
+            prompt,
+            is_repeat,
+            next,
+        } => play(call, prompt, is_repeat, next, cx),
+        Action::StopPlaying => call
+            .script
+            .running()
+            .prompter
+            .stop(&call.media, cx.services),
+        Action::SendKeys(keys) => call.send_keys(&keys, cx),
+        Action::StartRecording(scope, spec) => start_recording(call, scope, *spec, cx),
+        Action::StopRecording(scope) => call.script.running().recordings.stop(scope),
+        Action::ReportConference(report) => {
+            let application = call.script.application(call.profile(), cx.services);
+            call.script
+                .running()
+                .conference
+                .report(*report, application);
+        }
+        Action::Screen(is_screened) => screen(call, is_screened, cx),
+        Action::Attend(is_attended) => {
+            call.hold.set_attended(is_attended);
+            return Some(Input::SuspendWait(is_attended));
+        }
+        Action::Answer => return Some(Input::AnswerRequested),
+        Action::Notice(reason) => note(call, reason, cx),
+        Action::Skip(part) => note_skipped(call, &part, cx),
+        Action::Fail(reason) => return Some(Input::BotFailed(reason)),
+        Action::End { status, reason } => return Some(Input::End { status, reason }),
+        // These concern other calls or rooms, so `drive.rs` has passed them to the parts for those.
+        Action::Dial(_)
+        | Action::CancelDial
+        | Action::Ringback(_)
+        | Action::JoinConference(..)
+        | Action::LeaveConference => {}
+    }
+    None
+}
+
+/// Asks the application for TwiML.
+fn fetch(call: &mut LiveCall, target: Target, trigger: &Trigger, cx: &CallContext<'_>) {
+    tracing::debug!(call = %call.id, url = ?target.url, "a script asks for TwiML");
+    let fields = webhook_fields(call, trigger, cx);
+    let request = call
+        .script
+        .application(call.profile(), cx.services)
+        .request(target, fields);
+    // The `waitUrl` of a conference may be a file, which is no failure of the application.
+    let policy = call
+        .profile()
+        .voice_policy()
+        .filter(|_| *trigger != Trigger::Wait);
+    let fallback = policy.and_then(|policy| {
+        Some(Target {
+            url: policy.fallback_url?,
+            method: policy.fallback_method,
+        })
+    });
+    let webhook = &mut call.script.running().webhook;
+    webhook.send(request, fallback, call.slot, cx.node());
+}
+
+fn notify(call: &mut LiveCall, target: Target, trigger: &Trigger, cx: &CallContext<'_>) {
+    let fields = webhook_fields(call, trigger, cx);
+    call.script
+        .application(call.profile(), cx.services)
+        .notify(target, fields);
+}
+
+fn webhook_fields(call: &mut LiveCall, trigger: &Trigger, cx: &CallContext<'_>) -> Fields {
+    let running = call.script.running();
+    let has_ended = running.has_call_ended;
+    let recording = running.recordings.take_result();
+    let of_call = fields::of_webhook(call.profile(), has_ended, cx.services);
+    [of_call, fields::of_trigger(trigger), recording].concat()
+}
+
+fn start_stream(
+    call: &mut LiveCall,
+    id: StreamId,
+    stream: StreamSpec,
+    is_continued: bool,
+    cx: &CallContext<'_>,
+) {
+    let key = call.script.owner(call.profile()).key;
+    let application = call.script.application(call.profile(), cx.services);
+    let leg = call.media.leg();
+    let request = leg.and_then(|leg| {
+        streams::request(call.profile(), stream, leg, key, is_continued, cx.services)
+    });
+    let running = call.script.running();
+    match request {
+        Some(request) => {
+            let sid = running
+                .streams
+                .start(id, request, application, call.slot, cx.node());
+            running.script.handle_stream_sid(id, &sid);
+        }
+        None => {
+            let end = StreamEnd::Failed(ReasonCode::Internal);
+            running.script.handle_stream_end(id, end, cx.now);
+        }
+    }
+}
+
+fn play(
+    call: &mut LiveCall,
+    prompt: Prompt,
+    is_repeat: bool,
+    next: Option<Prompt>,
+    cx: &CallContext<'_>,
+) {
+    let key = call.script.owner(call.profile()).key;
+    let listener = Listener {
+        call: call.id.clone(),
+        slot: call.slot,
+        owner: match &call.side {
+            Side::Inbound(inbound) if key.is_empty() => inbound.rule.id.as_str().into(),
+            Side::Inbound(_) | Side::Outbound(_) => key,
+        },
+    };
+    let prompter = &mut call.script.running().prompter;
+    prompter.play(prompt, is_repeat, listener.clone(), &call.media, cx.node());
+    if let Some(next) = next {
+        prompts::prepare(next, listener, cx.services);
+    }
+}
+
+fn start_recording(
+    call: &mut LiveCall,
+    scope: RecordingScope,
+    spec: RecordingSpec,
+    cx: &CallContext<'_>,
+) {
+    let announcement = cx
+        .config
+        .recording_announcement
+        .clone()
+        .filter(|_| recordings::is_announced(&spec));
+    let leg = call.media.leg();
+    let started = lend(call, |script, call| {
+        let application = script.application(call, cx.services);
+        script
+            .running()
+            .recordings
+            .start(scope, spec, leg?, application, call, cx.node())
+    });
+    if started.is_none() {
+        note(call, ReasonCode::RecordingFailed, cx);
+        call.script
+            .running()
+            .script
+            .handle_recording_end(scope, cx.now);
+    } else if let Some(sound) = announcement {
+        call.media
+            .with_leg(cx.services, |media, leg| media.announce(leg, sound));
+    }
+}
+
+fn screen(call: &mut LiveCall, is_screened: bool, cx: &CallContext<'_>) {
+    tracing::debug!(call = %call.id, is_screened, "the screening of a callee begins or ends");
+    call.hold.set_screened(is_screened);
+    if !is_screened {
+        call.participant
+            .set_attributes(&[(ACCEPTED_ATTRIBUTE, "true")], cx.services);
+    }
+}
+
+fn note(call: &LiveCall, reason: ReasonCode, cx: &CallContext<'_>) {
+    instruments::script_fault(reason.code());
+    cx.services.notice(&call.id, reason);
+}
+
+fn note_skipped(call: &LiveCall, part: &Skipped, cx: &CallContext<'_>) {
+    let name = Box::<str>::from(part.to_string());
+    tracing::debug!(call = %call.id, %name, "a part of the TwiML is skipped");
+    cx.services.plane.calls().update(&call.id, |record| {
+        let skipped = &mut record.details.skipped_twiml;
+        if skipped.len() < MAX_SKIPPED && !skipped.contains(&name) {
+            skipped.push(name);
+        }
+    });
+    note(call, ReasonCode::TwimlVerbSkipped, cx);
+}

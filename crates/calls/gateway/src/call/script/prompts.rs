@@ -1,0 +1,146 @@
+//! Loads the prompts of a script, and plays them on the call's leg.
+
+use std::sync::Arc;
+
+use tandem_audio::Sound;
+use tandem_model::{CallId, ReasonCode};
+use tandem_prompts::{LoadedSound, PromptError, Speech};
+use tandem_rtp_io::Playback;
+use tandem_twiml::Prompt;
+
+use super::recordings;
+use crate::call::media::CallMedia;
+use crate::call::node::LocalNode;
+use crate::callbacks::PendingCallback;
+use crate::command::ScriptEvent;
+use crate::services::Services;
+use crate::slot::Slot;
+
+/// The prompt that one call plays.
+#[derive(Default)]
+pub(super) struct Prompter {
+    /// Numbers the prompts, because an event of a stopped one may already be in the mailbox.
+    sequence: u32,
+    loading: Option<PendingCallback>,
+    /// The sound of the present or the last prompt.
+    loaded: Option<Arc<LoadedSound>>,
+}
+
+/// The call that a prompt is loaded for.
+#[derive(Clone)]
+pub(super) struct Listener {
+    pub(super) call: CallId,
+    pub(super) slot: Slot,
+    /// The API key or the rule, in whose share of the node's pools the prompt counts.
+    pub(super) owner: Box<str>,
+}
+
+impl Prompter {
+    /// Plays a prompt, at once or after [`ScriptEvent::Prompt`].
+    pub(super) fn play(
+        &mut self,
+        prompt: Prompt,
+        is_repeat: bool,
+        listener: Listener,
+        media: &CallMedia,
+        node: LocalNode<'_>,
+    ) {
+        self.sequence = self.sequence.wrapping_add(1);
+        match (&prompt, &self.loaded) {
+            (Prompt::Music, _) => self.start(Sound::music(), media, node.services),
+            (Prompt::Beep, _) => self.start(Sound::beep(), media, node.services),
+            (Prompt::File(_), Some(loaded)) if is_repeat => {
+                self.start(loaded.sound().clone(), media, node.services)
+            }
+            (Prompt::File(_) | Prompt::Text(_), _) => {
+                let sequence = self.sequence;
+                let services = node.services.clone();
+                let sender = node.command_sender.clone();
+                let task = async move {
+                    let loaded = load(&prompt, &listener, &services).await.map_err(|error| {
+                        tracing::warn!(call = %listener.call, %error, "a prompt has failed");
+                        error.reason()
+                    });
+                    ScriptEvent::Prompt(sequence, loaded).post(listener.slot, &sender);
+                };
+                self.loading = Some(node.services.callbacks.spawn("prompt", task));
+            }
+        }
+    }
+
+    /// Plays a prompt that has been loaded. Returns the failure of one that the script waits for.
+    pub(super) fn handle_loaded(
+        &mut self,
+        sequence: u32,
+        loaded: Result<Speech, ReasonCode>,
+        call: &CallId,
+        media: &CallMedia,
+        services: &Services,
+    ) -> Result<(), ReasonCode> {
+        if !self.is_current(sequence) {
+            return Ok(());
+        }
+        self.loading = None;
+        let speech = loaded?;
+        self.start(sound_of(&speech, call, services), media, services);
+        self.loaded = Some(speech.sound);
+        Ok(())
+    }
+
+    pub(super) fn is_current(&self, sequence: u32) -> bool {
+        sequence == self.sequence
+    }
+
+    pub(super) fn stop(&mut self, media: &CallMedia, services: &Services) {
+        self.sequence = self.sequence.wrapping_add(1);
+        self.loading = None;
+        self.loaded = None;
+        media.with_leg(services, |media, leg| media.set_playback(leg, None));
+    }
+
+    fn start(&self, sound: Sound, media: &CallMedia, services: &Services) {
+        let playback = Playback {
+            sound,
+            id: self.sequence,
+        };
+        media.with_leg(services, |media, leg| {
+            media.set_playback(leg, Some(playback))
+        });
+    }
+}
+
+/// Speaks a text into the node's cache, so that no pause precedes it.
+pub(super) fn prepare(prompt: Prompt, listener: Listener, services: &Services) {
+    let own = services.clone();
+    // A failure is reported when the prompt is due.
+    let task = async move { drop(load(&prompt, &listener, &own).await) };
+    services.callbacks.spawn("next prompt", task).detach();
+}
+
+/// Notes in the call's record if the speech service has failed.
+pub(super) fn sound_of(speech: &Speech, call: &CallId, services: &Services) -> Sound {
+    if speech.is_substitute {
+        services.notice(call, ReasonCode::SpeechFailed);
+    }
+    speech.sound.sound().clone()
+}
+
+async fn load(
+    prompt: &Prompt,
+    listener: &Listener,
+    services: &Services,
+) -> Result<Speech, PromptError> {
+    let owner = &listener.owner;
+    let sound = match prompt {
+        Prompt::Text(text) => return services.prompts.speak(text, owner).await,
+        Prompt::File(url) => match recordings::read_own(url, &listener.call, services).await {
+            Some(file) => services.prompts.decode(file, owner).await?,
+            None => services.prompts.fetch(url, owner).await?,
+        },
+        Prompt::Music | Prompt::Beep => return Err(PromptError::Internal),
+    };
+    Ok(Speech {
+        sound,
+        is_substitute: false,
+    })
+}

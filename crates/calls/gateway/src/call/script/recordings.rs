@@ -1,0 +1,253 @@
+//! The recordings that a script asks for, and their status callbacks.
+
+use std::time::{Duration, Instant};
+
+use bytes::{Bytes, BytesMut};
+use tandem_model::{CallId, CallbackUrl, Residency, Timestamp};
+use tandem_recorder::{Labels, LegRecording, LegRequest, RecordingId, Status};
+use tandem_rtp_io::LegId;
+use tandem_twiml::{
+    RecordingEvent, RecordingScope, RecordingSource, RecordingSpec, Script, rfc2822,
+};
+
+use super::application::Application;
+use super::fields::seconds;
+use crate::call::node::LocalNode;
+use crate::call::options::CallProfile;
+use crate::callbacks::{Fields, field};
+use crate::command::ScriptEvent;
+use crate::services::{Recordings, Services};
+
+/// The largest recording that `<Play>` reads, in bytes: as for any file.
+const MAX_PLAYED_LEN: usize = 16 << 20;
+
+/// The running recordings of one call.
+#[derive(Default)]
+pub(super) struct CallRecordings {
+    running: Vec<RunningRecording>,
+    /// The fields of the verb's recording that has just ended, for its `action`.
+    result: Fields,
+}
+
+struct RunningRecording {
+    scope: RecordingScope,
+    leg: LegRecording,
+    url: String,
+    began: Instant,
+}
+
+/// Sends the status callbacks of one recording.
+struct Reporter {
+    id: RecordingId,
+    url: String,
+    spec: RecordingSpec,
+    started: Timestamp,
+    application: Application,
+}
+
+impl CallRecordings {
+    /// `None` if the recording cannot begin. [`ScriptEvent::RecordingEnded`] follows at its end.
+    pub(super) fn start(
+        &mut self,
+        scope: RecordingScope,
+        spec: RecordingSpec,
+        leg: LegId,
+        application: Application,
+        call: CallProfile<'_>,
+        node: LocalNode<'_>,
+    ) -> Option<()> {
+        let Recordings { recorder, base_url } = node.services.recordings.as_ref()?;
+        let request = leg_request(&spec, leg, call, node.services)?;
+        let leg = recorder
+            .start_leg(&request, &node.services.media)
+            .inspect_err(
+                |error| tracing::warn!(call = %call.id, %error, "a recording was not started"),
+            )
+            .ok()?;
+        let id = leg.id();
+        let account = application.signer.name();
+        let url = format!(
+            "{base_url}/2010-04-01/Accounts/{account}/Recordings/{}",
+            id.to_sid()
+        );
+        let reporter = Reporter {
+            id,
+            url: url.clone(),
+            spec,
+            started: tandem_telemetry::now(),
+            application,
+        };
+        let recorder = recorder.clone();
+        let sender = node.command_sender.clone();
+        let slot = call.slot;
+        let task = async move {
+            let ending = async {
+                let ended = recorder.ended(id).await;
+                ScriptEvent::RecordingEnded.post(slot, &sender);
+                let complete = ended.ok().filter(|ended| ended.status != Status::Failed)?;
+                Some(Duration::from_nanos(
+                    complete.ended_at?.saturating_sub(complete.started_at),
+                ))
+            };
+            let (length, ()) =
+                tokio::join!(ending, reporter.report(RecordingEvent::InProgress, None));
+            let event = length.map_or(RecordingEvent::Absent, |_| RecordingEvent::Completed);
+            reporter.report(event, length).await;
+        };
+        node.services
+            .callbacks
+            .spawn("recording callbacks", task)
+            .detach();
+        let began = Instant::now();
+        self.running.push(RunningRecording {
+            scope,
+            leg,
+            url,
+            began,
+        });
+        Some(())
+    }
+
+    pub(super) fn stop(&mut self, scope: RecordingScope) {
+        for ended in self
+            .running
+            .extract_if(.., |recording| recording.scope == scope)
+        {
+            if scope == RecordingScope::Verb {
+                self.result = vec![
+                    field("RecordingSid", ended.leg.id().to_sid()),
+                    field("RecordingUrl", &ended.url),
+                    field("RecordingDuration", seconds(ended.began.elapsed())),
+                ];
+            }
+        }
+    }
+
+    /// The fields of the verb's recording, once. Empty if it has had none.
+    pub(super) fn take_result(&mut self) -> Fields {
+        std::mem::take(&mut self.result)
+    }
+
+    pub(super) fn id_of(&self, scope: RecordingScope) -> Option<RecordingId> {
+        let recording = self
+            .running
+            .iter()
+            .find(|recording| recording.scope == scope)?;
+        Some(recording.leg.id())
+    }
+
+    pub(super) fn handle_key(&self, key: char) {
+        for recording in &self.running {
+            recording.leg.handle_key(key);
+        }
+    }
+
+    pub(super) fn bind_to(&self, residency: &Residency) {
+        for recording in &self.running {
+            recording.leg.bind_to(residency);
+        }
+    }
+
+    /// Tells the script of speech, pauses and ends, which happen on other threads.
+    pub(super) fn update(&mut self, script: &mut Script, now: Instant) {
+        let mut ended = Vec::new();
+        for RunningRecording { scope, leg, .. } in &self.running {
+            script.handle_recording_pause(*scope, leg.is_paused());
+            if let (RecordingScope::Verb, Some(at)) = (scope, leg.last_speech_at()) {
+                script.handle_speech(at);
+            }
+            ended.extend(leg.has_ended().then_some(*scope));
+        }
+        for scope in ended {
+            self.stop(scope);
+            script.handle_recording_end(scope, now);
+        }
+    }
+}
+
+fn leg_request(
+    spec: &RecordingSpec,
+    leg: LegId,
+    call: CallProfile<'_>,
+    services: &Services,
+) -> Option<LegRequest> {
+    let record = services.plane.calls().get(call.id)?;
+    let number = Some(call.peer_number()).filter(|_| !call.hides_number());
+    Some(LegRequest {
+        call: call.id.clone(),
+        leg,
+        room: record.room?,
+        residency: call.residency(),
+        sides: spec.sides,
+        is_dual: spec.is_dual,
+        is_paused: spec.is_paused,
+        labels: Labels {
+            call: call.id.to_string(),
+            // An erasure finds a hidden number by its pseudonym in the identity, which a conference extends.
+            identity: record
+                .identity?
+                .trim_end_matches(&format!("_{}", call.id))
+                .to_owned(),
+            number: number.unwrap_or_default().to_owned(),
+            ..Labels::default()
+        },
+    })
+}
+
+impl Reporter {
+    async fn report(&self, event: RecordingEvent, length: Option<Duration>) {
+        let Some(status) = self
+            .spec
+            .status
+            .as_ref()
+            .filter(|status| status.events.contains(&event))
+        else {
+            return;
+        };
+        let mut fields = vec![
+            field("RecordingSid", self.id.to_sid()),
+            field("RecordingUrl", &self.url),
+            field("RecordingStatus", event.as_str()),
+            field("RecordingChannels", 1 + u8::from(self.spec.is_dual)),
+            field("RecordingSource", self.spec.source.as_str()),
+            field("RecordingStartTime", rfc2822(self.started)),
+        ];
+        fields.extend(length.map(|length| field("RecordingDuration", seconds(length))));
+        let request = self.application.request(status.target.clone(), fields);
+        Box::pin(request.notify(&self.application.callbacks)).await;
+    }
+}
+
+/// Whether the caller must hear the node's announcement of recordings. A voicemail has its beep, and the caller of a recording that goes on
+/// after a take-over hears it again.
+pub(super) fn is_announced(spec: &RecordingSpec) -> bool {
+    spec.source != RecordingSource::Record && !spec.is_paused
+}
+
+/// The file of a `RecordingUrl` of this call. A request for it would need an API key, and may not reach this node's network.
+pub(super) async fn read_own(
+    url: &CallbackUrl,
+    call: &CallId,
+    services: &Services,
+) -> Option<Bytes> {
+    let Recordings { recorder, base_url } = services.recordings.as_ref()?;
+    let (_, name) = url
+        .endpoint()
+        .as_str()
+        .strip_prefix(&**base_url)?
+        .rsplit_once("/Recordings/")?;
+    let id = RecordingId::parse(name.split('.').next()?)?;
+    recorder
+        .get(id)
+        .await
+        .ok()
+        .filter(|recording| recording.labels.call == call.as_str())?;
+    let mut file = BytesMut::new();
+    let mut position = Some(0);
+    while let Some(next) = position.filter(|_| file.len() < MAX_PLAYED_LEN) {
+        let part = recorder.read(id, next).await.ok()?;
+        file.extend_from_slice(&part.data);
+        position = part.next;
+    }
+    Some(file.freeze())
+}

@@ -1,0 +1,101 @@
+//! `<Say>`, `<Play>`, `<Pause>` and `<Gather>`.
+
+use std::time::Duration;
+
+use roxmltree::Node;
+
+use super::{DEFAULT_PAUSE, Element, InvalidTwiml, MAX_SECONDS};
+use crate::{Gather, Play, Prompt, Verb};
+
+const DEFAULT_GATHER_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Reads `<Say>`, `<Play>` or `<Pause>`. `None` for a `<Say>` without a text.
+pub(super) fn verb(element: Element<'_>) -> Result<Option<Verb>, InvalidTwiml> {
+    element.accept();
+    match element.name() {
+        "Say" => Ok(say(element)),
+        "Play" => play(element).map(Some),
+        _ => {
+            let length = element.seconds("length", 0..=MAX_SECONDS);
+            Ok(Some(Verb::Pause(length.unwrap_or(DEFAULT_PAUSE))))
+        }
+    }
+}
+
+pub(super) fn gather(gather: Element<'_>) -> Result<Verb, InvalidTwiml> {
+    let mut cues = Vec::new();
+    let is_cue = |child: &Element<'_>| {
+        matches!(child.name(), "Say" | "Pause")
+            || (child.name() == "Play" && !child.text().is_empty())
+    };
+    for child in gather.children().filter(is_cue) {
+        cues.extend(verb(child)?.and_then(Verb::into_cue));
+    }
+    // Speech is not recognised. Keys are taken all the same, so that the prompts are heard and the next verb runs.
+    gather.value("input", |input| {
+        if !input.contains("dtmf") {
+            gather.depends_on("input");
+        }
+        (input == "dtmf").then_some(())
+    });
+    let max_keys = gather.number("numDigits", 1..=Gather::MAX_KEYS);
+    let timeout = gather.seconds("timeout", 0..=MAX_SECONDS);
+    Ok(Verb::Gather(Box::new(Gather {
+        cues,
+        action: gather.action_or_document()?,
+        max_keys: max_keys.unwrap_or(Gather::MAX_KEYS),
+        finish_keys: gather.finish_keys("#"),
+        timeout: timeout.unwrap_or(DEFAULT_GATHER_TIMEOUT),
+        reports_empty: gather.flag("actionOnEmptyResult").unwrap_or(false),
+    })))
+}
+
+fn say(say: Element<'_>) -> Option<Verb> {
+    // A node has one voice.
+    say.allow(&["voice", "language"]);
+    let times = times(say);
+    let text = spoken(say.content());
+    let text = Vec::from_iter(text.split_whitespace()).join(" ");
+    (!text.is_empty()).then(|| {
+        let prompt = Prompt::Text(text.into());
+        Verb::Play(Play { prompt, times })
+    })
+}
+
+/// The text of a node that may have SSML elements.
+fn spoken(node: Node<'_, '_>) -> String {
+    if node.is_text() {
+        return node.text().unwrap_or_default().to_owned();
+    }
+    let text = String::from_iter(node.children().map(spoken));
+    match (node.tag_name().name(), node.attribute("interpret-as")) {
+        ("break", _) => ", ".to_owned(),
+        ("sub", _) => node.attribute("alias").map_or(text, str::to_owned),
+        ("say-as", Some("digits" | "telephone" | "characters" | "spell-out")) => text
+            .chars()
+            .filter(|letter| letter.is_alphanumeric())
+            .flat_map(|letter| [' ', letter, ' '])
+            .collect(),
+        ("p" | "s", _) => format!(" {text} "),
+        _ => text,
+    }
+}
+
+fn play(play: Element<'_>) -> Result<Verb, InvalidTwiml> {
+    if !play.text().is_empty() {
+        let prompt = Prompt::File(play.url(play.text())?);
+        let times = times(play);
+        return Ok(Verb::Play(Play { prompt, times }));
+    }
+    match play.keys("digits")? {
+        keys if keys.is_empty() => Err(play.fault("write the URL of a file, or add digits")),
+        keys => Ok(Verb::SendKeys(keys)),
+    }
+}
+
+fn times(element: Element<'_>) -> u16 {
+    match element.number("loop", 0..=Play::MAX_TIMES) {
+        Some(0) => Play::MAX_TIMES,
+        times => times.unwrap_or(1),
+    }
+}

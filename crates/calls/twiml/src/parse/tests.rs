@@ -1,0 +1,142 @@
+use tandem_model::PhoneNumber;
+
+use super::*;
+use crate::{Address, Cue, Play, Prompt, write};
+
+fn document(body: &str) -> Result<Document, InvalidTwiml> {
+    let base = CallbackUrl::try_new("https://bot.test/calls/voice?a=1").expect("a URL");
+    let text = format!("\n<?xml version=\"1.0\" encoding=\"UTF-8\"?><Response>{body}</Response>");
+    parse(&text, Some(&base))
+}
+
+fn verbs(body: &str) -> Vec<Verb> {
+    let document = document(body).expect("valid");
+    assert_eq!(document.skipped, []);
+    document.verbs
+}
+
+fn say(text: &str, times: u16) -> Play {
+    let prompt = Prompt::Text(text.into());
+    Play { prompt, times }
+}
+
+#[test]
+fn document_of_a_tutorial() {
+    let verbs = verbs(
+        r#"<Say voice="alice" language="en-GB">Hello</Say>
+           <Connect action="next"><Stream url="wss://bot.test/ws?a=1&amp;b=2">
+             <Parameter name="team" value=" R&amp;D" /></Stream></Connect>
+           <Dial timeout="5"> +1 555 0100 </Dial>"#,
+    );
+
+    let [
+        Verb::Play(hello),
+        Verb::Connect { stream, action },
+        Verb::Dial(dial),
+    ] = &*verbs
+    else {
+        panic!("{verbs:?}");
+    };
+    assert_eq!(*hello, say("Hello", 1));
+    assert_eq!(stream.url.as_str(), "wss://bot.test/ws?a=1&b=2");
+    assert_eq!(&*stream.parameters["team"], " R&D");
+    let action = action.as_ref().map(|action| action.url.to_string());
+    assert_eq!(action.as_deref(), Some("https://bot.test/calls/next"));
+    assert_eq!(
+        dial.callees[0].address,
+        Address::Number(PhoneNumber::new("+15550100"))
+    );
+    assert_eq!(dial.timeout, Duration::from_secs(5));
+}
+
+#[test]
+fn menu_returns_to_its_own_url() {
+    let verbs = verbs(
+        r#"<Gather><Say loop="3">Press <say-as interpret-as="digits">12</say-as><break/>now</Say></Gather><Redirect/>"#,
+    );
+
+    let [Verb::Gather(gather), Verb::Redirect(again)] = &*verbs else {
+        panic!("{verbs:?}");
+    };
+    assert_eq!(gather.cues, [Cue::Play(say("Press 1 2 , now", 3))]);
+    assert_eq!(again.url.to_string(), "https://bot.test/calls/voice?a=1");
+    assert_eq!(gather.action.as_ref(), Some(again));
+}
+
+#[test]
+fn written_verbs_are_read_again() {
+    let mut verbs = verbs(
+        r#"<Start><Stream url="ws://a.test" track="both_tracks" statusCallback="/s"/></Start>
+           <Start><Stream url="ws://a.test" bidirectional="true" name="&lt;b&gt;"/></Start>
+           <Start><Recording track="inbound" recordingStatusCallback="/r" recordingStatusCallbackEvent="absent"/></Start>
+           <Stop><Stream name="notes"/></Stop><Stop><Recording/></Stop>
+           <Connect action="/a" method="GET">
+             <Stream url="ws://a.test" format="pcm" sampleRate="24000">
+               <Parameter name="q" value="&quot;a&#10;b&quot;"/></Stream></Connect>
+           <Say loop="0">A &amp; B</Say><Play loop="2">http://u:p@a.test/a.mp3#rc=1</Play><Play digits="W1#"/>
+           <Gather numDigits="4" finishOnKey="" actionOnEmptyResult="true"><Pause/><Play>b.wav</Play></Gather>
+           <Record timeout="0" maxLength="20" playBeep="false" finishOnKey="*" recordingStatusCallback="/r"/>
+           <Dial callerId="+4930" action="/d" sequential="true" timeLimit="60" hangupOnStar="true" record="record-from-answer-dual">
+             <Number sendDigits="w1" url="/screen" statusCallback="/s" statusCallbackEvent="ringing answered">+4940</Number>
+             <Sip>sip:ann@accounts</Sip><Sip>sip:a%2Bb@pbx.test:5070;transport=tcp?X-A=b%20c&amp;X-B=</Sip></Dial>
+           <Dial><Conference waitUrl="" beep="onExit" muted="true" record="record-from-start" statusCallback="/c">a</Conference></Dial>
+           <Dial record="true"><Conference waitUrl="/w" waitMethod="GET" endConferenceOnExit="true">a</Conference></Dial>
+           <Pause/><Reject reason="busy"/><Reject/><Redirect>?b=1&amp;c=2</Redirect><Hangup/>"#,
+    );
+    verbs.extend([Verb::Unsupported, Verb::Screen, Verb::End]);
+
+    assert_eq!(verbs.len(), 22);
+    assert_eq!(parse_saved(&write(&verbs)), Some(verbs));
+}
+
+#[test]
+fn unused_parts_are_named() {
+    let body = r#"<Pause length="soon"/><Dial ringTone="de" answeredAt="1"><Queue>a</Queue></Dial><End/>
+                  <Gather input="speech"><Hangup/></Gather><Gather input="dtmf speech"/><Record transcribe="true"/>"#;
+    let document = document(body).expect("valid");
+
+    let names = |is_essential| {
+        let parts = document
+            .skipped
+            .iter()
+            .filter(|part| part.is_essential() == is_essential);
+        String::from_iter(parts.map(ToString::to_string))
+    };
+    assert_eq!(names(true), "<Queue><End><Gather input><Hangup>");
+    assert_eq!(
+        names(false),
+        "<Pause length><Dial ringTone><Dial answeredAt><Gather input>"
+    );
+    assert_eq!(
+        document.verbs[..2],
+        [Verb::Pause(DEFAULT_PAUSE), Verb::Unsupported]
+    );
+}
+
+#[test]
+fn errors_name_element_and_remedy() {
+    for (body, remedy) in [
+        ("<Connect><Stream/></Connect>", "<Stream>: the url must"),
+        ("<Play digits='1x'/>", "<Play>: digits is wrong"),
+        ("<Dial/>", "<Dial>: write a phone number"),
+        ("<Dial><Sip>sip:a@b?Route=c</Sip></Dial>", "begin with X-"),
+        (
+            "<Dial><Sip>sip:a@b?X-A=c%0D%0A</Sip></Dial>",
+            "begin with X-",
+        ),
+        ("<Dial><Conference/></Dial>", "<Conference>: write a name"),
+        ("<Redirect>ftp://a.test</Redirect>", "http:// or https://"),
+        ("<Hangup>", "not plain XML"),
+        (&"<Pause/>".repeat(MAX_TAGS), "too large"),
+    ] {
+        let text = document(body).expect_err(remedy).to_string();
+        assert!(text.contains(remedy), "{text}");
+    }
+}
+
+#[test]
+fn entities_are_refused() {
+    let text = r#"<!DOCTYPE Response [<!ENTITY a "b">]><Response><Say>&a;</Say></Response>"#;
+    let fault = parse(text, None).expect_err("a DTD");
+    assert!(fault.to_string().contains("DTD"), "{fault}");
+}

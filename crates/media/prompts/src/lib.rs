@@ -1,0 +1,14 @@
+//! Turns texts and URLs into sounds for callers, away from the SIP and media threads.
+//!
+//! A *prompt* is the audio of a `<Say>`, of a `<Play>` or of a spoken announcement. Read [`Prompts`] first.
+
+mod error;
+mod files;
+mod prompts;
+mod sounds;
+mod speech;
+
+pub use error::PromptError;
+pub use prompts::{Prompts, Speech};
+pub use sounds::LoadedSound;
+pub use speech::SpeechService;

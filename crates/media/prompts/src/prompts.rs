@@ -1,0 +1,186 @@
+//! The prompts of one node.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use bytes::Bytes;
+use moka::future::Cache;
+use tandem_http_client::HttpClient;
+use tandem_model::CallbackUrl;
+use tandem_pools::{Permit, Pool, PoolKind};
+use tokio::time::{sleep, timeout};
+
+use crate::files::{KnownFile, download};
+use crate::sounds::{SoundKey, Sounds};
+use crate::{LoadedSound, PromptError, SpeechService};
+
+/// The time for fetching and decoding a file, or for the built-in voice.
+const LOAD_TIMEOUT: Duration = Duration::from_secs(15);
+/// The time for the speech service. The caller hears silence meanwhile, and the built-in voice afterwards.
+const SPEECH_TIMEOUT: Duration = Duration::from_secs(5);
+/// The most prompts that are being loaded. Each may hold a whole file.
+const MAX_LOADS: usize = 128;
+/// How often a prompt asks for its turn while its owner has its share of those.
+const LOAD_POLL_INTERVAL: Duration = Duration::from_millis(20);
+/// The most URLs whose last response is remembered.
+const MAX_KNOWN_FILES: u64 = 4_096;
+
+/// Speaks texts and fetches files. Clones share the cache and the limits.
+///
+/// The *owner* of a prompt is its API key or rule. No owner can take all loads or all memory.
+#[derive(Clone)]
+pub struct Prompts(Arc<Inner>);
+
+struct Inner {
+    http: Arc<HttpClient>,
+    service: Option<SpeechService>,
+    sounds: Sounds,
+    /// By a hash of the URL.
+    files: Cache<SoundKey, KnownFile>,
+    loads: Pool,
+}
+
+/// A spoken text.
+#[derive(Debug)]
+pub struct Speech {
+    /// The audio.
+    pub sound: Arc<LoadedSound>,
+    /// Whether the built-in voice has stood in for the speech service.
+    pub is_substitute: bool,
+}
+
+impl Prompts {
+    /// Without `service`, the built-in voice speaks.
+    #[must_use]
+    pub fn new(http: Arc<HttpClient>, service: Option<SpeechService>) -> Self {
+        Self(Arc::new(Inner {
+            http,
+            service,
+            sounds: Sounds::new(),
+            files: Cache::new(MAX_KNOWN_FILES),
+            loads: Pool::new(PoolKind::PromptLoads, MAX_LOADS),
+        }))
+    }
+
+    /// Speaks a text. If the speech service fails, that is logged, and the built-in voice speaks.
+    ///
+    /// # Errors
+    /// [`PromptError`] if this node is too busy.
+    pub async fn speak(&self, text: &str, owner: &str) -> Result<Speech, PromptError> {
+        let Inner {
+            http,
+            service,
+            sounds,
+            ..
+        } = &*self.0;
+        if let Some(service) = service {
+            let load = async {
+                let _turn = self.turn(owner).await;
+                sounds.decode(service.request(text, http).await?).await
+            };
+            let key = SoundKey::new("service", text.as_bytes());
+            match within(SPEECH_TIMEOUT, sounds.get_or_load(key, owner, load)).await {
+                Ok(sound) => {
+                    return Ok(Speech {
+                        sound,
+                        is_substitute: false,
+                    });
+                }
+                Err(error) => {
+                    tracing::warn!(url = ?service.url, %error, "the speech service has failed")
+                }
+            }
+        }
+        let load = async {
+            let _turn = self.turn(owner).await;
+            sounds.synthesize(text).await
+        };
+        let key = SoundKey::new("built-in", text.as_bytes());
+        Ok(Speech {
+            sound: within(LOAD_TIMEOUT, sounds.get_or_load(key, owner, load)).await?,
+            is_substitute: service.is_some(),
+        })
+    }
+
+    /// Fetches WAV or MP3 from a URL that an API client or its application has chosen.
+    ///
+    /// # Errors
+    /// [`PromptError`].
+    pub async fn fetch(
+        &self,
+        url: &CallbackUrl,
+        owner: &str,
+    ) -> Result<Arc<LoadedSound>, PromptError> {
+        within(LOAD_TIMEOUT, self.fetch_unless_fresh(url, owner)).await
+    }
+
+    /// Decodes WAV or MP3 that this node has read.
+    ///
+    /// # Errors
+    /// [`PromptError`].
+    pub async fn decode(&self, file: Bytes, owner: &str) -> Result<Arc<LoadedSound>, PromptError> {
+        let sounds = &self.0.sounds;
+        let key = SoundKey::new("file", &file);
+        within(
+            LOAD_TIMEOUT,
+            sounds.get_or_load(key, owner, sounds.decode(file)),
+        )
+        .await
+    }
+
+    async fn fetch_unless_fresh(
+        &self,
+        url: &CallbackUrl,
+        owner: &str,
+    ) -> Result<Arc<LoadedSound>, PromptError> {
+        let Inner {
+            http,
+            sounds,
+            files,
+            ..
+        } = &*self.0;
+        let url_key = SoundKey::new("url", url.to_string().as_bytes());
+        let known = self.known(url_key).await;
+        if let Some((file, sound)) = &known
+            && file.is_fresh(Instant::now())
+        {
+            return Ok(Arc::clone(sound));
+        }
+        let _turn = self.turn(owner).await;
+        let (file, sound) = known.unzip();
+        let Some(response) = download(url, file.as_ref(), http).await? else {
+            return sound.ok_or(PromptError::Internal);
+        };
+        // By its content, so that all callers share one sound, also if the server allows no caching.
+        let key = SoundKey::new("file", response.body());
+        let file = KnownFile::new(key, response.headers(), Instant::now());
+        let sound = sounds
+            .get_or_load(key, owner, sounds.decode(response.into_body()))
+            .await?;
+        files.insert(url_key, file).await;
+        Ok(sound)
+    }
+
+    async fn known(&self, url: SoundKey) -> Option<(KnownFile, Arc<LoadedSound>)> {
+        let file = self.0.files.get(&url).await?;
+        let sound = self.0.sounds.get(file.sound).await?;
+        Some((file, sound))
+    }
+
+    /// Waits, because many callers may reach a menu at once, and most loads take milliseconds.
+    async fn turn(&self, owner: &str) -> Permit {
+        loop {
+            if let Some(permit) = self.0.loads.try_acquire(owner) {
+                return permit;
+            }
+            sleep(LOAD_POLL_INTERVAL).await;
+        }
+    }
+}
+
+async fn within<T>(
+    limit: Duration,
+    work: impl Future<Output = Result<T, PromptError>>,
+) -> Result<T, PromptError> {
+    timeout(limit, work).await.unwrap_or(Err(PromptError::Late))
+}

@@ -1,0 +1,141 @@
+//! Computes sounds, and keeps the recent ones.
+
+use std::fmt;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use moka::future::Cache;
+use sha2::{Digest as _, Sha256};
+use tandem_audio::{Sound, SoundError};
+use tandem_pools::{Permit, Pool, PoolKind};
+use tokio::sync::Semaphore;
+
+use crate::PromptError;
+
+/// The samples in the cache: 35 minutes of audio in 64 MiB.
+const CACHE_SAMPLES: u64 = 32 << 20;
+/// How long an unused sound is kept. A text may have personal data, so this is short.
+const CACHE_IDLE_TIME: Duration = Duration::from_secs(600);
+/// The samples in a unit of the pool of memory: 30 s in about 1 MB. A shorter sound takes no unit, because a call plays only one.
+const UNIT_SAMPLES: usize = 30 * Sound::RATE as usize;
+const MEMORY_UNITS: usize = 1_024;
+/// The largest file that counts as short work, in bytes.
+const MAX_SHORT_FILE_LEN: usize = 256 << 10;
+
+/// A sound, and its part of the node's memory for prompts. Keep it for as long as the sound is played.
+pub struct LoadedSound {
+    sound: Sound,
+    _memory: Vec<Permit>,
+}
+
+/// Names a sound by a hash of its source, so that the cache has no texts.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub(crate) struct SoundKey([u8; 32]);
+
+pub(crate) struct Sounds {
+    cache: Cache<SoundKey, Arc<LoadedSound>>,
+    memory: Pool,
+    /// One thread computes short sounds, and one long ones. So a text never waits for ten minutes of music, and media threads
+    /// keep their processors.
+    short_work: Arc<Semaphore>,
+    long_work: Arc<Semaphore>,
+}
+
+impl LoadedSound {
+    /// The audio.
+    #[must_use]
+    pub fn sound(&self) -> &Sound {
+        &self.sound
+    }
+}
+
+impl fmt::Debug for LoadedSound {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.sound.fmt(formatter)
+    }
+}
+
+impl SoundKey {
+    /// `kind` tells equal bytes of different sources apart.
+    pub(crate) fn new(kind: &str, source: &[u8]) -> Self {
+        Self(
+            Sha256::new_with_prefix(kind)
+                .chain_update(source)
+                .finalize()
+                .into(),
+        )
+    }
+}
+
+impl Sounds {
+    pub(crate) fn new() -> Self {
+        let weight = |_: &SoundKey, loaded: &Arc<LoadedSound>| {
+            // An entry without audio still takes memory.
+            u32::try_from(loaded.sound.samples().len())
+                .map_or(u32::MAX, |len| len.max(Sound::RATE / 10))
+        };
+        let cache = Cache::builder()
+            .weigher(weight)
+            .max_capacity(CACHE_SAMPLES)
+            .time_to_idle(CACHE_IDLE_TIME);
+        Self {
+            cache: cache.build(),
+            memory: Pool::new(PoolKind::PromptMemory, MEMORY_UNITS),
+            short_work: Arc::new(Semaphore::new(1)),
+            long_work: Arc::new(Semaphore::new(1)),
+        }
+    }
+
+    pub(crate) async fn get(&self, key: SoundKey) -> Option<Arc<LoadedSound>> {
+        self.cache.get(&key).await
+    }
+
+    /// Runs `load` unless the sound is cached. Requests for the same sound at the same time share one run.
+    pub(crate) async fn get_or_load(
+        &self,
+        key: SoundKey,
+        owner: &str,
+        load: impl Future<Output = Result<Sound, PromptError>>,
+    ) -> Result<Arc<LoadedSound>, PromptError> {
+        let loading = async {
+            let sound = load.await?;
+            let units =
+                (0..sound.samples().len() / UNIT_SAMPLES).map(|_| self.memory.try_acquire(owner));
+            let memory = units.collect::<Option<_>>().ok_or(PromptError::Busy)?;
+            Ok(Arc::new(LoadedSound {
+                sound,
+                _memory: memory,
+            }))
+        };
+        let loaded = self.cache.try_get_with(key, loading).await;
+        loaded.map_err(Arc::unwrap_or_clone)
+    }
+
+    pub(crate) async fn synthesize(&self, text: &str) -> Result<Sound, PromptError> {
+        let text = text.to_owned();
+        compute(&self.short_work, move || Ok(Sound::from_text(&text))).await
+    }
+
+    pub(crate) async fn decode(&self, file: Bytes) -> Result<Sound, PromptError> {
+        let thread = if file.len() > MAX_SHORT_FILE_LEN {
+            &self.long_work
+        } else {
+            &self.short_work
+        };
+        compute(thread, move || Sound::from_file(&file)).await
+    }
+}
+
+async fn compute(
+    thread: &Arc<Semaphore>,
+    work: impl FnOnce() -> Result<Sound, SoundError> + Send + 'static,
+) -> Result<Sound, PromptError> {
+    let turn = Arc::clone(thread).acquire_owned().await;
+    // The thread keeps the turn, because it goes on if the call ends meanwhile.
+    let computed = tokio::task::spawn_blocking(move || {
+        let _turn = turn;
+        work()
+    });
+    Ok(computed.await.map_err(|_| PromptError::Internal)??)
+}

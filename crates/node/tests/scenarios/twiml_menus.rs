@@ -1,0 +1,154 @@
+//! Menus, conferences and voicemail by TwiML. The core of `tandem-twiml` tests their rules; these follow the audio.
+
+use serde_json::json;
+use tandem_rtp_proto::Codec;
+use tandem_sip_proto::Method;
+use tandem_test_kit::{Phone, talk_until};
+
+use crate::failover::expect_copies;
+use crate::support::Node;
+use crate::twiml::{Application, rule};
+
+const ANNA_TONE: f32 = 440.0;
+const BERT_TONE: f32 = 700.0;
+const MENU: &str =
+    r#"<Gather numDigits="1" action="/choice"><Say loop="0">Press one for sales.</Say></Gather>"#;
+
+fn add_number(node: &Node, number: &str, url: &str) {
+    let attributes = json!({"tandem.voice.url": url});
+    node.sip_api("CreateSIPDispatchRule", &rule(number, &attributes));
+}
+
+fn call(node: &Node, number: &str, hertz: f32) -> Phone {
+    let mut phone = Phone::new(node.sip, "anna", number, Codec::Pcmu, hertz);
+    phone.call();
+    phone
+}
+
+fn expect_speech(phone: &mut Phone) {
+    phone.clear_audio();
+    talk_until("the prompt", &mut [phone], |phones| {
+        phones[0].loudest() > 1_000
+    });
+}
+
+fn expect_conversation(anna: &mut Phone, bert: &mut Phone) {
+    anna.clear_audio();
+    bert.clear_audio();
+    talk_until("they hear each other", &mut [anna, bert], |phones| {
+        phones[0].power(BERT_TONE) > 1e6 && phones[1].power(ANNA_TONE) > 1e6
+    });
+}
+
+#[test]
+fn menu_goes_on_after_a_crash() {
+    let data = tempfile::tempdir().expect("a folder");
+    let application = Application::start(&[("/voice", MENU), ("/choice", "")]);
+    let node = Node::start(data.path(), &[]);
+    add_number(&node, "100", &application.url("/voice"));
+    let mut anna = call(&node, "100", ANNA_TONE);
+    application.expect("/voice");
+    expect_speech(&mut anna);
+    expect_copies(node.http, "owner", 1);
+
+    drop(node);
+    let _node = Node::start(data.path(), &[]);
+    anna.follow_reinvite();
+    expect_speech(&mut anna);
+    anna.dial("1");
+
+    assert_eq!(application.expect("/choice")["Digits"], "1");
+}
+
+#[test]
+fn conference_ends_with_its_moderator() {
+    let data = tempfile::tempdir().expect("a folder");
+    let guest = r#"<Dial action="/after"><Conference waitUrl="" beep="false" statusCallback="/event">a</Conference></Dial>"#;
+    let moderator =
+        r#"<Dial><Conference beep="false" endConferenceOnExit="true">a</Conference></Dial>"#;
+    let pages = [
+        ("/guest", guest),
+        ("/moderator", moderator),
+        ("/event", ""),
+        ("/after", ""),
+    ];
+    let application = Application::start(&pages);
+    let node = Node::start(data.path(), &[]);
+    add_number(&node, "100", &application.url("/guest"));
+    add_number(&node, "200", &application.url("/moderator"));
+
+    // Both call from one number.
+    let mut anna = call(&node, "100", ANNA_TONE);
+    application.expect("/guest");
+    let mut bert = call(&node, "200", BERT_TONE);
+    application.expect("/moderator");
+    assert_eq!(
+        application.expect("/event")["StatusCallbackEvent"],
+        "conference-start"
+    );
+    expect_conversation(&mut anna, &mut bert);
+    bert.bye();
+
+    anna.expect("BYE", |message| message.method() == Method::Bye);
+    let last = application.next_two();
+    assert_eq!(last["/after"]["DialCallStatus"], "answered");
+    assert_eq!(last["/event"]["StatusCallbackEvent"], "conference-end");
+}
+
+#[test]
+fn voicemail_is_reported_after_a_hangup() {
+    let data = tempfile::tempdir().expect("a folder");
+    let record = r#"<Record action="/left" playBeep="false" recordingStatusCallback="/file"
+                            recordingStatusCallbackEvent="in-progress completed"/>"#;
+    let application = Application::start(&[("/voice", record), ("/left", ""), ("/file", "")]);
+    let node = Node::start(data.path(), &[]);
+    add_number(&node, "100", &application.url("/voice"));
+    let anna = call(&node, "100", ANNA_TONE);
+    application.expect("/voice");
+    assert_eq!(
+        application.expect("/file")["RecordingStatus"],
+        "in-progress"
+    );
+
+    anna.bye();
+
+    let last = application.next_two();
+    assert_eq!(last["/left"]["Digits"], "hangup");
+    assert_eq!(last["/left"]["CallStatus"], "completed");
+    assert_eq!(last["/file"]["RecordingStatus"], "completed");
+    assert_eq!(last["/file"]["RecordingUrl"], last["/left"]["RecordingUrl"]);
+}
+
+#[test]
+fn fallback_url_replaces_a_failed_one() {
+    let data = tempfile::tempdir().expect("a folder");
+    let application = Application::start(&[("/spare", MENU)]);
+    let node = Node::start(data.path(), &[]);
+    let attributes = json!({
+        "tandem.voice.url": application.url("/missing"), "tandem.voice.fallback_url": application.url("/spare"),
+    });
+    node.sip_api("CreateSIPDispatchRule", &rule("100", &attributes));
+
+    expect_speech(&mut call(&node, "100", ANNA_TONE));
+
+    application.expect("/missing");
+    assert_eq!(application.expect("/spare")["ErrorCode"], "11200");
+}
+
+#[test]
+fn failed_status_callback_is_repeated() {
+    let data = tempfile::tempdir().expect("a folder");
+    let application = Application::start(&[]);
+    let node = Node::start(data.path(), &[]);
+    let attributes = json!({
+        "tandem.voice.twiml": "<Response><Reject/></Response>", "tandem.voice.status_url": application.url("/missing"),
+    });
+    node.sip_api("CreateSIPDispatchRule", &rule("100", &attributes));
+
+    Phone::new(node.sip, "anna", "100", Codec::Pcmu, ANNA_TONE).invite(1, "");
+
+    assert_eq!(
+        application.expect("/missing"),
+        application.expect("/missing")
+    );
+}
