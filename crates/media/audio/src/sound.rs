@@ -77,7 +77,7 @@ impl Sound {
     }
 
     fn resampled(mono: &[f32], rate: u32) -> Self {
-        resampled(mono, rate as usize, Self::RATE as usize).into()
+        resampled(mono, rate, Self::RATE).into()
     }
 
     /// The tone before a voicemail, and for a party that joins or leaves a conference.

@@ -7,6 +7,7 @@ mod files;
 mod prompts;
 mod sounds;
 mod speech;
+mod worker;
 
 pub use error::PromptError;
 pub use prompts::{Prompts, Speech};

@@ -20,6 +20,8 @@ const LOAD_TIMEOUT: Duration = Duration::from_secs(15);
 const SPEECH_TIMEOUT: Duration = Duration::from_secs(5);
 /// The most prompts that are being loaded. Each may hold a whole file.
 const MAX_LOADS: usize = 128;
+/// The most of those from one server, so that a slow one does not hold up the other files of its owner.
+const MAX_LOADS_PER_SERVER: usize = MAX_LOADS / 2;
 /// How often a prompt asks for its turn while its owner has its share of those.
 const LOAD_POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// The most URLs whose last response is remembered.
@@ -38,6 +40,7 @@ struct Inner {
     /// By a hash of the URL.
     files: Cache<SoundKey, KnownFile>,
     loads: Pool,
+    loads_by_server: Pool,
 }
 
 /// A spoken text.
@@ -59,6 +62,7 @@ impl Prompts {
             sounds: Sounds::new(),
             files: Cache::new(MAX_KNOWN_FILES),
             loads: Pool::new(PoolKind::PromptLoads, MAX_LOADS),
+            loads_by_server: Pool::new(PoolKind::PromptLoads, MAX_LOADS),
         }))
     }
 
@@ -75,8 +79,10 @@ impl Prompts {
         } = &*self.0;
         if let Some(service) = service {
             let load = async {
-                let _turn = self.turn(owner).await;
-                sounds.decode(service.request(text, http).await?).await
+                let _turn = turn(&self.0.loads, owner, MAX_LOADS).await;
+                sounds
+                    .decode(service.request(text, http).await?, owner)
+                    .await
             };
             let key = SoundKey::new("service", text.as_bytes());
             match within(SPEECH_TIMEOUT, sounds.get_or_load(key, owner, load)).await {
@@ -91,10 +97,7 @@ impl Prompts {
                 }
             }
         }
-        let load = async {
-            let _turn = self.turn(owner).await;
-            sounds.synthesize(text).await
-        };
+        let load = sounds.synthesize(text, owner);
         let key = SoundKey::new("built-in", text.as_bytes());
         Ok(Speech {
             sound: within(LOAD_TIMEOUT, sounds.get_or_load(key, owner, load)).await?,
@@ -123,7 +126,7 @@ impl Prompts {
         let key = SoundKey::new("file", &file);
         within(
             LOAD_TIMEOUT,
-            sounds.get_or_load(key, owner, sounds.decode(file)),
+            sounds.get_or_load(key, owner, sounds.decode(file, owner)),
         )
         .await
     }
@@ -146,7 +149,14 @@ impl Prompts {
         {
             return Ok(Arc::clone(sound));
         }
-        let _turn = self.turn(owner).await;
+        let server = url
+            .endpoint()
+            .as_str()
+            .split('/')
+            .nth(2)
+            .unwrap_or_default();
+        let _turn_at_server = turn(&self.0.loads_by_server, server, MAX_LOADS_PER_SERVER).await;
+        let _turn = turn(&self.0.loads, owner, MAX_LOADS).await;
         let (file, sound) = known.unzip();
         let Some(response) = download(url, file.as_ref(), http).await? else {
             return sound.ok_or(PromptError::Internal);
@@ -155,7 +165,7 @@ impl Prompts {
         let key = SoundKey::new("file", response.body());
         let file = KnownFile::new(key, response.headers(), Instant::now());
         let sound = sounds
-            .get_or_load(key, owner, sounds.decode(response.into_body()))
+            .get_or_load(key, owner, sounds.decode(response.into_body(), owner))
             .await?;
         files.insert(url_key, file).await;
         Ok(sound)
@@ -166,15 +176,15 @@ impl Prompts {
         let sound = self.0.sounds.get(file.sound).await?;
         Some((file, sound))
     }
+}
 
-    /// Waits, because many callers may reach a menu at once, and most loads take milliseconds.
-    async fn turn(&self, owner: &str) -> Permit {
-        loop {
-            if let Some(permit) = self.0.loads.try_acquire(owner) {
-                return permit;
-            }
-            sleep(LOAD_POLL_INTERVAL).await;
+/// Waits, because many callers may reach a menu at once, and most loads take milliseconds.
+async fn turn(loads: &Pool, owner: &str, max_loads: usize) -> Permit {
+    loop {
+        if let Some(permit) = loads.try_acquire_up_to(owner, max_loads) {
+            return permit;
         }
+        sleep(LOAD_POLL_INTERVAL).await;
     }
 }
 

@@ -7,11 +7,11 @@ use std::time::Duration;
 use bytes::Bytes;
 use moka::future::Cache;
 use sha2::{Digest as _, Sha256};
-use tandem_audio::{Sound, SoundError};
+use tandem_audio::Sound;
 use tandem_pools::{Permit, Pool, PoolKind};
-use tokio::sync::Semaphore;
 
 use crate::PromptError;
+use crate::worker::Worker;
 
 /// The samples in the cache: 35 minutes of audio in 64 MiB.
 const CACHE_SAMPLES: u64 = 32 << 20;
@@ -36,10 +36,10 @@ pub(crate) struct SoundKey([u8; 32]);
 pub(crate) struct Sounds {
     cache: Cache<SoundKey, Arc<LoadedSound>>,
     memory: Pool,
-    /// One thread computes short sounds, and one long ones. So a text never waits for ten minutes of music, and media threads
-    /// keep their processors.
-    short_work: Arc<Semaphore>,
-    long_work: Arc<Semaphore>,
+    /// A text or a short file never waits for ten minutes of music. More threads would take the processors of the media threads.
+    texts: Worker,
+    short_files: Worker,
+    long_files: Worker,
 }
 
 impl LoadedSound {
@@ -82,8 +82,9 @@ impl Sounds {
         Self {
             cache: cache.build(),
             memory: Pool::new(PoolKind::PromptMemory, MEMORY_UNITS),
-            short_work: Arc::new(Semaphore::new(1)),
-            long_work: Arc::new(Semaphore::new(1)),
+            texts: Worker::new(),
+            short_files: Worker::new(),
+            long_files: Worker::new(),
         }
     }
 
@@ -112,30 +113,17 @@ impl Sounds {
         loaded.map_err(Arc::unwrap_or_clone)
     }
 
-    pub(crate) async fn synthesize(&self, text: &str) -> Result<Sound, PromptError> {
+    pub(crate) async fn synthesize(&self, text: &str, owner: &str) -> Result<Sound, PromptError> {
         let text = text.to_owned();
-        compute(&self.short_work, move || Ok(Sound::from_text(&text))).await
+        self.texts.run(owner, move || Sound::from_text(&text)).await
     }
 
-    pub(crate) async fn decode(&self, file: Bytes) -> Result<Sound, PromptError> {
-        let thread = if file.len() > MAX_SHORT_FILE_LEN {
-            &self.long_work
+    pub(crate) async fn decode(&self, file: Bytes, owner: &str) -> Result<Sound, PromptError> {
+        let worker = if file.len() > MAX_SHORT_FILE_LEN {
+            &self.long_files
         } else {
-            &self.short_work
+            &self.short_files
         };
-        compute(thread, move || Sound::from_file(&file)).await
+        Ok(worker.run(owner, move || Sound::from_file(&file)).await??)
     }
-}
-
-async fn compute(
-    thread: &Arc<Semaphore>,
-    work: impl FnOnce() -> Result<Sound, SoundError> + Send + 'static,
-) -> Result<Sound, PromptError> {
-    let turn = Arc::clone(thread).acquire_owned().await;
-    // The thread keeps the turn, because it goes on if the call ends meanwhile.
-    let computed = tokio::task::spawn_blocking(move || {
-        let _turn = turn;
-        work()
-    });
-    Ok(computed.await.map_err(|_| PromptError::Internal)??)
 }
