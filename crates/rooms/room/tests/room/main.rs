@@ -1,6 +1,7 @@
 //! Participants, tracks and timeouts of one room.
 
 mod bridges;
+mod conferences;
 mod halts;
 mod lifecycle;
 mod listeners;
