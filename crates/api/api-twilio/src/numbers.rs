@@ -253,14 +253,8 @@ fn numbers(catalog: &Catalog) -> impl Iterator<Item = Number<'_>> {
         let numbers = rule.spec.scope.numbers.iter();
         numbers.map(move |number| (number, Some(&**rule)))
     });
-    let inbound = catalog
-        .inbound_trunks()
-        .flat_map(|trunk| &trunk.spec.numbers);
-    let outbound = catalog
-        .outbound_trunks()
-        .flat_map(|trunk| &trunk.spec.numbers);
     let mut all = BTreeMap::new();
-    for (number, rule) in of_rules.chain(inbound.chain(outbound).map(|number| (number, None))) {
+    for (number, rule) in of_rules.chain(catalog.trunk_numbers().map(|number| (number, None))) {
         all.entry(number.normalized())
             .or_insert(Number { number, rule });
     }

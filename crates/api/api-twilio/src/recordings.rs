@@ -193,7 +193,7 @@ impl Recordings {
             call_sid: call_sid(&info.sip_call_id),
             status: status(info),
             duration: length
-                .map_or(-1.0, |length| length.as_secs_f64().ceil())
+                .map_or(-1.0, |length| length.as_secs_f64().round())
                 .to_string(),
             date_created: started.clone(),
             start_time: started,

@@ -20,7 +20,6 @@ use crate::call::outbound::{placing, reroute};
 use crate::call::ringing::revocation::Revocations;
 use crate::call::ringing::{Ringing, revocation};
 use crate::call::room::events;
-use crate::call::script;
 use crate::call::table::CallTable;
 use crate::call::transfer::pending::{self, PendingTransfers};
 use crate::call::transfer::{refer_in, replaces};
@@ -481,9 +480,7 @@ impl TransactionUser for Gateway {
                 // The shutdown may have given up waiting.
                 let _ = requester.send(hand_over::leave_all(&ending, cx));
             }
-            GatewayCommand::Script(slot, event) => cx.with_call(Slot::of(slot), |call, cx| {
-                script::handle_event(call, *event, cx)
-            }),
+            GatewayCommand::Script(slot, event) => route::script_event(Slot::of(slot), *event, cx),
             GatewayCommand::Ring(command) => ringing::handle_command(*command, cx),
             GatewayCommand::ReferFinished(slot, outcome) => {
                 pending::finish(Slot::of(slot), outcome, cx);

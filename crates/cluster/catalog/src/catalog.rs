@@ -152,6 +152,12 @@ impl Catalog {
         self.outbound_trunks.values()
     }
 
+    /// The numbers of all inbound trunks, and then those of all outbound ones. A number may occur several times.
+    pub fn trunk_numbers(&self) -> impl Iterator<Item = &PhoneNumber> {
+        let inbound = self.inbound_trunks().flat_map(|trunk| &trunk.spec.numbers);
+        inbound.chain(self.outbound_trunks().flat_map(|trunk| &trunk.spec.numbers))
+    }
+
     /// Dispatch rules by ascending id.
     pub fn dispatch_rules(&self) -> impl DoubleEndedIterator<Item = &Arc<DispatchRule>> {
         self.dispatch_rules.values()

@@ -94,17 +94,11 @@ impl PhoneNumbers {
         let search = request.query.search();
         let catalog = self.plane.catalog();
         let mut numbers = BTreeMap::new();
-        let inbound = catalog
-            .inbound_trunks()
-            .flat_map(|trunk| &trunk.spec.numbers);
-        let outbound = catalog
-            .outbound_trunks()
-            .flat_map(|trunk| &trunk.spec.numbers);
         let rules = catalog
             .dispatch_rules()
             .flat_map(|rule| &rule.spec.scope.numbers);
         // Several objects can name one number, each in its own spelling. It is listed once.
-        for number in inbound.chain(outbound).chain(rules) {
+        for number in catalog.trunk_numbers().chain(rules) {
             numbers
                 .entry(number.normalized().into_owned())
                 .or_insert(number);

@@ -34,7 +34,7 @@ mod recording;
 pub(crate) mod ringing;
 pub(crate) mod room;
 pub(crate) mod route;
-pub(crate) mod script;
+mod script;
 mod session_timer;
 mod spans;
 pub(crate) mod table;

@@ -17,6 +17,7 @@ use tandem_sip_trace::MediaFact;
 
 use super::room::{RoomParticipant, move_room};
 use super::{CallContext, Side, media_events, recording, ringing, script, transfer};
+use crate::command::ScriptEvent;
 use crate::command::orders::{MoveOrder, ScriptOrder, TransferOrder};
 use crate::sip::dialog_tags::named_call;
 use crate::sip::request::IncomingRequest;
@@ -166,6 +167,12 @@ pub(crate) fn script_order(order: ScriptOrder, cx: &mut CallContext<'_>) {
     let _ = order
         .requester
         .send(outcome.unwrap_or(Err(ScriptRefusal::UnknownCall)));
+}
+
+pub(crate) fn script_event(slot: Slot, event: ScriptEvent, cx: &mut CallContext<'_>) {
+    cx.with_call(slot, |call, cx| {
+        script::handle_event(call, event, ringing::dial::check_document, cx)
+    });
 }
 
 pub(crate) fn move_order(order: MoveOrder, cx: &mut CallContext<'_>) {

@@ -6,7 +6,7 @@ use tandem_call_log::{CallRecord, Direction};
 use tandem_model::{StatusEvent, VoicePolicy};
 use tandem_outbound::OutboundRequest;
 
-use crate::callbacks::{CallbackQueue, Callbacks};
+use crate::callbacks::{CallbackQueue, Callbacks, Fields};
 use crate::services::Services;
 
 /// Sends the status callbacks of one call.
@@ -14,9 +14,15 @@ use crate::services::Services;
 pub(crate) struct StatusCallbacks {
     last: Option<StatusEvent>,
     queue: CallbackQueue,
+    recording: Fields,
 }
 
 impl StatusCallbacks {
+    /// Adds the fields of the call's recording to the next callback.
+    pub(crate) fn set_recording(&mut self, fields: Fields) {
+        self.recording = fields;
+    }
+
     /// Reports an event that `record` already shows, if the policy asks for it. A repeated event is ignored.
     pub(crate) fn report(
         &mut self,
@@ -29,9 +35,10 @@ impl StatusCallbacks {
             return;
         }
         let signer = callbacks.keys().signer(record.details.api_key.as_deref());
-        let Some(request) = form::request(event, policy, record, signer) else {
+        let Some(mut request) = form::request(event, policy, record, signer) else {
             return;
         };
+        request.fields.append(&mut self.recording);
         tracing::debug!(call = %record.id, ?event, "a call sends a status callback");
         self.queue.push(request, callbacks);
     }

@@ -138,6 +138,14 @@ fn verb(element: Element<'_>) -> Result<Option<Verb>, InvalidTwiml> {
     Ok(Some(verb))
 }
 
+impl Document {
+    /// Whether it has all its verbs and nouns. Without one, it may hang up on a caller who was promised a transfer.
+    #[must_use]
+    pub fn is_complete(&self) -> bool {
+        !self.skipped.iter().any(Skipped::is_essential)
+    }
+}
+
 impl From<Vec<Verb>> for Document {
     fn from(verbs: Vec<Verb>) -> Self {
         Self {

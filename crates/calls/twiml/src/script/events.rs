@@ -64,6 +64,7 @@ impl Script {
     /// callee that has answered or with its conference.
     pub fn handle_revocation(&mut self) {
         let mut has_work = !self.verbs.is_empty();
+        self.cancel_replacement();
         self.verbs.clear();
         let options = match &mut self.step {
             Step::Dialling(dialling) if dialling.verb.answer.is_some() => {
@@ -92,6 +93,15 @@ impl Script {
 impl Script {
     /// The result of [`Action::Fetch`].
     pub fn handle_document(&mut self, document: Result<Document, ReasonCode>, now: Instant) {
+        if self.replacement.take().is_some() {
+            return match document {
+                Ok(document) if document.is_complete() => self.replace(document),
+                Ok(document) => self
+                    .actions
+                    .extend(document.skipped.into_iter().map(Action::Skip)),
+                Err(reason) => self.actions.push_back(Action::Notice(reason)),
+            };
+        }
         if let Step::Conferring(conferring) = &mut self.step {
             return conferring.handle_document(document.ok().map(|document| document.verbs), now);
         }
@@ -144,6 +154,9 @@ impl Script {
         let Step::Connected { action, since, .. } = std::mem::take(&mut self.step) else {
             return;
         };
+        if self.await_replacement() {
+            return;
+        }
         let has_successor = action.is_some() || self.verbs.iter().any(Verb::is_audible);
         match end {
             // An API client that removes the bot has other plans for the caller, such as another agent. So the call

@@ -60,6 +60,8 @@ pub struct Script {
     step: Step,
     /// The verbs after the current one. Those of a document end with [`Verb::End`].
     verbs: VecDeque<Verb>,
+    /// The URL whose verbs are to replace these. The caller stays with its party until they have arrived.
+    replacement: Option<Target>,
     streams: Streams,
     /// The recording that runs beside the verbs, or waits for the answer.
     recording: Option<RecordingSpec>,
@@ -105,6 +107,10 @@ impl Script {
         let mut verbs = Vec::from_iter(self.is_screening.then_some(Verb::Screen));
         verbs.extend(self.streams.side_streams().cloned().map(Verb::Start));
         verbs.extend(self.recording.clone().map(Verb::StartRecording));
+        if let Some(target) = &self.replacement {
+            verbs.extend([Verb::Redirect(target.clone()), Verb::End]);
+            return verbs;
+        }
         match &self.step {
             Step::None => {}
             Step::Fetching(verb) => verbs.extend([Verb::clone(verb), Verb::End]),
@@ -136,6 +142,12 @@ impl Script {
         matches!(self.step, Step::Dialling(_))
     }
 
+    /// Whether the pending [`Action::Fetch`] is for verbs that an API client has named. If it fails, the present verbs go on.
+    #[must_use]
+    pub fn awaits_replacement(&self) -> bool {
+        self.replacement.is_some()
+    }
+
     /// Whether the call is a callee that hears its screening, so that its keys are not for its caller.
     #[must_use]
     pub fn is_screening(&self) -> bool {
@@ -148,14 +160,14 @@ impl Script {
     /// [`ScriptError`]. Nothing is changed then.
     pub fn change(&mut self, change: ScriptChange) -> Result<(), ScriptError> {
         match change {
-            ScriptChange::Replace(document) => {
-                self.report_interruption();
-                self.interrupt();
-                self.is_resuming = false;
-                self.fetches = 0;
-                self.failure = None;
-                self.load(document);
-            }
+            ScriptChange::Replace(document) => match &document.verbs[..] {
+                [Verb::Redirect(target)] if self.has_party() => {
+                    self.replacement = Some(target.clone());
+                    self.actions
+                        .push_back(Action::Fetch(target.clone(), Trigger::Redirect));
+                }
+                _ => self.replace(document),
+            },
             ScriptChange::AddStream(stream) => self.streams.add_side(stream, false)?,
             ScriptChange::RemoveStream(name) => {
                 let id = self.streams.find(&name).ok_or(ScriptError::UnknownStream)?;
@@ -396,10 +408,40 @@ impl Script {
 
     /// Asks the `action` of a `<Dial>`, or ends a call that has nothing left to hear.
     fn after_party(&mut self, action: Option<Target>, trigger: Trigger) {
-        if let Some(target) = action {
+        if self.await_replacement() {
+            self.actions
+                .extend(action.map(|target| Action::Notify(target, trigger)));
+        } else if let Some(target) = action {
             self.fetch(target, trigger);
         } else if self.failure.is_none() && !self.verbs.iter().any(Verb::is_audible) {
             self.end(UNANSWERED_STATUS, ReasonCode::OtherPartyHangup);
+        }
+    }
+
+    /// Ends the running verb, and goes on with those of an API client.
+    fn replace(&mut self, document: Document) {
+        self.report_interruption();
+        self.interrupt();
+        self.is_resuming = false;
+        self.fetches = 0;
+        self.failure = None;
+        self.load(document);
+    }
+
+    /// After the caller's party has left, makes a pending replacement the running verb. Returns whether there is one.
+    fn await_replacement(&mut self) -> bool {
+        let Some(target) = self.replacement.take() else {
+            return false;
+        };
+        self.verbs.clear();
+        self.failure = None;
+        self.step = Step::Fetching(Box::new(Verb::Redirect(target)));
+        true
+    }
+
+    fn cancel_replacement(&mut self) {
+        if self.replacement.take().is_some() {
+            self.actions.push_back(Action::CancelFetch);
         }
     }
 
@@ -462,6 +504,7 @@ impl Script {
 
     /// Ends the current verb, and forgets the remaining ones.
     fn interrupt(&mut self) {
+        self.cancel_replacement();
         self.verbs.clear();
         self.take_step();
     }
@@ -532,6 +575,10 @@ impl Script {
     fn end(&mut self, status: u16, reason: ReasonCode) {
         self.verbs.clear();
         self.actions.push_back(Action::End { status, reason });
+    }
+
+    fn has_party(&self) -> bool {
+        matches!(self.step, Step::Connected { .. } | Step::Dialling(_))
     }
 
     fn is_connected_to(&self, id: StreamId) -> bool {

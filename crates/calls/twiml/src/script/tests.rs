@@ -570,3 +570,37 @@ fn stopped_recording_stays_stopped_and_a_paused_one_paused() {
         .handle_recording_end(RecordingScope::Call, call.now);
     assert_eq!(call.take_over(), "");
 }
+
+#[test]
+fn bot_stays_until_its_replacement_has_arrived() {
+    let replace = |fetched| {
+        let mut call = Call::answered(&[CONNECT]);
+        let change = ScriptChange::Replace(document(REDIRECT));
+        call.script.change(change).expect("never refused");
+        assert_eq!(call.actions(), "fetch:redirect");
+        call.script.handle_document(fetched, call.now);
+        call.actions()
+    };
+
+    assert_eq!(replace(Ok(document(DIAL))), "stop dial");
+    assert_eq!(
+        replace(Ok(document("<Enqueue>a</Enqueue>"))),
+        "skip:<Enqueue>"
+    );
+    assert_eq!(
+        replace(Err(ReasonCode::VoiceUrlFailed)),
+        "notice:voice-url-failed"
+    );
+}
+
+#[test]
+fn call_outlasts_a_bot_that_leaves_before_its_replacement() {
+    let mut call = Call::answered(&[CONNECT]);
+    let change = ScriptChange::Replace(document(REDIRECT));
+    call.script.change(change).expect("never refused");
+
+    assert_eq!(call.script.save(call.now)[..1], document(REDIRECT).verbs);
+    assert_eq!(call.end_stream(StreamEnd::Finished), "stop");
+    call.script.handle_document(Ok(document(DIAL)), call.now);
+    assert_eq!(call.actions(), "dial");
+}

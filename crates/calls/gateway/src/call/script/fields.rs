@@ -85,8 +85,8 @@ fn of_answer(answer: &DialAnswer) -> [(String, String); 2] {
     ]
 }
 
-/// Twilio rounds durations up.
-pub(super) fn seconds(duration: Duration) -> u64 {
+/// Twilio rounds the durations of calls up.
+fn seconds(duration: Duration) -> u64 {
     duration.as_secs() + u64::from(duration.subsec_nanos() > 0)
 }
 

@@ -39,6 +39,10 @@ use crate::command::ScriptEvent;
 use crate::saved_call::SavedScript;
 use crate::services::Services;
 
+/// Refuses verbs that cannot run with the limits of their owner.
+pub(super) type DocumentCheck =
+    fn(&LiveCall, &Document, &CallOwner, &CallContext<'_>) -> Result<(), ScriptError>;
+
 /// The script of one call. Most calls have none.
 #[derive(Default)]
 pub(crate) struct CallScript {
@@ -53,6 +57,8 @@ struct Running {
     script: Script,
     /// The API client that has last replaced the verbs. Its key signs, and its limits apply to `<Dial>`.
     owner: Option<CallOwner>,
+    /// The owner of the verbs that go on while their replacement is fetched, and after it has failed.
+    former_owner: Option<CallOwner>,
     cookies: Arc<Mutex<Cookies>>,
     webhook: VoiceWebhook,
     streams: CallStreams,
@@ -287,7 +293,12 @@ pub(super) fn poll_action(
 }
 
 /// Passes the result of a task, or an event of a stream, to the script.
-pub(crate) fn handle_event(call: &mut LiveCall, event: ScriptEvent, cx: &mut CallContext<'_>) {
+pub(super) fn handle_event(
+    call: &mut LiveCall,
+    event: ScriptEvent,
+    check: DocumentCheck,
+    cx: &mut CallContext<'_>,
+) {
     match (event, &mut call.script.running) {
         (ScriptEvent::Announcement(speech), _) => {
             let sound = speech.map(|speech| prompts::sound_of(&speech, &call.id, cx.services));
@@ -298,7 +309,7 @@ pub(crate) fn handle_event(call: &mut LiveCall, event: ScriptEvent, cx: &mut Cal
         (_, None) => return,
         (ScriptEvent::Document(request, document), Some(running)) => {
             if running.webhook.finish(request) {
-                running.script.handle_document(document, cx.now);
+                handle_document(call, document, check, cx);
             }
         }
         (ScriptEvent::Stream(id, event), Some(running)) => {
@@ -327,12 +338,36 @@ pub(crate) fn handle_event(call: &mut LiveCall, event: ScriptEvent, cx: &mut Cal
     call.drive(cx);
 }
 
+fn handle_document(
+    call: &mut LiveCall,
+    mut document: Result<Document, ReasonCode>,
+    check: DocumentCheck,
+    cx: &CallContext<'_>,
+) {
+    if call.script.running().script.awaits_replacement() {
+        let owner = call.script.owner(call.profile());
+        document = document.and_then(|document| match check(call, &document, &owner, cx) {
+            Ok(()) => Ok(document),
+            Err(ScriptError::DialDenied(reason)) => Err(reason),
+            Err(_) => Err(ReasonCode::DialFailed),
+        });
+        if !document.as_ref().is_ok_and(Document::is_complete) {
+            let running = call.script.running();
+            running.owner = running.former_owner.take();
+        }
+    }
+    call.script
+        .running()
+        .script
+        .handle_document(document, cx.now);
+}
+
 /// Changes the script of a call for an API client, whose limits are those of `owner`. `check` may refuse new verbs.
-pub(crate) fn change(
+pub(super) fn change(
     call: &mut LiveCall,
     change: ScriptChange,
     owner: Option<CallOwner>,
-    check: fn(&LiveCall, &Document, &CallOwner, &CallContext<'_>) -> Result<(), ScriptError>,
+    check: DocumentCheck,
     cx: &mut CallContext<'_>,
 ) -> Result<(), ScriptError> {
     // A frozen call is being handed to another gateway, which would run the script that it was saved with.
@@ -347,6 +382,9 @@ pub(crate) fn change(
     let running = call.script.running();
     let replaces_verbs = matches!(change, ScriptChange::Replace(_));
     let starts_recording = matches!(change, ScriptChange::StartRecording(_));
+    if !running.script.awaits_replacement() {
+        running.former_owner.clone_from(&running.owner);
+    }
     running.script.change(change)?;
     tracing::debug!(call = %call.id, replaces_verbs, "an API client has changed a script");
     if replaces_verbs {
@@ -375,6 +413,8 @@ pub(super) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<
         for action in std::mem::take(&mut call.script.running().last_reports) {
             carry_out(call, action, cx);
         }
+        let recording = call.script.running().recordings.take_result_of_call();
+        call.status_callbacks.set_recording(recording);
     }
     call.script.running = None;
 }

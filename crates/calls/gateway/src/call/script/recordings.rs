@@ -11,7 +11,6 @@ use tandem_twiml::{
 };
 
 use super::application::Application;
-use super::fields::seconds;
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
 use crate::callbacks::{Fields, field};
@@ -27,6 +26,8 @@ pub(super) struct CallRecordings {
     running: Vec<RunningRecording>,
     /// The fields of the verb's recording that has just ended, for its `action`.
     result: Fields,
+    /// Those of the last recording beside the verbs, for the call's last status callback.
+    result_of_call: Fields,
 }
 
 struct RunningRecording {
@@ -113,19 +114,25 @@ impl CallRecordings {
             .running
             .extract_if(.., |recording| recording.scope == scope)
         {
-            if scope == RecordingScope::Verb {
-                self.result = vec![
-                    field("RecordingSid", ended.leg.id().to_sid()),
-                    field("RecordingUrl", &ended.url),
-                    field("RecordingDuration", seconds(ended.began.elapsed())),
-                ];
-            }
+            let result = match scope {
+                RecordingScope::Verb => &mut self.result,
+                RecordingScope::Call => &mut self.result_of_call,
+            };
+            *result = vec![
+                field("RecordingSid", ended.leg.id().to_sid()),
+                field("RecordingUrl", &ended.url),
+                field("RecordingDuration", seconds(ended.began.elapsed())),
+            ];
         }
     }
 
     /// The fields of the verb's recording, once. Empty if it has had none.
     pub(super) fn take_result(&mut self) -> Fields {
         std::mem::take(&mut self.result)
+    }
+
+    pub(super) fn take_result_of_call(&mut self) -> Fields {
+        std::mem::take(&mut self.result_of_call)
     }
 
     pub(super) fn id_of(&self, scope: RecordingScope) -> Option<RecordingId> {
@@ -163,6 +170,11 @@ impl CallRecordings {
             script.handle_recording_end(scope, now);
         }
     }
+}
+
+/// The nearest number, so that a recording that `maxLength` has ended is not longer than that.
+fn seconds(length: Duration) -> f64 {
+    length.as_secs_f64().round()
 }
 
 fn leg_request(
