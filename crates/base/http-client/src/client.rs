@@ -15,7 +15,7 @@ use rustls::ClientConfig;
 use tandem_tasks::lock;
 
 use crate::chosen_by::ChosenBy;
-use crate::connection::{Connection, Server};
+use crate::connection::{BodyLimit, Connection, Server};
 use crate::{Networks, RequestError, Transport};
 
 /// How long an unused connection stays open.
@@ -53,7 +53,9 @@ impl HttpClient {
         request: Request<Bytes>,
         chosen_by: ChosenBy,
     ) -> Result<StatusCode, RequestError> {
-        let response = self.exchange(request, chosen_by, MAX_IGNORED_BODY).await?;
+        let response = self
+            .exchange(request, chosen_by, &mut |len| len <= MAX_IGNORED_BODY)
+            .await?;
         Ok(response.status())
     }
 
@@ -68,7 +70,21 @@ impl HttpClient {
         chosen_by: ChosenBy,
         max_body: usize,
     ) -> Result<Response<Bytes>, RequestError> {
-        let response = self.exchange(request, chosen_by, max_body).await?;
+        self.fetch_while(request, chosen_by, &mut |len| len <= max_body)
+            .await
+    }
+
+    /// Like [`Self::fetch`], but asks `may_hold` for each length in bytes that the body reaches.
+    ///
+    /// # Errors
+    /// [`RequestError`].
+    pub async fn fetch_while(
+        &self,
+        request: Request<Bytes>,
+        chosen_by: ChosenBy,
+        may_hold: BodyLimit<'_>,
+    ) -> Result<Response<Bytes>, RequestError> {
+        let response = self.exchange(request, chosen_by, may_hold).await?;
         let (head, body) = response.into_parts();
         if head.status.is_success() {
             return Ok(Response::from_parts(head, body.ok_or(RequestError::Body)?));
@@ -97,7 +113,9 @@ impl HttpClient {
         request: Request<Bytes>,
         max_body: usize,
     ) -> Result<Response<Bytes>, RequestError> {
-        let response = self.exchange(request, ChosenBy::Operator, max_body).await?;
+        let response = self
+            .exchange(request, ChosenBy::Operator, &mut |len| len <= max_body)
+            .await?;
         let (head, body) = response.into_parts();
         Ok(Response::from_parts(head, body.ok_or(RequestError::Body)?))
     }
@@ -128,19 +146,19 @@ impl HttpClient {
         &self,
         mut request: Request<Bytes>,
         chosen_by: ChosenBy,
-        max_body: usize,
+        may_hold: BodyLimit<'_>,
     ) -> Result<Response<Option<Bytes>>, RequestError> {
         let server = Server::of(request.uri(), chosen_by)?;
         to_origin_form(&mut request)?;
         // The server may have closed an idle connection, so a failure there does not count.
         if let Some(mut idle) = self.take_idle(&server)
-            && let Ok(response) = idle.send(request.clone(), max_body).await
+            && let Ok(response) = idle.send(request.clone(), may_hold).await
         {
             self.keep(idle);
             return Ok(response);
         }
         let mut connection = Connection::open(server, &self.networks, &self.tls).await?;
-        let response = connection.send(request, max_body).await?;
+        let response = connection.send(request, may_hold).await?;
         self.keep(connection);
         Ok(response)
     }

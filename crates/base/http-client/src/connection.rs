@@ -7,7 +7,8 @@ use std::time::Duration;
 use bytes::Bytes;
 use http::uri::Scheme;
 use http::{Request, Response, Uri};
-use http_body_util::{BodyExt as _, Collected, Full, Limited};
+use http_body_util::{BodyExt as _, Full};
+use hyper::body::Incoming;
 use hyper::client::conn::http1;
 use hyper_util::rt::TokioIo;
 use rustls::ClientConfig;
@@ -22,6 +23,9 @@ use tokio_rustls::TlsConnector;
 use url::Host;
 
 use crate::{ChosenBy, Networks, RequestError};
+
+/// Says whether a body may reach this length in bytes.
+pub type BodyLimit<'a> = &'a mut (dyn FnMut(usize) -> bool + Send);
 
 /// Maximum number of addresses to try for one name.
 const MAX_ADDRESSES: usize = 4;
@@ -140,21 +144,33 @@ impl Connection {
         &self.server
     }
 
-    /// The body is `None` if it is incomplete or longer than `max_body` bytes. The connection is unusable after that,
+    /// The body is `None` if it is incomplete or `may_hold` has refused it. The connection is unusable after that,
     /// and after an error.
     pub(crate) async fn send(
         &mut self,
         request: Request<Bytes>,
-        max_body: usize,
+        may_hold: BodyLimit<'_>,
     ) -> Result<Response<Option<Bytes>>, RequestError> {
         self.requests.ready().await?;
         let response = self.requests.send_request(request.map(Full::new)).await?;
         let (head, body) = response.into_parts();
-        let body = Limited::new(body, max_body).collect().await.ok();
+        let body = read_body(body, may_hold).await;
         // The unread rest of the body would be taken for the next response.
         if body.is_none() {
             self.task.abort_all();
         }
-        Ok(Response::from_parts(head, body.map(Collected::to_bytes)))
+        Ok(Response::from_parts(head, body))
     }
+}
+
+async fn read_body(mut body: Incoming, may_hold: BodyLimit<'_>) -> Option<Bytes> {
+    let mut whole = Vec::new();
+    while let Some(frame) = body.frame().await {
+        // Other frames are trailers.
+        if let Ok(data) = frame.ok()?.into_data() {
+            may_hold(whole.len() + data.len()).then_some(())?;
+            whole.extend_from_slice(&data);
+        }
+    }
+    Some(whole.into())
 }

@@ -11,6 +11,7 @@ mod networks;
 
 pub use chosen_by::ChosenBy;
 pub use client::HttpClient;
+pub use connection::BodyLimit;
 pub use connection::Transport;
 pub use error::RequestError;
 pub use networks::Networks;

@@ -12,7 +12,7 @@ use tandem_model::CallbackUrl;
 use tandem_twiml::{basic_authorization, resolve};
 
 use crate::PromptError;
-use crate::sounds::SoundKey;
+use crate::sounds::{Reservation, SoundKey};
 
 /// The largest file, in bytes.
 pub(crate) const MAX_FILE_LEN: usize = 16 << 20;
@@ -74,6 +74,7 @@ pub(crate) async fn download(
     url: &CallbackUrl,
     known: Option<&KnownFile>,
     http: &HttpClient,
+    memory: &mut Reservation<'_>,
 ) -> Result<Option<Response<Bytes>>, PromptError> {
     let mut url = url.clone();
     for _ in 0..=MAX_REDIRECTIONS {
@@ -89,7 +90,9 @@ pub(crate) async fn download(
         );
 
         let response = http
-            .fetch(request, ChosenBy::ApiClient, MAX_FILE_LEN)
+            .fetch_while(request, ChosenBy::ApiClient, &mut |len| {
+                len <= MAX_FILE_LEN && memory.grow_to(len)
+            })
             .await?;
         let status = response.status();
         if status.is_success() {

@@ -18,10 +18,10 @@ use crate::{LoadedSound, PromptError, SpeechService};
 const LOAD_TIMEOUT: Duration = Duration::from_secs(15);
 /// The time for the speech service. The caller hears silence meanwhile, and the built-in voice afterwards.
 const SPEECH_TIMEOUT: Duration = Duration::from_secs(5);
-/// The most prompts that are being loaded. Each may hold a whole file.
+/// The most prompts that are being loaded.
 const MAX_LOADS: usize = 128;
-/// The most of those from one server, so that a slow one does not hold up the other files of its owner.
-const MAX_LOADS_PER_SERVER: usize = MAX_LOADS / 2;
+/// The most of those of one owner from one server, so that a slow one does not hold up the other files of its owner.
+const MAX_LOADS_PER_SERVER: usize = MAX_LOADS / 4;
 /// How often a prompt asks for its turn while its owner has its share of those.
 const LOAD_POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// The most URLs whose last response is remembered.
@@ -62,7 +62,8 @@ impl Prompts {
             sounds: Sounds::new(),
             files: Cache::new(MAX_KNOWN_FILES),
             loads: Pool::new(PoolKind::PromptLoads, MAX_LOADS),
-            loads_by_server: Pool::new(PoolKind::PromptLoads, MAX_LOADS),
+            // It only counts. `loads` is the bound.
+            loads_by_server: Pool::new(PoolKind::PromptLoads, usize::MAX),
         }))
     }
 
@@ -123,7 +124,7 @@ impl Prompts {
     /// [`PromptError`].
     pub async fn decode(&self, file: Bytes, owner: &str) -> Result<Arc<LoadedSound>, PromptError> {
         let sounds = &self.0.sounds;
-        let key = SoundKey::new("file", &file);
+        let key = SoundKey::of_file(&file).await?;
         within(
             LOAD_TIMEOUT,
             sounds.get_or_load(key, owner, sounds.decode(file, owner)),
@@ -155,14 +156,20 @@ impl Prompts {
             .split('/')
             .nth(2)
             .unwrap_or_default();
-        let _turn_at_server = turn(&self.0.loads_by_server, server, MAX_LOADS_PER_SERVER).await;
+        let _turn_at_server = turn(
+            &self.0.loads_by_server,
+            &format!("{owner} {server}"),
+            MAX_LOADS_PER_SERVER,
+        )
+        .await;
         let _turn = turn(&self.0.loads, owner, MAX_LOADS).await;
         let (file, sound) = known.unzip();
-        let Some(response) = download(url, file.as_ref(), http).await? else {
+        let mut memory = sounds.reserve(owner);
+        let Some(response) = download(url, file.as_ref(), http, &mut memory).await? else {
             return sound.ok_or(PromptError::Internal);
         };
         // By its content, so that all callers share one sound, also if the server allows no caching.
-        let key = SoundKey::new("file", response.body());
+        let key = SoundKey::of_file(response.body()).await?;
         let file = KnownFile::new(key, response.headers(), Instant::now());
         let sound = sounds
             .get_or_load(key, owner, sounds.decode(response.into_body(), owner))

@@ -17,16 +17,26 @@ use crate::worker::Worker;
 const CACHE_SAMPLES: u64 = 32 << 20;
 /// How long an unused sound is kept. A text may have personal data, so this is short.
 const CACHE_IDLE_TIME: Duration = Duration::from_secs(600);
-/// The samples in a unit of the pool of memory: 30 s in about 1 MB. A shorter sound takes no unit, because a call plays only one.
-const UNIT_SAMPLES: usize = 30 * Sound::RATE as usize;
-const MEMORY_UNITS: usize = 1_024;
-/// The largest file that counts as short work, in bytes.
-const MAX_SHORT_FILE_LEN: usize = 256 << 10;
+/// The bytes in a unit of the pool of memory, which hold half a minute of sound. Less takes no unit, because a call plays only one
+/// prompt, and few are being fetched.
+const UNIT_LEN: usize = 1 << 20;
+const MEMORY_UNITS: usize = 512;
+/// The longest text and the largest files that count as short work, in bytes. Each is about a quarter of a minute.
+const MAX_SHORT_TEXT_LEN: usize = 200;
+const MAX_SHORT_WAV_LEN: usize = 256 << 10;
+const MAX_SHORT_MP3_LEN: usize = 64 << 10;
 
 /// A sound, and its part of the node's memory for prompts. Keep it for as long as the sound is played.
 pub struct LoadedSound {
     sound: Sound,
     _memory: Vec<Permit>,
+}
+
+/// The units of memory for one sound or file.
+pub(crate) struct Reservation<'a> {
+    pool: &'a Pool,
+    owner: &'a str,
+    units: Vec<Permit>,
 }
 
 /// Names a sound by a hash of its source, so that the cache has no texts.
@@ -36,8 +46,9 @@ pub(crate) struct SoundKey([u8; 32]);
 pub(crate) struct Sounds {
     cache: Cache<SoundKey, Arc<LoadedSound>>,
     memory: Pool,
-    /// A text or a short file never waits for ten minutes of music. More threads would take the processors of the media threads.
-    texts: Worker,
+    /// A greeting never waits for a page of text or ten minutes of music. More threads would take the processors of the media threads.
+    short_texts: Worker,
+    long_texts: Worker,
     short_files: Worker,
     long_files: Worker,
 }
@@ -56,7 +67,27 @@ impl fmt::Debug for LoadedSound {
     }
 }
 
+impl Reservation<'_> {
+    /// Returns whether the owner may hold this many bytes.
+    pub(crate) fn grow_to(&mut self, len: usize) -> bool {
+        while self.units.len() < len / UNIT_LEN {
+            let Some(unit) = self.pool.try_acquire(self.owner) else {
+                return false;
+            };
+            self.units.push(unit);
+        }
+        true
+    }
+}
+
 impl SoundKey {
+    /// Hashing a large file would hold up the other tasks of its thread.
+    pub(crate) async fn of_file(file: &Bytes) -> Result<Self, PromptError> {
+        let file = file.clone();
+        let hashed = tokio::task::spawn_blocking(move || Self::new("file", &file));
+        hashed.await.map_err(|_| PromptError::Internal)
+    }
+
     /// `kind` tells equal bytes of different sources apart.
     pub(crate) fn new(kind: &str, source: &[u8]) -> Self {
         Self(
@@ -82,9 +113,18 @@ impl Sounds {
         Self {
             cache: cache.build(),
             memory: Pool::new(PoolKind::PromptMemory, MEMORY_UNITS),
-            texts: Worker::new(),
+            short_texts: Worker::new(),
+            long_texts: Worker::new(),
             short_files: Worker::new(),
             long_files: Worker::new(),
+        }
+    }
+
+    pub(crate) fn reserve<'a>(&'a self, owner: &'a str) -> Reservation<'a> {
+        Reservation {
+            pool: &self.memory,
+            owner,
+            units: Vec::new(),
         }
     }
 
@@ -101,12 +141,13 @@ impl Sounds {
     ) -> Result<Arc<LoadedSound>, PromptError> {
         let loading = async {
             let sound = load.await?;
-            let units =
-                (0..sound.samples().len() / UNIT_SAMPLES).map(|_| self.memory.try_acquire(owner));
-            let memory = units.collect::<Option<_>>().ok_or(PromptError::Busy)?;
+            let mut memory = self.reserve(owner);
+            if !memory.grow_to(size_of_val(sound.samples())) {
+                return Err(PromptError::Busy);
+            }
             Ok(Arc::new(LoadedSound {
                 sound,
-                _memory: memory,
+                _memory: memory.units,
             }))
         };
         let loaded = self.cache.try_get_with(key, loading).await;
@@ -115,11 +156,21 @@ impl Sounds {
 
     pub(crate) async fn synthesize(&self, text: &str, owner: &str) -> Result<Sound, PromptError> {
         let text = text.to_owned();
-        self.texts.run(owner, move || Sound::from_text(&text)).await
+        let worker = if text.len() > MAX_SHORT_TEXT_LEN {
+            &self.long_texts
+        } else {
+            &self.short_texts
+        };
+        worker.run(owner, move || Sound::from_text(&text)).await
     }
 
     pub(crate) async fn decode(&self, file: Bytes, owner: &str) -> Result<Sound, PromptError> {
-        let worker = if file.len() > MAX_SHORT_FILE_LEN {
+        let max_short_len = if file.starts_with(b"RIFF") {
+            MAX_SHORT_WAV_LEN
+        } else {
+            MAX_SHORT_MP3_LEN
+        };
+        let worker = if file.len() > max_short_len {
             &self.long_files
         } else {
             &self.short_files

@@ -52,7 +52,7 @@ mod tests {
     #[tokio::test]
     async fn owners_take_turns() {
         let worker = Worker::new();
-        let (sender, order) = mpsc::channel();
+        let (sender, order) = mpsc::sync_channel(4);
         let busy = worker.thread.lock().await;
         let job = |owner: &'static str| {
             let sender = sender.clone();
