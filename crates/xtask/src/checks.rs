@@ -104,7 +104,7 @@ pub(crate) fn generate(_: &[&str]) -> bool {
     let report = Report::new();
     report.run(&Step::new(
         "set-up",
-        "tests/setup nextest python protocol web deployment schemas",
+        "tests/setup nextest python protocol protocol-go web deployment schemas",
     ));
     // These tests write their files, and fail if that has changed one. So only a second run has a meaningful result.
     let generators = rust_tests("code and references")

@@ -1,9 +1,9 @@
 //! Shows an audit entry, the record of a download or an erasure, in the form of a change, so that every reader of the
-//! history also shows it.
+//! history also shows it. The same goes for a revocation of room tokens.
 
 use serde_json::Value;
 use tandem_api_base::time::rfc3339_millis;
-use tandem_catalog::{AuditEntry, AuditedAction};
+use tandem_catalog::{AuditEntry, AuditedAction, TokensRevoked};
 use tandem_wire::admin as wire;
 
 /// The hashes of exported histories cover this form, so it must not change.
@@ -27,6 +27,14 @@ pub(crate) fn audit_entry(entry: &AuditEntry) -> wire::ObjectChange {
     change.fields.push(field("at", rfc3339_millis(entry.at)));
     change.fields.push(field("node", entry.node_id));
     change
+}
+
+pub(crate) fn tokens_revoked(event: &TokensRevoked) -> wire::ObjectChange {
+    wire::ObjectChange {
+        id: event.revocation.participant.to_string(),
+        fields: vec![field("revoke_token_ts", event.revocation.cutoff)],
+        ..change("update", "participant_tokens")
+    }
 }
 
 fn of_recording(action: &str, id: &str) -> wire::ObjectChange {

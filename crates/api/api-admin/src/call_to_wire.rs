@@ -1,15 +1,17 @@
 //! Converts the records of calls to messages.
 
+use std::time::Duration;
 use tandem_api_base::ApiError;
 use tandem_api_base::forward::other_nodes::unknown_call;
 use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::time::rfc3339;
+
 use tandem_call_log::{
     CallDetails, CallRecord, CallState, DialAttempt, Direction, Impairment, KeyExchange,
     MediaReport, QualitySample, RouteRecord, SentQuality, TransferRecord,
 };
 use tandem_dispatch::Outcome as Considered;
-use tandem_model::{CountryCode, ReasonCode, RoomName};
+use tandem_model::{AnsweredBy, Conversation, CountryCode, ReasonCode, RoomName, Utterance};
 use tandem_wire::admin as wire;
 
 /// The error when no node has the call.
@@ -125,6 +127,11 @@ fn details(details: &CallDetails) -> wire::Call {
         agent_name: text(&details.agent),
         first_word_seconds: details.first_word.map(|time| time.as_secs_f64()),
         beep_seconds: details.beep.map(|time| time.as_secs_f64()),
+        answered_by: details
+            .answered_by
+            .map_or("", AnsweredBy::as_str)
+            .to_owned(),
+        conversation: details.conversation.as_deref().map(conversation),
         attempts: details.attempts.iter().map(attempt).collect(),
         route_set_id: details
             .route_set
@@ -137,6 +144,42 @@ fn details(details: &CallDetails) -> wire::Call {
         sent_quality: details.sent_quality.map(sent_quality),
         ..wire::Call::default()
     }
+}
+
+/// Without the utterances, which are too many for lists and webhooks.
+fn conversation(conversation: &Conversation) -> wire::Conversation {
+    wire::Conversation {
+        reply_seconds: conversation
+            .reply_times
+            .iter()
+            .copied()
+            .map(seconds)
+            .collect(),
+        longest_wait_seconds: seconds(conversation.longest_wait),
+        peer_talk_seconds: seconds(conversation.peer_talk_time),
+        agent_talk_seconds: seconds(conversation.agent_talk_time),
+        ignored_interruptions: conversation.ignored_interruptions,
+        utterances: Vec::new(),
+    }
+}
+
+/// The conversation of a call with its utterances.
+pub(crate) fn conversation_to_wire(record: &CallRecord) -> Option<wire::Conversation> {
+    let whole = record.details.conversation.as_deref()?;
+    let utterance = |one: &Utterance| wire::Utterance {
+        speaker: if one.is_agent { "agent" } else { "peer" }.to_owned(),
+        offset_seconds: seconds(one.offset),
+        length_seconds: seconds(one.length),
+    };
+    Some(wire::Conversation {
+        utterances: whole.utterances.iter().map(utterance).collect(),
+        ..conversation(whole)
+    })
+}
+
+/// In whole milliseconds, as a stored record has it.
+fn seconds(time: Duration) -> f64 {
+    time.as_millis() as f64 / 1e3
 }
 
 fn route_callback(route: &RouteRecord) -> wire::RouteCallback {

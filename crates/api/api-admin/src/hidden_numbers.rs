@@ -151,6 +151,8 @@ fn allowed_fields(call: wire::Call) -> wire::Call {
         agent_name: call.agent_name,
         first_word_seconds: call.first_word_seconds,
         beep_seconds: call.beep_seconds,
+        answered_by: call.answered_by,
+        conversation: call.conversation,
         q850_cause: call.q850_cause,
         attempts: call.attempts,
         route_set_id: call.route_set_id,

@@ -92,6 +92,17 @@ impl IntoResponse for Reply {
 }
 
 impl Reply {
+    /// A message without fields, in protobuf.
+    #[must_use]
+    pub fn empty(revision: Option<Revision>) -> Self {
+        Self {
+            encoding: Encoding::Protobuf,
+            body: Bytes::new(),
+            revision,
+            warnings: Vec::new(),
+        }
+    }
+
     /// Decodes an answer in protobuf.
     ///
     /// # Errors

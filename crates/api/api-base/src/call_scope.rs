@@ -25,7 +25,7 @@ const ROOM_FIELDS: [&str; 5] = [
     "destinationRoomId",
 ];
 /// The same for a call.
-const CALL_FIELDS: [&str; 2] = ["call_id", "callId"];
+const CALL_FIELDS: [&str; 3] = ["call_id", "callId", "sip_call_id"];
 /// The most calls of a room that are looked at, at each node.
 const MAX_CALLS: u32 = 1_000;
 

@@ -167,6 +167,31 @@ fn buckets(egress: &wire::RoomEgress) -> Vec<&wire::S3Upload> {
     {
         buckets.push(bucket);
     }
+    let destinations = [
+        egress
+            .room_egress
+            .as_ref()
+            .map(|one| (&one.outputs, &one.storage)),
+        egress
+            .participant_egress
+            .as_ref()
+            .map(|one| (&one.outputs, &one.storage)),
+        egress
+            .track_egress
+            .as_ref()
+            .map(|one| (&one.outputs, &one.storage)),
+    ];
+    for (outputs, default) in destinations.into_iter().flatten() {
+        let storages = outputs
+            .iter()
+            .map(|output| &output.storage)
+            .chain([default]);
+        for storage in storages.flatten() {
+            if let Some(wire::storage_config::Provider::S3(bucket)) = &storage.provider {
+                buckets.push(bucket);
+            }
+        }
+    }
     buckets
 }
 

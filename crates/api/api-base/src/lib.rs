@@ -32,6 +32,7 @@ pub mod methods;
 pub mod missing_nodes;
 pub mod paging;
 pub mod request;
+pub mod revoked_tokens;
 pub mod rooms;
 pub mod secrets;
 pub mod signer;

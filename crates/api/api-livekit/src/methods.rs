@@ -6,7 +6,7 @@
 
 use tandem_api_base::{Handles, method_table};
 
-use crate::calls::CallService;
+use crate::calls::{CallService, SensitiveInputService};
 use crate::egress::EgressService;
 use crate::rooms::RoomService;
 use crate::sip::SipService;
@@ -15,6 +15,7 @@ use crate::sip::SipService;
 pub struct LiveKitMethods {
     sip: SipService,
     calls: CallService,
+    sensitive_inputs: SensitiveInputService,
     rooms: RoomService,
     egress: EgressService,
 }
@@ -26,6 +27,7 @@ impl LiveKitMethods {
         Self {
             sip: SipService::new(handles),
             calls: CallService::new(handles),
+            sensitive_inputs: SensitiveInputService::new(handles),
             rooms: RoomService::new(handles),
             egress,
         }
@@ -51,6 +53,9 @@ method_table! {
         Leader "DeleteSIPDispatchRule" => sip.delete_sip_dispatch_rule,
         AnyNode "CreateSIPParticipant" => calls.create_sip_participant,
         AnyNode "TransferSIPParticipant" => calls.transfer_sip_participant,
+        AnyNode "StartSIPSensitiveInput" => sensitive_inputs.start,
+        AnyNode "StopSIPSensitiveInput" => sensitive_inputs.stop,
+        AnyNode "ListSIPSensitiveInputs" => sensitive_inputs.list,
     }
     "livekit.RoomService" {
         AnyNode "CreateRoom" => rooms.create_room,
@@ -85,6 +90,7 @@ method_table! {
     }
     "tandem.admin.v1.Admin" {
         Internal "GetCallerNumber" => calls.get_caller_number,
+        Internal "RevokeTokens" => rooms.revoker.revoke_tokens,
         Internal "FindRecordings" => egress.index.find_recordings,
         Internal "ForgetRecordings" => egress.index.forget_recordings,
         Internal "FindDeletedOrphans" => egress.index.find_deleted_orphans,

@@ -125,14 +125,43 @@ impl Form {
         name: &str,
         range: RangeInclusive<u64>,
     ) -> Result<Option<Duration>, ApiError> {
+        Ok(self
+            .take_count(name, range, "seconds")?
+            .map(Duration::from_secs))
+    }
+
+    pub(crate) fn take_millis(
+        &mut self,
+        name: &str,
+        range: RangeInclusive<u64>,
+    ) -> Result<Option<Duration>, ApiError> {
+        Ok(self
+            .take_count(name, range, "milliseconds")?
+            .map(Duration::from_millis))
+    }
+
+    pub(crate) fn take_flag(&mut self, name: &str) -> Result<Option<bool>, ApiError> {
+        self.take_with(
+            name,
+            |text| text.to_ascii_lowercase().parse().ok(),
+            "write true or false",
+        )
+    }
+
+    fn take_count(
+        &mut self,
+        name: &str,
+        range: RangeInclusive<u64>,
+        unit: &str,
+    ) -> Result<Option<u64>, ApiError> {
         let Some(text) = self.take(name) else {
             return Ok(None);
         };
         match text.parse() {
-            Ok(seconds) if range.contains(&seconds) => Ok(Some(Duration::from_secs(seconds))),
+            Ok(count) if range.contains(&count) => Ok(Some(count)),
             Ok(_) | Err(_) => {
                 let (least, most) = range.into_inner();
-                let remedy = format!("write whole seconds from {least} to {most}");
+                let remedy = format!("write whole {unit} from {least} to {most}");
                 Err(wrong(name, &text, &remedy))
             }
         }

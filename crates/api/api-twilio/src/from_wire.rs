@@ -8,7 +8,7 @@ use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use tandem_api_base::ApiError;
-use tandem_model::{PhoneNumber, StatusEvent, StreamSides};
+use tandem_model::{MachineDetection, MachinePolicy, PhoneNumber, StatusEvent, StreamSides};
 use tandem_settings::write_duration;
 use tandem_twiml::{
     Document, RecordingEvent, RecordingSource, RecordingSpec, StatusCallback, Target, Verb,
@@ -58,17 +58,27 @@ pub(crate) fn new_call(form: &mut Form) -> Result<CreateSipParticipantRequest, A
     })?;
     let timeout = form.take_seconds("Timeout", TIMEOUTS_S)?;
     let time_limit = form.take_seconds("TimeLimit", TIME_LIMITS_S)?;
+    // `W` is a pause of a second, and `w` of half a second.
+    let dtmf = form
+        .take("SendDigits")
+        .unwrap_or_default()
+        .replace('W', "ww");
+    let mut attributes = voice_attributes(form)?;
+    // As at Twilio. A menu that takes keys would always be a machine.
+    if dtmf.is_empty() {
+        attributes.extend(
+            machine_policy(form)?
+                .iter()
+                .flat_map(MachinePolicy::to_attributes),
+        );
+    }
     Ok(CreateSipParticipantRequest {
         sip_call_to: to,
         sip_number: from,
-        // `W` is a pause of a second, and `w` of half a second.
-        dtmf: form
-            .take("SendDigits")
-            .unwrap_or_default()
-            .replace('W', "ww"),
+        dtmf,
         ringing_timeout: Some(write_duration(timeout.unwrap_or(DEFAULT_TIMEOUT))),
         max_call_duration: time_limit.map(write_duration),
-        participant_attributes: voice_attributes(form)?,
+        participant_attributes: attributes,
         ..CreateSipParticipantRequest::default()
     })
 }
@@ -87,6 +97,54 @@ pub(crate) fn update(form: &mut Form) -> Result<Update, ApiError> {
                 .with_text("the form is empty: send Status, Url or Twiml"))
         }
     }
+}
+
+fn machine_policy(form: &mut Form) -> Result<Option<MachinePolicy>, ApiError> {
+    let mode = form.take_with(
+        "MachineDetection",
+        MachineDetection::of_twilio_mode,
+        "write Enable or DetectMessageEnd",
+    )?;
+    let Some(mut detection) = mode else {
+        return Ok(None);
+    };
+    let timeout = form.take_seconds("MachineDetectionTimeout", MachineDetection::TIMEOUTS_S)?;
+    detection.timeout = timeout.unwrap_or(detection.timeout);
+    for (name, range, time) in [
+        (
+            "MachineDetectionSpeechThreshold",
+            MachineDetection::SPEECH_THRESHOLDS_MS,
+            &mut detection.speech_threshold,
+        ),
+        (
+            "MachineDetectionSpeechEndThreshold",
+            MachineDetection::SPEECH_END_THRESHOLDS_MS,
+            &mut detection.speech_end_threshold,
+        ),
+        (
+            "MachineDetectionSilenceTimeout",
+            MachineDetection::SILENCE_TIMEOUTS_MS,
+            &mut detection.silence_timeout,
+        ),
+    ] {
+        *time = form.take_millis(name, range)?.unwrap_or(*time);
+    }
+    let mut policy = MachinePolicy {
+        detection,
+        delays_script: form.take_flag("AsyncAmd")? != Some(true),
+        ..MachinePolicy::default()
+    };
+    if !policy.delays_script
+        && let Some(target) = form.take_target(
+            "AsyncAmdStatusCallback",
+            "AsyncAmdStatusCallbackMethod",
+            TwilioCode::InvalidStatusCallback,
+        )?
+    {
+        policy.url = Some(target.url);
+        policy.method = target.method;
+    }
+    Ok(Some(policy))
 }
 
 fn callee(form: &mut Form) -> Result<String, ApiError> {
@@ -166,11 +224,7 @@ fn voice_attributes(form: &mut Form) -> Result<BTreeMap<String, String>, ApiErro
     };
     let missing = || TwilioCode::InvalidUrl.with_text("Url is missing: send Url or Twiml");
     let instructions = instructions(form)?.ok_or_else(missing)?;
-    let is_recorded = form.take_with(
-        "Record",
-        |text| text.to_ascii_lowercase().parse().ok(),
-        "write true or false",
-    )?;
+    let is_recorded = form.take_flag("Record")?;
     let mut twiml = None;
     match instructions {
         _ if is_recorded == Some(true) => {

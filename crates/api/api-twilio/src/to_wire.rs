@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 use tandem_call_log::{CallRecord, CallState, Direction};
-use tandem_model::CallId;
+use tandem_model::{AnsweredBy, CallId};
 use tandem_twiml::rfc2822;
 
 use crate::endpoint::PATH_PREFIX;
@@ -21,6 +21,7 @@ pub(crate) struct CallResource {
     end_time: Option<String>,
     /// Whole seconds as a text; `None` while the call is live.
     duration: Option<String>,
+    answered_by: Option<&'static str>,
     api_version: &'static str,
     uri: String,
 }
@@ -40,6 +41,7 @@ impl CallResource {
             start_time: None,
             end_time: None,
             duration: None,
+            answered_by: None,
             api_version: PATH_PREFIX.trim_matches('/'),
             uri: format!("{PATH_PREFIX}Accounts/{account}/Calls/{sid}.json"),
         }
@@ -60,6 +62,7 @@ impl CallResource {
             start_time: times.answered.map(rfc2822),
             end_time: times.ended.map(rfc2822),
             duration: times.ended.map(|_| seconds.to_string()),
+            answered_by: record.details.answered_by.map(AnsweredBy::as_str),
             ..Self::queued(record.id.as_str(), account, from, to)
         }
     }

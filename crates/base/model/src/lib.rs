@@ -11,6 +11,7 @@ mod call_sid;
 mod call_status;
 mod callback_url;
 mod conference;
+mod conversation;
 mod dialtone;
 mod erasure;
 mod header_rules;
@@ -47,6 +48,7 @@ mod url_attribute;
 mod usage_limits;
 mod vault_key;
 mod webhook;
+mod weights;
 
 pub use account::{Account, AccountOptions, AccountSpec};
 pub use address::{AllowedAddress, InvalidAddress};
@@ -59,6 +61,7 @@ pub use conference::{
     CONFERENCE_STATUS_ATTRIBUTE, ConferenceEvent, ConferenceEventKind, ConferenceRole,
     ConferenceState, ConferenceStatus,
 };
+pub use conversation::{Conversation, Speaker, SpeechEvent, Utterance, VoiceRole};
 pub use dialtone::Dialtone;
 pub use erasure::Erasure;
 pub use header_rules::{HeaderRules, IncludeHeaders};
@@ -83,9 +86,10 @@ pub use parties::{MIN_SEARCHED_LEN, PartyNumbers};
 pub use pattern::{CallerPattern, InvalidPattern, matches_pattern};
 pub use place::{CountryCode, InvalidPlace, Region};
 pub use policy::{
-    ACCOUNTS_TRUNK, BranchRole, Fallback, HttpMethod, InvalidAttribute, RingPolicy, RingStrategy,
-    RoutingPolicy, StatusEvent, StreamFormat, StreamSides, StreamSpec, VoicePolicy, WaitPolicy,
-    WeightedAgent, is_private_attribute,
+    ACCOUNTS_TRUNK, AnsweredBy, BranchRole, Fallback, HttpMethod, InvalidAttribute,
+    MachineDetection, MachinePolicy, RingPolicy, RingStrategy, RoutingPolicy, StatusEvent,
+    StreamFormat, StreamSides, StreamSpec, VoicePolicy, WaitPolicy, WeightedAgent,
+    is_private_attribute,
 };
 pub use policy_test::{Expectation, PolicyTest};
 pub use profile::{
@@ -99,15 +103,18 @@ pub use residency::Residency;
 pub use revision::{Revision, Stamps, Timestamp};
 pub use role::{PERSON_PREFIX, Role, UnknownRole};
 pub use room::{
-    AGENT_DIALLED_ATTRIBUTE, ANNOUNCEMENT_ATTRIBUTE, AgentDispatch, BRIDGE_ATTRIBUTE,
-    BRIDGE_WAIT_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, InvalidRoomName, OUTLASTS_BRIDGE_ATTRIBUTE,
-    RECORDING_ATTRIBUTE, REFERRER_ATTRIBUTE, RESERVED_ATTRIBUTES, RoomConfig, RoomName,
+    AGENT_DIALLED_ATTRIBUTE, ANNOUNCEMENT_ATTRIBUTE, ANSWERED_BY_ATTRIBUTE, AgentDispatch,
+    BRIDGE_ATTRIBUTE, BRIDGE_WAIT_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, InvalidRoomName,
+    OUTLASTS_BRIDGE_ATTRIBUTE, RECORDING_ATTRIBUTE, REFERRER_ATTRIBUTE, RESERVED_ATTRIBUTES,
+    RoomConfig, RoomName, SENSITIVE_INPUT_ATTRIBUTE,
 };
 pub use route::{CountryRoute, CountryRouteSpec, Destination, RoutePolicy};
 pub use route_set::{
     FailoverPolicy, InvalidFailoverStatus, PrefixRoute, RouteSet, RouteSetSpec, RouteTarget,
 };
-pub use rule::{DispatchRule, DispatchRuleSpec, RoomOptions, RuleKind, RuleScope};
+pub use rule::{
+    AgentSplitTarget, DispatchRule, DispatchRuleSpec, RoomOptions, RuleKind, RuleScope,
+};
 pub use rule_attributes::{RuleAttributes, SealedUrls};
 pub use secret::{Pin, PinInput, PinTag, Sealed, SealedPin};
 pub use signing_key::SigningKey;

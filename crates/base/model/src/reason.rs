@@ -300,6 +300,10 @@ reasons! {
     SpeechFailed = "speech-failed", "The speech service has failed, so the built-in voice has spoken.", "Check speech.url and speech.api_key. The gateway's log names the fault.";
     /// The recording that the TwiML or the request of the call has asked for could not begin.
     RecordingFailed = "recording-failed", "The recording that the TwiML or the request of the call has asked for could not begin.", "Search the gateway's log for the call's id, and check recordings.dir.";
+    /// An agent that has spoken has left the peer without an answer.
+    AgentSilent = "agent-silent", "The agent stayed in the call, but did not answer the caller any more.", "Read the agent's log for this call, and set tandem.wait.silence so that a fallback takes such calls.";
+    /// The caller has hung up while the agent of its rule had not come.
+    AgentUnavailable = "agent-unavailable", "The caller gave up waiting for the agent.", "Start a worker with the rule's agent name, or add workers; tandem agent list shows them.";
 }
 
 impl fmt::Display for ReasonCode {

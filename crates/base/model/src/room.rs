@@ -20,10 +20,18 @@ pub const OUTLASTS_BRIDGE_ATTRIBUTE: &str = "sip.outlastsBridge";
 /// one party of the bridge.
 pub const REFERRER_ATTRIBUTE: &str = "sip.referrerCallID";
 
+/// The result of a callee's machine detection.
+pub const ANSWERED_BY_ATTRIBUTE: &str = "sip.answeredBy";
+
+/// `true` while a call's voice and keys are kept from its room.
+pub const SENSITIVE_INPUT_ATTRIBUTE: &str = "sip.sensitiveInput";
+
 /// The attributes that tie a participant to a call or an account, or that its carrier asserts. No request and no
 /// mapping of header fields sets them.
-pub const RESERVED_ATTRIBUTES: [&str; 18] = [
+pub const RESERVED_ATTRIBUTES: [&str; 20] = [
     "sip.callID",
+    SENSITIVE_INPUT_ATTRIBUTE,
+    ANSWERED_BY_ATTRIBUTE,
     crate::ACCEPTED_ATTRIBUTE,
     crate::CONFERENCE_ATTRIBUTE,
     crate::CONFERENCE_STATUS_ATTRIBUTE,

@@ -1,6 +1,7 @@
+use crate::weights::choose_by_weight;
 use crate::{
-    DispatchRuleId, MediaConfig, MediaEncryption, PhoneNumber, Residency, RoomConfig, RoomName,
-    RuleAttributes, RuleDirection, RuleOptions, SealedPin, Stamps, TrunkId,
+    AgentDispatch, DispatchRuleId, MediaConfig, MediaEncryption, PhoneNumber, Residency,
+    RoomConfig, RoomName, RuleAttributes, RuleDirection, RuleOptions, SealedPin, Stamps, TrunkId,
 };
 
 /// Selects the room that a call enters.
@@ -59,6 +60,27 @@ pub struct DispatchRuleSpec {
     pub options: Option<Box<RuleOptions>>,
 }
 
+impl DispatchRuleSpec {
+    /// Whether each call requests an agent: a fixed one, or one of several.
+    #[must_use]
+    pub fn names_agent(&self) -> bool {
+        let has_fixed = self
+            .room
+            .config
+            .as_ref()
+            .is_some_and(|config| !config.agents.is_empty());
+        has_fixed || self.chooses_agent()
+    }
+
+    /// Whether each call gets one of several agents.
+    #[must_use]
+    pub fn chooses_agent(&self) -> bool {
+        let routing = self.attributes.routing_policy();
+        !self.room.agent_split.is_empty()
+            || routing.is_some_and(|routing| !routing.agents.is_empty())
+    }
+}
+
 /// How a rule builds the name of the room.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum RuleKind {
@@ -106,4 +128,23 @@ pub struct RoomOptions {
     pub preset: Box<str>,
     /// The room's settings.
     pub config: Option<Box<RoomConfig>>,
+    /// The agents of which each call gets one. `config` then has none.
+    pub agent_split: Box<[AgentSplitTarget]>,
+}
+
+/// An agent with its share of a rule's calls: LiveKit's `SIPAgentSplitTarget`.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct AgentSplitTarget {
+    /// The request for the agent.
+    pub agent: AgentDispatch,
+    /// The agent gets this many calls of the sum of all weights.
+    pub weight: u32,
+}
+
+impl RoomOptions {
+    /// The agent of [`Self::agent_split`] for a random number. `None` without a split.
+    #[must_use]
+    pub fn choose_agent(&self, random: u64) -> Option<&AgentDispatch> {
+        Some(&choose_by_weight(&self.agent_split, |target| target.weight, random)?.agent)
+    }
 }

@@ -8,6 +8,7 @@ macro_rules! cached {
     }};
 }
 
+mod agents;
 mod api;
 mod audit;
 mod authentication;
@@ -36,6 +37,7 @@ use metrics::{
 };
 use metrics_exporter_prometheus::{BuildError, Matcher, PrometheusBuilder, PrometheusHandle};
 
+pub use agents::{AgentSeries, waiting_jobs};
 pub use api::ApiRequest;
 pub use audit::audit_entries_waiting;
 pub use authentication::{auth_failed, locked_out};
@@ -157,6 +159,9 @@ pub fn install() -> Result<MetricsPage, BuildError> {
         .set_buckets_for_metric(name(trunks::PDD), &trunks::PDD_BUCKETS)?
         .set_buckets_for_metric(name(trunks::DURATION), &trunks::DURATION_BUCKETS)?
         .set_buckets_for_metric(name(trunks::MOS), &MOS_BUCKETS)?
+        .set_buckets_for_metric(name(agents::REPLY), &agents::WAIT_BUCKETS)?
+        .set_buckets_for_metric(name(agents::LONGEST_WAIT), &agents::WAIT_BUCKETS)?
+        .set_buckets_for_metric(name(agents::TALK), &agents::TALK_BUCKETS)?
         .install_recorder()?;
     describe();
     // Before the first call, the gauge shows 0 instead of being absent.
@@ -170,6 +175,7 @@ fn describe() {
     describe_trunks();
     describe_log();
     describe_clients();
+    agents::describe();
     failover::describe();
     authentication::describe();
     webhook::describe();

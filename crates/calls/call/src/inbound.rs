@@ -238,6 +238,14 @@ impl InboundCall {
                     wait.suspend(is_suspended, now);
                 }
             }
+            Input::AgentSilent => {
+                let has_fallback = self
+                    .wait
+                    .as_mut()
+                    .is_some_and(|wait| wait.take_fallback(now));
+                self.outputs
+                    .extend(has_fallback.then_some(Output::AbandonAgent));
+            }
             Input::BotFailed(reason) => self.on_bot_failed(reason, now),
             Input::End { status, reason } => self.end(status, reason),
             Input::AnswerRequested if self.is_answered() => {}

@@ -74,6 +74,8 @@ pub enum Input {
     SuspendWait(bool),
     /// The call's bot has failed. The fallback of the wait policy is used at once; without one, the call ends.
     BotFailed(ReasonCode),
+    /// The agent has fallen silent, and the wait policy asks for its fallback then. Without one, the call goes on.
+    AgentSilent,
     /// The call's script ends the call.
     End {
         /// For an inbound call that still rings; 400 to 699.
@@ -155,6 +157,8 @@ pub enum Output {
     EndWait,
     /// Try the fallback of the wait policy: another agent, a number or a room. The wait goes on.
     FallBack,
+    /// Withdraw the agents of the room, and then do as for [`Self::FallBack`].
+    AbandonAgent,
     /// Call the phones that the rule names, then pass in [`Input::Rung`].
     RingCallees,
     /// Report the answer or the refusal of a branch to its requester, which then settles it.

@@ -5,6 +5,7 @@
 //! and room participants. After every input, drain [`Call::poll_output`] until it returns `None`.
 
 mod call;
+mod conversation;
 mod ending;
 mod inbound;
 mod interface;
@@ -18,6 +19,7 @@ mod transfer;
 mod wait;
 
 pub use call::Call;
+pub use conversation::ConversationMeter;
 pub use inbound::{AnswerPolicy, CallConfig, InboundCall};
 pub use interface::{Input, Output, PinCheck, PinPrompt, RingOutcome, RouteOutcome};
 pub use liveness::Liveness;

@@ -164,6 +164,14 @@ impl OutboundCall {
                     wait.suspend(is_suspended, now);
                 }
             }
+            Input::AgentSilent => {
+                let has_fallback = self
+                    .wait
+                    .as_mut()
+                    .is_some_and(|wait| wait.take_fallback(now));
+                self.outputs
+                    .extend(has_fallback.then_some(Output::AbandonAgent));
+            }
             Input::BotFailed(reason) => self.on_bot_failed(reason, now),
             Input::End { reason, .. } => self.end(reason),
             // Only inbound calls receive these.

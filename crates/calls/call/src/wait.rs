@@ -74,7 +74,7 @@ impl Wait {
 
     /// Uses the fallback before the timeout. Returns `false` if there is none, or if it has been used.
     pub(crate) fn take_fallback(&mut self, now: Instant) -> bool {
-        if self.timeout.is_none() || !std::mem::take(&mut self.has_fallback) {
+        if !std::mem::take(&mut self.has_fallback) {
             return false;
         }
         self.timeout = (!self.has_music).then_some(LAST_TIMEOUT);
@@ -86,7 +86,7 @@ impl Wait {
     pub(crate) fn handle_timeout(&mut self, now: Instant) -> Option<WaitTimeout> {
         self.deadline().filter(|at| *at <= now)?;
         self.timeout = None;
-        Some(if self.has_fallback {
+        Some(if std::mem::take(&mut self.has_fallback) {
             WaitTimeout::FallBack
         } else {
             WaitTimeout::End

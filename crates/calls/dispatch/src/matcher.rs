@@ -148,6 +148,7 @@ impl Matcher {
                 | Event::AccountUpdated(_)
                 | Event::AccountDeleted(_)
                 | Event::Audited(_)
+                | Event::TokensRevoked(_)
                 | Event::ApiKey(_)
                 | Event::PolicyTestsSet(_)
                 | Event::WebhookKeySet(_) => {}

@@ -96,8 +96,8 @@ pub fn run(routing: &Routing, test: &PolicyTest) -> (Routed, Vec<String>) {
 pub fn check_change(recent: &Routing, catalog: &Catalog, events: &[Event]) -> Result<(), Refusal> {
     let sets_tests = |event| matches!(event, &Event::PolicyTestsSet(_));
     let has_tests = !catalog.policy_tests().is_empty() || events.iter().any(sets_tests);
-    // An audit entry must be recorded even while a test fails.
-    let changes_nothing = matches!(events, [] | [Event::Audited(_)]);
+    // An audit entry or a revocation must be recorded even while a test fails.
+    let changes_nothing = matches!(events, [] | [Event::Audited(_) | Event::TokensRevoked(_)]);
     if !has_tests || changes_nothing {
         return Ok(());
     }

@@ -27,6 +27,8 @@ pub struct GatewayConfig {
     pub ringing_timeout: Duration,
     /// How long a call may last; 24 hours. A trunk can only set a lower limit.
     pub max_duration: Duration,
+    /// How long an agent may leave its caller without an answer, unless the rule sets a time; 20 s.
+    pub silent_agent_timeout: Duration,
     /// How long to wait for the next digit of a PIN; 10 s.
     pub digit_timeout: Duration,
     /// The digest realm of trunks that set none.
@@ -144,6 +146,7 @@ impl Default for GatewayConfig {
             ring_interval: Duration::from_secs(1),
             ringing_timeout: Duration::from_secs(180),
             max_duration: Duration::from_secs(24 * 3600),
+            silent_agent_timeout: Duration::from_secs(20),
             digit_timeout: Duration::from_secs(10),
             realm: "LiveKit".to_owned(),
             max_calls: 10_000,

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use tandem_control_plane::ControlPlane;
 use tandem_model::{Account, AccountId, BRIDGE_ATTRIBUTE, Evidence, Residency};
-use tandem_outbound::OutboundRequest;
+use tandem_outbound::{OutboundRequest, SensitiveInputs};
 use tandem_sip_proto::Message;
 
 use crate::sip::headers;
@@ -39,6 +39,8 @@ pub(crate) struct Facts {
     pub(crate) emergency: Option<Box<Evidence>>,
     /// How many numbers the call has dialled, by TwiML and by REFER.
     pub(crate) dials: u32,
+    /// While there is one, the peer's voice and keys are kept from the room.
+    pub(crate) sensitive_inputs: SensitiveInputs,
 }
 
 impl Facts {

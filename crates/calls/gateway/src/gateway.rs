@@ -487,6 +487,7 @@ impl TransactionUser for Gateway {
             }
             GatewayCommand::Move(order) => route::move_order(*order, cx),
             GatewayCommand::ChangeScript(order) => route::script_order(*order, cx),
+            GatewayCommand::SensitiveInput(order) => route::sensitive_input_order(*order, cx),
             GatewayCommand::Transfer(order) => route::transfer_order(*order, cx),
             GatewayCommand::Failover(order) => failover::handle_order(*order, cx),
             GatewayCommand::Verified(peer) => self.edge.add_verified(peer, now),

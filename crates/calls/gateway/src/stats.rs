@@ -1,17 +1,22 @@
-//! Feeds the metrics by trunk.
+//! Feeds the metrics by trunk and by agent.
 
 use tandem_call_log::{CallRecord, Direction};
-use tandem_telemetry::instruments::TrunkSeries;
+use tandem_telemetry::instruments::{AgentSeries, TrunkSeries};
 
-/// Counts an ended call for its trunk, if it has one. The statistics come from the complete record, so that metrics and
+/// Counts an ended call for its agent and its trunk, if it has them. The statistics come from the complete record, so that metrics and
 /// records agree.
 pub(crate) fn count_attempt(record: &CallRecord) {
+    let details = &record.details;
+    if details.agent.is_some() || details.conversation.is_some() {
+        AgentSeries::of(details.agent.as_deref())
+            .record_call(record.has_agent_failed(), details.conversation.as_deref());
+    }
     let Some(series) = series_of(record) else {
         return;
     };
     match record.times.duration() {
         Some(duration) => series.ended_answered(duration),
-        None => series.ended_unanswered(record.final_status),
+        None => series.ended_unanswered(record.final_status.filter(|_| !record.has_agent_failed())),
     }
     if let Some(delay) = record.times.post_dial_delay() {
         series.record_pdd(delay);

@@ -15,8 +15,8 @@ use tandem_usage::Denied;
 
 use crate::{
     CallChange, CallFailed, MoveError, MoveRequest, NotTaken, OutboundRequest, PlacedCall,
-    SaveOutcome, ScriptOutcome, ScriptRefusal, ScriptRequest, TransferError, TransferRequest,
-    Transferred,
+    SaveOutcome, ScriptOutcome, ScriptRefusal, ScriptRequest, SensitiveInputChange,
+    SensitiveInputError, SensitiveInputOutcome, TransferError, TransferRequest, Transferred,
 };
 
 /// The time for which a placed call is remembered by its id.
@@ -95,6 +95,15 @@ pub trait Originate: Send + Sync + 'static {
 
     /// Changes the verbs or streams of a call.
     fn change_script(&self, request: ScriptRequest) -> BoxFuture<'static, ScriptOutcome>;
+
+    /// Starts or stops a sensitive input of a call. `None` only lists them. By default no call is known.
+    fn change_sensitive_inputs(
+        &self,
+        _call: &CallId,
+        _change: Option<SensitiveInputChange>,
+    ) -> BoxFuture<'static, SensitiveInputOutcome> {
+        Box::pin(async { Err(SensitiveInputError::UnknownCall) })
+    }
 }
 
 /// The gateway's queue of commands is full, or the gateway has stopped.
@@ -243,6 +252,22 @@ impl LocalGateway {
             Some(originate) => originate.change_script(request).await,
             None => Err(ScriptRefusal::UnknownCall),
         }
+    }
+
+    /// Starts or stops a sensitive input of a call on this node. `None` only lists them.
+    ///
+    /// # Errors
+    /// [`SensitiveInputError`].
+    pub async fn change_sensitive_inputs(
+        &self,
+        call: &CallId,
+        change: Option<SensitiveInputChange>,
+    ) -> SensitiveInputOutcome {
+        let originate = self
+            .originate
+            .get()
+            .ok_or(SensitiveInputError::UnknownCall)?;
+        originate.change_sensitive_inputs(call, change).await
     }
 
     /// On a node without a gateway all calls pass, and are checked by the gateway that places them.

@@ -32,6 +32,7 @@ mod ring_step;
 mod ringer;
 mod save;
 mod script;
+mod sensitive_input;
 mod service;
 mod to_wire;
 mod transfer;
@@ -55,6 +56,9 @@ pub use ring_step::{RingStep, RingSteps};
 pub use ringer::{RingHandle, Ringer};
 pub use save::{CallChange, SaveOutcome};
 pub use script::{ScriptOutcome, ScriptRefusal, ScriptRequest, ScriptState};
+pub use sensitive_input::{
+    SensitiveInputChange, SensitiveInputError, SensitiveInputOutcome, SensitiveInputs,
+};
 pub use service::CallsService;
 pub use transfer::{TransferError, TransferRequest, Transferred};
 pub use trunk_choice::{ChoiceStage, ChosenTrunk, LimitCheck, TrunkChooser};

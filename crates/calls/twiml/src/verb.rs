@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use tandem_model::{
-    CallId, CallbackUrl, ConferenceEventKind, ConferenceRole, HttpMethod, PhoneNumber, StatusEvent,
-    StreamSides, StreamSpec, Timestamp,
+    CallId, CallbackUrl, ConferenceEventKind, ConferenceRole, HttpMethod, MachinePolicy,
+    PhoneNumber, StatusEvent, StreamSides, StreamSpec, Timestamp,
 };
 
 /// One instruction of a document.
@@ -229,6 +229,8 @@ pub struct Callee {
     pub screening: Option<Target>,
     /// `statusCallback`.
     pub status: Option<StatusCallback<StatusEvent>>,
+    /// `machineDetection`, with `amdStatusCallback`.
+    pub machine: Option<MachinePolicy>,
 }
 
 /// The address of a [`Callee`].

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use tandem_model::{
-    ConferenceEventKind, PhoneNumber, StatusEvent, StreamFormat, StreamSides, StreamSpec,
-    WebhookUrl,
+    ConferenceEventKind, MachinePolicy, PhoneNumber, StatusEvent, StreamFormat, StreamSides,
+    StreamSpec, WebhookUrl,
 };
 
 use crate::{
@@ -175,6 +175,7 @@ fn callee(callee: &Callee) -> String {
             callee.status.as_ref(),
             StatusEvent::as_str,
         )
+        .with_machine(callee.machine.as_ref())
         .around_text(&text)
 }
 
@@ -243,6 +244,41 @@ impl Tag {
     fn with_target(self, url: &str, method: &str, target: Option<&Target>) -> Self {
         self.with_optional(url, target.map(|target| &target.url))
             .with_optional(method, target.map(|target| target.method.as_str()))
+    }
+
+    fn with_machine(self, policy: Option<&MachinePolicy>) -> Self {
+        let Some(MachinePolicy {
+            detection,
+            url,
+            method,
+            ..
+        }) = policy
+        else {
+            return self;
+        };
+        let target = url.clone().map(|url| Target {
+            url,
+            method: *method,
+        });
+        self.with("machineDetection", detection.twilio_mode())
+            .with("machineDetectionTimeout", detection.timeout.as_secs())
+            .with(
+                "machineDetectionSpeechThreshold",
+                detection.speech_threshold.as_millis(),
+            )
+            .with(
+                "machineDetectionSpeechEndThreshold",
+                detection.speech_end_threshold.as_millis(),
+            )
+            .with(
+                "machineDetectionSilenceTimeout",
+                detection.silence_timeout.as_millis(),
+            )
+            .with_target(
+                "amdStatusCallback",
+                "amdStatusCallbackMethod",
+                target.as_ref(),
+            )
     }
 
     fn with_callback<Event: Copy>(

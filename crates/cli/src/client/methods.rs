@@ -45,12 +45,14 @@ use tandem_wire::admin::{
 use tandem_wire::livekit::{
     CreateRoomRequest, CreateSipParticipantRequest, DeleteEgressRequest, DeleteRoomRequest,
     DeleteRoomResponse, EgressInfo, ListEgressRequest, ListEgressResponse, ListParticipantsRequest,
-    ListParticipantsResponse, ListRoomsRequest, ListRoomsResponse, ListSipDispatchRuleRequest,
-    ListSipDispatchRuleResponse, ListSipInboundTrunkRequest, ListSipInboundTrunkResponse,
-    ListSipOutboundTrunkRequest, ListSipOutboundTrunkResponse, MoveParticipantRequest,
-    MoveParticipantResponse, MuteRoomTrackRequest, MuteRoomTrackResponse, ParticipantInfo,
-    PauseEgressRequest, RemoveParticipantResponse, Room, RoomCompositeEgressRequest,
-    RoomParticipantIdentity, SipParticipantInfo, StopEgressRequest, TransferSipParticipantRequest,
+    ListParticipantsResponse, ListRoomsRequest, ListRoomsResponse, ListSensitiveInputsResponse,
+    ListSipDispatchRuleRequest, ListSipDispatchRuleResponse, ListSipInboundTrunkRequest,
+    ListSipInboundTrunkResponse, ListSipOutboundTrunkRequest, ListSipOutboundTrunkResponse,
+    ListSipSensitiveInputsRequest, MoveParticipantRequest, MoveParticipantResponse,
+    MuteRoomTrackRequest, MuteRoomTrackResponse, ParticipantInfo, PauseEgressRequest,
+    RemoveParticipantResponse, Room, RoomCompositeEgressRequest, RoomParticipantIdentity,
+    SensitiveInputInfo, SipParticipantInfo, StartSipSensitiveInputRequest, StopEgressRequest,
+    StopSensitiveInputResponse, StopSipSensitiveInputRequest, TransferSipParticipantRequest,
     TransferSipParticipantResponse, UpdateParticipantRequest, UpdateRoomMetadataRequest,
 };
 
@@ -234,6 +236,16 @@ pub(crate) const LIST_SIP_DISPATCH_RULE: Method<
 > = Method::new(SIP, "ListSIPDispatchRule");
 pub(crate) const CREATE_SIP_PARTICIPANT: Method<CreateSipParticipantRequest, SipParticipantInfo> =
     Method::new(SIP, "CreateSIPParticipant").waiting_for_peer();
+pub(crate) const START_SENSITIVE_INPUT: Method<StartSipSensitiveInputRequest, SensitiveInputInfo> =
+    Method::new(SIP, "StartSIPSensitiveInput");
+pub(crate) const STOP_SENSITIVE_INPUT: Method<
+    StopSipSensitiveInputRequest,
+    StopSensitiveInputResponse,
+> = Method::new(SIP, "StopSIPSensitiveInput");
+pub(crate) const LIST_SENSITIVE_INPUTS: Method<
+    ListSipSensitiveInputsRequest,
+    ListSensitiveInputsResponse,
+> = Method::new(SIP, "ListSIPSensitiveInputs");
 pub(crate) const TRANSFER_SIP_PARTICIPANT: Method<
     TransferSipParticipantRequest,
     TransferSipParticipantResponse,

@@ -24,7 +24,7 @@ use crate::joining::Joining;
 use crate::numbers::{NumberIndex, contains_number};
 use crate::trust::TrustState;
 use crate::vault::Rotations;
-use crate::{Accounts, ApiKeys, Change, Envelope, Event, Object, ObjectId};
+use crate::{Accounts, ApiKeys, Change, Envelope, Event, Object, ObjectId, TokenRevocations};
 
 /// All trunks, route sets, rules, country routes, webhooks and accounts at one revision. Cloning it is cheap: the maps share structure.
 #[derive(Clone, Default, Debug)]
@@ -41,6 +41,7 @@ pub struct Catalog {
     trust: TrustState,
     accounts: Accounts,
     api_keys: ApiKeys,
+    token_revocations: TokenRevocations,
     webhook_key: Option<Arc<WebhookKey>>,
     rotations: Rotations,
     policy_tests: Arc<[PolicyTest]>,
@@ -222,6 +223,12 @@ impl Catalog {
     #[must_use]
     pub fn api_keys(&self) -> &ApiKeys {
         &self.api_keys
+    }
+
+    /// The revoked tokens of room participants.
+    #[must_use]
+    pub fn token_revocations(&self) -> &TokenRevocations {
+        &self.token_revocations
     }
 
     /// The tests that every change must pass.
@@ -425,6 +432,7 @@ impl Catalog {
             }
             Event::AccountDeleted(id) => self.accounts.remove(id),
             Event::Audited(_) => {}
+            Event::TokensRevoked(event) => self.token_revocations.fold(event),
             Event::Vault(event) => {
                 self.rotations.fold(event);
                 self.replace_secrets(event);

@@ -15,6 +15,7 @@ use tandem_model::{
     TrunkOptionsUpdate, WebhookId, WebhookKey, WebhookSpec,
 };
 
+use crate::TokenRevocation;
 use crate::joining::JoinCommand;
 use crate::trust::TrustCommand;
 use crate::vault::VaultCommand;
@@ -91,6 +92,8 @@ pub enum Command {
     Audit(AuditEntry),
     /// Creates, changes or revokes an API key.
     ApiKey(KeyCommand),
+    /// Revokes the earlier tokens of a room participant.
+    RevokeTokens(TokenRevocation),
     /// Stores and deletes many objects; refused with the first problem that [`crate::plan()`] finds.
     Apply(Box<Draft>),
     /// Restores earlier states of objects.

@@ -165,6 +165,14 @@ fn events_of(catalog: &Catalog, command: &Command, facts: &Facts) -> Result<Vec<
         Command::UpdateAccount(id, update) => account::update(catalog, id, update, recorded_at),
         Command::DeleteAccount(id) => account::delete(catalog, id),
         Command::Audit(entry) => Ok(vec![Event::Audited(entry.clone())]),
+        Command::RevokeTokens(revocation) => {
+            let event = catalog
+                .token_revocations()
+                .decide(revocation, recorded_at)?;
+            Ok(Vec::from_iter(
+                event.map(Box::new).map(Event::TokensRevoked),
+            ))
+        }
         Command::ApiKey(command) => api_key::decide(catalog.api_keys(), command, facts),
         Command::Apply(draft) => plan::events(catalog, draft, recorded_at),
         Command::Rollback(rollback) => Ok(rollback.plan(catalog, recorded_at)?.events),

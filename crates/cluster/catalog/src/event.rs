@@ -11,6 +11,7 @@ use tandem_model::{
     WebhookId, WebhookKey,
 };
 
+use crate::TokensRevoked;
 use crate::joining::JoinEvent;
 use crate::trust::TrustEvent;
 use crate::vault::{Rotation, VaultEvent};
@@ -73,6 +74,8 @@ pub enum Event {
     Audited(AuditEntry),
     /// An API key was created, changed or revoked.
     ApiKey(KeyEvent),
+    /// The tokens of a room participant were revoked.
+    TokensRevoked(Box<TokensRevoked>),
 }
 
 /// The object that an event creates or changes, in its new state.
@@ -259,6 +262,7 @@ impl Event {
             | Self::Vault(_)
             | Self::AccountDeleted(_)
             | Self::Audited(_)
+            | Self::TokensRevoked(_)
             | Self::ApiKey(_)
             | Self::PolicyTestsSet(_)
             | Self::WebhookKeySet(_) => return None,
@@ -295,7 +299,7 @@ impl Envelope {
         Some(entry)
     }
 
-    /// Whether the envelope only has audit entries, records of joins and certificates, or steps of a rotation of the
+    /// Whether the envelope only has audit entries, revoked tokens, records of joins and certificates, or steps of a rotation of the
     /// vault key. The cluster writes those by itself at any time, and they change no setting, so they do not invalidate
     /// the revision that a client expects.
     #[must_use]
@@ -303,7 +307,11 @@ impl Envelope {
         self.events.iter().all(|event| {
             matches!(
                 event,
-                Event::Audited(_) | Event::Joining(_) | Event::Trust(_) | Event::Vault(_)
+                Event::Audited(_)
+                    | Event::TokensRevoked(_)
+                    | Event::Joining(_)
+                    | Event::Trust(_)
+                    | Event::Vault(_)
             )
         })
     }

@@ -24,6 +24,7 @@ mod object;
 mod plan;
 mod refusal;
 mod reseal;
+mod revocations;
 mod rollback;
 mod route_graph;
 pub mod texts;
@@ -52,6 +53,7 @@ pub use object::{Object, ObjectId, TRUNK_ATTRIBUTES};
 pub use plan::{Plan, Problem, plan};
 pub use refusal::Refusal;
 pub use reseal::{Resealer, Resealing};
+pub use revocations::{TokenRevocation, TokenRevocations, TokensRevoked};
 pub use rollback::Rollback;
 pub use validate::{check_call, check_has_codec, check_inline_trunk};
 pub use vault::{

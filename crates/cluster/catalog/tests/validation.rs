@@ -179,7 +179,7 @@ fn reserved_headers_are_refused() {
 #[test]
 fn header_syntax_and_length() {
     let long = "x".repeat(256);
-    let value = "v".repeat(1025);
+    let value = "v".repeat(4097);
     let cases = [
         (
             "",
@@ -206,7 +206,7 @@ fn header_syntax_and_length() {
         (
             "X-A",
             &value,
-            "invalid header value for X-A: header X-A: value too long (max 1024 characters)"
+            "invalid header value for X-A: header X-A: value too long (max 4096 characters)"
                 .to_owned(),
         ),
         (
@@ -228,7 +228,7 @@ fn header_syntax_and_length() {
     for (name, value, text) in cases {
         assert_eq!(fault_of_header(name, value), Some(text));
     }
-    assert_eq!(fault_of_header(&long[..255], &value[..1024]), None);
+    assert_eq!(fault_of_header(&long[..255], &value[..4096]), None);
     assert_eq!(fault_of_header("X-A", "tab\tund Größe"), None);
 }
 

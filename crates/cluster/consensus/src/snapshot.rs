@@ -264,6 +264,7 @@ fn objects(catalog: &Catalog) -> impl Iterator<Item = Event> {
     let webhooks = catalog.webhooks().cloned();
     let rotations = catalog.rotations().events().map(Box::new);
     let tests = Some(catalog.policy_tests()).filter(|tests| !tests.is_empty());
+    let revocations = catalog.token_revocations().events().map(Box::new);
     let api_keys = catalog.api_keys().iter().cloned().map(KeyEvent::Created);
     inbound
         .map(Event::InboundTrunkCreated)
@@ -277,6 +278,7 @@ fn objects(catalog: &Catalog) -> impl Iterator<Item = Event> {
         .chain(webhooks.map(Event::WebhookCreated))
         .chain(catalog.joining().events().map(Event::Joining))
         .chain(api_keys.map(Event::ApiKey))
+        .chain(revocations.map(Event::TokensRevoked))
         .chain(
             catalog
                 .accounts()

@@ -6,13 +6,13 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use tandem_catalog::{Actor, Envelope, Event, Origin};
+use tandem_catalog::{Actor, Envelope, Event, Origin, TokenRevocation, TokensRevoked};
 use tandem_consensus::{DecodeError, decode, encode};
 use tandem_model::{
-    Account, AccountId, AccountOptions, AccountSpec, AgentDispatch, AllowedAddress,
-    AllowedDestinations, Auth, CallLimits, CallerPattern, CodecChoice, CountryCode, CountryRoute,
-    CountryRouteSpec, Destination, DispatchRule, DispatchRuleId, DispatchRuleSpec, EventId,
-    HeaderRules, Headers, InboundTrunk, InboundTrunkSpec, IncludeHeaders, MediaConfig,
+    Account, AccountId, AccountOptions, AccountSpec, AgentDispatch, AgentSplitTarget,
+    AllowedAddress, AllowedDestinations, Auth, CallLimits, CallerPattern, CodecChoice, CountryCode,
+    CountryRoute, CountryRouteSpec, Destination, DispatchRule, DispatchRuleId, DispatchRuleSpec,
+    EventId, HeaderRules, Headers, InboundTrunk, InboundTrunkSpec, IncludeHeaders, MediaConfig,
     MediaEncryption, OutboundTrunk, OutboundTrunkSpec, PhoneNumber, PinTag, Region, Registration,
     Residency, Revision, RoomConfig, RoomName, RoomOptions, RoutePolicy, RuleDirection, RuleKind,
     RuleOptions, RuleScope, Sealed, SealedPin, SipTransport, Stamps, Timestamp, TrunkId,
@@ -75,7 +75,7 @@ fn write_fixture() {
 }
 
 /// The fixtures and their content. Samples of later additions get a file of their own.
-fn fixtures() -> [(&'static str, Vec<Envelope>); 1] {
+fn fixtures() -> [(&'static str, Vec<Envelope>); 2] {
     let first = [
         samples(),
         route_samples(),
@@ -89,7 +89,31 @@ fn fixtures() -> [(&'static str, Vec<Envelope>); 1] {
         ringing_status_samples(),
         region_samples(),
     ];
-    [("events_v2.bin", first.concat())]
+    [
+        ("events_v2.bin", first.concat()),
+        ("splits_and_revocations.bin", split_and_revocation_samples()),
+    ]
+}
+
+fn split_and_revocation_samples() -> Vec<Envelope> {
+    let mut rule = small_rule();
+    let agent = AgentDispatch {
+        agent_name: "new".into(),
+        ..Default::default()
+    };
+    rule.spec.room.agent_split = [AgentSplitTarget { agent, weight: 9 }].into();
+    let revoked = TokensRevoked {
+        revocation: TokenRevocation {
+            participant: "ab12".into(),
+            cutoff: 1_763_700_000,
+            key: "devkey".into(),
+        },
+        expired: vec!["cd34".into()],
+    };
+    vec![envelope(vec![
+        Event::DispatchRuleCreated(Arc::new(rule)),
+        Event::TokensRevoked(Box::new(revoked)),
+    ])]
 }
 
 fn fixture(name: &str) -> PathBuf {
@@ -488,6 +512,7 @@ fn rule() -> DispatchRule {
             hide_phone_number: true,
             attributes: pairs(&[("a", "1"), ("b", "2")]).into(),
             room: RoomOptions {
+                agent_split: Box::default(),
                 preset: "preset".into(),
                 config: Some(Box::new(room_config())),
             },

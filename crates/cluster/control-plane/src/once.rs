@@ -84,6 +84,9 @@ pub(crate) fn may_have_led_to(vault: &Vault, command: &Command, recorded: &Envel
         Command::SetPolicyTests(tests) => recorded
             .events
             .contains(&Event::PolicyTestsSet(tests[..].into())),
+        Command::RevokeTokens(wanted) => {
+            matches!(event, Event::TokensRevoked(event) if event.revocation == *wanted)
+        }
         Command::Audit(_) => recorded.audit_entry().is_some(),
         Command::ReleaseNumber(_) => true,
         Command::CreateRouteSet(spec) => event.route_set().is_some_and(|set| set.spec == **spec),

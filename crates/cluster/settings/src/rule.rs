@@ -2,8 +2,8 @@
 
 use tandem_catalog::texts;
 use tandem_model::{
-    AgentDispatch, AllowedAddress, CallerPattern, DispatchRuleSpec, HeaderRules, PhoneNumber,
-    RoomConfig, RoomOptions, RuleDirection, RuleKind, RuleOptions, RuleScope, TrunkId,
+    AgentDispatch, AgentSplitTarget, AllowedAddress, CallerPattern, DispatchRuleSpec, HeaderRules,
+    PhoneNumber, RoomConfig, RoomOptions, RuleDirection, RuleKind, RuleOptions, RuleScope, TrunkId,
 };
 use tandem_wire::livekit::sip_dispatch_rule::Rule;
 use tandem_wire::{admin, livekit as wire};
@@ -43,6 +43,11 @@ pub fn read_rule(info: wire::SipDispatchRuleInfo) -> Result<DispatchRuleSpec> {
         room: RoomOptions {
             preset: info.room_preset.into(),
             config: info.room_config.map(read_room_config).map(Box::new),
+            agent_split: info
+                .agent_split
+                .map(read_agent_split)
+                .transpose()?
+                .unwrap_or_default(),
         },
         krisp_enabled: info.krisp_enabled,
         media_encryption: read_encryption(info.media_encryption),
@@ -67,6 +72,7 @@ pub fn write_rule(spec: &DispatchRuleSpec) -> wire::SipDispatchRuleInfo {
         attributes: write_map(&spec.attributes),
         room_preset: spec.room.preset.to_string(),
         room_config: spec.room.config.as_deref().map(write_room_config),
+        agent_split: write_agent_split(&spec.room.agent_split),
         krisp_enabled: spec.krisp_enabled,
         media_encryption: write_encryption(spec.media_encryption),
         media: spec.media.as_ref().map(write_media),
@@ -264,6 +270,30 @@ fn write_room_config(config: &RoomConfig) -> wire::RoomConfiguration {
         metadata: config.metadata.to_string(),
         tags: write_map(&config.tags),
     }
+}
+
+fn read_agent_split(split: wire::SipAgentSplit) -> Result<Box<[AgentSplitTarget]>> {
+    if split.targets.is_empty() {
+        return Err(FieldError::new(
+            "agent_split",
+            "it has no targets: add one, or leave the field out",
+        ));
+    }
+    let target = |target: wire::SipAgentSplitTarget| AgentSplitTarget {
+        agent: read_agent(target.agent.unwrap_or_default()),
+        weight: target.weight,
+    };
+    Ok(split.targets.into_iter().map(target).collect())
+}
+
+fn write_agent_split(targets: &[AgentSplitTarget]) -> Option<wire::SipAgentSplit> {
+    let target = |target: &AgentSplitTarget| wire::SipAgentSplitTarget {
+        agent: Some(write_agent(&target.agent)),
+        weight: target.weight,
+    };
+    (!targets.is_empty()).then(|| wire::SipAgentSplit {
+        targets: targets.iter().map(target).collect(),
+    })
 }
 
 /// Reads the request for an agent.

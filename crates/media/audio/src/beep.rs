@@ -132,7 +132,7 @@ impl Tone {
 }
 
 /// The frequency of the frame in hertz, if it has only one. `mean` is its mean power.
-fn pure_pitch(samples: &[i16], mean: f32, rate: u32) -> Option<f32> {
+pub(crate) fn pure_pitch(samples: &[i16], mean: f32, rate: u32) -> Option<f32> {
     if mean < MIN_POWER {
         return None;
     }

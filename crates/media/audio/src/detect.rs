@@ -74,6 +74,12 @@ impl DtmfDetector {
         found
     }
 
+    /// Whether the key that was reported last still sounds.
+    #[must_use]
+    pub fn is_key_held(&self) -> bool {
+        self.pressed.is_some()
+    }
+
     fn examine(&mut self) -> Option<char> {
         // Nearly all steps end here, so the exact search costs nothing in speech.
         let heard = Tones::loudest(&self.window[WINDOW - STEP..]);

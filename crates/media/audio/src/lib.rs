@@ -12,6 +12,7 @@ mod detect;
 mod frame;
 mod level;
 mod low_pass;
+mod machine;
 mod mix;
 mod noise;
 mod opus;
@@ -21,6 +22,7 @@ mod signal;
 mod sound;
 mod speech;
 pub mod tone;
+mod utterance;
 
 pub use beep::BeepDetector;
 pub use codec::{Decoder, Encoder};
@@ -29,6 +31,7 @@ pub use convert::{RateConverter, Resampler};
 pub use detect::DtmfDetector;
 pub use frame::PcmFrame;
 pub use level::{LevelMeter, level_below};
+pub use machine::MachineDetector;
 pub use mix::Mix;
 pub use noise::NoiseSuppressor;
 pub use opus::{encoder_rate, is_same_encoding};
@@ -37,6 +40,7 @@ pub use resample::{Downsampler, Upsampler};
 pub use signal::{Ringback, Signal, SignalTone};
 pub use sound::{Sound, SoundError};
 pub use speech::SpeechDetector;
+pub use utterance::{UtteranceDetector, UtteranceEdge};
 
 /// The highest sample rate of a room's mix, in hertz.
 pub const ROOM_RATE: u32 = 48_000;

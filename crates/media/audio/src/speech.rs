@@ -13,6 +13,8 @@ const LOUDEST_THRESHOLD: u8 = 30;
 /// would count otherwise.
 const QUIETEST_THRESHOLD: u8 = 70;
 const SPEECH_RANGE_DB: u8 = 45;
+/// Nobody talks to a phone below -50 dBov. Soft sounds of a word may be that quiet, and so may the hiss of a line.
+const QUIETEST_VOICE: u8 = 50;
 /// The frames in a window: 2.5 s. The loudest and quietest levels are taken from the current window and the one before.
 /// Hardly any sentence is longer without a gap.
 const WINDOW: u8 = 125;
@@ -21,7 +23,7 @@ const MIN_PAUSE_FRAMES: u16 = 5;
 /// If the loudest frame is less than this many dB above the noise, soft sounds vanish in it, and a pause takes 300 ms.
 const CLEAR_SPEECH_DB: u8 = 32;
 const MIN_PAUSE_FRAMES_IN_NOISE: u16 = 15;
-const FRAME: Duration = Duration::from_millis(20);
+pub(crate) const FRAME: Duration = Duration::from_millis(20);
 
 /// Detects speech and pauses in frames of 20 ms (voice activity detection, by minimum statistics).
 ///
@@ -73,6 +75,17 @@ impl SpeechDetector {
             self.frames_in_window = 0;
             self.last_window = std::mem::take(&mut self.window);
         }
+    }
+
+    /// Like [`Self::push`], for a listener that must not take noise for a voice. Returns whether the frame clearly is speech.
+    pub fn hears_voice(&mut self, level_below: u8) -> bool {
+        // Digital silence would hide the noise of a line that begins with it, or has it in its gaps.
+        if level_below > QUIETEST_THRESHOLD {
+            self.push_generated(level_below);
+        } else {
+            self.push(level_below);
+        }
+        self.quiet_frames == 0 && level_below < QUIETEST_VOICE
     }
 
     /// Takes the level of a frame that replaces a missing one, and so says nothing about the noise of the line.

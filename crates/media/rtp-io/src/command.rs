@@ -5,6 +5,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use tandem_audio::Signal;
+use tandem_model::{MachineDetection, VoiceRole};
 use tandem_rtp_proto::sdp::{AudioStream, WebRtcParameters};
 use tandem_rtp_proto::{DialString, Signalling};
 
@@ -46,6 +47,9 @@ pub(crate) enum Command {
     SuppressNoise(LegId),
     AwaitSpeech(LegId),
     AwaitBeep(LegId, Duration),
+    DetectMachine(LegId, Box<MachineDetection>),
+    SetRole(LegId, VoiceRole),
+    SetSensitive(LegId, bool),
     /// Stop or resume the peer's audio.
     Mute(LegId, bool),
     /// Stop or resume the mix for the peer.
@@ -94,6 +98,9 @@ impl Command {
             | Self::SuppressNoise(leg)
             | Self::AwaitSpeech(leg)
             | Self::AwaitBeep(leg, _)
+            | Self::DetectMachine(leg, _)
+            | Self::SetRole(leg, _)
+            | Self::SetSensitive(leg, _)
             | Self::SetTrack(leg, _)
             | Self::Mute(leg, _)
             | Self::Deafen(leg, _)

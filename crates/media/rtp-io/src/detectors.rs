@@ -1,24 +1,37 @@
-//! Detectors for tones in a peer's audio: DTMF keys, and the beep of an answering machine.
+//! Detectors in a peer's audio: speech, DTMF keys, and the greeting of an answering machine with its beep.
 
 use std::time::{Duration, Instant};
 
-use tandem_audio::{BeepDetector, DtmfDetector, EDGE_FRAME};
+use tandem_audio::{BeepDetector, DtmfDetector, EDGE_FRAME, MachineDetector};
+use tandem_model::{AnsweredBy, MachineDetection, SpeechEvent, VoiceRole};
 use tandem_rtp_proto::{Codec, JitterBuffer, RtpPacket};
 
 use crate::input::InputFrame;
 use crate::side_decoder::SideDecoder;
+use crate::speech::{LegSpeech, MixSpeech};
 
 /// Missing frames that end a key, because some senders leave out the silence between two. Fewer were probably lost.
 const PAUSE_FRAMES: u8 = 3;
+/// How long audio stays withheld after a sensitive input, and after a key that is still held then.
+/// An application ends an input when the last key begins.
+const SENSITIVE_TAIL: Duration = Duration::from_millis(300);
 
-/// The detectors of a call. Most calls have none, so both detectors are behind one pointer.
+/// The detectors of a call. Most calls have none, so all are behind one pointer.
 #[derive(Default)]
 pub(crate) struct Detectors(Option<Box<Active>>);
 
 #[derive(Default)]
 struct Active {
     dtmf: Option<Box<InbandDtmf>>,
-    beep: Option<Box<BeepListener>>,
+    greeting: Option<Box<GreetingListener>>,
+    speech: LegSpeech,
+    sensitivity: Option<Sensitivity>,
+}
+
+/// How long the peer's audio may give a secret away.
+enum Sensitivity {
+    During,
+    Until(Instant),
 }
 
 /// Detects DTMF tones in a peer's audio.
@@ -33,16 +46,24 @@ pub(crate) struct InbandDtmf {
     pub(crate) found: Option<char>,
 }
 
-/// Listens for the beep of an answering machine.
+/// What one frame has shown of a greeting.
+#[derive(Default)]
+pub(crate) struct Greeting {
+    pub(crate) has_beeped: bool,
+    pub(crate) answered_by: Option<AnsweredBy>,
+}
+
+/// Listens for an answering machine, and for its beep.
 ///
 /// It has a jitter buffer and a decoder of its own, because a gateway has neither for audio that it relays, and because
 /// it must notice the silence of a peer that sends no packets after its beep.
-struct BeepListener {
+struct GreetingListener {
     jitter: JitterBuffer,
     decoder: SideDecoder,
-    detector: BeepDetector,
-    until: Instant,
     ssrc: Option<u32>,
+    /// With the time at which it gives up.
+    beep: Option<(BeepDetector, Instant)>,
+    machine: Option<MachineDetector>,
 }
 
 impl Detectors {
@@ -58,10 +79,67 @@ impl Detectors {
         self.0.as_mut()?.dtmf.as_deref_mut()
     }
 
+    pub(crate) fn set_sensitive(&mut self, is_sensitive: bool, now: Instant) {
+        self.0.get_or_insert_default().sensitivity = Some(if is_sensitive {
+            Sensitivity::During
+        } else {
+            Sensitivity::Until(now + SENSITIVE_TAIL)
+        });
+    }
+
+    /// Whether audio is withheld for a sensitive input, as of the last packet.
+    pub(crate) fn is_sensitive(&self) -> bool {
+        self.0
+            .as_ref()
+            .is_some_and(|active| active.sensitivity.is_some())
+    }
+
+    /// Takes each packet. Ends the time after a sensitive input when it is over, or prolongs it while a key is held.
+    pub(crate) fn follow_sensitive_tail(&mut self, is_telephone_event: bool, now: Instant) {
+        let Some(active) = &mut self.0 else { return };
+        let Some(Sensitivity::Until(end)) = &mut active.sensitivity else {
+            return;
+        };
+        let has_tone = active
+            .dtmf
+            .as_ref()
+            .is_some_and(|dtmf| dtmf.detector.is_key_held());
+        if now >= *end {
+            active.sensitivity = None;
+        } else if is_telephone_event || has_tone {
+            *end = now + SENSITIVE_TAIL;
+        }
+    }
+
+    pub(crate) fn set_role(&mut self, role: VoiceRole) {
+        self.0.get_or_insert_default().speech.set_role(role);
+    }
+
+    pub(crate) fn speech(&mut self) -> Option<&mut LegSpeech> {
+        Some(&mut self.0.as_mut()?.speech)
+    }
+
+    /// See [`LegSpeech::tick`].
+    pub(crate) fn tick_speech(&mut self, mix: &MixSpeech, report: impl FnMut(SpeechEvent)) {
+        if mix.has_agent() || self.0.is_some() {
+            self.0.get_or_insert_default().speech.tick(mix, report);
+        }
+    }
+
     /// Listens for one beep, for this long.
     pub(crate) fn await_beep(&mut self, codec: Codec, duration: Duration, now: Instant) {
-        let listener = BeepListener::new(codec, now + duration);
-        self.0.get_or_insert_default().beep = Some(Box::new(listener));
+        self.listen(codec).beep = Some((BeepDetector::default(), now + duration));
+    }
+
+    pub(crate) fn detect_machine(&mut self, codec: Codec, settings: MachineDetection) {
+        self.listen(codec).machine = Some(MachineDetector::new(settings));
+    }
+
+    fn listen(&mut self, codec: Codec) -> &mut GreetingListener {
+        let active = self.0.get_or_insert_default();
+        active
+            .greeting
+            .get_or_insert_with(|| Box::new(GreetingListener::new(codec)))
     }
 
     /// Continues with another codec.
@@ -69,14 +147,17 @@ impl Detectors {
         if let Some(dtmf) = self.dtmf() {
             *dtmf = InbandDtmf::new(codec);
         }
-        if let Some(listener) = self.beep() {
-            *listener = BeepListener::new(codec, listener.until);
+        if let Some(listener) = self.greeting() {
+            listener.jitter = JitterBuffer::new(codec);
+            listener.decoder = SideDecoder::new(codec);
         }
     }
 
     /// Takes an audio packet of the peer.
     pub(crate) fn push(&mut self, packet: &RtpPacket<'_>, now: Instant) {
-        let Some(listener) = self.beep() else { return };
+        let Some(listener) = self.greeting() else {
+            return;
+        };
         if listener.ssrc.replace(packet.header.ssrc) != Some(packet.header.ssrc) {
             listener.jitter.reset();
         }
@@ -85,20 +166,27 @@ impl Detectors {
             .push(packet.header.timestamp, packet.payload, now);
     }
 
-    /// Examines the next 20 ms. Returns `true` once, if the awaited beep has ended.
-    pub(crate) fn poll_beep(&mut self, now: Instant) -> bool {
+    /// Examines the next 20 ms. Each result is returned once.
+    pub(crate) fn poll_greeting(&mut self, now: Instant) -> Greeting {
+        let mut greeting = Greeting::default();
         let Some(active) = &mut self.0 else {
-            return false;
+            return greeting;
         };
-        active.beep.take_if(|listener| now >= listener.until);
+        if let Some(listener) = &mut active.greeting {
+            listener.examine_frame(&mut greeting, now);
+            // After a stall, two frames at a time until the listener has caught up.
+            if listener.jitter.is_behind(now) {
+                listener.examine_frame(&mut greeting, now);
+            }
+        }
         active
-            .beep
-            .take_if(|listener| listener.hears_beep(now))
-            .is_some()
+            .greeting
+            .take_if(|listener| listener.beep.is_none() && listener.machine.is_none());
+        greeting
     }
 
-    fn beep(&mut self) -> Option<&mut BeepListener> {
-        self.0.as_mut()?.beep.as_deref_mut()
+    fn greeting(&mut self) -> Option<&mut GreetingListener> {
+        self.0.as_mut()?.greeting.as_deref_mut()
     }
 }
 
@@ -119,6 +207,7 @@ impl InbandDtmf {
             self.missing_frames = self.missing_frames.saturating_add(1);
             return;
         };
+        self.next_timestamp = None;
         if std::mem::take(&mut self.missing_frames) >= PAUSE_FRAMES {
             self.detector = DtmfDetector::default();
         }
@@ -126,7 +215,7 @@ impl InbandDtmf {
         self.found = found.or(self.found);
     }
 
-    /// Examines a packet that is relayed to another node. These packets are not reordered here.
+    /// Examines a packet that is withheld, or relayed to another node. These packets are not reordered here.
     pub(crate) fn detect_in_packet(&mut self, packet: &RtpPacket<'_>) {
         let codec = self.decoder.codec();
         let timestamp = packet.header.timestamp;
@@ -143,33 +232,42 @@ impl InbandDtmf {
     }
 }
 
-impl BeepListener {
-    fn new(codec: Codec, until: Instant) -> Self {
+impl GreetingListener {
+    fn new(codec: Codec) -> Self {
         Self {
             jitter: JitterBuffer::new(codec),
             decoder: SideDecoder::new(codec),
-            detector: BeepDetector::default(),
-            until,
             ssrc: None,
+            beep: None,
+            machine: None,
         }
     }
 
-    /// Examines the next 20 ms, and returns whether a beep has ended. After a stall, this takes two frames at a time
-    /// until it has caught up.
-    fn hears_beep(&mut self, now: Instant) -> bool {
-        self.examine_frame(now) || (self.jitter.is_behind(now) && self.examine_frame(now))
-    }
-
-    fn examine_frame(&mut self, now: Instant) -> bool {
+    fn examine_frame(&mut self, greeting: &mut Greeting, now: Instant) {
+        self.beep.take_if(|(_, until)| now >= *until);
         let input = self.jitter.pop(now).into();
         // A lost frame must not end a tone.
         if matches!(input, InputFrame::Lost | InputFrame::LostBefore(_)) {
-            return false;
+            return;
         }
         let mut samples = [0; EDGE_FRAME];
-        let frame = self.decoder.decode(&input, &mut samples);
-        self.detector
-            .detect(frame.unwrap_or_default(), self.decoder.rate())
+        let frame = self
+            .decoder
+            .decode(&input, &mut samples)
+            .unwrap_or_default();
+        let rate = self.decoder.rate();
+        greeting.has_beeped |= self
+            .beep
+            .take_if(|(beep, _)| beep.detect(frame, rate))
+            .is_some();
+        if let Some(result) = self
+            .machine
+            .as_mut()
+            .and_then(|machine| machine.detect(frame, rate))
+        {
+            self.machine = None;
+            greeting.answered_by = Some(result);
+        }
     }
 }
 
@@ -182,6 +280,26 @@ mod tests {
     use super::*;
 
     const FRAME: Duration = Duration::from_millis(20);
+
+    #[test]
+    fn key_that_is_held_across_the_stop_stays_unheard() {
+        let stop = Instant::now();
+        let mut detectors = Detectors::default();
+        detectors.set_sensitive(false, stop);
+        let mut is_withheld = |millis, is_key_held| {
+            detectors.follow_sensitive_tail(is_key_held, stop + Duration::from_millis(millis));
+            detectors.is_sensitive()
+        };
+
+        assert!(
+            (0..1_500)
+                .step_by(20)
+                .all(|millis| is_withheld(millis, true))
+        );
+        assert!(is_withheld(1_700, false));
+        assert!(!is_withheld(1_800, false));
+        assert!(!is_withheld(1_900, true));
+    }
 
     /// The beeps that are reported in 2 s, if the peer sends only these frames of a tone, and no silence.
     fn beeps(codec: Codec, listens: Duration, is_sent: impl Fn(u16) -> bool) -> usize {
@@ -207,7 +325,7 @@ mod tests {
                 let payload = &payload[..length];
                 detectors.push(&RtpPacket { header, payload }, now);
             }
-            detectors.poll_beep(now)
+            detectors.poll_greeting(now).has_beeped
         };
         (0..100).filter(hears_beep).count()
     }

@@ -41,6 +41,7 @@ use crate::priority::raise_priority;
 use crate::queue::{Receiver, Sender};
 use crate::relay::RelayEnd;
 use crate::shared_port::SharedPort;
+use crate::speech::MixSpeech;
 use crate::stats::StatsDelta;
 use crate::tick_clock::{Tick, TickClock};
 
@@ -298,6 +299,13 @@ impl Engine {
             Command::AwaitBeep(leg, duration) => {
                 self.with(leg, |leg| leg.await_beep(duration, now))
             }
+            Command::DetectMachine(leg, settings) => {
+                self.with(leg, |leg| leg.detect_machine(*settings))
+            }
+            Command::SetRole(leg, role) => self.with(leg, |leg| leg.detectors_mut().set_role(role)),
+            Command::SetSensitive(leg, is_sensitive) => self.with(leg, |leg| {
+                leg.detectors_mut().set_sensitive(is_sensitive, now)
+            }),
             Command::Mute(leg, is_muted) => self.with(leg, |leg| leg.set_muted(is_muted)),
             Command::Deafen(leg, is_deaf) => self.with(leg, |leg| leg.set_deaf(is_deaf)),
             Command::SetUnheard(leg, others) => self.with(leg, |leg| leg.set_unheard(others)),
@@ -500,6 +508,7 @@ impl Engine {
                     self.tick(*index, ntp, now);
                 }
                 self.run_mix(members, now);
+                self.follow_speech(members);
             }
         }
         self.slots[slot] = Slot { solos, mixes };
@@ -542,6 +551,31 @@ impl Engine {
         self.mixer.run(&mut legs, now);
         // Mixing takes long, and finished packets must not wait for further rooms.
         self.unsent.flush();
+    }
+
+    /// Tells the legs of a mix who has begun or ceased to speak.
+    fn follow_speech(&mut self, members: &[usize]) {
+        let mut mix = MixSpeech::default();
+        for index in members {
+            if let Some(leg) = &mut self.legs[*index]
+                && let Some(speech) = leg.detectors_mut().speech()
+            {
+                mix.add(speech);
+            }
+        }
+        let mut events = Vec::new();
+        for index in members {
+            let Some(leg) = &mut self.legs[*index] else {
+                continue;
+            };
+            leg.detectors_mut()
+                .tick_speech(&mix, |event| events.push(event));
+            for event in events.drain(..) {
+                leg.own_events()
+                    .unwrap_or(&self.events)
+                    .media_event(leg.cookie(), MediaEvent::Speech(event));
+            }
+        }
     }
 
     /// Handles the prompts, timeouts and reports of a leg.
@@ -589,8 +623,13 @@ impl Engine {
             self.events
                 .media_event(leg.cookie(), MediaEvent::SpeechSent);
         }
-        if leg.poll_beep(now) {
+        let greeting = leg.poll_greeting(now);
+        if greeting.has_beeped {
             self.events.media_event(leg.cookie(), MediaEvent::Beep);
+        }
+        if let Some(result) = greeting.answered_by {
+            self.events
+                .media_event(leg.cookie(), MediaEvent::AnsweredBy(result));
         }
         if let Some(digit) = leg.take_detected_key() {
             self.events

@@ -4,6 +4,7 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use tandem_audio::Prompt;
+use tandem_model::{AnsweredBy, SpeechEvent};
 
 /// Receives the events of legs. Called on a media thread; it must not block.
 pub trait MediaEvents: Send + Sync + 'static {
@@ -25,6 +26,10 @@ pub enum MediaEvent {
     DtmfDetected(char),
     /// The beep of an answering machine has ended, after [`Media::await_beep`](crate::Media::await_beep).
     Beep,
+    /// The result of [`Media::detect_machine`](crate::Media::detect_machine).
+    AnsweredBy(AnsweredBy),
+    /// Somebody in the leg's mix has begun or ceased to speak. Only while a leg of the mix has the role of an agent.
+    Speech(SpeechEvent),
     /// A prompt has ended.
     PromptDone(Prompt),
     /// The [`Playback`](crate::Playback) with this id has been played to its end.

@@ -121,6 +121,9 @@ impl KeptCommands {
             | Kind::Noise
             | Kind::Speech
             | Kind::Beep
+            | Kind::Machine
+            | Kind::Role
+            | Kind::Sensitive
             | Kind::Track
             | Kind::Record
             | Kind::Mute
@@ -167,6 +170,9 @@ enum Kind {
     Noise,
     Speech,
     Beep,
+    Machine,
+    Role,
+    Sensitive,
     Track,
     Record,
     Mute,
@@ -197,6 +203,9 @@ impl Kind {
             Command::SuppressNoise(_) => Self::Noise,
             Command::AwaitSpeech(_) => Self::Speech,
             Command::AwaitBeep(..) => Self::Beep,
+            Command::DetectMachine(..) => Self::Machine,
+            Command::SetRole(..) => Self::Role,
+            Command::SetSensitive(..) => Self::Sensitive,
             Command::SetTrack(..) => Self::Track,
             Command::Record(..) => Self::Record,
             Command::Mute(..) => Self::Mute,
@@ -255,6 +264,9 @@ mod tests {
             | Command::SuppressNoise(_)
             | Command::AwaitSpeech(_)
             | Command::AwaitBeep(..)
+            | Command::DetectMachine(..)
+            | Command::SetRole(..)
+            | Command::SetSensitive(..)
             | Command::SetTrack(..)
             | Command::Record(..)
             | Command::Mute(..)

@@ -22,6 +22,7 @@ mod webrtc;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::time::{Duration, Instant};
 
+use tandem_model::MachineDetection;
 use tandem_rtp_proto::sdp::{AudioStream, Direction, OpusPreferences, PayloadTypes};
 use tandem_rtp_proto::{Codec, Signalling, SourceLatch, rtcp};
 
@@ -33,7 +34,7 @@ use self::receiving::Receiving;
 use self::sending::Sending;
 use crate::batch::SendBatch;
 use crate::config::{LegConfig, MediaConfig};
-use crate::detectors::Detectors;
+use crate::detectors::{Detectors, Greeting};
 use crate::dropped::DropReason;
 use crate::event::LegReport;
 use crate::fork::Forks;
@@ -299,9 +300,17 @@ impl Leg {
         self.detectors.await_beep(self.stream.codec, duration, now);
     }
 
-    /// Whether the awaited beep has ended in the current 20 ms.
-    pub(crate) fn poll_beep(&mut self, now: Instant) -> bool {
-        self.detectors.poll_beep(now)
+    pub(crate) fn detect_machine(&mut self, settings: MachineDetection) {
+        self.detectors.detect_machine(self.stream.codec, settings);
+    }
+
+    /// What the current 20 ms have shown of the peer's greeting.
+    pub(crate) fn poll_greeting(&mut self, now: Instant) -> Greeting {
+        self.detectors.poll_greeting(now)
+    }
+
+    pub(crate) fn detectors_mut(&mut self) -> &mut Detectors {
+        &mut self.detectors
     }
 
     pub(crate) fn start(&mut self, now: Instant) {

@@ -44,6 +44,7 @@ mod sent_audio;
 mod shared_port;
 mod side_decoder;
 mod sockets;
+mod speech;
 mod srtp_context;
 mod stats;
 mod stream;

@@ -18,6 +18,7 @@ use std::thread::JoinHandle;
 use std::time::Duration;
 
 use tandem_audio::{Prompt, Signal, Sound};
+use tandem_model::{MachineDetection, VoiceRole};
 use tandem_rtp_proto::sdp::{AudioStream, WebRtcParameters};
 use tandem_rtp_proto::{DialString, Signalling};
 
@@ -220,6 +221,23 @@ impl Media {
     /// held back for that.
     pub fn await_beep(&self, leg: LegId, duration: Duration) {
         self.send_lazily(leg, Command::AwaitBeep(leg, duration));
+    }
+
+    /// Asks for one [`MediaEvent::AnsweredBy`](crate::MediaEvent::AnsweredBy), from the peer's audio from now on. No audio is held
+    /// back for that.
+    pub fn detect_machine(&self, leg: LegId, settings: MachineDetection) {
+        self.send(leg, Command::DetectMachine(leg, Box::new(settings)));
+    }
+
+    /// Says whose audio a leg has, for [`MediaEvent::Speech`](crate::MediaEvent::Speech). By default it is a person's.
+    pub fn set_role(&self, leg: LegId, role: VoiceRole) {
+        self.send_lazily(leg, Command::SetRole(leg, role));
+    }
+
+    /// Begins or ends a sensitive input. Meanwhile the peer's audio is dropped where it arrives, before any room, relay, tap or fork
+    /// gets it. Its keys are still reported. Unlike a mute, this is not undone by a room.
+    pub fn set_sensitive(&self, leg: LegId, is_sensitive: bool) {
+        self.send(leg, Command::SetSensitive(leg, is_sensitive));
     }
 
     /// Starts early media before the answer. No timeout runs yet.

@@ -280,6 +280,7 @@ pub(super) fn gateway_config(config: &Config) -> Result<GatewayConfig> {
         },
         ringing_timeout: sip.ringing_timeout,
         max_duration: sip.max_call_duration,
+        silent_agent_timeout: sip.silent_agent_timeout,
         digit_timeout: sip.digit_timeout,
         max_calls: config.limits.calls,
         hide_unmatched: sip.hide_unmatched,

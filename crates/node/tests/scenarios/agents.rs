@@ -92,6 +92,36 @@ pub(crate) fn expect_echo(caller: &mut Phone) {
 }
 
 #[test]
+fn caller_gives_up_on_the_agent_of_a_split() {
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), &[]);
+    let mut rule = direct("web", "");
+    rule["dispatch_rule"]["agent_split"] = json!({"targets": [
+        {"agent": {"agent_name": "off"}, "weight": 0}, {"agent": {"agent_name": "new"}, "weight": 1},
+    ]});
+    node.sip_api("CreateSIPDispatchRule", &rule);
+    let caller = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
+
+    caller.invite(1, "");
+    assert_eq!(listed(node.http, "jobs", 1)[0]["agent_name"], "new");
+    crate::waiting::expect_notice(node.http, "no-agent-worker");
+    caller.cancel(1);
+
+    let group = until("the call is counted", || {
+        let (_, stats) = node.post(
+            "/twirp/tandem.admin.v1.Admin/GetCallStats",
+            &json!({"by": "agent"}),
+        );
+        stats["groups"].get(0).cloned()
+    });
+    assert_eq!(
+        (&group["key"], &group["stats"]["agent_failures"]),
+        (&json!("new"), &json!("1"))
+    );
+    assert_eq!(group["stats"]["ner"], 0.0);
+}
+
+#[test]
 #[ignore = "needs Python"]
 fn late_and_killed_workers_at_other_nodes() {
     let cluster = Cluster::start();

@@ -8,6 +8,7 @@ mod pacing;
 mod regions;
 mod relayed_clients;
 mod replication;
+mod revoked_tokens;
 mod room_loss;
 mod vault;
 

@@ -45,6 +45,11 @@ fn is_for_admins(method: &str) -> bool {
     method != "ClusterStatus" && OPERATIONS.iter().any(|part| method.contains(part))
 }
 
+/// As at LiveKit, these need the grant `sip.call`, also the one that only lists.
+fn is_of_sensitive_input(method: &str) -> bool {
+    method.contains("SensitiveInput")
+}
+
 fn least_role(service: &str, method: &str) -> &'static str {
     let is_of_sip = ["SIP", "Admin"].contains(&service);
     let is_of_calls = ["Participant", "HangUp", "Stream"]
@@ -52,6 +57,8 @@ fn least_role(service: &str, method: &str) -> &'static str {
         .any(|part| method.contains(part));
     if is_for_admins(method) {
         "admin"
+    } else if is_of_sensitive_input(method) {
+        "application"
     } else if service != "Egress" && READS.iter().any(|verb| method.starts_with(verb)) {
         "viewer"
     } else if is_of_calls || !is_of_sip {
@@ -79,8 +86,14 @@ fn no_method_exceeds_its_role() {
             let reads = is_of_sip && READS.iter().any(|verb| name.starts_with(verb));
             for (grant, is_allowed) in [
                 ("none", false),
-                ("read", reads && !is_for_admins(name)),
-                ("call", name == "CreateSIPParticipant"),
+                (
+                    "read",
+                    reads && !is_for_admins(name) && !is_of_sensitive_input(name),
+                ),
+                (
+                    "call",
+                    name == "CreateSIPParticipant" || is_of_sensitive_input(name),
+                ),
             ] {
                 let path = format!("/twirp/{}/{name}", service.full_name());
                 let (status, answer) =

@@ -579,6 +579,31 @@ fn egress_of_a_rule_over_three_nodes() {
 }
 
 #[test]
+fn automatic_recordings_in_the_form_of_start_egress() {
+    let dir = tempdir().expect("a folder");
+    let node = restarted(dir.path(), "");
+    let file = |name: &str| json!([{"file": {"filepath": name}}]);
+    let mut rule = direct("meeting", "");
+    rule["dispatch_rule"]["room_config"] = json!({"egress": {
+        "room_egress": {"template": {"audio_only": true}, "outputs": file("room.wav")},
+        "participant_egress": {"outputs": file("participant.wav")},
+        "track_egress": {"outputs": file("track.wav")},
+    }});
+    node.sip_api("CreateSIPDispatchRule", &rule);
+
+    let _anna = call(node.sip, "anna", "100", Codec::Pcmu);
+
+    for name in ["room.wav", "participant.wav", "track.wav"] {
+        let has_name = |info: &Value| {
+            info["file"]["filename"]
+                .as_str()
+                .is_some_and(|file| file.ends_with(name))
+        };
+        until(name, || list(node.http).into_iter().find(has_name));
+    }
+}
+
+#[test]
 #[ignore = "needs Node.js and SIPp"]
 fn rule_of_videosdk_records() {
     require("node");

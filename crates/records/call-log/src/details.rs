@@ -2,7 +2,9 @@
 
 use std::time::Duration;
 
-use tandem_model::{CountryCode, PartyNumbers, Residency, Timestamp, TrunkId};
+use tandem_model::{
+    AnsweredBy, Conversation, CountryCode, PartyNumbers, Residency, Timestamp, TrunkId,
+};
 
 /// The fields of a call's record beyond its routing and its state. Values that do not apply are `None` or empty.
 #[derive(Clone, PartialEq, Default, Debug)]
@@ -25,6 +27,10 @@ pub struct CallDetails {
     pub first_word: Option<Duration>,
     /// The time from the answer until the beep of an answering machine had ended.
     pub beep: Option<Duration>,
+    /// The result of machine detection.
+    pub answered_by: Option<AnsweredBy>,
+    /// The timing of the talk with an agent.
+    pub conversation: Option<Box<Conversation>>,
     /// The regions that may keep the record.
     pub residency: Residency,
     /// The servers that an outbound call has tried, oldest first.

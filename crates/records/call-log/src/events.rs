@@ -24,6 +24,10 @@ pub enum CallEvent {
     Hold,
     /// The beep of an answering machine has ended. The record has its time.
     Beep,
+    /// Machine detection has its result, which is in the record.
+    AnsweredBy,
+    /// The agent has left the peer without an answer for too long.
+    AgentSilent,
     /// The peer, which is the phone of an account, calls an emergency number.
     Emergency,
     /// The call has ended.

@@ -64,6 +64,19 @@ impl CallRecord {
         }
     }
 
+    /// Whether the call's agent has fallen silent, or has not come before the end.
+    #[must_use]
+    pub fn has_agent_failed(&self) -> bool {
+        let has_waited = matches!(
+            self.reason,
+            Some(
+                ReasonCode::AgentUnavailable | ReasonCode::RingingTimeout | ReasonCode::WaitTimeout
+            )
+        );
+        (has_waited && self.details.agent.is_some())
+            || self.notices.contains(&ReasonCode::AgentSilent)
+    }
+
     /// Changes the `Call-ID` after another dialog has replaced the call's own.
     pub fn continues_as(&mut self, sip_call_id: Box<str>) {
         let former = std::mem::replace(&mut self.sip_call_id, sip_call_id);

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use tandem_call_log::CallRecord;
-use tandem_model::{CountryCode, DispatchRuleId, ReasonCode, TrunkId};
+use tandem_model::{Conversation, CountryCode, DispatchRuleId, ReasonCode, TrunkId};
 use tandem_wire::internal as wire;
 
 /// Final statuses that come from a person and not from the network: absent, busy, gave up, or declined (ITU-T E.425).
@@ -116,10 +116,18 @@ enum Sum {
     PacketsLost,
     FirstWordMillis,
     FirstWordCalls,
+    AgentFailures,
+    Conversations,
+    ReplyMillis,
+    Replies,
+    LongestWaitMillis,
+    PeerTalkMillis,
+    AgentTalkMillis,
+    IgnoredInterruptions,
 }
 
 /// The names of the columns, in the order of [`Sum`]. Nodes exchange the sums in this order, so add new ones at the end.
-pub(crate) const SUM_COLUMNS: [&str; 12] = [
+pub(crate) const SUM_COLUMNS: [&str; 20] = [
     "attempts",
     "answered",
     "effective",
@@ -132,6 +140,14 @@ pub(crate) const SUM_COLUMNS: [&str; 12] = [
     "packets_lost",
     "first_word_ms",
     "first_word_calls",
+    "agent_failures",
+    "conversations",
+    "reply_ms",
+    "replies",
+    "longest_wait_ms",
+    "peer_talk_ms",
+    "agent_talk_ms",
+    "ignored_interruptions",
 ];
 
 /// The sums over some ended calls. They are integers, so that a replaced record can be taken out exactly.
@@ -147,7 +163,12 @@ impl Sums {
             .is_some_and(|status| STATUSES_OF_PEOPLE.contains(&status));
         sums.set(Sum::Attempts, 1);
         sums.set(Sum::Answered, is_answered.into());
-        sums.set(Sum::Effective, (is_answered || is_personal).into());
+        let has_agent_failed = record.has_agent_failed();
+        sums.set(
+            Sum::Effective,
+            (is_answered || (is_personal && !has_agent_failed)).into(),
+        );
+        sums.set(Sum::AgentFailures, has_agent_failed.into());
         sums.set(
             Sum::DurationMillis,
             record.times.duration().unwrap_or_default().as_millis(),
@@ -168,7 +189,34 @@ impl Sums {
             sums.set(Sum::FirstWordMillis, delay.as_millis());
             sums.set(Sum::FirstWordCalls, 1);
         }
+        if let Some(conversation) = &record.details.conversation {
+            sums.set_conversation(conversation);
+        }
         sums
+    }
+
+    fn set_conversation(&mut self, conversation: &Conversation) {
+        let replies = &conversation.reply_times;
+        self.set(Sum::Conversations, 1);
+        // Each is rounded as in a stored record, which must give the same sum.
+        self.set(
+            Sum::ReplyMillis,
+            replies.iter().map(Duration::as_millis).sum(),
+        );
+        self.set(Sum::Replies, replies.len() as u128);
+        self.set(
+            Sum::LongestWaitMillis,
+            conversation.longest_wait.as_millis(),
+        );
+        self.set(Sum::PeerTalkMillis, conversation.peer_talk_time.as_millis());
+        self.set(
+            Sum::AgentTalkMillis,
+            conversation.agent_talk_time.as_millis(),
+        );
+        self.set(
+            Sum::IgnoredInterruptions,
+            conversation.ignored_interruptions.into(),
+        );
     }
 
     /// The limit keeps the sums of the database from overflowing, whatever a peer reports. It is 49 days in milliseconds.
@@ -257,6 +305,37 @@ impl Sums {
     #[must_use]
     pub fn first_word_seconds(&self) -> Option<f64> {
         Some(self.mean(Sum::FirstWordMillis, Sum::FirstWordCalls)? / 1e3)
+    }
+
+    /// The number of calls whose agent has fallen silent, or has not come.
+    #[must_use]
+    pub fn agent_failures(&self) -> u64 {
+        self.get(Sum::AgentFailures)
+    }
+
+    /// The mean time of agents' replies, in seconds.
+    #[must_use]
+    pub fn reply_seconds(&self) -> Option<f64> {
+        Some(self.mean(Sum::ReplyMillis, Sum::Replies)? / 1e3)
+    }
+
+    /// The mean of each conversation's longest wait, in seconds.
+    #[must_use]
+    pub fn longest_wait_seconds(&self) -> Option<f64> {
+        Some(self.mean(Sum::LongestWaitMillis, Sum::Conversations)? / 1e3)
+    }
+
+    /// The agents' share of all speech, 0 to 1.
+    #[must_use]
+    pub fn agent_talk_share(&self) -> Option<f64> {
+        let of_agents = self.get(Sum::AgentTalkMillis);
+        ratio(of_agents, of_agents + self.get(Sum::PeerTalkMillis))
+    }
+
+    /// How often agents have talked on through a sentence of their peer.
+    #[must_use]
+    pub fn ignored_interruptions(&self) -> u64 {
+        self.get(Sum::IgnoredInterruptions)
     }
 }
 

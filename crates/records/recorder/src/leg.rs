@@ -20,8 +20,6 @@ use crate::{Labels, RecordingId};
 const FRAME: Duration = Duration::from_millis(20);
 const AUDIO: StreamAudio = StreamAudio::Linear(16_000);
 const FRAME_SAMPLES: usize = 320;
-/// A frame below this level is no speech, in dB below full scale. It keeps the hiss of a quiet line from counting as a message.
-const QUIETEST_SPEECH: u8 = 50;
 
 /// A request to record a leg as WAV.
 pub struct LegRequest {
@@ -150,9 +148,7 @@ impl FrameSink for Tap {
         let is_on_time = |at: &Instant| now - *at < MEDIA_DELAY / 2 && *at - now < MEDIA_DELAY;
         let at = state.next_at.filter(is_on_time).unwrap_or(now);
         state.next_at = Some(at + FRAME);
-        let level = level_below(&samples);
-        state.detector.push(level);
-        if state.detector.silence().is_zero() && level < QUIETEST_SPEECH {
+        if state.detector.hears_voice(level_below(&samples)) {
             state.last_speech_at = Some(now);
         }
         self.participant.add(self.channels, at, &samples);

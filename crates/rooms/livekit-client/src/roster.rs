@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 
 use tandem_model::{
     ACCEPTED_ATTRIBUTE, Attributes, BRIDGE_ATTRIBUTE, CallStatus, EARLY_MEDIA_ATTRIBUTE, Hold,
-    OtherParty, ParticipantSid, WaitPolicy,
+    OtherParty, ParticipantSid, VoiceRole, WaitPolicy,
 };
 use tandem_rtp_io::{Media, MixId, TrackInput, TrackPacket};
 use tandem_wire::livekit as wire;
@@ -47,6 +47,7 @@ struct Member {
 struct Track {
     publisher: ParticipantSid,
     is_requested: bool,
+    role: VoiceRole,
     /// The SSRC and its leg, from the first packet on.
     input: Option<(u32, TrackInput)>,
 }
@@ -77,14 +78,29 @@ impl Roster {
             .filter(|track| track.r#type() == wire::TrackType::Audio && track.encryption == 0);
         self.tracks
             .retain(|id, track| track.publisher != *sid || audio.clone().any(|one| one.sid == *id));
-        for track in audio {
-            self.tracks
+        let is_agent = info.kind() == Kind::Agent || from_wire::is_stream(info);
+        let sources = audio.clone().map(|track| {
+            (
+                &*track.name,
+                track.source() == wire::TrackSource::Microphone,
+            )
+        });
+        for (position, track) in audio.enumerate() {
+            let role = VoiceRole::of_track(position, sources.clone(), is_agent);
+            let known = self
+                .tracks
                 .entry(track.sid.clone())
                 .or_insert_with(|| Track {
                     publisher: sid.clone(),
                     is_requested: false,
+                    role,
                     input: None,
                 });
+            if std::mem::replace(&mut known.role, role) != role
+                && let Some((_, input)) = &known.input
+            {
+                self.media.set_role(input.leg(), role);
+            }
         }
         let is_audio = |track: &&wire::TrackInfo| track.r#type() == wire::TrackType::Audio;
         let attributes = from_wire::attributes(info.attributes.clone());
@@ -217,6 +233,7 @@ impl Roster {
         track.input.take_if(|(known, _)| *known != ssrc);
         let (_, input) = track.input.get_or_insert_with(|| {
             let input = self.media.open_track();
+            self.media.set_role(input.leg(), track.role);
             self.media.join(input.leg(), self.mix);
             (ssrc, input)
         });

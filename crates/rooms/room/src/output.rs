@@ -6,7 +6,7 @@
 
 use std::collections::VecDeque;
 
-use tandem_model::{Attributes, OtherParty, ParticipantSid, TrackId};
+use tandem_model::{Attributes, OtherParty, ParticipantSid, TrackId, VoiceRole};
 
 use crate::{Departure, LifecycleEvent, ParticipantInfo, RemovalReason};
 
@@ -21,6 +21,8 @@ pub enum Output {
     SetMuted { track: TrackId, is_muted: bool },
     /// Stop or resume a caller's track for clients only. The mix keeps it.
     SetWithheld { track: TrackId, is_withheld: bool },
+    /// Note whose audio a track has. That of a new track is a person's.
+    SetRole { track: TrackId, role: VoiceRole },
     /// Leave a track out of the mix that one phone hears, or put it back.
     SetUnheard {
         track: TrackId,

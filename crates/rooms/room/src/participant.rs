@@ -11,14 +11,14 @@ use tandem_model::{
     ACCEPTED_ATTRIBUTE, BRIDGE_ATTRIBUTE, BRIDGE_WAIT_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE,
     CallStatus, ConferenceRole, ConferenceState, ConferenceStatus, EARLY_MEDIA_ATTRIBUTE, Hold,
     OUTLASTS_BRIDGE_ATTRIBUTE, OtherParty, ParticipantSid, RECORDING_ATTRIBUTE, REFERRER_ATTRIBUTE,
-    TrackId, is_listening,
+    TrackId, VoiceRole, is_listening,
 };
 
 use crate::output::Outputs;
 use crate::track::Track;
 use crate::{
     Audience, MediaPath, Notification, Output, ParticipantInfo, ParticipantKind, Permissions,
-    Profile, Reception, Restrictions, TrackInfo, TrackKind,
+    Profile, Reception, Restrictions, TrackInfo, TrackKind, TrackSource,
 };
 
 /// One participation, from joining to leaving.
@@ -423,6 +423,30 @@ impl Participant {
     pub(crate) fn disconnect_mix(&mut self, outputs: &mut Outputs) {
         if std::mem::take(&mut self.hears_mix) {
             outputs.disconnect(MediaPath::MixToParticipant(self.sid().clone()));
+        }
+    }
+
+    /// Reports the audio tracks whose role has changed.
+    pub(crate) fn update_roles(&mut self, outputs: &mut Outputs) {
+        let is_audio = |track: &Track| track.info.kind == TrackKind::Audio;
+        for position in 0..self.tracks.iter().filter(|track| is_audio(track)).count() {
+            let infos = self
+                .tracks
+                .iter()
+                .filter(|track| is_audio(track))
+                .map(|track| &track.info);
+            let tracks = infos.map(|info| (&*info.name, info.source == TrackSource::Microphone));
+            let role = VoiceRole::of_track(position, tracks, self.profile.kind.is_bot());
+            if let Some(track) = self
+                .tracks
+                .iter_mut()
+                .filter(|track| is_audio(track))
+                .nth(position)
+                && std::mem::replace(&mut track.role, role) != role
+            {
+                let track = track.info.id.clone();
+                outputs.push(Output::SetRole { track, role });
+            }
         }
     }
 

@@ -79,7 +79,7 @@ pub struct ClientFeatures {
     pub capabilities: Vec<i32>,
 }
 
-/// Restrictions of a participant. By default, there are none.
+/// What a participant may do. By default, that is all but receiving sensitive input.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Permissions {
     /// Whether the participant may receive tracks of others.
@@ -90,6 +90,8 @@ pub struct Permissions {
     pub can_publish_data: bool,
     /// Whether the participant may change its own name, metadata and attributes.
     pub can_update_metadata: bool,
+    /// Whether the participant gets the keys that a caller presses during a sensitive input. Off by default.
+    pub can_receive_call_input: bool,
     /// Whether the other participants do not see this one.
     pub is_hidden: bool,
 }
@@ -145,6 +147,7 @@ impl Default for Permissions {
             publishing: Publishing::All,
             can_publish_data: true,
             can_update_metadata: true,
+            can_receive_call_input: false,
             is_hidden: false,
         }
     }

@@ -1,6 +1,6 @@
 use std::collections::BTreeSet;
 
-use tandem_model::{ParticipantSid, TrackId};
+use tandem_model::{ParticipantSid, TrackId, VoiceRole};
 
 /// A track that a participant publishes.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -62,6 +62,8 @@ pub(crate) struct Track {
     pub(crate) is_stopped: bool,
     /// Whether the media is stopped for clients.
     pub(crate) is_withheld: bool,
+    /// The last [`Output::SetRole`](crate::Output::SetRole).
+    pub(crate) role: VoiceRole,
 }
 
 impl Track {
@@ -75,6 +77,7 @@ impl Track {
             has_had_listener: false,
             is_stopped: false,
             is_withheld: false,
+            role: VoiceRole::Person,
         }
     }
 }

@@ -397,6 +397,7 @@ impl HostedRoom {
                 Output::SetWithheld { track, is_withheld } => {
                     self.router.set_withheld(&track, is_withheld)
                 }
+                Output::SetRole { track, role } => self.router.set_role(&track, role),
                 Output::SetUnheard {
                     track,
                     phone,
@@ -453,6 +454,7 @@ impl HostedRoom {
                 publishing: Publishing::Forbidden,
                 can_publish_data: false,
                 can_update_metadata: false,
+                can_receive_call_input: false,
                 is_hidden: true,
             },
             reception: Reception::Mix,
@@ -666,7 +668,8 @@ impl HostedRoom {
             let is_meant = data.to.is_empty()
                 || data.to.iter().any(|to| **to == *sid.as_str())
                 || self.state.is_one_of(sid, &data.to);
-            if Some(sid) != from && is_meant {
+            let is_permitted = !data.is_sensitive || self.state.can_receive_call_input(sid);
+            if Some(sid) != from && is_meant && is_permitted {
                 sink.room_update(&update);
                 receivers += 1;
             }

@@ -39,7 +39,7 @@ pub use registry::recording::NewSubjects;
 pub use registry::{NoSuchRoom, RoomDefaults, Rooms};
 pub use router::{Bridge, Engines, RoomEngines};
 pub use rpc::{RpcError, RpcRequest};
-pub use sink::{Data, NotEntered, ParticipantSink, RoomEvent, RoomUpdate, Sender};
+pub use sink::{Data, Key, NotEntered, ParticipantSink, RoomEvent, RoomUpdate, Sender};
 pub use tandem_room::{
     Audience, ClientFeatures, Departure, Dispatch, EndReason, Halt, JoinError, Lifecycle,
     LifecycleEvent, MAX_TRACKS, ParticipantInfo, ParticipantKind, Permissions, PublishError,

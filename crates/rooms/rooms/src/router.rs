@@ -10,7 +10,7 @@ use std::collections::HashMap;
 use std::hash::BuildHasherDefault;
 use std::sync::{Arc, Weak};
 
-use tandem_model::{ParticipantSid, RoomName, TrackId};
+use tandem_model::{ParticipantSid, RoomName, TrackId, VoiceRole};
 use tandem_room::MediaPath;
 use tandem_rtc_io::{PeerCommand, PeerId, Rtc};
 use tandem_rtp_io::{LegId, Media, MixId, TrackInput, VoiceSink};
@@ -40,6 +40,8 @@ pub trait Bridge: Send + Sync + 'static {
     fn deafen(&self, _leg: LegId, _is_deaf: bool) {}
     /// Leaves these legs, and no others, out of the mix for a leg.
     fn set_unheard(&self, _leg: LegId, _others: &[LegId]) {}
+    /// Says whose audio a leg has, so that the conversation can be measured.
+    fn set_role(&self, _leg: LegId, _role: VoiceRole) {}
     /// Makes the audio of a leg available as a track; `None` ends that.
     fn set_track(&self, _leg: LegId, _track: Option<&TrackId>) {}
 
@@ -91,6 +93,10 @@ impl Bridge for Media {
         Media::set_unheard(self, leg, others.into());
     }
 
+    fn set_role(&self, leg: LegId, role: VoiceRole) {
+        Media::set_role(self, leg, role);
+    }
+
     fn record(&self, leg: LegId, sink: Weak<dyn VoiceSink>) {
         Media::record(self, leg, sink);
     }
@@ -135,6 +141,10 @@ impl Bridge for Engines {
 
     fn set_unheard(&self, leg: LegId, others: &[LegId]) {
         self.media.set_unheard(leg, others.into());
+    }
+
+    fn set_role(&self, leg: LegId, role: VoiceRole) {
+        self.media.set_role(leg, role);
     }
 
     fn set_track(&self, leg: LegId, track: Option<&TrackId>) {
@@ -187,6 +197,8 @@ pub(crate) struct MediaRouter {
     publisher_by_track: IdMap<TrackId, ParticipantSid>,
     /// The legs of those tracks of clients that are in the mix.
     leg_by_track: IdMap<TrackId, LegId>,
+    /// Has no entry for a track that has always been the voice of a person.
+    role_by_track: IdMap<TrackId, VoiceRole>,
 }
 
 struct RoutedLeg {
@@ -219,6 +231,7 @@ impl MediaRouter {
             peer_by_participant: IdMap::default(),
             publisher_by_track: IdMap::default(),
             leg_by_track: IdMap::default(),
+            role_by_track: IdMap::default(),
         }
     }
 
@@ -249,6 +262,7 @@ impl MediaRouter {
 
     /// Forgets a client's track, after its paths have been disconnected.
     pub(crate) fn end_track(&mut self, track: &TrackId) {
+        self.role_by_track.remove(track);
         if self.publisher_by_track.remove(track).is_some() {
             self.bridge.end_track(track);
         }
@@ -284,6 +298,7 @@ impl MediaRouter {
             .publisher_by_track
             .extract_if(|_, publisher| publisher == participant);
         for (track, _) in ended {
+            self.role_by_track.remove(&track);
             if is_known {
                 self.bridge.end_track(&track);
             }
@@ -322,6 +337,17 @@ impl MediaRouter {
 
     pub(crate) fn record(&self, leg: LegId, sink: Weak<dyn VoiceSink>) {
         self.bridge.record(leg, sink);
+    }
+
+    pub(crate) fn set_role(&mut self, track: &TrackId, role: VoiceRole) {
+        self.role_by_track.insert(track.clone(), role);
+        self.apply_role(track);
+    }
+
+    fn apply_role(&self, track: &TrackId) {
+        if let Some((leg, role)) = self.leg_of_track(track).zip(self.role_by_track.get(track)) {
+            self.bridge.set_role(leg, *role);
+        }
     }
 
     /// Stops or resumes a caller's track for clients.
@@ -416,6 +442,7 @@ impl MediaRouter {
                         None => self.leg_by_track.remove(track),
                     };
                     // The track has another leg each time that it enters the mix.
+                    self.apply_role(track);
                     for leg in self
                         .leg_by_participant
                         .values()

@@ -6,7 +6,9 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use tandem_model::{Attributes, OtherParty, ParticipantSid, ReasonCode, Residency, TrackId};
+use tandem_model::{
+    Attributes, OtherParty, ParticipantSid, ReasonCode, Residency, SpeechEvent, TrackId,
+};
 use tandem_room::{Departure, JoinError, ParticipantInfo, RemovalReason, RoomInfo};
 use tandem_rtc_io::PeerId;
 
@@ -75,6 +77,8 @@ pub struct Data {
     pub is_reliable: bool,
     /// The DTMF key of the message. Callers hear it. Of other messages, they only get RPCs.
     pub key: Option<char>,
+    /// Whether it is only for participants that may receive the input of calls.
+    pub is_sensitive: bool,
     /// The identities or ids of the receivers; empty for all others.
     pub to: Vec<Box<str>>,
 }
@@ -97,6 +101,7 @@ impl Data {
             packet,
             is_reliable: true,
             key: None,
+            is_sensitive: false,
             to: vec![identity.into()],
         }
     }
@@ -108,15 +113,45 @@ impl Data {
         data.from.identity = sender.into();
         data
     }
+}
 
-    /// A key that a caller has pressed, for all others.
+/// A DTMF key that a caller has pressed.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub struct Key {
+    /// `0` to `9`, `*`, `#`, or `A` to `D`.
+    pub digit: char,
+    /// Whether it belongs to a sensitive input.
+    pub is_sensitive: bool,
+}
+
+impl Key {
+    /// A key for all other participants.
     #[must_use]
-    pub fn key(key: char) -> Self {
+    pub fn public(digit: char) -> Self {
+        Self {
+            digit,
+            is_sensitive: false,
+        }
+    }
+
+    /// A key for those with [`Permissions::can_receive_call_input`](crate::Permissions::can_receive_call_input).
+    #[must_use]
+    pub fn sensitive(digit: char) -> Self {
+        Self {
+            digit,
+            is_sensitive: true,
+        }
+    }
+}
+
+impl From<Key> for Data {
+    fn from(key: Key) -> Self {
         Self {
             from: Sender::default(),
             packet: Bytes::new(),
             is_reliable: true,
-            key: Some(key),
+            key: Some(key.digit),
+            is_sensitive: key.is_sensitive,
             to: Vec::new(),
         }
     }
@@ -136,6 +171,8 @@ pub enum RoomEvent {
     OtherParty(OtherParty),
     /// The call is answered, and a recorder is in its room.
     Recorded,
+    /// From a room on another node: somebody has begun or ceased to speak. On this node, the call's leg reports that.
+    Speech(SpeechEvent),
     /// A fault for the call's record, such as a missing agent worker. May be repeated.
     Fault(ReasonCode),
     /// The participant was removed. It need not leave the room itself.

@@ -14,6 +14,9 @@ pub(crate) const JOB: &str = "tandemJob";
 /// The claim in which an agent carries its job and its dispatch, in case its room is lost: base64 of a saved room.
 pub(crate) const SAVED_JOB: &str = "tandemSavedJob";
 
+/// The value in the grant `canReceiveSensitiveData` for the keys of a sensitive input.
+pub(crate) const CALL_INPUT: &str = "call_input";
+
 /// The value of the claim [`JOB`].
 #[derive(Serialize, Deserialize)]
 pub(crate) struct JobClaim<'a> {
@@ -33,6 +36,8 @@ pub(crate) struct RoomGrants<'a> {
     can_subscribe: bool,
     can_publish_data: bool,
     can_update_own_metadata: bool,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    can_receive_sensitive_data: Vec<&'static str>,
     hidden: bool,
 }
 
@@ -47,6 +52,9 @@ impl<'a> RoomGrants<'a> {
             can_subscribe: permissions.can_subscribe,
             can_publish_data: permissions.can_publish_data,
             can_update_own_metadata: permissions.can_update_metadata,
+            can_receive_sensitive_data: Vec::from_iter(
+                permissions.can_receive_call_input.then_some(CALL_INPUT),
+            ),
             hidden: permissions.is_hidden,
         }
     }

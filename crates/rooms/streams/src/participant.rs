@@ -193,6 +193,7 @@ impl ParticipantSink for Inbox {
             RoomEvent::Heard
             | RoomEvent::Unattended
             | RoomEvent::Recorded
+            | RoomEvent::Speech(_)
             | RoomEvent::BridgeEnded
             | RoomEvent::OtherParty(_)
             | RoomEvent::Fault(_) => {}

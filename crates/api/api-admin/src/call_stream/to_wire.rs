@@ -31,6 +31,8 @@ impl Recorded {
             CallEvent::Hold if call.hold.is_some() => ("held", ""),
             CallEvent::Hold => ("unheld", ""),
             CallEvent::Beep => ("beep", ""),
+            CallEvent::AnsweredBy => ("answered_by", ""),
+            CallEvent::AgentSilent => ("agent_silent", ""),
             CallEvent::Emergency => ("emergency", ""),
             CallEvent::Transfer(step) => ("transfer", transfer_step(step)),
             CallEvent::Move(step) => ("move", move_step(step)),

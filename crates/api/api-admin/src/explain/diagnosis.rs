@@ -58,6 +58,7 @@ impl<'a> Diagnosis<'a> {
             is_outbound.then(|| self.destination()),
             self.of_reason(),
             self.warning(),
+            self.silent_agent(),
         ];
         for (cause, remedy) in findings.into_iter().flatten() {
             answer.cause = format!("{} {cause}", answer.cause).trim_start().to_owned();
@@ -84,7 +85,10 @@ impl<'a> Diagnosis<'a> {
             (Direction::Inbound, Reason::NoCommonCodec) => self.codecs(),
             (Direction::Inbound, Reason::NoCommonCrypto) => self.encryption(),
             (Direction::Inbound, Reason::NoAck) => self.missing_ack(),
-            (Direction::Inbound, Reason::RingingTimeout | Reason::WaitTimeout) => self.empty_room(),
+            (
+                Direction::Inbound,
+                Reason::RingingTimeout | Reason::WaitTimeout | Reason::AgentUnavailable,
+            ) => self.empty_room(),
             (Direction::Outbound, Reason::TrunkAuthFailed) => self.own_credentials(),
             (Direction::Outbound, Reason::NoCommonCodec) => self.own_offer(),
             (_, Reason::MediaTimeout) => self.missing_media(),
@@ -169,6 +173,21 @@ impl<'a> Diagnosis<'a> {
             format!("The response has the warning {}.", quoted(text)),
             None,
         ))
+    }
+
+    /// The caller of a silent agent hangs up, which alone would need no remedy.
+    fn silent_agent(&self) -> Option<Finding> {
+        let reason =
+            Some(ReasonCode::AgentSilent).filter(|reason| self.record.notices.contains(reason))?;
+        let wait = self
+            .record
+            .details
+            .conversation
+            .as_ref()?
+            .longest_wait
+            .as_secs();
+        let cause = format!("{} The caller waited {wait} s for a reply.", reason.cause());
+        Some((cause, Some(reason.remedy().to_owned())))
     }
 
     fn request_uri(&self) -> Option<Finding> {
@@ -305,7 +324,8 @@ impl<'a> Diagnosis<'a> {
             .map(|agent| &*agent.agent_name)
             .collect();
         // A callback or a weight may have chosen another agent, or none.
-        if self.rule?.spec.attributes.routing_policy().is_some() {
+        if self.rule?.spec.attributes.routing_policy().is_some() || self.rule?.spec.chooses_agent()
+        {
             agents = vec![self.record.details.agent.as_deref()?];
         }
         if agents.is_empty() {

@@ -23,7 +23,7 @@ use super::evidence::Evidence;
 use super::numbers::recorded_request;
 use super::replay::{attempt, changes};
 use super::{ExplainService, to_wire};
-use crate::call_to_wire::{call_to_wire, quality_to_wire, unknown};
+use crate::call_to_wire::{call_to_wire, conversation_to_wire, quality_to_wire, unknown};
 use crate::hidden_numbers::{HiddenNumbers, as_seen_by};
 use crate::records::{FoundCall, id_of};
 
@@ -91,6 +91,7 @@ impl ExplainService {
             node_id: found.call.node_id,
             region: found.call.region.clone(),
             quality: quality_to_wire(record),
+            conversation: conversation_to_wire(record),
             cause: explained.cause,
             remedy: explained.remedy,
             considered: explained.considered,

@@ -9,7 +9,7 @@ use tandem_control_plane::history::Entry;
 use tandem_model::Revision;
 use tandem_wire::admin as wire;
 
-use crate::audit_to_wire::audit_entry;
+use crate::audit_to_wire::{audit_entry, tokens_revoked};
 use crate::join_tokens::to_wire::join_change;
 use crate::{keys, objects};
 
@@ -63,6 +63,9 @@ pub(crate) fn setting(event: &Event) -> Option<wire::ObjectChange> {
     }
     if let Event::ApiKey(event) = event {
         return Some(keys::change::change(event));
+    }
+    if let Event::TokensRevoked(event) = event {
+        return Some(tokens_revoked(event));
     }
     let Event::PolicyTestsSet(tests) = event else {
         return None;

@@ -176,6 +176,11 @@ fn stats_to_wire(stats: &Stats) -> wire::CallStats {
         mos: sums.mos(),
         packet_loss: sums.packet_loss(),
         first_word_seconds: sums.first_word_seconds(),
+        agent_failures: sums.agent_failures(),
+        reply_seconds: sums.reply_seconds(),
+        longest_wait_seconds: sums.longest_wait_seconds(),
+        agent_talk_share: sums.agent_talk_share(),
+        ignored_interruptions: sums.ignored_interruptions(),
     }
 }
 

@@ -5,7 +5,9 @@ use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
 use prost::Message;
 use tandem_wire::google_rpc::{ErrorInfo, Status};
-use tandem_wire::livekit::{SipStatus, SipTransferError, SipTransferReason};
+use tandem_wire::livekit::{
+    SensitiveInputError, SensitiveInputErrorReason, SipStatus, SipTransferError, SipTransferReason,
+};
 use tandem_wire::well_known::Any;
 use tonic::metadata::{AsciiMetadataKey, MetadataMap};
 
@@ -16,6 +18,8 @@ const ERROR_INFO: &str = "type.googleapis.com/google.rpc.ErrorInfo";
 const SIP_STATUS: &str = "type.googleapis.com/livekit.SIPStatus";
 
 const TRANSFER_ERROR: &str = "type.googleapis.com/livekit.SIPTransferError";
+
+const SENSITIVE_INPUT_ERROR: &str = "type.googleapis.com/livekit.SensitiveInputError";
 
 /// The domain in which the reasons are defined.
 const DOMAIN: &str = "tandem";
@@ -72,7 +76,19 @@ fn sip_details(error: &ApiError) -> impl Iterator<Item = Any> {
         type_url: SIP_STATUS.to_owned(),
         value: detail.encode_to_vec(),
     });
-    transfer.into_iter().chain(status)
+    let sensitive_input = sensitive_input_error(error).map(|detail| Any {
+        type_url: SENSITIVE_INPUT_ERROR.to_owned(),
+        value: detail.encode_to_vec(),
+    });
+    transfer.into_iter().chain(status).chain(sensitive_input)
+}
+
+fn sensitive_input_error(error: &ApiError) -> Option<SensitiveInputError> {
+    let reason =
+        SensitiveInputErrorReason::from_str_name(error.meta.get("sensitive_input_reason")?)?;
+    Some(SensitiveInputError {
+        reason: reason.into(),
+    })
 }
 
 fn transfer_error(error: &ApiError) -> Option<SipTransferError> {

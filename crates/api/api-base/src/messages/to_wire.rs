@@ -220,6 +220,11 @@ fn permission(permissions: &Permissions) -> wire::ParticipantPermission {
             .map(|source| track_source(*source).into())
             .collect(),
         can_update_metadata: permissions.can_update_metadata,
+        can_receive_sensitive_data: Vec::from_iter(
+            permissions
+                .can_receive_call_input
+                .then_some(wire::SensitivityClass::ScCallInput.into()),
+        ),
         hidden: permissions.is_hidden,
         ..wire::ParticipantPermission::default()
     }

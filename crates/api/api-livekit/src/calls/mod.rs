@@ -7,6 +7,7 @@ mod move_participant;
 mod outbound_call;
 mod participants;
 mod route_set;
+mod sensitive_input;
 mod sip_failure;
 mod source_call;
 mod transfer;
@@ -21,6 +22,8 @@ use tandem_api_base::secrets::Secrets;
 use tandem_control_plane::ControlPlane;
 use tandem_outbound::{LocalGateway, Outbound, Ringer};
 use tandem_rooms::Cluster;
+
+pub(crate) use self::sensitive_input::SensitiveInputService;
 
 /// The methods that place, transfer and move calls.
 #[derive(Clone)]

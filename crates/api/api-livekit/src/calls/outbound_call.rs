@@ -20,9 +20,9 @@ use tandem_dispatch::placement::Unplaced;
 use tandem_dispatch::residency;
 use tandem_model::{
     ACCOUNTS_TRUNK, Account, Attributes, CallId, CallOrigin, CountryCode, DispatchRuleId,
-    IncludeHeaders, MediaConfig, MediaEncryption, OutboundTrunkSpec, PartyNumbers, PhoneNumber,
-    ReasonCode, Region, Residency, Revision, StreamSpec, TrunkId, VoicePolicy, WaitPolicy,
-    international_prefix,
+    IncludeHeaders, MachinePolicy, MediaConfig, MediaEncryption, OutboundTrunkSpec, PartyNumbers,
+    PhoneNumber, ReasonCode, Region, Residency, Revision, StreamSpec, TrunkId, VoicePolicy,
+    WaitPolicy, international_prefix,
 };
 use tandem_outbound::{Dial, OutboundLimits, OutboundParticipant, OutboundRequest};
 use tandem_settings::{
@@ -324,6 +324,7 @@ fn merge(
 fn check_policies(attributes: &Attributes) -> Result<(), String> {
     WaitPolicy::of(attributes).map_err(|fault| fault.to_string())?;
     StreamSpec::of(attributes).map_err(|fault| fault.to_string())?;
+    MachinePolicy::of(attributes).map_err(|fault| fault.to_string())?;
     let voice = VoicePolicy::of(attributes).map_err(|fault| fault.to_string())?;
     voice.as_ref().map_or(Ok(()), tandem_twiml::check_inline)
 }

@@ -21,6 +21,7 @@ use super::config::{CallLayout, RecordingsConfig};
 use super::from_wire::Plan;
 use super::requested::plan_again;
 use super::requesters::Requesters;
+use super::start_request::{Destination, automatic_plan};
 
 /// Starts the recordings that calls and the settings of rooms request.
 pub(super) struct Automatic {
@@ -123,7 +124,29 @@ impl Automatic {
         };
         let has_speakers = self.config.layout == CallLayout::Speakers;
         Some(match subject {
+            Subject::Room if let Some(request) = &egress.room_egress => {
+                automatic_plan(room, request)
+            }
             Subject::Room => Plan::of_room(&room.info, egress.room.as_ref()?),
+            Subject::Participant(sid) if let Some(config) = &egress.participant_egress => {
+                let mut plan = Plan::of_participant(
+                    &room.info,
+                    find(sid)?,
+                    &wire::ParticipantEgressRequest::default(),
+                );
+                Destination::from(config).apply(&mut plan);
+                plan
+            }
+            Subject::Track(sid, track) if let Some(config) = &egress.track_egress => {
+                let mut plan = Plan::of_track(
+                    &room.info,
+                    find(sid)?,
+                    track,
+                    &wire::TrackEgressRequest::default(),
+                );
+                Destination::from(config).apply(&mut plan);
+                plan
+            }
             Subject::Participant(sid) => {
                 let wire::AutoParticipantEgress {
                     file_outputs,

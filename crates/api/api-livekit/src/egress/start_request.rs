@@ -9,7 +9,7 @@ use tandem_rooms::{ParticipantKind, RoomSnapshot, Subject};
 use tandem_wire::livekit as wire;
 use wire::audio_route::Match;
 use wire::media_source::Video;
-use wire::start_egress_request::{Encoding, Source};
+use wire::start_egress_request::Source;
 
 use super::from_wire::{Plan, ROOM_FILE_NAME};
 use super::subjects::{find_audio_track, find_participant};
@@ -39,26 +39,87 @@ pub(super) fn plan(
         );
         return Err(refused("outputs", &text));
     };
-    let Some(wire::output::Config::File(file)) = &output.config else {
+    if !matches!(output.config, Some(wire::output::Config::File(_))) {
         return Err(refused("outputs", "only files are written: request a file"));
-    };
-    plan.read_file(&wire::EncodedFileOutput {
-        file_type: file.file_type,
-        filepath: file.filepath.clone(),
-        ..Default::default()
-    });
-    let storage = output.storage.as_ref().or(request.storage.as_ref());
-    match storage.and_then(|storage| storage.provider.as_ref()) {
-        Some(wire::storage_config::Provider::S3(s3)) => plan.read_bucket(s3),
-        Some(_) => plan.refuse_store("storage"),
-        None => {}
     }
-    if let Some(Encoding::Advanced(options)) = &request.encoding {
-        plan.read_encoding(options);
-    }
-    plan.note_webhooks(&request.webhooks);
+    Destination::from(request).apply(&mut plan);
     Ok(plan)
 }
+
+/// The plan for `room_egress` of a room's settings. Its sources may not have joined yet, and a refusal would lose audio. So the
+/// whole room is recorded unless the request can be followed.
+pub(super) fn automatic_plan(room: &RoomSnapshot, request: &wire::StartEgressRequest) -> Plan {
+    plan(room, request).unwrap_or_else(|error| {
+        let mut plan = Plan::new(&room.info, Subject::Room, Layout::Mix, ROOM_FILE_NAME);
+        plan.request.labels.notices.push(error.message);
+        Destination::from(request).apply(&mut plan);
+        plan
+    })
+}
+
+/// Where and how a recording is written: the fields that `StartEgress` shares with the automatic recordings of a room.
+pub(super) struct Destination<'a> {
+    outputs: &'a [wire::Output],
+    storage: Option<&'a wire::StorageConfig>,
+    encoding: Option<&'a wire::EncodingOptions>,
+    webhooks: &'a [wire::WebhookConfig],
+}
+
+impl Destination<'_> {
+    /// Reads the first file. Other outputs become notices.
+    pub(super) fn apply(&self, plan: &mut Plan) {
+        let file = self.outputs.iter().find_map(|output| match &output.config {
+            Some(wire::output::Config::File(file)) => Some((file, output.storage.as_ref())),
+            Some(_) | None => None,
+        });
+        if self.outputs.len() > usize::from(file.is_some()) {
+            plan.request
+                .labels
+                .notices
+                .push("outputs: only one file is written".to_owned());
+        }
+        if let Some((file, _)) = file {
+            plan.read_file(&wire::EncodedFileOutput {
+                file_type: file.file_type,
+                filepath: file.filepath.clone(),
+                ..Default::default()
+            });
+        }
+        let storage = file.and_then(|(_, storage)| storage).or(self.storage);
+        match storage.and_then(|storage| storage.provider.as_ref()) {
+            Some(wire::storage_config::Provider::S3(s3)) => plan.read_bucket(s3),
+            Some(_) => plan.refuse_store("storage"),
+            None => {}
+        }
+        if let Some(options) = self.encoding {
+            plan.read_encoding(options);
+        }
+        plan.note_webhooks(self.webhooks);
+    }
+}
+
+/// The three messages have the same fields, each with an enum of its own for the encoding.
+macro_rules! destination_from {
+    ($message:ident, $module:ident) => {
+        impl<'a> From<&'a wire::$message> for Destination<'a> {
+            fn from(message: &'a wire::$message) -> Self {
+                Self {
+                    outputs: &message.outputs,
+                    storage: message.storage.as_ref(),
+                    encoding: match &message.encoding {
+                        Some(wire::$module::Encoding::Advanced(options)) => Some(options),
+                        Some(wire::$module::Encoding::Preset(_)) | None => None,
+                    },
+                    webhooks: &message.webhooks,
+                }
+            }
+        }
+    };
+}
+
+destination_from!(StartEgressRequest, start_egress_request);
+destination_from!(ParticipantEgressConfig, participant_egress_config);
+destination_from!(TrackEgressConfig, track_egress_config);
 
 fn of_template(room: &RoomSnapshot, template: &wire::TemplateSource) -> Plan {
     let request = wire::RoomCompositeEgressRequest {

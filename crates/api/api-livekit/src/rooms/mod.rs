@@ -6,6 +6,7 @@
 //! undo it.
 
 mod participants;
+mod revocation;
 
 use tandem_api_base::auth::Grant;
 use tandem_api_base::call_changes::CallChanges;
@@ -21,6 +22,8 @@ use tandem_rooms::Cluster;
 use tandem_settings::read_room_name;
 use tandem_wire::livekit as wire;
 
+use self::revocation::TokenRevoker;
+
 /// The field that contains the room name in most requests.
 const ROOM: &str = "room";
 
@@ -32,6 +35,7 @@ pub(crate) struct RoomService {
     forwarder: Forwarder,
     secrets: Secrets,
     endpoints: Endpoints,
+    pub(crate) revoker: TokenRevoker,
 }
 
 impl RoomService {
@@ -42,6 +46,7 @@ impl RoomService {
             forwarder: handles.forwarder.clone(),
             secrets: handles.secrets.clone(),
             endpoints: handles.endpoints.clone(),
+            revoker: TokenRevoker::new(handles),
         }
     }
 
@@ -156,21 +161,21 @@ impl RoomService {
     ) -> Outcome<wire::RemoveParticipantResponse> {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
         let name = read_room_name(ROOM, &request.room)?;
-        if request.revoke_token_ts != 0 {
-            // The client must not believe that the participant is locked out.
-            let text = format!(
-                "revoke_token_ts is {}, but tokens cannot be revoked: leave it out, and issue tokens that expire soon",
-                request.revoke_token_ts
-            );
-            return Err(ApiError::invalid(text).with("field", "revoke_token_ts"));
+        let revokes = request.revoke_token_ts != 0;
+        // First, so that the participant cannot return in between.
+        if revokes {
+            self.revoker.revoke(context, &request).await?;
         }
-        let calls = self
+        let removed = self
             .rooms
             .remove_participant(&name, &request.identity)
-            .await
-            .map_err(room_unreachable)?
-            .map_err(|error| ApiError::new(Code::NotFound, error.to_string()))?;
-        self.call_changes.flush(calls).await?;
+            .await;
+        match removed.map_err(room_unreachable)? {
+            Ok(calls) => self.call_changes.flush(calls).await?,
+            // A guest can be locked out between two visits.
+            Err(_) if revokes => {}
+            Err(error) => return Err(ApiError::new(Code::NotFound, error.to_string())),
+        }
         Ok(wire::RemoveParticipantResponse {}.into())
     }
 }

@@ -172,6 +172,7 @@ impl RoomService {
             // 0 is LiveKit's `DataPacket.Kind.RELIABLE`.
             is_reliable: request.kind == 0,
             key: None,
+            is_sensitive: false,
             to: to
                 .into_iter()
                 .chain(request.destination_sids)

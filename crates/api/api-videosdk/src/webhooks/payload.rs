@@ -52,6 +52,8 @@ fn name_and_status(event: CallEvent, status: Status) -> Option<(WebhookEvent, St
     Some(match event {
         CallEvent::Dtmf(_)
         | CallEvent::Beep
+        | CallEvent::AnsweredBy
+        | CallEvent::AgentSilent
         | CallEvent::Hold
         | CallEvent::Emergency
         | CallEvent::Resumed

@@ -35,6 +35,8 @@ impl LiveKitWebhooks {
         "call_answered",
         "call_dtmf",
         "call_beep",
+        "call_answered_by",
+        "call_agent_silent",
         "call_held",
         "call_unheld",
         "call_emergency",

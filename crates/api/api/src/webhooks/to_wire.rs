@@ -229,6 +229,8 @@ pub(super) fn call_event(event: CallEvent, call: &CallRecord) -> Option<Event> {
         CallEvent::Answered => "call_answered",
         CallEvent::Dtmf(_) => "call_dtmf",
         CallEvent::Beep => "call_beep",
+        CallEvent::AnsweredBy => "call_answered_by",
+        CallEvent::AgentSilent => "call_agent_silent",
         CallEvent::Hold if call.hold.is_some() => "call_held",
         CallEvent::Hold => "call_unheld",
         CallEvent::Emergency => "call_emergency",

@@ -105,7 +105,7 @@ async fn rule_fields() {
         "sip_dispatch_rule_id": created["sip_dispatch_rule_id"],
         "rule": {"dispatch_rule_individual": {"room_prefix": "call-", "pin": "", "no_randomness": false}},
         "trunk_ids": [], "hide_phone_number": false, "name": "My rule", "metadata": "", "inbound_numbers": [],
-        "numbers": [], "attributes": {}, "room_preset": "", "krisp_enabled": false,
+        "numbers": [], "attributes": {}, "room_preset": "", "krisp_enabled": false, "agent_split": null,
         "media_encryption": "SIP_MEDIA_ENCRYPT_DISABLE",
         "media": {"only_listed_codecs": false, "codecs": [], "drop_audio_during_dtmf": false},
         "room_config": {

@@ -135,7 +135,15 @@ const ROWS: &[(Needs, &[&str])] = &[
         ],
     ),
     (Needs::OperatorRead, &["ListKeys", "ListJoinTokens"]),
-    (Needs::Call, &["CreateSIPParticipant"]),
+    (
+        Needs::Call,
+        &[
+            "CreateSIPParticipant",
+            "StartSIPSensitiveInput",
+            "StopSIPSensitiveInput",
+            "ListSIPSensitiveInputs",
+        ],
+    ),
     (Needs::Transfer, &["TransferSIPParticipant"]),
     (
         Needs::RoomAdmin,
@@ -192,6 +200,7 @@ const ROWS: &[(Needs, &[&str])] = &[
             "ReadCallEvents",
             "RecordAudit",
             "CopyAudit",
+            "RevokeTokens",
         ],
     ),
 ];

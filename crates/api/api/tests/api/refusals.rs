@@ -42,7 +42,7 @@ async fn refused_fields_of_rooms() {
         "replay_enabled",
     )
     .await;
-    let revoke = json!({"identity": "ann", "revoke_token_ts": 1_800_000_000});
+    let revoke = json!({"identity": "ann", "revoke_token_ts": 1_700_000_000});
     assert_refused(
         &servers,
         "livekit.RoomService/RemoveParticipant",

@@ -4,6 +4,7 @@
 //! *key* of an attribute is its name without that prefix. Parsers return their error as a *remedy*: a text that tells
 //! the user what to write.
 
+mod machine;
 mod ring;
 mod routing;
 mod stream;
@@ -13,13 +14,14 @@ mod wait;
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
+pub use machine::{AnsweredBy, MachineDetection, MachinePolicy};
 pub use ring::{ACCOUNTS_TRUNK, BranchRole, RingPolicy, RingStrategy};
 pub use routing::{RoutingPolicy, WeightedAgent};
 pub use stream::{StreamFormat, StreamSides, StreamSpec};
 pub use voice::{HttpMethod, StatusEvent, VoicePolicy};
 pub use wait::WaitPolicy;
 
-use crate::{Attributes, PhoneNumber, RoomName, TrunkId, WebhookUrl};
+use crate::{Attributes, CallbackUrl, PhoneNumber, RoomName, TrunkId, WebhookUrl};
 
 /// The timeouts that a rule may set, in seconds. No call lasts longer than a day.
 const TIMEOUTS_S: RangeInclusive<u64> = 1..=86_400;
@@ -58,9 +60,14 @@ impl InvalidAttribute {
 /// contain tokens, and all guests of a room read the attributes of its participants.
 #[must_use]
 pub fn is_private_attribute(name: &str) -> bool {
-    [stream::PREFIX, voice::PREFIX, RoutingPolicy::PREFIX]
-        .iter()
-        .any(|prefix| name.starts_with(prefix))
+    [
+        stream::PREFIX,
+        voice::PREFIX,
+        RoutingPolicy::PREFIX,
+        MachinePolicy::PREFIX,
+    ]
+    .iter()
+    .any(|prefix| name.starts_with(prefix))
 }
 
 /// Passes each attribute with this prefix to `set`, by key and value. `None` if there is none.
@@ -95,6 +102,25 @@ fn required<'a>(prefix: &str, key: &str, attributes: &'a Attributes) -> Result<&
 
 fn http_url(text: &str) -> Result<WebhookUrl, String> {
     WebhookUrl::try_new(text).map_err(|fault| format!("the URL {fault}"))
+}
+
+fn callback_url(text: &str) -> Result<CallbackUrl, String> {
+    CallbackUrl::try_new(text).map_err(|fault| format!("the URL {fault}"))
+}
+
+/// Reads a short time, whose range is in milliseconds.
+fn millis(text: &str, range: RangeInclusive<u64>) -> Result<Duration, String> {
+    let millis = [("ms", 1), ("s", 1_000)]
+        .into_iter()
+        .find_map(|(unit, factor)| {
+            let count: u64 = text.strip_suffix(unit)?.parse().ok()?;
+            count.checked_mul(factor)
+        });
+    let [least, most] = [range.start(), range.end()].map(|millis| Duration::from_millis(*millis));
+    millis
+        .filter(|millis| range.contains(millis))
+        .map(Duration::from_millis)
+        .ok_or_else(|| format!("write a time from {least:?} to {most:?}, in whole ms or s"))
 }
 
 fn timeout(text: &str) -> Result<Duration, String> {

@@ -1,7 +1,10 @@
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
-use super::{Fallback, InvalidAttribute, RingPolicy, fallback, http_url, read_policy, required};
+use super::{
+    Fallback, InvalidAttribute, RingPolicy, fallback, http_url, millis, read_policy, required,
+};
+use crate::weights::choose_by_weight;
 use crate::{Attributes, TrunkId, WebhookUrl};
 
 /// The time that a callback may get, in milliseconds. The caller hears nothing meanwhile.
@@ -76,15 +79,7 @@ impl RoutingPolicy {
     /// The agent for a random number. `None` if the policy names no agents.
     #[must_use]
     pub fn choose_agent(&self, random: u64) -> Option<&str> {
-        let weight = |agent: &WeightedAgent| u64::from(agent.weight);
-        let mut rest = random.checked_rem(self.agents.iter().map(weight).sum())?;
-        for agent in &self.agents {
-            match rest.checked_sub(weight(agent)) {
-                Some(smaller) => rest = smaller,
-                None => return Some(&agent.name),
-            }
-        }
-        None
+        Some(&choose_by_weight(&self.agents, |agent| agent.weight.into(), random)?.name)
     }
 
     /// Expresses `forward` as a ring policy that has no accounts, and has the target as its fallback. `None` without
@@ -101,7 +96,7 @@ impl RoutingPolicy {
             "url" => self.url = Some(http_url(value)?),
             "timeout" => {
                 required(Self::PREFIX, "url", attributes)?;
-                self.timeout = Some(timeout(value)?);
+                self.timeout = Some(millis(value, TIMEOUTS_MS)?);
             }
             "trunk" => {
                 let trunk = TrunkId::try_new(value).map_err(|fault| fault.to_string())?;
@@ -134,19 +129,6 @@ fn excluded(prefix: &str, key: &str, attributes: &Attributes) -> Result<(), Stri
         Ok(_) => Err(format!("set either this or {prefix}{key}")),
         Err(_) => Ok(()),
     }
-}
-
-fn timeout(text: &str) -> Result<Duration, String> {
-    let millis = [("ms", 1), ("s", 1_000)]
-        .into_iter()
-        .find_map(|(unit, factor)| {
-            let count: u64 = text.strip_suffix(unit)?.parse().ok()?;
-            count.checked_mul(factor)
-        });
-    millis
-        .filter(|millis| TIMEOUTS_MS.contains(millis))
-        .map(Duration::from_millis)
-        .ok_or_else(|| "write a time from 100ms to 10s, such as 500ms".to_owned())
 }
 
 fn forward(text: &str, attributes: &Attributes) -> Result<Fallback, String> {

@@ -1,4 +1,4 @@
-use super::{InvalidAttribute, read_policy, required};
+use super::{InvalidAttribute, callback_url, read_policy, required};
 use crate::{Attributes, CallId, CallbackUrl, TrunkId};
 
 pub(super) const PREFIX: &str = "tandem.voice.";
@@ -98,10 +98,6 @@ impl VoicePolicy {
         }
         Ok(())
     }
-}
-
-fn callback_url(text: &str) -> Result<CallbackUrl, String> {
-    CallbackUrl::try_new(text).map_err(|fault| format!("the URL {fault}"))
 }
 
 impl HttpMethod {

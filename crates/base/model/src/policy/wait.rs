@@ -18,6 +18,8 @@ pub struct WaitPolicy {
     pub timeout: Option<Duration>,
     /// Only set together with `timeout`.
     pub fallback: Option<Fallback>,
+    /// The fallback also begins when the agent leaves the caller without an answer for this long. Only set together with `fallback`.
+    pub silence: Option<Duration>,
 }
 
 impl WaitPolicy {
@@ -55,13 +57,18 @@ impl WaitPolicy {
             "music" => self.music = Some(value.into()),
             "timeout" => self.timeout = Some(timeout(value)?),
             "fallback" => {
-                required(PREFIX, "timeout", attributes)?;
+                required(PREFIX, "timeout", attributes)
+                    .or_else(|error| required(PREFIX, "silence", attributes).or(Err(error)))?;
                 self.fallback = Some(fallback(PREFIX, value, attributes)?);
+            }
+            "silence" => {
+                required(PREFIX, "fallback", attributes)?;
+                self.silence = Some(timeout(value)?);
             }
             "trunk" => return required(PREFIX, "fallback", attributes).map(|_| ()),
             _ => {
                 return Err(format!(
-                    "after {PREFIX:?} write announcement, music, timeout, fallback or trunk"
+                    "after {PREFIX:?} write announcement, music, timeout, silence, fallback or trunk"
                 ));
             }
         }
@@ -96,6 +103,18 @@ mod tests {
         assert_eq!(policy.timeout, Some(Duration::from_secs(120)));
         assert!(
             matches!(policy.fallback, Some(Fallback::Number(number, _)) if number.as_str() == "+49301")
+        );
+    }
+
+    #[test]
+    fn fallback_only_for_silence() {
+        let policy = read(&[("silence", "15s"), ("fallback", "agent:backup")])
+            .expect("valid")
+            .expect("set");
+
+        assert_eq!(
+            (policy.timeout, policy.silence),
+            (None, Some(Duration::from_secs(15)))
         );
     }
 

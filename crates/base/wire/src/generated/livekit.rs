@@ -174,15 +174,6 @@ pub struct ReadEgressResponse {
     pub next_position: u64,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
-pub struct RoomEgress {
-    #[prost(message, optional, tag = "1")]
-    pub room: ::core::option::Option<RoomCompositeEgressRequest>,
-    #[prost(message, optional, tag = "3")]
-    pub participant: ::core::option::Option<AutoParticipantEgress>,
-    #[prost(message, optional, tag = "2")]
-    pub tracks: ::core::option::Option<AutoTrackEgress>,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RoomCompositeEgressRequest {
     #[prost(string, tag = "1")]
     pub room_name: ::prost::alloc::string::String,
@@ -1014,6 +1005,8 @@ pub struct ParticipantPermission {
     pub can_publish_sources: ::prost::alloc::vec::Vec<i32>,
     #[prost(bool, tag = "10")]
     pub can_update_metadata: bool,
+    #[prost(enumeration = "SensitivityClass", repeated, tag = "14")]
+    pub can_receive_sensitive_data: ::prost::alloc::vec::Vec<i32>,
     #[deprecated]
     #[prost(bool, tag = "11")]
     pub agent: bool,
@@ -1369,34 +1362,6 @@ pub struct RoomAgentDispatch {
         ::prost::alloc::string::String,
     >,
 }
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct RoomConfiguration {
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-    #[prost(uint32, tag = "2")]
-    pub empty_timeout: u32,
-    #[prost(uint32, tag = "3")]
-    pub departure_timeout: u32,
-    #[prost(uint32, tag = "4")]
-    pub max_participants: u32,
-    #[prost(message, optional, tag = "5")]
-    pub egress: ::core::option::Option<RoomEgress>,
-    #[prost(uint32, tag = "7")]
-    pub min_playout_delay: u32,
-    #[prost(uint32, tag = "8")]
-    pub max_playout_delay: u32,
-    #[prost(bool, tag = "9")]
-    pub sync_streams: bool,
-    #[prost(message, repeated, tag = "10")]
-    pub agents: ::prost::alloc::vec::Vec<RoomAgentDispatch>,
-    #[prost(string, tag = "11")]
-    pub metadata: ::prost::alloc::string::String,
-    #[prost(btree_map = "string, string", tag = "12")]
-    pub tags: ::prost::alloc::collections::BTreeMap<
-        ::prost::alloc::string::String,
-        ::prost::alloc::string::String,
-    >,
-}
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
 pub enum TrackType {
@@ -1595,6 +1560,33 @@ impl JobRestartPolicy {
         match value {
             "JRP_ON_FAILURE" => Some(Self::JrpOnFailure),
             "JRP_NEVER" => Some(Self::JrpNever),
+            _ => None,
+        }
+    }
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum SensitivityClass {
+    ScNone = 0,
+    /// The keys that a caller presses during a sensitive input.
+    ScCallInput = 1,
+}
+impl SensitivityClass {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::ScNone => "SC_NONE",
+            Self::ScCallInput => "SC_CALL_INPUT",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "SC_NONE" => Some(Self::ScNone),
+            "SC_CALL_INPUT" => Some(Self::ScCallInput),
             _ => None,
         }
     }
@@ -2177,6 +2169,94 @@ pub mod egress_client {
     }
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RoomConfiguration {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(uint32, tag = "2")]
+    pub empty_timeout: u32,
+    #[prost(uint32, tag = "3")]
+    pub departure_timeout: u32,
+    #[prost(uint32, tag = "4")]
+    pub max_participants: u32,
+    #[prost(message, optional, tag = "5")]
+    pub egress: ::core::option::Option<RoomEgress>,
+    #[prost(uint32, tag = "7")]
+    pub min_playout_delay: u32,
+    #[prost(uint32, tag = "8")]
+    pub max_playout_delay: u32,
+    #[prost(bool, tag = "9")]
+    pub sync_streams: bool,
+    #[prost(message, repeated, tag = "10")]
+    pub agents: ::prost::alloc::vec::Vec<RoomAgentDispatch>,
+    #[prost(string, tag = "11")]
+    pub metadata: ::prost::alloc::string::String,
+    #[prost(btree_map = "string, string", tag = "12")]
+    pub tags: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        ::prost::alloc::string::String,
+    >,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RoomEgress {
+    #[prost(message, optional, tag = "1")]
+    pub room: ::core::option::Option<RoomCompositeEgressRequest>,
+    #[prost(message, optional, tag = "3")]
+    pub participant: ::core::option::Option<AutoParticipantEgress>,
+    #[prost(message, optional, tag = "2")]
+    pub tracks: ::core::option::Option<AutoTrackEgress>,
+    /// These three replace the three above, each where it is set. The room's own name replaces `room_name`.
+    #[prost(message, optional, tag = "4")]
+    pub room_egress: ::core::option::Option<StartEgressRequest>,
+    #[prost(message, optional, tag = "5")]
+    pub participant_egress: ::core::option::Option<ParticipantEgressConfig>,
+    #[prost(message, optional, tag = "6")]
+    pub track_egress: ::core::option::Option<TrackEgressConfig>,
+}
+/// A recording of each participant.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ParticipantEgressConfig {
+    #[prost(message, repeated, tag = "5")]
+    pub outputs: ::prost::alloc::vec::Vec<Output>,
+    #[prost(message, optional, tag = "6")]
+    pub storage: ::core::option::Option<StorageConfig>,
+    #[prost(message, repeated, tag = "7")]
+    pub webhooks: ::prost::alloc::vec::Vec<WebhookConfig>,
+    #[prost(oneof = "participant_egress_config::Encoding", tags = "3, 4")]
+    pub encoding: ::core::option::Option<participant_egress_config::Encoding>,
+}
+/// Nested message and enum types in `ParticipantEgressConfig`.
+pub mod participant_egress_config {
+    #[derive(Clone, Copy, PartialEq, ::prost::Oneof)]
+    pub enum Encoding {
+        #[prost(enumeration = "super::EncodingOptionsPreset", tag = "3")]
+        Preset(i32),
+        #[prost(message, tag = "4")]
+        Advanced(super::EncodingOptions),
+    }
+}
+/// A recording of each audio track.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct TrackEgressConfig {
+    #[prost(message, repeated, tag = "3")]
+    pub outputs: ::prost::alloc::vec::Vec<Output>,
+    #[prost(message, optional, tag = "4")]
+    pub storage: ::core::option::Option<StorageConfig>,
+    #[prost(message, repeated, tag = "5")]
+    pub webhooks: ::prost::alloc::vec::Vec<WebhookConfig>,
+    #[prost(oneof = "track_egress_config::Encoding", tags = "1, 2")]
+    pub encoding: ::core::option::Option<track_egress_config::Encoding>,
+}
+/// Nested message and enum types in `TrackEgressConfig`.
+pub mod track_egress_config {
+    #[derive(Clone, Copy, PartialEq, ::prost::Oneof)]
+    pub enum Encoding {
+        #[prost(enumeration = "super::EncodingOptionsPreset", tag = "1")]
+        Preset(i32),
+        #[prost(message, tag = "2")]
+        Advanced(super::EncodingOptions),
+    }
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CreateRoomRequest {
     #[prost(string, tag = "1")]
     pub name: ::prost::alloc::string::String,
@@ -2243,6 +2323,8 @@ pub struct RoomParticipantIdentity {
     pub room: ::prost::alloc::string::String,
     #[prost(string, tag = "2")]
     pub identity: ::prost::alloc::string::String,
+    /// Only for RemoveParticipant: revokes the tokens of this identity in this room that are valid from before this Unix time in
+    /// seconds. It must be within 60 s of now.
     #[prost(int64, tag = "3")]
     pub revoke_token_ts: i64,
 }
@@ -3448,6 +3530,9 @@ pub struct SipDispatchRuleInfo {
     pub updated_at: ::core::option::Option<crate::well_known::Timestamp>,
     #[prost(message, optional, tag = "16")]
     pub media: ::core::option::Option<SipMediaConfig>,
+    /// Gives each call one of several agents. Not together with `room_config.agents`.
+    #[prost(message, optional, tag = "17")]
+    pub agent_split: ::core::option::Option<SipAgentSplit>,
     /// Tandem's own: the regions that the rule's calls never leave. Empty for all; empty in a replace keeps what is stored.
     #[prost(string, repeated, tag = "74")]
     pub regions: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
@@ -3745,6 +3830,56 @@ pub struct SipTransferError {
     pub reason: i32,
     #[prost(message, optional, tag = "3")]
     pub sip_status: ::core::option::Option<SipStatus>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SipAgentSplit {
+    /// 1 to 10.
+    #[prost(message, repeated, tag = "1")]
+    pub targets: ::prost::alloc::vec::Vec<SipAgentSplitTarget>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SipAgentSplitTarget {
+    #[prost(message, optional, tag = "1")]
+    pub agent: ::core::option::Option<RoomAgentDispatch>,
+    /// The agent gets this many calls of the sum of all weights, which must be above 0.
+    #[prost(uint32, tag = "2")]
+    pub weight: u32,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StartSipSensitiveInputRequest {
+    /// The attribute `sip.callID`.
+    #[prost(string, tag = "1")]
+    pub sip_call_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StopSipSensitiveInputRequest {
+    #[prost(string, tag = "1")]
+    pub sip_call_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub sensitive_input_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListSipSensitiveInputsRequest {
+    #[prost(string, tag = "1")]
+    pub sip_call_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SensitiveInputInfo {
+    #[prost(string, tag = "1")]
+    pub sensitive_input_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StopSensitiveInputResponse {}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListSensitiveInputsResponse {
+    #[prost(message, repeated, tag = "1")]
+    pub sensitive_inputs: ::prost::alloc::vec::Vec<SensitiveInputInfo>,
+}
+/// A detail of the errors of the methods for sensitive inputs.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SensitiveInputError {
+    #[prost(enumeration = "SensitiveInputErrorReason", tag = "1")]
+    pub reason: i32,
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -4258,6 +4393,47 @@ impl SipStatusCode {
         }
     }
 }
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum SensitiveInputErrorReason {
+    SieUnknown = 0,
+    SieDisabled = 1,
+    SieInputStopped = 2,
+    SieCallNotAnswered = 3,
+    SieNoTelephoneEvents = 4,
+    SieCallNotFound = 5,
+    SieInputNotFound = 6,
+}
+impl SensitiveInputErrorReason {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::SieUnknown => "SIE_UNKNOWN",
+            Self::SieDisabled => "SIE_DISABLED",
+            Self::SieInputStopped => "SIE_INPUT_STOPPED",
+            Self::SieCallNotAnswered => "SIE_CALL_NOT_ANSWERED",
+            Self::SieNoTelephoneEvents => "SIE_NO_TELEPHONE_EVENTS",
+            Self::SieCallNotFound => "SIE_CALL_NOT_FOUND",
+            Self::SieInputNotFound => "SIE_INPUT_NOT_FOUND",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "SIE_UNKNOWN" => Some(Self::SieUnknown),
+            "SIE_DISABLED" => Some(Self::SieDisabled),
+            "SIE_INPUT_STOPPED" => Some(Self::SieInputStopped),
+            "SIE_CALL_NOT_ANSWERED" => Some(Self::SieCallNotAnswered),
+            "SIE_NO_TELEPHONE_EVENTS" => Some(Self::SieNoTelephoneEvents),
+            "SIE_CALL_NOT_FOUND" => Some(Self::SieCallNotFound),
+            "SIE_INPUT_NOT_FOUND" => Some(Self::SieInputNotFound),
+            _ => None,
+        }
+    }
+}
 /// Generated client implementations.
 pub mod sip_client {
     #![allow(
@@ -4741,6 +4917,81 @@ pub mod sip_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("livekit.SIP", "TransferSIPParticipant"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Keeps the voice of an answered call from everybody, and its keys from all who may not receive SC_CALL_INPUT.
+        pub async fn start_sip_sensitive_input(
+            &mut self,
+            request: impl tonic::IntoRequest<super::StartSipSensitiveInputRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::SensitiveInputInfo>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/livekit.SIP/StartSIPSensitiveInput",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("livekit.SIP", "StartSIPSensitiveInput"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Ends one sensitive input. The call is heard again when it has none.
+        pub async fn stop_sip_sensitive_input(
+            &mut self,
+            request: impl tonic::IntoRequest<super::StopSipSensitiveInputRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::StopSensitiveInputResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/livekit.SIP/StopSIPSensitiveInput",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("livekit.SIP", "StopSIPSensitiveInput"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// The sensitive inputs of a call, oldest first.
+        pub async fn list_sip_sensitive_inputs(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListSipSensitiveInputsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListSensitiveInputsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/livekit.SIP/ListSIPSensitiveInputs",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("livekit.SIP", "ListSIPSensitiveInputs"));
             self.inner.unary(req, path, codec).await
         }
     }

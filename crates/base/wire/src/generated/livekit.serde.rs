@@ -9659,6 +9659,102 @@ impl<'de> serde::Deserialize<'de> for ListSipOutboundTrunkResponse {
         deserializer.deserialize_struct("livekit.ListSIPOutboundTrunkResponse", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for ListSipSensitiveInputsRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.ListSIPSensitiveInputsRequest", len)?;
+        if true {
+            struct_ser.serialize_field("sip_call_id", &self.sip_call_id)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ListSipSensitiveInputsRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "sip_call_id",
+            "sipCallId",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            SipCallId,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "sipCallId" | "sip_call_id" => Ok(GeneratedField::SipCallId),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ListSipSensitiveInputsRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.ListSIPSensitiveInputsRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ListSipSensitiveInputsRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut sip_call_id__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::SipCallId => {
+                            if sip_call_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("sipCallId"));
+                            }
+                            sip_call_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ListSipSensitiveInputsRequest {
+                    sip_call_id: sip_call_id__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.ListSIPSensitiveInputsRequest", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for ListSipTrunkRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -9845,6 +9941,102 @@ impl<'de> serde::Deserialize<'de> for ListSipTrunkResponse {
             }
         }
         deserializer.deserialize_struct("livekit.ListSIPTrunkResponse", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ListSensitiveInputsResponse {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.ListSensitiveInputsResponse", len)?;
+        if true {
+            struct_ser.serialize_field("sensitive_inputs", &self.sensitive_inputs)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ListSensitiveInputsResponse {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "sensitive_inputs",
+            "sensitiveInputs",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            SensitiveInputs,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "sensitiveInputs" | "sensitive_inputs" => Ok(GeneratedField::SensitiveInputs),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ListSensitiveInputsResponse;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.ListSensitiveInputsResponse")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ListSensitiveInputsResponse, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut sensitive_inputs__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::SensitiveInputs => {
+                            if sensitive_inputs__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("sensitiveInputs"));
+                            }
+                            sensitive_inputs__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ListSensitiveInputsResponse {
+                    sensitive_inputs: sensitive_inputs__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.ListSensitiveInputsResponse", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for ListUpdate {
@@ -10861,6 +11053,169 @@ impl<'de> serde::Deserialize<'de> for Pagination {
         deserializer.deserialize_struct("livekit.Pagination", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for ParticipantEgressConfig {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if self.encoding.is_some() {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.ParticipantEgressConfig", len)?;
+        if true {
+            struct_ser.serialize_field("outputs", &self.outputs)?;
+        }
+        struct_ser.serialize_field("storage", &self.storage)?;
+        if true {
+            struct_ser.serialize_field("webhooks", &self.webhooks)?;
+        }
+        if let Some(v) = self.encoding.as_ref() {
+            match v {
+                participant_egress_config::Encoding::Preset(v) => {
+                    let v = EncodingOptionsPreset::try_from(*v)
+                        .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", *v)))?;
+                    struct_ser.serialize_field("preset", &v)?;
+                }
+                participant_egress_config::Encoding::Advanced(v) => {
+                    struct_ser.serialize_field("advanced", v)?;
+                }
+            }
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ParticipantEgressConfig {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "outputs",
+            "storage",
+            "webhooks",
+            "preset",
+            "advanced",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Outputs,
+            Storage,
+            Webhooks,
+            Preset,
+            Advanced,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "outputs" => Ok(GeneratedField::Outputs),
+                            "storage" => Ok(GeneratedField::Storage),
+                            "webhooks" => Ok(GeneratedField::Webhooks),
+                            "preset" => Ok(GeneratedField::Preset),
+                            "advanced" => Ok(GeneratedField::Advanced),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ParticipantEgressConfig;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.ParticipantEgressConfig")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ParticipantEgressConfig, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut outputs__ = None;
+                let mut storage__ = None;
+                let mut webhooks__ = None;
+                let mut encoding__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Outputs => {
+                            if outputs__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("outputs"));
+                            }
+                            outputs__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Storage => {
+                            if storage__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("storage"));
+                            }
+                            storage__ = map_.next_value()?;
+                        }
+                        GeneratedField::Webhooks => {
+                            if webhooks__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("webhooks"));
+                            }
+                            webhooks__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Preset => {
+                            if encoding__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("preset"));
+                            }
+                            encoding__ = map_.next_value::<::std::option::Option<EncodingOptionsPreset>>()?.map(|x| participant_egress_config::Encoding::Preset(x as i32));
+                        }
+                        GeneratedField::Advanced => {
+                            if encoding__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("advanced"));
+                            }
+                            encoding__ = map_.next_value::<::std::option::Option<_>>()?.map(participant_egress_config::Encoding::Advanced)
+;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ParticipantEgressConfig {
+                    outputs: outputs__.unwrap_or_default(),
+                    storage: storage__,
+                    webhooks: webhooks__.unwrap_or_default(),
+                    encoding: encoding__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.ParticipantEgressConfig", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for ParticipantEgressRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -11799,6 +12154,9 @@ impl serde::Serialize for ParticipantPermission {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("livekit.ParticipantPermission", len)?;
         if true {
             struct_ser.serialize_field("can_subscribe", &self.can_subscribe)?;
@@ -11824,6 +12182,13 @@ impl serde::Serialize for ParticipantPermission {
         }
         if true {
             struct_ser.serialize_field("can_update_metadata", &self.can_update_metadata)?;
+        }
+        if true {
+            let v = self.can_receive_sensitive_data.iter().cloned().map(|v| {
+                SensitivityClass::try_from(v)
+                    .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", v)))
+                }).collect::<std::result::Result<Vec<_>, _>>()?;
+            struct_ser.serialize_field("can_receive_sensitive_data", &v)?;
         }
         if true {
             struct_ser.serialize_field("agent", &self.agent)?;
@@ -11856,6 +12221,8 @@ impl<'de> serde::Deserialize<'de> for ParticipantPermission {
             "canPublishSources",
             "can_update_metadata",
             "canUpdateMetadata",
+            "can_receive_sensitive_data",
+            "canReceiveSensitiveData",
             "agent",
             "can_subscribe_metrics",
             "canSubscribeMetrics",
@@ -11872,6 +12239,7 @@ impl<'de> serde::Deserialize<'de> for ParticipantPermission {
             Recorder,
             CanPublishSources,
             CanUpdateMetadata,
+            CanReceiveSensitiveData,
             Agent,
             CanSubscribeMetrics,
             CanManageAgentSession,
@@ -11904,6 +12272,7 @@ impl<'de> serde::Deserialize<'de> for ParticipantPermission {
                             "recorder" => Ok(GeneratedField::Recorder),
                             "canPublishSources" | "can_publish_sources" => Ok(GeneratedField::CanPublishSources),
                             "canUpdateMetadata" | "can_update_metadata" => Ok(GeneratedField::CanUpdateMetadata),
+                            "canReceiveSensitiveData" | "can_receive_sensitive_data" => Ok(GeneratedField::CanReceiveSensitiveData),
                             "agent" => Ok(GeneratedField::Agent),
                             "canSubscribeMetrics" | "can_subscribe_metrics" => Ok(GeneratedField::CanSubscribeMetrics),
                             "canManageAgentSession" | "can_manage_agent_session" => Ok(GeneratedField::CanManageAgentSession),
@@ -11933,6 +12302,7 @@ impl<'de> serde::Deserialize<'de> for ParticipantPermission {
                 let mut recorder__ = None;
                 let mut can_publish_sources__ = None;
                 let mut can_update_metadata__ = None;
+                let mut can_receive_sensitive_data__ = None;
                 let mut agent__ = None;
                 let mut can_subscribe_metrics__ = None;
                 let mut can_manage_agent_session__ = None;
@@ -11980,6 +12350,12 @@ impl<'de> serde::Deserialize<'de> for ParticipantPermission {
                             }
                             can_update_metadata__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::CanReceiveSensitiveData => {
+                            if can_receive_sensitive_data__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("canReceiveSensitiveData"));
+                            }
+                            can_receive_sensitive_data__ = Some(map_.next_value::<Vec<SensitivityClass>>()?.into_iter().map(|x| x as i32).collect());
+                        }
                         GeneratedField::Agent => {
                             if agent__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("agent"));
@@ -12011,6 +12387,7 @@ impl<'de> serde::Deserialize<'de> for ParticipantPermission {
                     recorder: recorder__.unwrap_or_default(),
                     can_publish_sources: can_publish_sources__.unwrap_or_default(),
                     can_update_metadata: can_update_metadata__.unwrap_or_default(),
+                    can_receive_sensitive_data: can_receive_sensitive_data__.unwrap_or_default(),
                     agent: agent__.unwrap_or_default(),
                     can_subscribe_metrics: can_subscribe_metrics__.unwrap_or_default(),
                     can_manage_agent_session: can_manage_agent_session__.unwrap_or_default(),
@@ -14189,10 +14566,22 @@ impl serde::Serialize for RoomEgress {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("livekit.RoomEgress", len)?;
         struct_ser.serialize_field("room", &self.room)?;
         struct_ser.serialize_field("participant", &self.participant)?;
         struct_ser.serialize_field("tracks", &self.tracks)?;
+        struct_ser.serialize_field("room_egress", &self.room_egress)?;
+        struct_ser.serialize_field("participant_egress", &self.participant_egress)?;
+        struct_ser.serialize_field("track_egress", &self.track_egress)?;
         struct_ser.end()
     }
 }
@@ -14206,6 +14595,12 @@ impl<'de> serde::Deserialize<'de> for RoomEgress {
             "room",
             "participant",
             "tracks",
+            "room_egress",
+            "roomEgress",
+            "participant_egress",
+            "participantEgress",
+            "track_egress",
+            "trackEgress",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -14213,6 +14608,9 @@ impl<'de> serde::Deserialize<'de> for RoomEgress {
             Room,
             Participant,
             Tracks,
+            RoomEgress,
+            ParticipantEgress,
+            TrackEgress,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -14238,6 +14636,9 @@ impl<'de> serde::Deserialize<'de> for RoomEgress {
                             "room" => Ok(GeneratedField::Room),
                             "participant" => Ok(GeneratedField::Participant),
                             "tracks" => Ok(GeneratedField::Tracks),
+                            "roomEgress" | "room_egress" => Ok(GeneratedField::RoomEgress),
+                            "participantEgress" | "participant_egress" => Ok(GeneratedField::ParticipantEgress),
+                            "trackEgress" | "track_egress" => Ok(GeneratedField::TrackEgress),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -14260,6 +14661,9 @@ impl<'de> serde::Deserialize<'de> for RoomEgress {
                 let mut room__ = None;
                 let mut participant__ = None;
                 let mut tracks__ = None;
+                let mut room_egress__ = None;
+                let mut participant_egress__ = None;
+                let mut track_egress__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Room => {
@@ -14280,6 +14684,24 @@ impl<'de> serde::Deserialize<'de> for RoomEgress {
                             }
                             tracks__ = map_.next_value()?;
                         }
+                        GeneratedField::RoomEgress => {
+                            if room_egress__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("roomEgress"));
+                            }
+                            room_egress__ = map_.next_value()?;
+                        }
+                        GeneratedField::ParticipantEgress => {
+                            if participant_egress__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("participantEgress"));
+                            }
+                            participant_egress__ = map_.next_value()?;
+                        }
+                        GeneratedField::TrackEgress => {
+                            if track_egress__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("trackEgress"));
+                            }
+                            track_egress__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -14289,6 +14711,9 @@ impl<'de> serde::Deserialize<'de> for RoomEgress {
                     room: room__,
                     participant: participant__,
                     tracks: tracks__,
+                    room_egress: room_egress__,
+                    participant_egress: participant_egress__,
+                    track_egress: track_egress__,
                 })
             }
         }
@@ -14732,6 +15157,213 @@ impl<'de> serde::Deserialize<'de> for S3Upload {
             }
         }
         deserializer.deserialize_struct("livekit.S3Upload", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for SipAgentSplit {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.SIPAgentSplit", len)?;
+        if true {
+            struct_ser.serialize_field("targets", &self.targets)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for SipAgentSplit {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "targets",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Targets,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "targets" => Ok(GeneratedField::Targets),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = SipAgentSplit;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.SIPAgentSplit")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<SipAgentSplit, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut targets__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Targets => {
+                            if targets__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("targets"));
+                            }
+                            targets__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(SipAgentSplit {
+                    targets: targets__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.SIPAgentSplit", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for SipAgentSplitTarget {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.SIPAgentSplitTarget", len)?;
+        struct_ser.serialize_field("agent", &self.agent)?;
+        if true {
+            struct_ser.serialize_field("weight", &self.weight)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for SipAgentSplitTarget {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "agent",
+            "weight",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Agent,
+            Weight,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "agent" => Ok(GeneratedField::Agent),
+                            "weight" => Ok(GeneratedField::Weight),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = SipAgentSplitTarget;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.SIPAgentSplitTarget")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<SipAgentSplitTarget, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut agent__ = None;
+                let mut weight__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Agent => {
+                            if agent__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("agent"));
+                            }
+                            agent__ = map_.next_value()?;
+                        }
+                        GeneratedField::Weight => {
+                            if weight__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("weight"));
+                            }
+                            weight__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(SipAgentSplitTarget {
+                    agent: agent__,
+                    weight: weight__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.SIPAgentSplitTarget", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for SipCodec {
@@ -15496,6 +16128,9 @@ impl serde::Serialize for SipDispatchRuleInfo {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("livekit.SIPDispatchRuleInfo", len)?;
         if true {
             struct_ser.serialize_field("sip_dispatch_rule_id", &self.sip_dispatch_rule_id)?;
@@ -15537,6 +16172,7 @@ impl serde::Serialize for SipDispatchRuleInfo {
         struct_ser.serialize_field("created_at", &self.created_at)?;
         struct_ser.serialize_field("updated_at", &self.updated_at)?;
         struct_ser.serialize_field("media", &self.media)?;
+        struct_ser.serialize_field("agent_split", &self.agent_split)?;
         if !self.regions.is_empty() {
             struct_ser.serialize_field("regions", &self.regions)?;
         }
@@ -15576,6 +16212,8 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleInfo {
             "updated_at",
             "updatedAt",
             "media",
+            "agent_split",
+            "agentSplit",
             "regions",
         ];
 
@@ -15597,6 +16235,7 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleInfo {
             CreatedAt,
             UpdatedAt,
             Media,
+            AgentSplit,
             Regions,
             __SkipField__,
         }
@@ -15636,6 +16275,7 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleInfo {
                             "createdAt" | "created_at" => Ok(GeneratedField::CreatedAt),
                             "updatedAt" | "updated_at" => Ok(GeneratedField::UpdatedAt),
                             "media" => Ok(GeneratedField::Media),
+                            "agentSplit" | "agent_split" => Ok(GeneratedField::AgentSplit),
                             "regions" => Ok(GeneratedField::Regions),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
@@ -15672,6 +16312,7 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleInfo {
                 let mut created_at__ = None;
                 let mut updated_at__ = None;
                 let mut media__ = None;
+                let mut agent_split__ = None;
                 let mut regions__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
@@ -15773,6 +16414,12 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleInfo {
                             }
                             media__ = map_.next_value()?;
                         }
+                        GeneratedField::AgentSplit => {
+                            if agent_split__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("agentSplit"));
+                            }
+                            agent_split__ = map_.next_value()?;
+                        }
                         GeneratedField::Regions => {
                             if regions__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("regions"));
@@ -15801,6 +16448,7 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleInfo {
                     created_at: created_at__,
                     updated_at: updated_at__,
                     media: media__,
+                    agent_split: agent_split__,
                     regions: regions__.unwrap_or_default(),
                 })
             }
@@ -21663,6 +22311,356 @@ impl<'de> serde::Deserialize<'de> for SendDataResponse {
         deserializer.deserialize_struct("livekit.SendDataResponse", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for SensitiveInputError {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.SensitiveInputError", len)?;
+        if true {
+            let v = SensitiveInputErrorReason::try_from(self.reason)
+                .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", self.reason)))?;
+            struct_ser.serialize_field("reason", &v)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for SensitiveInputError {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "reason",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Reason,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "reason" => Ok(GeneratedField::Reason),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = SensitiveInputError;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.SensitiveInputError")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<SensitiveInputError, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut reason__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Reason => {
+                            if reason__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("reason"));
+                            }
+                            reason__ = Some(map_.next_value::<SensitiveInputErrorReason>()? as i32);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(SensitiveInputError {
+                    reason: reason__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.SensitiveInputError", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for SensitiveInputErrorReason {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        let variant = match self {
+            Self::SieUnknown => "SIE_UNKNOWN",
+            Self::SieDisabled => "SIE_DISABLED",
+            Self::SieInputStopped => "SIE_INPUT_STOPPED",
+            Self::SieCallNotAnswered => "SIE_CALL_NOT_ANSWERED",
+            Self::SieNoTelephoneEvents => "SIE_NO_TELEPHONE_EVENTS",
+            Self::SieCallNotFound => "SIE_CALL_NOT_FOUND",
+            Self::SieInputNotFound => "SIE_INPUT_NOT_FOUND",
+        };
+        serializer.serialize_str(variant)
+    }
+}
+impl<'de> serde::Deserialize<'de> for SensitiveInputErrorReason {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "SIE_UNKNOWN",
+            "SIE_DISABLED",
+            "SIE_INPUT_STOPPED",
+            "SIE_CALL_NOT_ANSWERED",
+            "SIE_NO_TELEPHONE_EVENTS",
+            "SIE_CALL_NOT_FOUND",
+            "SIE_INPUT_NOT_FOUND",
+        ];
+
+        struct GeneratedVisitor;
+
+        impl serde::de::Visitor<'_> for GeneratedVisitor {
+            type Value = SensitiveInputErrorReason;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                write!(formatter, "expected one of: {:?}", &FIELDS)
+            }
+
+            fn visit_i64<E>(self, v: i64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(SensitiveInputErrorReason::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Signed(v), &self)
+                    })
+            }
+
+            fn visit_u64<E>(self, v: u64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(SensitiveInputErrorReason::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Unsigned(v), &self)
+                    })
+            }
+
+            fn visit_str<E>(self, value: &str) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                match value {
+                    "SIE_UNKNOWN" => Ok(SensitiveInputErrorReason::SieUnknown),
+                    "SIE_DISABLED" => Ok(SensitiveInputErrorReason::SieDisabled),
+                    "SIE_INPUT_STOPPED" => Ok(SensitiveInputErrorReason::SieInputStopped),
+                    "SIE_CALL_NOT_ANSWERED" => Ok(SensitiveInputErrorReason::SieCallNotAnswered),
+                    "SIE_NO_TELEPHONE_EVENTS" => Ok(SensitiveInputErrorReason::SieNoTelephoneEvents),
+                    "SIE_CALL_NOT_FOUND" => Ok(SensitiveInputErrorReason::SieCallNotFound),
+                    "SIE_INPUT_NOT_FOUND" => Ok(SensitiveInputErrorReason::SieInputNotFound),
+                    _ => Ok(SensitiveInputErrorReason::default()),
+                }
+            }
+        }
+        deserializer.deserialize_any(GeneratedVisitor)
+    }
+}
+impl serde::Serialize for SensitiveInputInfo {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.SensitiveInputInfo", len)?;
+        if true {
+            struct_ser.serialize_field("sensitive_input_id", &self.sensitive_input_id)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for SensitiveInputInfo {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "sensitive_input_id",
+            "sensitiveInputId",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            SensitiveInputId,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "sensitiveInputId" | "sensitive_input_id" => Ok(GeneratedField::SensitiveInputId),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = SensitiveInputInfo;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.SensitiveInputInfo")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<SensitiveInputInfo, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut sensitive_input_id__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::SensitiveInputId => {
+                            if sensitive_input_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("sensitiveInputId"));
+                            }
+                            sensitive_input_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(SensitiveInputInfo {
+                    sensitive_input_id: sensitive_input_id__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.SensitiveInputInfo", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for SensitivityClass {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        let variant = match self {
+            Self::ScNone => "SC_NONE",
+            Self::ScCallInput => "SC_CALL_INPUT",
+        };
+        serializer.serialize_str(variant)
+    }
+}
+impl<'de> serde::Deserialize<'de> for SensitivityClass {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "SC_NONE",
+            "SC_CALL_INPUT",
+        ];
+
+        struct GeneratedVisitor;
+
+        impl serde::de::Visitor<'_> for GeneratedVisitor {
+            type Value = SensitivityClass;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                write!(formatter, "expected one of: {:?}", &FIELDS)
+            }
+
+            fn visit_i64<E>(self, v: i64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(SensitivityClass::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Signed(v), &self)
+                    })
+            }
+
+            fn visit_u64<E>(self, v: u64) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                i32::try_from(v)
+                    .ok()
+                    .and_then(|x| x.try_into().ok().or_else(|| Some(SensitivityClass::default())))
+                    .ok_or_else(|| {
+                        serde::de::Error::invalid_value(serde::de::Unexpected::Unsigned(v), &self)
+                    })
+            }
+
+            fn visit_str<E>(self, value: &str) -> std::result::Result<Self::Value, E>
+            where
+                E: serde::de::Error,
+            {
+                match value {
+                    "SC_NONE" => Ok(SensitivityClass::ScNone),
+                    "SC_CALL_INPUT" => Ok(SensitivityClass::ScCallInput),
+                    _ => Ok(SensitivityClass::default()),
+                }
+            }
+        }
+        deserializer.deserialize_any(GeneratedVisitor)
+    }
+}
 impl serde::Serialize for StartEgressRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -21892,6 +22890,102 @@ impl<'de> serde::Deserialize<'de> for StartEgressRequest {
         deserializer.deserialize_struct("livekit.StartEgressRequest", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for StartSipSensitiveInputRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.StartSIPSensitiveInputRequest", len)?;
+        if true {
+            struct_ser.serialize_field("sip_call_id", &self.sip_call_id)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for StartSipSensitiveInputRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "sip_call_id",
+            "sipCallId",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            SipCallId,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "sipCallId" | "sip_call_id" => Ok(GeneratedField::SipCallId),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = StartSipSensitiveInputRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.StartSIPSensitiveInputRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<StartSipSensitiveInputRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut sip_call_id__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::SipCallId => {
+                            if sip_call_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("sipCallId"));
+                            }
+                            sip_call_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(StartSipSensitiveInputRequest {
+                    sip_call_id: sip_call_id__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.StartSIPSensitiveInputRequest", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for StopEgressRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -21986,6 +23080,192 @@ impl<'de> serde::Deserialize<'de> for StopEgressRequest {
             }
         }
         deserializer.deserialize_struct("livekit.StopEgressRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for StopSipSensitiveInputRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.StopSIPSensitiveInputRequest", len)?;
+        if true {
+            struct_ser.serialize_field("sip_call_id", &self.sip_call_id)?;
+        }
+        if true {
+            struct_ser.serialize_field("sensitive_input_id", &self.sensitive_input_id)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for StopSipSensitiveInputRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "sip_call_id",
+            "sipCallId",
+            "sensitive_input_id",
+            "sensitiveInputId",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            SipCallId,
+            SensitiveInputId,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "sipCallId" | "sip_call_id" => Ok(GeneratedField::SipCallId),
+                            "sensitiveInputId" | "sensitive_input_id" => Ok(GeneratedField::SensitiveInputId),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = StopSipSensitiveInputRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.StopSIPSensitiveInputRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<StopSipSensitiveInputRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut sip_call_id__ = None;
+                let mut sensitive_input_id__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::SipCallId => {
+                            if sip_call_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("sipCallId"));
+                            }
+                            sip_call_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::SensitiveInputId => {
+                            if sensitive_input_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("sensitiveInputId"));
+                            }
+                            sensitive_input_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(StopSipSensitiveInputRequest {
+                    sip_call_id: sip_call_id__.unwrap_or_default(),
+                    sensitive_input_id: sensitive_input_id__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.StopSIPSensitiveInputRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for StopSensitiveInputResponse {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let len = 0;
+        let struct_ser = serializer.serialize_struct("livekit.StopSensitiveInputResponse", len)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for StopSensitiveInputResponse {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                            Ok(GeneratedField::__SkipField__)
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = StopSensitiveInputResponse;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.StopSensitiveInputResponse")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<StopSensitiveInputResponse, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                while map_.next_key::<GeneratedField>()?.is_some() {
+                    let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                }
+                Ok(StopSensitiveInputResponse {
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.StopSensitiveInputResponse", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for StorageConfig {
@@ -22880,6 +24160,169 @@ impl<'de> serde::Deserialize<'de> for TrackCompositeEgressRequest {
             }
         }
         deserializer.deserialize_struct("livekit.TrackCompositeEgressRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for TrackEgressConfig {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if self.encoding.is_some() {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("livekit.TrackEgressConfig", len)?;
+        if true {
+            struct_ser.serialize_field("outputs", &self.outputs)?;
+        }
+        struct_ser.serialize_field("storage", &self.storage)?;
+        if true {
+            struct_ser.serialize_field("webhooks", &self.webhooks)?;
+        }
+        if let Some(v) = self.encoding.as_ref() {
+            match v {
+                track_egress_config::Encoding::Preset(v) => {
+                    let v = EncodingOptionsPreset::try_from(*v)
+                        .map_err(|_| serde::ser::Error::custom(format!("Invalid variant {}", *v)))?;
+                    struct_ser.serialize_field("preset", &v)?;
+                }
+                track_egress_config::Encoding::Advanced(v) => {
+                    struct_ser.serialize_field("advanced", v)?;
+                }
+            }
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for TrackEgressConfig {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "outputs",
+            "storage",
+            "webhooks",
+            "preset",
+            "advanced",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Outputs,
+            Storage,
+            Webhooks,
+            Preset,
+            Advanced,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "outputs" => Ok(GeneratedField::Outputs),
+                            "storage" => Ok(GeneratedField::Storage),
+                            "webhooks" => Ok(GeneratedField::Webhooks),
+                            "preset" => Ok(GeneratedField::Preset),
+                            "advanced" => Ok(GeneratedField::Advanced),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = TrackEgressConfig;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct livekit.TrackEgressConfig")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<TrackEgressConfig, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut outputs__ = None;
+                let mut storage__ = None;
+                let mut webhooks__ = None;
+                let mut encoding__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Outputs => {
+                            if outputs__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("outputs"));
+                            }
+                            outputs__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Storage => {
+                            if storage__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("storage"));
+                            }
+                            storage__ = map_.next_value()?;
+                        }
+                        GeneratedField::Webhooks => {
+                            if webhooks__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("webhooks"));
+                            }
+                            webhooks__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Preset => {
+                            if encoding__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("preset"));
+                            }
+                            encoding__ = map_.next_value::<::std::option::Option<EncodingOptionsPreset>>()?.map(|x| track_egress_config::Encoding::Preset(x as i32));
+                        }
+                        GeneratedField::Advanced => {
+                            if encoding__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("advanced"));
+                            }
+                            encoding__ = map_.next_value::<::std::option::Option<_>>()?.map(track_egress_config::Encoding::Advanced)
+;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(TrackEgressConfig {
+                    outputs: outputs__.unwrap_or_default(),
+                    storage: storage__,
+                    webhooks: webhooks__.unwrap_or_default(),
+                    encoding: encoding__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("livekit.TrackEgressConfig", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for TrackEgressRequest {

@@ -1733,6 +1733,7 @@ pub struct CallStats {
     #[prost(double, optional, tag = "3")]
     pub asr: ::core::option::Option<f64>,
     /// Network effectiveness ratio: like asr, but 480, 486, 487, 600 and 603 count as success too, because they come from a person.
+    /// A caller who waited for an agent in vain is no success.
     #[prost(double, optional, tag = "4")]
     pub ner: ::core::option::Option<f64>,
     /// Average call duration of answered calls.
@@ -1757,6 +1758,21 @@ pub struct CallStats {
     /// Mean time from the answer to an agent's first word.
     #[prost(double, optional, tag = "11")]
     pub first_word_seconds: ::core::option::Option<f64>,
+    /// Calls whose agent fell silent, or did not come while the caller waited.
+    #[prost(uint64, tag = "12")]
+    pub agent_failures: u64,
+    /// Mean time from the end of a peer's words to the reply of its agent.
+    #[prost(double, optional, tag = "13")]
+    pub reply_seconds: ::core::option::Option<f64>,
+    /// Mean of the longest wait for a reply in each call.
+    #[prost(double, optional, tag = "14")]
+    pub longest_wait_seconds: ::core::option::Option<f64>,
+    /// The agents' share of all speech, 0 to 1.
+    #[prost(double, optional, tag = "15")]
+    pub agent_talk_share: ::core::option::Option<f64>,
+    /// How often an agent has talked on through a second or more of its peer's speech.
+    #[prost(uint64, tag = "16")]
+    pub ignored_interruptions: u64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct EraseCallsRequest {
@@ -2216,6 +2232,13 @@ pub struct Call {
     /// The time from the answer until the beep of an answering machine had ended. Absent if none was heard.
     #[prost(double, optional, tag = "110")]
     pub beep_seconds: ::core::option::Option<f64>,
+    /// The result of machine detection: "human", "machine_start", "machine_end_beep", "machine_end_silence", "machine_end_other",
+    /// "fax" or "unknown". Empty without one.
+    #[prost(string, tag = "112")]
+    pub answered_by: ::prost::alloc::string::String,
+    /// Absent unless the call has had an agent or a bot, and somebody has spoken.
+    #[prost(message, optional, tag = "113")]
+    pub conversation: ::core::option::Option<Conversation>,
     /// The cause of the end (ITU-T Q.850): the peer's own, or else that of the final status (RFC 3398). 0 while the call is live.
     #[prost(uint32, tag = "58")]
     pub q850_cause: u32,
@@ -2248,6 +2271,38 @@ pub struct Call {
     /// Everybody whom the call concerns, such as asserted and forwarding numbers. An erasure finds the call by each of them.
     #[prost(message, repeated, tag = "111")]
     pub parties: ::prost::alloc::vec::Vec<CallParty>,
+}
+/// The timing of the talk between a call's peer and an agent.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Conversation {
+    /// For each of the first 1,000 replies, the time from the peer's last word to the agent's first.
+    #[prost(double, repeated, tag = "1")]
+    pub reply_seconds: ::prost::alloc::vec::Vec<f64>,
+    /// The longest time for which the peer has waited for the agent, also in vain.
+    #[prost(double, tag = "2")]
+    pub longest_wait_seconds: f64,
+    #[prost(double, tag = "3")]
+    pub peer_talk_seconds: f64,
+    #[prost(double, tag = "4")]
+    pub agent_talk_seconds: f64,
+    /// How often the agent has talked on through a second or more of the peer's speech.
+    #[prost(uint32, tag = "5")]
+    pub ignored_interruptions: u32,
+    /// The first 500, in the order of their ends. Only GetCall and TraceCall have them.
+    #[prost(message, repeated, tag = "6")]
+    pub utterances: ::prost::alloc::vec::Vec<Utterance>,
+}
+/// Speech without a pause of 400 ms.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Utterance {
+    /// "peer" or "agent".
+    #[prost(string, tag = "1")]
+    pub speaker: ::prost::alloc::string::String,
+    /// From the answer of the call.
+    #[prost(double, tag = "2")]
+    pub offset_seconds: f64,
+    #[prost(double, tag = "3")]
+    pub length_seconds: f64,
 }
 /// One event for one receiver.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2600,7 +2655,8 @@ pub struct WatchCallsResponse {
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CallEvent {
-    /// "began", "ringing", "answered", "changed" (its room or participant), "held", "unheld", "beep", "emergency", "transfer", "move",
+    /// "began", "ringing", "answered", "changed" (its room or participant), "held", "unheld", "beep", "answered_by",
+    /// "agent_silent", "emergency", "transfer", "move",
     /// "handed_over" (to another node), "resumed" (by this node) or "ended". Later releases may add kinds.
     #[prost(string, tag = "1")]
     pub kind: ::prost::alloc::string::String,
@@ -2649,7 +2705,7 @@ pub struct Change {
 pub struct ChangeEvent {
     #[prost(
         oneof = "change_event::Kind",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110, 100, 101, 102"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110, 160, 100, 101, 102"
     )]
     pub kind: ::core::option::Option<change_event::Kind>,
 }
@@ -2712,6 +2768,9 @@ pub mod change_event {
         /// A download or an erasure, as in the history. It changes no setting.
         #[prost(message, tag = "110")]
         Audited(super::ObjectChange),
+        /// The tokens of a participant were revoked, as in the history. It changes no setting.
+        #[prost(message, tag = "160")]
+        TokensRevoked(super::ObjectChange),
         #[prost(message, tag = "100")]
         KeyCreated(super::Key),
         #[prost(message, tag = "101")]

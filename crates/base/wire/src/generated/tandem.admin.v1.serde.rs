@@ -972,6 +972,12 @@ impl serde::Serialize for Call {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Call", len)?;
         if true {
             struct_ser.serialize_field("call_id", &self.call_id)?;
@@ -1106,6 +1112,10 @@ impl serde::Serialize for Call {
             struct_ser.serialize_field("beep_seconds", v)?;
         }
         if true {
+            struct_ser.serialize_field("answered_by", &self.answered_by)?;
+        }
+        struct_ser.serialize_field("conversation", &self.conversation)?;
+        if true {
             struct_ser.serialize_field("q850_cause", &self.q850_cause)?;
         }
         if true {
@@ -1216,6 +1226,9 @@ impl<'de> serde::Deserialize<'de> for Call {
             "firstWordSeconds",
             "beep_seconds",
             "beepSeconds",
+            "answered_by",
+            "answeredBy",
+            "conversation",
             "q850_cause",
             "q850Cause",
             "attempts",
@@ -1281,6 +1294,8 @@ impl<'de> serde::Deserialize<'de> for Call {
             AgentName,
             FirstWordSeconds,
             BeepSeconds,
+            AnsweredBy,
+            Conversation,
             Q850Cause,
             Attempts,
             RouteSetId,
@@ -1359,6 +1374,8 @@ impl<'de> serde::Deserialize<'de> for Call {
                             "agentName" | "agent_name" => Ok(GeneratedField::AgentName),
                             "firstWordSeconds" | "first_word_seconds" => Ok(GeneratedField::FirstWordSeconds),
                             "beepSeconds" | "beep_seconds" => Ok(GeneratedField::BeepSeconds),
+                            "answeredBy" | "answered_by" => Ok(GeneratedField::AnsweredBy),
+                            "conversation" => Ok(GeneratedField::Conversation),
                             "q850Cause" | "q850_cause" => Ok(GeneratedField::Q850Cause),
                             "attempts" => Ok(GeneratedField::Attempts),
                             "routeSetId" | "route_set_id" => Ok(GeneratedField::RouteSetId),
@@ -1434,6 +1451,8 @@ impl<'de> serde::Deserialize<'de> for Call {
                 let mut agent_name__ = None;
                 let mut first_word_seconds__ = None;
                 let mut beep_seconds__ = None;
+                let mut answered_by__ = None;
+                let mut conversation__ = None;
                 let mut q850_cause__ = None;
                 let mut attempts__ = None;
                 let mut route_set_id__ = None;
@@ -1734,6 +1753,18 @@ impl<'de> serde::Deserialize<'de> for Call {
                                 map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
                             ;
                         }
+                        GeneratedField::AnsweredBy => {
+                            if answered_by__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("answeredBy"));
+                            }
+                            answered_by__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Conversation => {
+                            if conversation__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("conversation"));
+                            }
+                            conversation__ = map_.next_value()?;
+                        }
                         GeneratedField::Q850Cause => {
                             if q850_cause__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("q850Cause"));
@@ -1850,6 +1881,8 @@ impl<'de> serde::Deserialize<'de> for Call {
                     agent_name: agent_name__.unwrap_or_default(),
                     first_word_seconds: first_word_seconds__,
                     beep_seconds: beep_seconds__,
+                    answered_by: answered_by__.unwrap_or_default(),
+                    conversation: conversation__,
                     q850_cause: q850_cause__.unwrap_or_default(),
                     attempts: attempts__.unwrap_or_default(),
                     route_set_id: route_set_id__.unwrap_or_default(),
@@ -2736,6 +2769,21 @@ impl serde::Serialize for CallStats {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.CallStats", len)?;
         if true {
             #[allow(clippy::needless_borrow)]
@@ -2774,6 +2822,25 @@ impl serde::Serialize for CallStats {
         if let Some(v) = self.first_word_seconds.as_ref() {
             struct_ser.serialize_field("first_word_seconds", v)?;
         }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("agent_failures", ToString::to_string(&self.agent_failures).as_str())?;
+        }
+        if let Some(v) = self.reply_seconds.as_ref() {
+            struct_ser.serialize_field("reply_seconds", v)?;
+        }
+        if let Some(v) = self.longest_wait_seconds.as_ref() {
+            struct_ser.serialize_field("longest_wait_seconds", v)?;
+        }
+        if let Some(v) = self.agent_talk_share.as_ref() {
+            struct_ser.serialize_field("agent_talk_share", v)?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("ignored_interruptions", ToString::to_string(&self.ignored_interruptions).as_str())?;
+        }
         struct_ser.end()
     }
 }
@@ -2800,6 +2867,16 @@ impl<'de> serde::Deserialize<'de> for CallStats {
             "packetLoss",
             "first_word_seconds",
             "firstWordSeconds",
+            "agent_failures",
+            "agentFailures",
+            "reply_seconds",
+            "replySeconds",
+            "longest_wait_seconds",
+            "longestWaitSeconds",
+            "agent_talk_share",
+            "agentTalkShare",
+            "ignored_interruptions",
+            "ignoredInterruptions",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -2815,6 +2892,11 @@ impl<'de> serde::Deserialize<'de> for CallStats {
             Mos,
             PacketLoss,
             FirstWordSeconds,
+            AgentFailures,
+            ReplySeconds,
+            LongestWaitSeconds,
+            AgentTalkShare,
+            IgnoredInterruptions,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -2848,6 +2930,11 @@ impl<'de> serde::Deserialize<'de> for CallStats {
                             "mos" => Ok(GeneratedField::Mos),
                             "packetLoss" | "packet_loss" => Ok(GeneratedField::PacketLoss),
                             "firstWordSeconds" | "first_word_seconds" => Ok(GeneratedField::FirstWordSeconds),
+                            "agentFailures" | "agent_failures" => Ok(GeneratedField::AgentFailures),
+                            "replySeconds" | "reply_seconds" => Ok(GeneratedField::ReplySeconds),
+                            "longestWaitSeconds" | "longest_wait_seconds" => Ok(GeneratedField::LongestWaitSeconds),
+                            "agentTalkShare" | "agent_talk_share" => Ok(GeneratedField::AgentTalkShare),
+                            "ignoredInterruptions" | "ignored_interruptions" => Ok(GeneratedField::IgnoredInterruptions),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -2878,6 +2965,11 @@ impl<'de> serde::Deserialize<'de> for CallStats {
                 let mut mos__ = None;
                 let mut packet_loss__ = None;
                 let mut first_word_seconds__ = None;
+                let mut agent_failures__ = None;
+                let mut reply_seconds__ = None;
+                let mut longest_wait_seconds__ = None;
+                let mut agent_talk_share__ = None;
+                let mut ignored_interruptions__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Attempts => {
@@ -2968,6 +3060,46 @@ impl<'de> serde::Deserialize<'de> for CallStats {
                                 map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
                             ;
                         }
+                        GeneratedField::AgentFailures => {
+                            if agent_failures__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("agentFailures"));
+                            }
+                            agent_failures__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::ReplySeconds => {
+                            if reply_seconds__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("replySeconds"));
+                            }
+                            reply_seconds__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::LongestWaitSeconds => {
+                            if longest_wait_seconds__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("longestWaitSeconds"));
+                            }
+                            longest_wait_seconds__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::AgentTalkShare => {
+                            if agent_talk_share__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("agentTalkShare"));
+                            }
+                            agent_talk_share__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::IgnoredInterruptions => {
+                            if ignored_interruptions__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("ignoredInterruptions"));
+                            }
+                            ignored_interruptions__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -2985,6 +3117,11 @@ impl<'de> serde::Deserialize<'de> for CallStats {
                     mos: mos__,
                     packet_loss: packet_loss__,
                     first_word_seconds: first_word_seconds__,
+                    agent_failures: agent_failures__.unwrap_or_default(),
+                    reply_seconds: reply_seconds__,
+                    longest_wait_seconds: longest_wait_seconds__,
+                    agent_talk_share: agent_talk_share__,
+                    ignored_interruptions: ignored_interruptions__.unwrap_or_default(),
                 })
             }
         }
@@ -4117,6 +4254,9 @@ impl serde::Serialize for ChangeEvent {
                 change_event::Kind::Audited(v) => {
                     struct_ser.serialize_field("audited", v)?;
                 }
+                change_event::Kind::TokensRevoked(v) => {
+                    struct_ser.serialize_field("tokens_revoked", v)?;
+                }
                 change_event::Kind::KeyCreated(v) => {
                     struct_ser.serialize_field("key_created", v)?;
                 }
@@ -4187,6 +4327,8 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
             "routeSetDeleted",
             "joining",
             "audited",
+            "tokens_revoked",
+            "tokensRevoked",
             "key_created",
             "keyCreated",
             "key_updated",
@@ -4223,6 +4365,7 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
             RouteSetDeleted,
             Joining,
             Audited,
+            TokensRevoked,
             KeyCreated,
             KeyUpdated,
             KeyRevoked,
@@ -4274,6 +4417,7 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
                             "routeSetDeleted" | "route_set_deleted" => Ok(GeneratedField::RouteSetDeleted),
                             "joining" => Ok(GeneratedField::Joining),
                             "audited" => Ok(GeneratedField::Audited),
+                            "tokensRevoked" | "tokens_revoked" => Ok(GeneratedField::TokensRevoked),
                             "keyCreated" | "key_created" => Ok(GeneratedField::KeyCreated),
                             "keyUpdated" | "key_updated" => Ok(GeneratedField::KeyUpdated),
                             "keyRevoked" | "key_revoked" => Ok(GeneratedField::KeyRevoked),
@@ -4472,6 +4616,13 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
                                 return Err(serde::de::Error::duplicate_field("audited"));
                             }
                             kind__ = map_.next_value::<::std::option::Option<_>>()?.map(change_event::Kind::Audited)
+;
+                        }
+                        GeneratedField::TokensRevoked => {
+                            if kind__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("tokensRevoked"));
+                            }
+                            kind__ = map_.next_value::<::std::option::Option<_>>()?.map(change_event::Kind::TokensRevoked)
 ;
                         }
                         GeneratedField::KeyCreated => {
@@ -6662,6 +6813,202 @@ impl<'de> serde::Deserialize<'de> for ClusterTransferLeaderRequest {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.ClusterTransferLeaderRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for Conversation {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Conversation", len)?;
+        if true {
+            struct_ser.serialize_field("reply_seconds", &self.reply_seconds)?;
+        }
+        if true {
+            struct_ser.serialize_field("longest_wait_seconds", &self.longest_wait_seconds)?;
+        }
+        if true {
+            struct_ser.serialize_field("peer_talk_seconds", &self.peer_talk_seconds)?;
+        }
+        if true {
+            struct_ser.serialize_field("agent_talk_seconds", &self.agent_talk_seconds)?;
+        }
+        if true {
+            struct_ser.serialize_field("ignored_interruptions", &self.ignored_interruptions)?;
+        }
+        if true {
+            struct_ser.serialize_field("utterances", &self.utterances)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for Conversation {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "reply_seconds",
+            "replySeconds",
+            "longest_wait_seconds",
+            "longestWaitSeconds",
+            "peer_talk_seconds",
+            "peerTalkSeconds",
+            "agent_talk_seconds",
+            "agentTalkSeconds",
+            "ignored_interruptions",
+            "ignoredInterruptions",
+            "utterances",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            ReplySeconds,
+            LongestWaitSeconds,
+            PeerTalkSeconds,
+            AgentTalkSeconds,
+            IgnoredInterruptions,
+            Utterances,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "replySeconds" | "reply_seconds" => Ok(GeneratedField::ReplySeconds),
+                            "longestWaitSeconds" | "longest_wait_seconds" => Ok(GeneratedField::LongestWaitSeconds),
+                            "peerTalkSeconds" | "peer_talk_seconds" => Ok(GeneratedField::PeerTalkSeconds),
+                            "agentTalkSeconds" | "agent_talk_seconds" => Ok(GeneratedField::AgentTalkSeconds),
+                            "ignoredInterruptions" | "ignored_interruptions" => Ok(GeneratedField::IgnoredInterruptions),
+                            "utterances" => Ok(GeneratedField::Utterances),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = Conversation;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.Conversation")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<Conversation, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut reply_seconds__ = None;
+                let mut longest_wait_seconds__ = None;
+                let mut peer_talk_seconds__ = None;
+                let mut agent_talk_seconds__ = None;
+                let mut ignored_interruptions__ = None;
+                let mut utterances__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::ReplySeconds => {
+                            if reply_seconds__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("replySeconds"));
+                            }
+                            reply_seconds__ = 
+                                Some(map_.next_value::<Vec<::pbjson::private::NumberDeserialize<_>>>()?
+                                    .into_iter().map(|x| x.0).collect())
+                            ;
+                        }
+                        GeneratedField::LongestWaitSeconds => {
+                            if longest_wait_seconds__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("longestWaitSeconds"));
+                            }
+                            longest_wait_seconds__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::PeerTalkSeconds => {
+                            if peer_talk_seconds__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("peerTalkSeconds"));
+                            }
+                            peer_talk_seconds__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::AgentTalkSeconds => {
+                            if agent_talk_seconds__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("agentTalkSeconds"));
+                            }
+                            agent_talk_seconds__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::IgnoredInterruptions => {
+                            if ignored_interruptions__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("ignoredInterruptions"));
+                            }
+                            ignored_interruptions__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Utterances => {
+                            if utterances__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("utterances"));
+                            }
+                            utterances__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(Conversation {
+                    reply_seconds: reply_seconds__.unwrap_or_default(),
+                    longest_wait_seconds: longest_wait_seconds__.unwrap_or_default(),
+                    peer_talk_seconds: peer_talk_seconds__.unwrap_or_default(),
+                    agent_talk_seconds: agent_talk_seconds__.unwrap_or_default(),
+                    ignored_interruptions: ignored_interruptions__.unwrap_or_default(),
+                    utterances: utterances__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.Conversation", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for CountryRoute {
@@ -29874,6 +30221,141 @@ impl<'de> serde::Deserialize<'de> for Usage {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.Usage", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for Utterance {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Utterance", len)?;
+        if true {
+            struct_ser.serialize_field("speaker", &self.speaker)?;
+        }
+        if true {
+            struct_ser.serialize_field("offset_seconds", &self.offset_seconds)?;
+        }
+        if true {
+            struct_ser.serialize_field("length_seconds", &self.length_seconds)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for Utterance {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "speaker",
+            "offset_seconds",
+            "offsetSeconds",
+            "length_seconds",
+            "lengthSeconds",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Speaker,
+            OffsetSeconds,
+            LengthSeconds,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "speaker" => Ok(GeneratedField::Speaker),
+                            "offsetSeconds" | "offset_seconds" => Ok(GeneratedField::OffsetSeconds),
+                            "lengthSeconds" | "length_seconds" => Ok(GeneratedField::LengthSeconds),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = Utterance;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.Utterance")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<Utterance, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut speaker__ = None;
+                let mut offset_seconds__ = None;
+                let mut length_seconds__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Speaker => {
+                            if speaker__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("speaker"));
+                            }
+                            speaker__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::OffsetSeconds => {
+                            if offset_seconds__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("offsetSeconds"));
+                            }
+                            offset_seconds__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::LengthSeconds => {
+                            if length_seconds__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("lengthSeconds"));
+                            }
+                            length_seconds__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(Utterance {
+                    speaker: speaker__.unwrap_or_default(),
+                    offset_seconds: offset_seconds__.unwrap_or_default(),
+                    length_seconds: length_seconds__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.Utterance", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for VaultChange {

@@ -2433,6 +2433,35 @@ pub struct StoredDetails {
     /// The parts of TwiML that had no effect, such as "<Enqueue>".
     #[prost(string, repeated, tag = "112")]
     pub skipped_twiml: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(string, tag = "113")]
+    pub answered_by: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "114")]
+    pub conversation: ::core::option::Option<StoredConversation>,
+}
+/// All times are in milliseconds.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct StoredConversation {
+    #[prost(uint32, repeated, tag = "1")]
+    pub reply_times: ::prost::alloc::vec::Vec<u32>,
+    #[prost(uint32, tag = "2")]
+    pub longest_wait: u32,
+    #[prost(uint32, tag = "3")]
+    pub peer_talk_time: u32,
+    #[prost(uint32, tag = "4")]
+    pub agent_talk_time: u32,
+    #[prost(uint32, tag = "5")]
+    pub ignored_interruptions: u32,
+    #[prost(message, repeated, tag = "6")]
+    pub utterances: ::prost::alloc::vec::Vec<StoredUtterance>,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StoredUtterance {
+    #[prost(bool, tag = "1")]
+    pub is_agent: bool,
+    #[prost(uint32, tag = "2")]
+    pub offset: u32,
+    #[prost(uint32, tag = "3")]
+    pub length: u32,
 }
 /// The outcome of a routing callback.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -3498,6 +3527,9 @@ pub struct SavedCall {
     /// How many numbers the call has dialled, by TwiML and by REFER.
     #[prost(uint32, tag = "82")]
     pub dials: u32,
+    /// The ids of its sensitive inputs.
+    #[prost(string, repeated, tag = "160")]
+    pub sensitive_inputs: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SavedScript {
@@ -6227,7 +6259,7 @@ pub struct AgentSettings {
 pub struct RoomNotice {
     #[prost(
         oneof = "room_notice::Notice",
-        tags = "1, 2, 40, 3, 4, 5, 6, 7, 36, 8, 9, 10, 11, 12, 13, 45, 105"
+        tags = "1, 2, 40, 3, 4, 5, 6, 7, 36, 8, 9, 10, 11, 12, 13, 45, 105, 160"
     )]
     pub notice: ::core::option::Option<room_notice::Notice>,
 }
@@ -6282,7 +6314,22 @@ pub mod room_notice {
         /// Sent after each change.
         #[prost(enumeration = "super::OtherParty", tag = "105")]
         OtherParty(i32),
+        #[prost(message, tag = "160")]
+        Speech(super::Speech),
     }
+}
+/// Somebody has begun or ceased to speak in a room with an agent.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Speech {
+    /// Unspecified when the last agent has left.
+    #[prost(enumeration = "Speaker", tag = "1")]
+    pub speaker: i32,
+    /// The time since the beginning or the end.
+    #[prost(uint32, tag = "2")]
+    pub age_ms: u32,
+    /// Only for an end.
+    #[prost(uint32, optional, tag = "3")]
+    pub length_ms: ::core::option::Option<u32>,
 }
 /// A message between a caller and one other participant.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -6350,6 +6397,9 @@ pub struct SendKeyRequest {
     pub session: u64,
     #[prost(string, tag = "2")]
     pub key: ::prost::alloc::string::String,
+    /// The key belongs to a sensitive input.
+    #[prost(bool, tag = "3")]
+    pub is_sensitive: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ReplaceAgentsRequest {
@@ -6550,6 +6600,8 @@ pub struct PermissionInfo {
     pub can_update_metadata: bool,
     #[prost(bool, tag = "6")]
     pub hidden: bool,
+    #[prost(bool, tag = "7")]
+    pub can_receive_call_input: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TrackInfo {
@@ -6570,6 +6622,38 @@ pub struct TrackInfo {
     pub width: u32,
     #[prost(uint32, tag = "7")]
     pub height: u32,
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum Speaker {
+    Unspecified = 0,
+    Peer = 1,
+    Agent = 2,
+    Other = 3,
+}
+impl Speaker {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "SPEAKER_UNSPECIFIED",
+            Self::Peer => "SPEAKER_PEER",
+            Self::Agent => "SPEAKER_AGENT",
+            Self::Other => "SPEAKER_OTHER",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "SPEAKER_UNSPECIFIED" => Some(Self::Unspecified),
+            "SPEAKER_PEER" => Some(Self::Peer),
+            "SPEAKER_AGENT" => Some(Self::Agent),
+            "SPEAKER_OTHER" => Some(Self::Other),
+            _ => None,
+        }
+    }
 }
 /// The state of the other calls in a caller's room.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]

@@ -279,6 +279,7 @@ fn waiting(music: Option<&str>, fallback: Option<&str>) -> Script {
         announcement: None,
         music: music.map(Box::from),
         timeout: Some(WAIT_TIMEOUT),
+        silence: None,
         fallback: fallback.map(|name| tandem_model::Fallback::Agent(name.into())),
     });
     assert!(
@@ -311,6 +312,18 @@ fn only_the_first_failed_bot_leads_to_the_fallback() {
 
     let last = script.after(failure).pop();
     assert_eq!(last, Some(Output::Release(ReasonCode::TwimlInvalid)));
+}
+
+#[test]
+fn silent_agent_is_abandoned_once_and_only_for_a_fallback() {
+    for (fallback, first) in [(Some("other"), vec![Output::AbandonAgent]), (None, vec![])] {
+        let mut script = waiting(None, fallback);
+        script.after(Input::Heard);
+        script.after(Input::Acked);
+
+        assert_eq!(script.after(Input::AgentSilent), first);
+        assert_eq!(script.after(Input::AgentSilent), []);
+    }
 }
 
 #[test]

@@ -18,6 +18,8 @@ use crate::services::Services;
 #[derive(Default)]
 pub(super) struct DetailsWriter {
     has_rung: bool,
+    /// Whether another process has answered the call.
+    is_resumed: bool,
     /// The time of the answer or of the take-over, by the monotonic clock and by the wall clock. The end is measured
     /// from it, because the wall clock may be set meanwhile.
     anchor: Option<(Instant, Timestamp)>,
@@ -46,9 +48,14 @@ impl DetailsWriter {
     pub(super) fn resumed() -> Self {
         Self {
             anchor: Some((Instant::now(), tandem_telemetry::now())),
+            is_resumed: true,
             first_word: FirstWord::Settled,
             ..Self::default()
         }
+    }
+
+    pub(super) fn is_resumed(&self) -> bool {
+        self.is_resumed
     }
 
     /// Notes that the call ends now, unless its end is noted already, and returns the time of the end. The record may

@@ -12,14 +12,13 @@ use std::time::Instant;
 
 use tandem_call::{CallStatus, Input, Output};
 use tandem_call_log::{CallEvent, CallRecord, CallState};
-use tandem_model::{ANNOUNCEMENT_ATTRIBUTE, DtmfMethod, ReasonCode, StatusEvent};
+use tandem_model::{ANNOUNCEMENT_ATTRIBUTE, DtmfMethod, ReasonCode, SpeechEvent, StatusEvent};
 use tandem_registrar_io::phones::DialogState;
 use tandem_rtp_io::{LegReport, Media};
 use tandem_rtp_proto::sdp::AudioStream;
 use tandem_telemetry::instruments;
 use tandem_twiml::Action;
 
-use super::beep;
 use super::failover::{fence, save};
 use super::inbound::routing;
 use super::media::info_keys::InfoStep;
@@ -29,6 +28,7 @@ use super::room::conference;
 use super::session_timer::SessionStep;
 use super::wait::fallback_call;
 use super::{CallContext, LiveCall, Side, failover, recording, ringing, script, wait};
+use super::{beep, machine};
 use crate::command::ReferOutcome;
 use crate::forwarders::media_cookie;
 use crate::record;
@@ -55,6 +55,7 @@ impl LiveCall {
         } else {
             tracing::debug!(call = %self.id, ?input, "a call gets an input");
         }
+        self.agent.follow(&input, now);
         self.state_machine.handle_input(input, now);
     }
 
@@ -76,6 +77,14 @@ impl LiveCall {
         if self.announcement.handle_timeout(cx.now) {
             self.participant
                 .set_attributes(&[(ANNOUNCEMENT_ATTRIBUTE, "")], cx.services);
+        }
+        if self.agent.handle_timeout(&self.id, cx.services, cx.now)
+            && self
+                .profile()
+                .wait_policy()
+                .is_some_and(|policy| policy.silence.is_some())
+        {
+            self.handle_input(Input::AgentSilent, cx.now);
         }
         match &mut self.side {
             Side::Inbound(inbound) => {
@@ -184,6 +193,35 @@ impl LiveCall {
         }
         self.save_soon(cx.failover, cx.services, cx.now);
         self.follow_hold(cx);
+        self.set_timer(cx);
+    }
+
+    /// Takes a change in the speech of the call's room. It changes nothing but the record and a timer, and comes every second,
+    /// so the call is not driven.
+    pub(super) fn handle_speech(&mut self, event: SpeechEvent, cx: &mut CallContext<'_>) {
+        if self.closing.is_some() {
+            return;
+        }
+        let mut agent = std::mem::take(&mut self.agent);
+        let needs_saving = agent.handle_speech(event, self.profile(), cx.node(), cx.now);
+        self.agent = agent;
+        if needs_saving {
+            self.save_soon(cx.failover, cx.services, cx.now);
+        }
+        // A call that failover holds back has no timer until it is driven again.
+        if self.deadline.is_some() {
+            self.set_timer(cx);
+        }
+    }
+
+    fn set_timer(&mut self, cx: &mut CallContext<'_>) {
+        let is_transferring = self.transfer.poll_timeout().is_some();
+        if self.hold.reported().is_some()
+            || is_transferring
+            || self.facts.sensitive_inputs.is_active()
+        {
+            self.agent.excuse();
+        }
         // A released call only waits for the last report of its media leg, and needs no timer.
         let next = self.poll_timeout().filter(|_| self.closing.is_none());
         cx.calls.set_deadline(self.slot, &mut self.deadline, next);
@@ -204,6 +242,7 @@ impl LiveCall {
             self.failover.poll_timeout(),
             self.announcement.poll_timeout(),
             self.hold_music.poll_timeout(),
+            self.agent.poll_timeout(),
             self.script.poll_timeout().filter(|_| script::may_run(self)),
         ]
         .into_iter()
@@ -239,6 +278,7 @@ impl LiveCall {
             Output::BeginWait => wait::begin(self, cx),
             Output::EndWait => wait::end(self, cx),
             Output::FallBack => wait::fall_back(self, cx),
+            Output::AbandonAgent => wait::abandon_agent(self, cx),
             Output::Invite => {
                 self.open_leg(cx);
                 if let Side::Outbound(outbound) = &mut self.side {
@@ -308,8 +348,13 @@ impl LiveCall {
         }
         // Not at the answer: the tones of a PIN must not be recorded.
         if status == CallStatus::Active {
+            if self.details.is_resumed() {
+                machine::resume(self, cx.services);
+            }
             recording::begin(self.profile(), cx.node(), cx.siprec);
-            self.script.handle_active();
+            if !machine::delays_script(self.profile(), cx.services) {
+                self.script.handle_active();
+            }
         }
     }
 
@@ -331,6 +376,10 @@ impl LiveCall {
             let cookie = media_cookie(self.slot, cx.command_sender);
             self.media
                 .open_leg(&options, cookie, self.peer.flow(), cx.services);
+            if self.facts.sensitive_inputs.is_active() {
+                self.media
+                    .with_leg(cx.services, |media, leg| media.set_sensitive(leg, true));
+            }
         }
     }
 
@@ -386,12 +435,17 @@ impl LiveCall {
         self.report_status(StatusEvent::Answered, services);
         self.details.await_first_word(&self.media, services);
         beep::listen(self.profile(), &self.media, services);
+        machine::listen(self, services);
     }
 
     /// Releases the resources of an ended call. [`Self::finish`] follows when its media leg has reported its
     /// statistics.
     pub(super) fn release(&mut self, reason: ReasonCode, cx: &mut CallContext<'_>) {
         self.details.note_end();
+        let reason = self
+            .agent
+            .end_reason(reason, self.profile(), cx.services, cx.now);
+        self.agent.finish(&self.id, cx.services, cx.now);
         self.failover
             .end(&self.id, self.slot, cx.failover, cx.services);
         cx.siprec.end(&self.id, cx.endpoint, cx.now);

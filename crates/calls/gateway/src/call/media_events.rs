@@ -6,6 +6,7 @@ use tandem_audio::Prompt;
 use tandem_call::{Input, PinPrompt};
 use tandem_call_log::CallEvent;
 use tandem_model::ReasonCode;
+use tandem_rooms::Key;
 use tandem_rtp_io::MediaEvent;
 use tandem_sip_proto::Reply;
 
@@ -13,7 +14,7 @@ use super::failover::{fence, in_place};
 use super::media::dtmf::{self, DtmfSource};
 use super::media::trace;
 use super::outbound::early_media;
-use super::{CallContext, LiveCall, beep};
+use super::{CallContext, LiveCall, beep, machine};
 use crate::sip::request::IncomingRequest;
 
 pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContext<'_>) {
@@ -77,7 +78,15 @@ pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContex
             call.script.handle_playback_end(id, cx.now);
             call.drive(cx);
         }
-        MediaEvent::Beep => beep::report(&call.id, &mut call.participant, cx.services),
+        MediaEvent::Beep => {
+            call.agent.excuse();
+            beep::report(&call.id, &mut call.participant, cx.services);
+        }
+        MediaEvent::AnsweredBy(result) => {
+            machine::report(call, result, cx.services);
+            call.drive(cx);
+        }
+        MediaEvent::Speech(event) => call.handle_speech(event, cx),
         MediaEvent::Dialled => call.feed(Input::DtmfSent, cx),
         // The participant's task watches the same audio, and looks for the room again. Only that task may give the room
         // up: on a busy node, or during a slow move of the room, this event comes before the task has taken the leg off
@@ -111,10 +120,16 @@ fn handle_key(call: &mut LiveCall, source: DtmfSource, key: char, cx: &mut CallC
     if !call.dtmf.register_press(source, key, cx.now) {
         return;
     }
+    call.agent.excuse();
+    if call.facts.sensitive_inputs.is_active()
+        || call.dtmf.is_left_from_sensitive_input(source, cx.now)
+    {
+        return call.participant.send_key(Key::sensitive(key), cx.services);
+    }
     // Before the call is in a room, keys belong to its PIN.
     if call.participant.exists() {
         if !call.script.is_screening() {
-            call.participant.send_key(key, cx.services);
+            call.participant.send_key(Key::public(key), cx.services);
         }
         call.script.handle_key(key, cx.now);
         cx.services

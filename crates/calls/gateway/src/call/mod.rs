@@ -14,6 +14,7 @@
 //!
 //! Only code that connects several parts, or two calls, takes the whole.
 
+mod agent;
 mod authority;
 mod beep;
 mod details;
@@ -23,6 +24,7 @@ pub(crate) mod failover;
 mod hold;
 mod hold_music;
 pub(crate) mod inbound;
+mod machine;
 mod media;
 mod media_events;
 mod node;
@@ -35,6 +37,7 @@ pub(crate) mod ringing;
 pub(crate) mod room;
 pub(crate) mod route;
 mod script;
+mod sensitive_input;
 mod session_timer;
 mod spans;
 pub(crate) mod table;
@@ -54,6 +57,7 @@ use tandem_sip_proto::{
 };
 use tandem_telemetry::instruments::{TrunkCall, TrunkSeries};
 
+use self::agent::AgentMonitor;
 use self::details::DetailsWriter;
 use self::failover::{CallFailover, Failover};
 use self::hold::CallHold;
@@ -112,6 +116,7 @@ pub(crate) struct LiveCall {
     info_keys: InfoKeys,
     session: SessionRefresh,
     participant: RoomParticipant,
+    agent: AgentMonitor,
     hold: CallHold,
     hold_music: HoldMusic,
     announcement: Announcement,
@@ -414,6 +419,7 @@ impl LiveCall {
             info_keys: InfoKeys::default(),
             session: call.session,
             participant: RoomParticipant::Absent,
+            agent: AgentMonitor::default(),
             hold: CallHold::default(),
             hold_music: HoldMusic::default(),
             announcement: Announcement::default(),

@@ -2,8 +2,8 @@
 
 use tandem_dispatch::{Attempt, BuiltInRule, HiddenParty, PinInput};
 use tandem_model::{
-    Attributes, CallId, DtmfMethod, HeaderRules, MediaConfig, Residency, RingPolicy, StreamSpec,
-    TrunkOptions, VoicePolicy, WaitPolicy,
+    Attributes, CallId, DtmfMethod, HeaderRules, MachinePolicy, MediaConfig, Residency, RingPolicy,
+    StreamSpec, TrunkOptions, VoicePolicy, WaitPolicy,
 };
 use tandem_registrar_io::phones::{DialogRole, DialogState};
 use tandem_sip_proto::Flow;
@@ -145,6 +145,20 @@ impl<'a> CallProfile<'a> {
                 VoicePolicy::of(&outbound.request().participant.attributes).ok()?
             }
         }
+    }
+
+    pub(super) fn machine_policy(&self) -> Option<MachinePolicy> {
+        match self.side {
+            Side::Inbound(_) => None,
+            Side::Outbound(outbound) => {
+                MachinePolicy::of(&outbound.request().participant.attributes).ok()?
+            }
+        }
+    }
+
+    /// Whether the rule of an inbound call names an agent.
+    pub(super) fn requests_agent(&self) -> bool {
+        matches!(self.side, Side::Inbound(inbound) if inbound.rule.spec.names_agent())
     }
 
     pub(super) fn ring_policy(&self) -> Option<&'a RingPolicy> {

@@ -9,16 +9,20 @@ use std::net::{IpAddr, SocketAddr};
 use tandem_call::Input;
 use tandem_call_log::{CallEvent, MoveStep};
 use tandem_model::{Attributes, CallId, ReasonCode};
-use tandem_outbound::{MoveError, ScriptRefusal, ScriptRequest, TransferError};
+use tandem_outbound::{
+    MoveError, ScriptRefusal, ScriptRequest, SensitiveInputError, TransferError,
+};
 use tandem_rtp_io::MediaEvent;
 use tandem_sip_io::LookupResult;
 use tandem_sip_proto::{DialogError, ServerTx};
 use tandem_sip_trace::MediaFact;
 
 use super::room::{RoomParticipant, move_room};
-use super::{CallContext, Side, media_events, recording, ringing, script, transfer};
+use super::{
+    CallContext, Side, media_events, recording, ringing, script, sensitive_input, transfer,
+};
 use crate::command::ScriptEvent;
-use crate::command::orders::{MoveOrder, ScriptOrder, TransferOrder};
+use crate::command::orders::{MoveOrder, ScriptOrder, SensitiveInputOrder, TransferOrder};
 use crate::sip::dialog_tags::named_call;
 use crate::sip::request::IncomingRequest;
 use crate::slot::Slot;
@@ -99,6 +103,8 @@ pub(crate) fn last_attributes(slot: Slot, attributes: Attributes, cx: &mut CallC
 pub(crate) fn key(slot: Slot, key: char, cx: &mut CallContext<'_>) {
     cx.with_call(slot, |call, cx| {
         call.script.handle_key_of_room(key);
+        // An agent answers a menu with keys.
+        call.agent.excuse();
         call.send_keys(key.encode_utf8(&mut [0; 4]), cx);
         call.drive(cx);
     });
@@ -173,6 +179,19 @@ pub(crate) fn script_event(slot: Slot, event: ScriptEvent, cx: &mut CallContext<
     cx.with_call(slot, |call, cx| {
         script::handle_event(call, event, ringing::dial::check_document, cx)
     });
+}
+
+pub(crate) fn sensitive_input_order(order: SensitiveInputOrder, cx: &mut CallContext<'_>) {
+    let slot = cx.calls.slot_of(order.call.as_str());
+    let outcome = slot.and_then(|slot| {
+        cx.try_with_call(slot, |call, cx| {
+            sensitive_input::change(call, order.change.as_ref(), cx)
+        })
+    });
+    // The requester may have disconnected.
+    let _ = order
+        .requester
+        .send(outcome.unwrap_or(Err(SensitiveInputError::UnknownCall)));
 }
 
 pub(crate) fn move_order(order: MoveOrder, cx: &mut CallContext<'_>) {

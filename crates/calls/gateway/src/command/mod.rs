@@ -27,7 +27,8 @@ use tandem_twiml::{Document, StreamId};
 use tokio::sync::oneshot;
 
 use self::orders::{
-    CallOrder, FoundTrunk, MoveOrder, Referred, RoomBridge, ScriptOrder, TransferOrder,
+    CallOrder, FoundTrunk, MoveOrder, Referred, RoomBridge, ScriptOrder, SensitiveInputOrder,
+    TransferOrder,
 };
 use crate::callbacks::CallbackError;
 use crate::saved_call::{RingingCall, SavedCall};
@@ -86,6 +87,8 @@ pub enum GatewayCommand {
     Move(Box<MoveOrder>),
     /// Change the verbs or streams of a call, or list its streams.
     ChangeScript(Box<ScriptOrder>),
+    /// Starts, stops or lists the sensitive inputs of a call.
+    SensitiveInput(Box<SensitiveInputOrder>),
     /// Continue a call of a failed process, or drop calls that another node continues.
     Failover(Box<FailoverOrder>),
     /// Transfer the peer of a call.

@@ -9,7 +9,8 @@ use tandem_model::{
 use tandem_outbound::pacing::Permit;
 use tandem_outbound::{
     CallFailed, MoveError, MoveRequest, NotTaken, OutboundRequest, OwnAddresses, ScriptOutcome,
-    ScriptRequest, TransferError, TransferRequest, Transferred,
+    ScriptRequest, SensitiveInputChange, SensitiveInputOutcome, TransferError, TransferRequest,
+    Transferred,
 };
 use tandem_rooms::{Cluster, NodeUnreachable};
 use tandem_sip_io::{LookupResult, Resolver};
@@ -122,6 +123,14 @@ pub struct MoveOrder {
 pub struct ScriptOrder {
     pub(crate) request: ScriptRequest,
     pub(crate) requester: oneshot::Sender<ScriptOutcome>,
+}
+
+/// A request to change or list the sensitive inputs of a call.
+#[derive(Debug)]
+pub struct SensitiveInputOrder {
+    pub(crate) call: CallId,
+    pub(crate) change: Option<SensitiveInputChange>,
+    pub(crate) requester: oneshot::Sender<SensitiveInputOutcome>,
 }
 
 /// A call that a peer requested by REFER, with its looked-up targets.

@@ -15,7 +15,8 @@ use tandem_model::{BranchRole, CallId, ParticipantSid, ReasonCode, RoomName};
 use tandem_outbound::{
     Begun, CallChange, CallFailed, Dial, GatewayBusy, MoveError, MoveRequest, NotTaken, Originate,
     OutboundRequest, PlacedCall, SaveOutcome, ScriptOutcome, ScriptRefusal, ScriptRequest,
-    Settlement, TransferError, TransferRequest, Transferred,
+    SensitiveInputChange, SensitiveInputError, SensitiveInputOutcome, Settlement, TransferError,
+    TransferRequest, Transferred,
 };
 use tandem_registrar_io::phones::{Binding, PhoneRegistry};
 use tandem_rooms::Cluster;
@@ -29,7 +30,7 @@ use tokio::time::timeout;
 use tracing::Span;
 
 use crate::command::orders::{
-    CallOrder, FoundTrunk, MoveOrder, Requester, ScriptOrder, TransferOrder,
+    CallOrder, FoundTrunk, MoveOrder, Requester, ScriptOrder, SensitiveInputOrder, TransferOrder,
 };
 use crate::command::{FailoverOrder, GatewayCommand, Order, RingCommand};
 use crate::outbound::trunk_search::{TrunkSearch, look_up_targets, refused};
@@ -93,6 +94,28 @@ impl Originate for Originator {
         async move {
             posted.map_err(|_| ScriptRefusal::GatewayBusy)?;
             outcome.await.unwrap_or(Err(ScriptRefusal::GatewayBusy))
+        }
+        .boxed()
+    }
+
+    fn change_sensitive_inputs(
+        &self,
+        call: &CallId,
+        change: Option<SensitiveInputChange>,
+    ) -> BoxFuture<'static, SensitiveInputOutcome> {
+        let (requester, outcome) = oneshot::channel();
+        let order = Box::new(SensitiveInputOrder {
+            call: call.clone(),
+            change,
+            requester,
+        });
+        let posted = self
+            .command_sender
+            .to_owner_of(call.as_str())
+            .post(GatewayCommand::SensitiveInput(order));
+        async move {
+            posted.map_err(|_| SensitiveInputError::Busy)?;
+            outcome.await.unwrap_or(Err(SensitiveInputError::Busy))
         }
         .boxed()
     }

@@ -50,8 +50,11 @@ pub(crate) fn with_answer(
     if let Some(metadata) = &answer.metadata {
         spec.metadata.clone_from(metadata);
     }
-    if let Some(config) = spec.room.config.as_mut().filter(|_| names_party(answer)) {
-        config.agents.clear();
+    if names_party(answer) {
+        spec.room.agent_split = Box::default();
+        if let Some(config) = &mut spec.room.config {
+            config.agents.clear();
+        }
     }
     if let Some(agent) = answer.agent.clone() {
         spec.room.config.get_or_insert_default().agents.push(agent);
@@ -81,6 +84,11 @@ pub(crate) fn check_target(
 
 /// The rule with the one of its weighted agents that this call gets. Agents without a weight stay.
 pub(crate) fn with_chosen_agent(rule: Arc<DispatchRule>, call: &CallId) -> Arc<DispatchRule> {
+    if let Some(chosen) = rule.spec.room.choose_agent(random_of(call)) {
+        let mut changed = DispatchRule::clone(&rule);
+        changed.spec.room.config.get_or_insert_default().agents = vec![chosen.clone()];
+        return Arc::new(changed);
+    }
     let Some(policy) = rule.spec.attributes.routing_policy() else {
         return rule;
     };

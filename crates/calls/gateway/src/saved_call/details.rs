@@ -59,6 +59,8 @@ mod tests {
             agent: Some("desk".into()),
             first_word: Some(Duration::from_millis(300)),
             beep: Some(Duration::from_secs(9)),
+            answered_by: Some(tandem_model::AnsweredBy::Human),
+            conversation: Some(Box::default()),
             residency: Residency::within([region("eu"), region("uk")]),
             skipped_twiml: vec!["<Enqueue>".into()],
             route_set: tandem_model::TrunkId::try_new("SRS_all").ok(),

@@ -66,6 +66,7 @@ pub(crate) fn call(id: &CallId, facts: Bytes) -> Option<SavedCall> {
             route_answer: call.route_answer,
             emergency: None,
             dials: call.dials,
+            sensitive_inputs: call.sensitive_inputs.into_iter().map(Box::from).collect(),
             caller_host: call.caller_host.into(),
             is_private: call.record?.is_private,
             from_headers: pairs(call.header_attributes),

@@ -45,6 +45,7 @@ pub(crate) fn call(call: SavedCall) -> Bytes {
     } = call;
     let Facts {
         dials,
+        sensitive_inputs,
         caller,
         called,
         caller_host,
@@ -72,6 +73,7 @@ pub(crate) fn call(call: SavedCall) -> Bytes {
     };
     let message = wire::SavedCall {
         dials,
+        sensitive_inputs: sensitive_inputs.into_iter().map(String::from).collect(),
         record: self::record(&record),
         dialog: Some(self::dialog(dialog)),
         media: Some(media(session, trust)),

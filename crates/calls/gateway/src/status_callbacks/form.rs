@@ -4,9 +4,10 @@
 //! and one that cannot continue it can still report its end.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use tandem_call_log::{CallRecord, Direction};
-use tandem_model::{StatusEvent, VoicePolicy};
+use tandem_model::{MachinePolicy, StatusEvent, VoicePolicy};
 use tandem_signing::Signer;
 use tandem_twiml::{Target, end_status, rfc2822};
 
@@ -39,6 +40,7 @@ pub(super) fn request(
         field("SequenceNumber", sequence_number(event, policy, record)),
     ];
     fields.extend(parties(record, policy));
+    fields.extend(answered_by(record));
     fields.extend(
         policy
             .parent
@@ -65,6 +67,35 @@ pub(super) fn request(
         signer,
         cookies: Arc::default(),
     })
+}
+
+/// The request to Twilio's `AsyncAmdStatusCallback`; `None` if the policy has no URL.
+pub(super) fn detection(
+    policy: &MachinePolicy,
+    record: &CallRecord,
+    duration: Duration,
+    signer: Signer,
+) -> Option<FormRequest> {
+    Some(FormRequest {
+        call: record.id.clone(),
+        target: Target {
+            url: policy.url.clone()?,
+            method: policy.method,
+        },
+        fields: vec![
+            field("AccountSid", signer.name()),
+            field("CallSid", record.id.to_sid()),
+            answered_by(record)?,
+            field("MachineDetectionDuration", duration.as_millis()),
+        ],
+        signer,
+        cookies: Arc::default(),
+    })
+}
+
+/// `None` unless machine detection has a result.
+pub(crate) fn answered_by(record: &CallRecord) -> Option<(String, String)> {
+    Some(field("AnsweredBy", record.details.answered_by?.as_str()))
 }
 
 fn is_chosen(event: StatusEvent, policy: &VoicePolicy) -> bool {

@@ -2,10 +2,13 @@
 
 mod form;
 
+use std::time::Duration;
+
 use tandem_call_log::{CallRecord, Direction};
-use tandem_model::{StatusEvent, VoicePolicy};
+use tandem_model::{MachinePolicy, StatusEvent, VoicePolicy};
 use tandem_outbound::OutboundRequest;
 
+pub(crate) use self::form::answered_by;
 use crate::callbacks::{CallbackQueue, Callbacks, Fields};
 use crate::services::Services;
 
@@ -41,6 +44,20 @@ impl StatusCallbacks {
         request.fields.append(&mut self.recording);
         tracing::debug!(call = %record.id, ?event, "a call sends a status callback");
         self.queue.push(request, callbacks);
+    }
+
+    /// Sends the result of machine detection that `record` shows, if the policy has a URL. The detection has taken `duration`.
+    pub(crate) fn report_detection(
+        &mut self,
+        policy: &MachinePolicy,
+        record: &CallRecord,
+        duration: Duration,
+        callbacks: &Callbacks,
+    ) {
+        let signer = callbacks.keys().signer(record.details.api_key.as_deref());
+        if let Some(request) = form::detection(policy, record, duration, signer) {
+            self.queue.push(request, callbacks);
+        }
     }
 }
 

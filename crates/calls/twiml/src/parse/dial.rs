@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use percent_encoding::percent_decode_str;
 use tandem_model::{
-    ACCOUNTS_TRUNK, CallId, ConferenceEventKind, ConferenceRole, PhoneNumber, StatusEvent,
-    Timestamp,
+    ACCOUNTS_TRUNK, CallId, ConferenceEventKind, ConferenceRole, MachineDetection, MachinePolicy,
+    PhoneNumber, StatusEvent, Timestamp,
 };
 
 use super::{Element, InvalidTwiml, MAX_SECONDS, recordings};
@@ -78,6 +78,7 @@ fn callees(dial: Element<'_>) -> Result<Vec<Callee>, InvalidTwiml> {
             keys: Box::default(),
             screening: None,
             status: None,
+            machine: None,
         });
     }
     let nouns = dial
@@ -104,7 +105,47 @@ fn callee(noun: Element<'_>) -> Result<Callee, InvalidTwiml> {
         keys: noun.keys("sendDigits")?,
         screening: noun.optional_target("url", "method")?,
         status: noun.status_callback(STATUS_CALLBACK, parse_event, &[StatusEvent::Completed])?,
+        machine: machine(noun)?,
     })
+}
+
+fn machine(noun: Element<'_>) -> Result<Option<MachinePolicy>, InvalidTwiml> {
+    let Some(defaults) = noun.value("machineDetection", MachineDetection::of_twilio_mode) else {
+        return Ok(None);
+    };
+    let millis = |name, range, default| {
+        noun.number(name, range)
+            .map_or(default, Duration::from_millis)
+    };
+    let timeout = noun.seconds("machineDetectionTimeout", MachineDetection::TIMEOUTS_S);
+    let target = noun.optional_target("amdStatusCallback", "amdStatusCallbackMethod")?;
+    Ok(Some(MachinePolicy {
+        detection: MachineDetection {
+            timeout: timeout.unwrap_or(defaults.timeout),
+            speech_threshold: millis(
+                "machineDetectionSpeechThreshold",
+                MachineDetection::SPEECH_THRESHOLDS_MS,
+                defaults.speech_threshold,
+            ),
+            speech_end_threshold: millis(
+                "machineDetectionSpeechEndThreshold",
+                MachineDetection::SPEECH_END_THRESHOLDS_MS,
+                defaults.speech_end_threshold,
+            ),
+            silence_timeout: millis(
+                "machineDetectionSilenceTimeout",
+                MachineDetection::SILENCE_TIMEOUTS_MS,
+                defaults.silence_timeout,
+            ),
+            ..defaults
+        },
+        method: target
+            .as_ref()
+            .map(|target| target.method)
+            .unwrap_or_default(),
+        url: target.map(|target| target.url),
+        delays_script: false,
+    }))
 }
 
 fn number(element: Element<'_>, text: &str) -> Result<PhoneNumber, InvalidTwiml> {

@@ -326,10 +326,11 @@ fn prompt_answers_and_ends_before_the_hangup() {
 #[test]
 fn long_text_is_spoken_in_sentences() {
     let sentence = "word ".repeat(50) + "end. ";
-    let mut call = Call::new(&["<Say>", &sentence, &sentence, "</Say>"]);
+    let mut call = Call::new(&["<Say>Hello. ", &sentence, &sentence, "</Say>"]);
     call.script.handle_active();
 
-    assert_eq!(call.actions(), format!("attend:true say:{sentence}"));
+    assert_eq!(call.actions(), "attend:true say:Hello. ");
+    assert_eq!(call.end_prompt(), format!("say:{sentence}"));
     assert_eq!(call.end_prompt(), format!("say:{}", sentence.trim_end()));
 }
 
@@ -338,7 +339,8 @@ fn failed_prompt_is_left_out() {
     let mut call = Call::answered(&[r#"<Play loop="0">http://a.test/a.wav</Play><Say>Next</Say>"#]);
     call.script
         .handle_prompt_end(Err(ReasonCode::PromptFailed), call.now);
-    assert_eq!(call.actions(), "notice:prompt-failed say:Next");
+    assert_eq!(call.actions(), "notice:prompt-failed");
+    assert_eq!(call.wait(1), "say:Next");
 }
 
 #[test]
@@ -577,7 +579,7 @@ fn bot_stays_until_its_replacement_has_arrived() {
         let mut call = Call::answered(&[CONNECT]);
         let change = ScriptChange::Replace(document(REDIRECT));
         call.script.change(change).expect("never refused");
-        assert_eq!(call.actions(), "fetch:redirect");
+        assert_eq!(call.actions(), "fetch:");
         call.script.handle_document(fetched, call.now);
         call.actions()
     };

@@ -3,7 +3,9 @@
 use std::num::NonZeroU32;
 
 use serde_json::Value;
-use tandem_wire::admin::{Call, CallTransfer, DialAttempt, Impairment, QualitySample};
+use tandem_wire::admin::{
+    Call, CallTransfer, Conversation, DialAttempt, Impairment, QualitySample,
+};
 
 use super::quality::Quality;
 use crate::client::{Received, to_json};
@@ -11,7 +13,8 @@ use crate::commands::explain;
 use crate::output::table::{Cell, Column, record, rows};
 
 /// The fields that have a table of their own, and the times that the facts have under another name.
-const SHOWN_APART: [&str; 8] = [
+const SHOWN_APART: [&str; 9] = [
+    "conversation",
     "attempts",
     "transfers",
     "sent_quality",
@@ -61,6 +64,27 @@ const SAMPLES: &[Column<QualitySample>] = &[
     ("JITTER TO PEER", |sample| jitter(sample.sent)),
 ];
 
+const CONVERSATION: &[Column<Conversation>] = &[
+    ("REPLIES", |talk| Cell::text(&talk.reply_seconds.len())),
+    ("MEAN REPLY", |talk| {
+        let times = &talk.reply_seconds;
+        let mean = (!times.is_empty()).then(|| times.iter().sum::<f64>() / times.len() as f64);
+        Cell::figure(mean, 2, "s")
+    }),
+    ("LONGEST WAIT", |talk| {
+        Cell::figure(Some(talk.longest_wait_seconds), 1, "s")
+    }),
+    ("PEER TALKED", |talk| {
+        Cell::figure(Some(talk.peer_talk_seconds), 0, "s")
+    }),
+    ("AGENT TALKED", |talk| {
+        Cell::figure(Some(talk.agent_talk_seconds), 0, "s")
+    }),
+    ("TALKED OVER", |talk| {
+        Cell::text(&talk.ignored_interruptions)
+    }),
+];
+
 struct Audio {
     direction: &'static str,
     quality: Quality,
@@ -72,6 +96,7 @@ pub(super) fn render(call: &Received<Call>) -> String {
         record(&facts(call)),
         section(ATTEMPTS, &call.attempts),
         section(TRANSFERS, &call.transfers),
+        section(CONVERSATION, call.conversation.as_slice()),
         section(AUDIO, &audio(call)),
         section(SAMPLES, &call.quality),
         explain::reasons(&call.cause, &call.remedy, &call.considered),

@@ -8,6 +8,7 @@ mod export;
 mod filter;
 mod list;
 mod quality;
+mod sensitive_input;
 mod trace;
 mod watch;
 
@@ -64,6 +65,9 @@ pub enum CallCommand {
         #[command(flatten)]
         common: Common,
     },
+    /// Keep the voice and the keys of a call from its room, as for the number of a card
+    #[command(subcommand)]
+    SensitiveInput(sensitive_input::SensitiveInputCommand),
     /// End calls, answered or not
     #[command(visible_alias = "end")]
     Hangup {
@@ -119,6 +123,7 @@ pub(crate) fn run(command: &CallCommand, out: &mut dyn Write) -> Result<(), CliE
         CallCommand::Transfer(args) => transfer(args, out),
         CallCommand::Hold { id, music, common } => set_hold(id, Some(music), common, out),
         CallCommand::Unhold { id, common } => set_hold(id, None, common, out),
+        CallCommand::SensitiveInput(command) => sensitive_input::run(command, out),
         CallCommand::Erase(args) => erase::run(args, out),
         CallCommand::Hangup { ids, common } => hang_up(ids, common, out),
         CallCommand::Trace(args) => trace::run(args, out),

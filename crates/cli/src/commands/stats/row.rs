@@ -28,6 +28,15 @@ pub(super) const CSV_COLUMNS: &[CsvColumn<Row>] = &[
     ("first_word_seconds", |row| {
         decimal(row.first_word_seconds, 3)
     }),
+    ("agent_failures", |row| row.agent_failures.to_string()),
+    ("reply_seconds", |row| decimal(row.reply_seconds, 3)),
+    ("longest_wait_seconds", |row| {
+        decimal(row.longest_wait_seconds, 3)
+    }),
+    ("agent_talk_share", |row| decimal(row.agent_talk_share, 4)),
+    ("ignored_interruptions", |row| {
+        row.ignored_interruptions.to_string()
+    }),
 ];
 
 /// The statistics of one group in one period. The fields are those of [`CallStatsGroup`] and [`CallStats`].
@@ -51,6 +60,11 @@ pub(super) struct Row {
     pub(super) mos: Option<f64>,
     pub(super) packet_loss: Option<f64>,
     pub(super) first_word_seconds: Option<f64>,
+    pub(super) agent_failures: u64,
+    pub(super) reply_seconds: Option<f64>,
+    pub(super) longest_wait_seconds: Option<f64>,
+    pub(super) agent_talk_share: Option<f64>,
+    pub(super) ignored_interruptions: u64,
 }
 
 impl Row {
@@ -115,6 +129,11 @@ impl Row {
             mos: stats.mos,
             packet_loss: stats.packet_loss,
             first_word_seconds: stats.first_word_seconds,
+            agent_failures: stats.agent_failures,
+            reply_seconds: stats.reply_seconds,
+            longest_wait_seconds: stats.longest_wait_seconds,
+            agent_talk_share: stats.agent_talk_share,
+            ignored_interruptions: stats.ignored_interruptions,
         }
     }
 }

@@ -25,6 +25,17 @@ const STATS: &[Column<Row>] = &[
     }),
 ];
 
+/// Groups by agent have these too.
+const CONVERSATION: &[Column<Row>] = &[
+    ("FAILED", |row| Cell::text(&row.agent_failures)),
+    ("REPLY", |row| Cell::figure(row.reply_seconds, 2, "s")),
+    ("LONGEST WAIT", |row| {
+        Cell::figure(row.longest_wait_seconds, 1, "s")
+    }),
+    ("TALKS", |row| Cell::percent(row.agent_talk_share)),
+    ("TALKED OVER", |row| Cell::text(&row.ignored_interruptions)),
+];
+
 const WIDE: &[Column<Row>] = &[
     ("ANSWERED", |row| Cell::text(&row.answered)),
     ("KEY", |row| Cell::text(&row.key)),
@@ -60,6 +71,9 @@ fn columns(request: &GetCallStatsRequest) -> Vec<Column<Row>> {
         columns.push(STEP);
     }
     columns.extend(STATS);
+    if request.by == "agent" {
+        columns.extend(CONVERSATION);
+    }
     columns
 }
 

@@ -229,6 +229,9 @@ fn set_numbers(scope: &mut RuleScope, options: &mut RuleOptions, numbers: Vec<Ph
 }
 
 fn set_agent(room: &mut RoomOptions, change: &RoutingRuleUpdate) {
+    if change.agent.is_some() {
+        room.agent_split = Box::default();
+    }
     match &change.agent {
         Some(None) => {
             if let Some(config) = &mut room.config {

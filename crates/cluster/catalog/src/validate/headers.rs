@@ -8,7 +8,7 @@ use crate::Refusal;
 /// The longest header name, in bytes.
 const MAX_NAME_BYTES: usize = 255;
 /// The longest header value, in bytes.
-const MAX_VALUE_BYTES: usize = 1024;
+const MAX_VALUE_BYTES: usize = 4096;
 
 /// Headers that the SIP stack writes itself, in lower case, with their compact forms.
 const RESERVED: [&str; 26] = [

@@ -1,6 +1,7 @@
 //! Validates fields. Errors have LiveKit's texts; where it has none, they name field, value and remedy.
 
 mod account;
+mod agent_split;
 mod api_key;
 mod auth;
 mod claims;
@@ -145,6 +146,7 @@ pub(crate) fn check_rule(spec: &DispatchRuleSpec) -> Result<(), Refusal> {
     numbers::check_without_blocks("dispatch_rule.numbers", &spec.scope.numbers, remedy)?;
     check_rule_regions(spec)?;
     policies::check_direction(spec)?;
+    agent_split::check(spec)?;
     check_media("dispatch_rule.media", spec.media.as_ref())
 }
 

@@ -5,7 +5,7 @@
 //! numbers.
 
 use tandem_model::{
-    DispatchRuleSpec, Fallback, RuleAttributes, RuleDirection, TrunkId, UrlAttribute,
+    DispatchRuleSpec, Fallback, MachinePolicy, RuleAttributes, RuleDirection, TrunkId, UrlAttribute,
 };
 use tandem_twiml::check_inline;
 
@@ -49,6 +49,15 @@ pub(crate) fn check_syntax(attributes: &RuleAttributes) -> Result<(), Refusal> {
             )),
             None => Ok(()),
         }
+    }
+    if let Some(name) = attributes
+        .keys()
+        .find(|name| name.starts_with(MachinePolicy::PREFIX))
+    {
+        let text = format!(
+            "attribute {name} is set, but only the request for an outbound call detects machines: remove it"
+        );
+        return Err(Refusal::invalid(FIELD, text));
     }
     attributes
         .check()

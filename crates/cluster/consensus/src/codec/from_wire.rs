@@ -72,6 +72,7 @@ pub(super) fn event(event: wire::Event) -> Parsed<Event> {
         Kind::AccountUpdated(account) => Event::AccountUpdated(decode_account(account)?),
         Kind::AccountDeleted(id) => Event::AccountDeleted(account_id(&id)?),
         Kind::Joining(event) => Event::Joining(super::joining::from_wire(event)?),
+        Kind::TokensRevoked(event) => Event::TokensRevoked(super::revocations::from_wire(event)),
         Kind::Audited(entry) => Event::Audited(super::audit::from_wire(entry)?),
         Kind::Vault(event) => Event::Vault(super::vault::from_wire(event)?),
         Kind::ApiKey(event) => Event::ApiKey(super::api_keys::decode(event)?),

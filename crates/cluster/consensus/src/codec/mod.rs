@@ -8,6 +8,7 @@ mod joining;
 mod objects;
 mod outline;
 mod policy_tests;
+mod revocations;
 mod to_wire;
 mod trust;
 mod vault;

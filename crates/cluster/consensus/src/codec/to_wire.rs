@@ -61,6 +61,7 @@ pub(super) fn event(event: &Event) -> wire::Event {
         Event::WebhookUpdated(hook) => Kind::WebhookUpdated(webhook(hook)),
         Event::WebhookDeleted(id) => Kind::WebhookDeleted(id.as_str().to_owned()),
         Event::Joining(event) => Kind::Joining(super::joining::to_wire(event)),
+        Event::TokensRevoked(event) => Kind::TokensRevoked(super::revocations::to_wire(event)),
         Event::Audited(entry) => Kind::Audited(super::audit::to_wire(entry)),
         Event::ApiKey(event) => Kind::ApiKey(super::api_keys::encode(event)),
         Event::WebhookKeySet(key) => Kind::WebhookKeySet(webhook_key(key)),

@@ -627,7 +627,7 @@ pub struct Actor {
 pub struct Event {
     #[prost(
         oneof = "event::Kind",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110, 100"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110, 100, 160"
     )]
     pub kind: ::core::option::Option<event::Kind>,
 }
@@ -690,5 +690,23 @@ pub mod event {
         Audited(super::AuditEntry),
         #[prost(message, tag = "100")]
         ApiKey(super::ApiKeyEvent),
+        #[prost(message, tag = "160")]
+        TokensRevoked(super::TokensRevoked),
     }
+}
+/// The earlier tokens of one identity in one room no longer admit it.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TokensRevoked {
+    /// A hash of the room's name and the identity.
+    #[prost(string, tag = "1")]
+    pub participant: ::prost::alloc::string::String,
+    /// Tokens that are valid from before this time are refused.
+    #[prost(uint64, tag = "2")]
+    pub cutoff_unix_seconds: u64,
+    /// The API key that has asked for it.
+    #[prost(string, tag = "3")]
+    pub key: ::prost::alloc::string::String,
+    /// The participants whose revocations have run out.
+    #[prost(string, repeated, tag = "4")]
+    pub expired: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }

@@ -133,7 +133,10 @@ impl Leg {
     /// Searches a frame of the peer for DTMF tones, and counts concealed frames. These count only once audio follows
     /// them, because otherwise the peer has just stopped sending.
     pub(super) fn count_frame(&mut self, input: &InputFrame) {
-        if let Some(inband_dtmf) = self.detectors.dtmf() {
+        // During a sensitive input, the detector gets the packets instead.
+        if !self.detectors.is_sensitive()
+            && let Some(inband_dtmf) = self.detectors.dtmf()
+        {
             inband_dtmf.detect(input);
         }
         match input {

@@ -28,6 +28,9 @@ impl Leg {
     ) -> Option<PcmFrame> {
         let frame = self.transcoder.decode(input, rate)?;
         let level_below = level_below(&frame);
+        if let Some(speech) = self.detectors.speech() {
+            speech.push(level_below);
+        }
         let reception = self.reception.as_mut();
         let at = reception.map_or(Some(now), |reception| {
             reception.place(input, level_below, now)

@@ -208,6 +208,8 @@ impl Leg {
             .reception
             .get_or_insert_with(|| Box::new(Reception::new(self.stream.codec, packet, now)));
         self.stats.lost_before += reception.count(packet, now);
+        self.detectors
+            .follow_sensitive_tail(kind == Kind::Event, now);
         if kind == Kind::Event {
             // A key replaces the audio, so frames concealed during it are not counted as a gap.
             self.stats.pending_concealed = 0;
@@ -220,12 +222,23 @@ impl Leg {
         }
         if kind == Kind::Audio {
             reception.correct(packet, now);
+            // The peer's description decides. Our own offer always has telephone events.
+            let lacks_events = self.stream.sends.dtmf.is_none();
             // Not before the first packet, so that a call without media needs no memory for it.
-            let lacks_events = self.stream.receives.dtmf.is_none();
             let detects_dtmf = self.receiving.detects_dtmf.unwrap_or(lacks_events);
             self.detectors.set_dtmf(detects_dtmf, self.stream.codec);
             // Also while the peer is muted, because an application may wait for the beep before it listens.
             self.detectors.push(packet, now);
+        }
+        // Every way on which audio leaves this leg begins below.
+        if self.detectors.is_sensitive() {
+            if let Some(inband_dtmf) = self.detectors.dtmf().filter(|_| kind == Kind::Audio) {
+                inband_dtmf.detect_in_packet(packet);
+            }
+            if let Some(relay) = &mut self.relay {
+                relay.withhold();
+            }
+            return Received::NotReceiving;
         }
         let header = packet.header;
         if !self.is_open || self.receiving.is_muted || !self.stream.direction.receives() {

@@ -1,9 +1,10 @@
-//! The media of carriers: ICE with DTLS-SRTP, the choice of codecs, DSCP marks, and the beep of an answering machine.
+//! The media of carriers: ICE with DTLS-SRTP, the choice of codecs, DSCP marks, and answering machines.
 
 mod beep;
 mod codecs;
 mod dscp;
 mod ice;
+mod machine;
 mod pages;
 
 use std::net::SocketAddr;

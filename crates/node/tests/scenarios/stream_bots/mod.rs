@@ -1,10 +1,12 @@
 //! Media streams that rules and requests start, with a bot that the test drives.
 
 mod cluster;
+mod conversation;
 mod failover;
 mod faults;
 mod linear;
 mod listening;
+mod sensitive_input;
 mod twilio;
 
 use std::net::SocketAddr;

@@ -5,10 +5,10 @@ use std::time::Duration;
 use tandem_call_log::{
     CallDetails, DialAttempt, Impairment, QualitySample, RouteRecord, SentQuality, TransferRecord,
 };
-use tandem_model::{CountryCode, PartyNumbers, Residency, Timestamp, TrunkId};
+use tandem_model::{AnsweredBy, CountryCode, PartyNumbers, Residency, Timestamp, TrunkId};
 use tandem_wire::internal as wire;
 
-use super::{optional, status, text};
+use super::{conversation, optional, status, text};
 
 /// The message for these details.
 #[must_use]
@@ -40,6 +40,8 @@ pub fn encode(details: &CallDetails) -> wire::StoredDetails {
         beep_nanos: details
             .beep
             .and_then(|time| time.as_nanos().try_into().ok()),
+        answered_by: text(details.answered_by.map(AnsweredBy::as_str)),
+        conversation: details.conversation.as_deref().map(conversation::encode),
         residency: details.residency.names(),
         attempts: attempts.map(attempt).collect(),
         skipped_twiml: details
@@ -93,6 +95,8 @@ pub fn decode(stored: &wire::StoredDetails) -> Option<CallDetails> {
         agent: optional(&stored.agent),
         first_word: stored.first_word_nanos.map(Duration::from_nanos),
         beep: stored.beep_nanos.map(Duration::from_nanos),
+        answered_by: AnsweredBy::parse(&stored.answered_by),
+        conversation: stored.conversation.as_ref().map(conversation::decode),
         residency: Residency::from_names(&stored.residency).ok()?,
         attempts: attempts.collect(),
         skipped_twiml: stored

@@ -200,7 +200,9 @@ impl Caller {
     pub(crate) fn apply(&mut self, change: Option<Change>) -> Result<(), End> {
         match change.unwrap_or(Change::Depart(Departure::Left)) {
             Change::Attributes(pairs) => self.unconfirmed.extend(pairs),
-            Change::Key(key) => self.queue(to_wire::key(key)),
+            // The server would give it to every participant.
+            Change::Key(key) if key.is_sensitive => {}
+            Change::Key(key) => self.queue(to_wire::key(key.digit)),
             Change::Packet(data) => self.queue(data.packet),
             Change::Agents(name, _) => self.replace_agents(name),
             Change::Depart(reason) => return Err(End::Left(reason)),

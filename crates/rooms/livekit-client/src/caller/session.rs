@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use tandem_model::{ParticipantSid, ReasonCode};
-use tandem_rooms::{Change, Data, Departure, RemovalReason, RoomEvent, RoomUpdate};
+use tandem_rooms::{Change, Data, Departure, Key, RemovalReason, RoomEvent, RoomUpdate};
 use tandem_rtp_io::TrackPacket;
 use tandem_wire::livekit::ParticipantInfo;
 use tandem_wire::livekit::participant_info::{Kind, State};
@@ -343,7 +343,7 @@ impl<'a> Session<'a> {
                 .caller
                 .join
                 .sink
-                .room_update(&RoomUpdate::Data(Arc::new(Data::key(key)))),
+                .room_update(&RoomUpdate::Data(Arc::new(Key::public(key).into()))),
             Some(Packet::RpcAck { from }) => self
                 .agents
                 .supervise(|supervisor| supervisor.probe_answered(&from, now)),

@@ -129,6 +129,18 @@ impl Room {
         })
     }
 
+    /// Whether a participant may get the keys of a caller's sensitive input.
+    #[must_use]
+    pub fn can_receive_call_input(&self, participant: &ParticipantSid) -> bool {
+        let index = self.position(participant);
+        index.is_some_and(|index| {
+            self.participants[index]
+                .profile()
+                .permissions
+                .can_receive_call_input
+        })
+    }
+
     /// Subscribes a participant to a track, or ends its subscription. A phone hears each track unless it is unsubscribed.
     ///
     /// # Errors

@@ -526,6 +526,7 @@ impl Room {
     /// the participants that have waited for this change.
     fn announce_change(&mut self, index: usize) {
         self.participants[index].update_muting(&mut self.outputs);
+        self.participants[index].update_roles(&mut self.outputs);
         // Before `notify_heard`, so that the call's record already names the agent when the call is answered.
         self.notify_agent();
         self.notify_heard(index);

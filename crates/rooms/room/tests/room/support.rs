@@ -73,6 +73,7 @@ impl Observed {
                 Output::SetWithheld { track, is_withheld } => {
                     toggle(&mut self.withheld, track, is_withheld)
                 }
+                Output::SetRole { .. } => {}
                 Output::SetUnheard {
                     track,
                     phone,

@@ -13,7 +13,7 @@ use tandem_tasks::lock;
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{mpsc, oneshot};
 
-use crate::{Data, Departure, ParticipantHandle, Rooms, SavedParticipant, SavedRoom};
+use crate::{Data, Departure, Key, ParticipantHandle, Rooms, SavedParticipant, SavedRoom};
 
 /// Attribute changes and keys that may wait to be sent.
 const CHANGE_BOUND: usize = 64;
@@ -26,7 +26,7 @@ pub enum Change {
     Depart(Departure),
     /// An empty value removes the attribute.
     Attributes(Vec<(String, String)>),
-    Key(char),
+    Key(Key),
     /// An answer to an RPC.
     Packet(Data),
     /// See [`crate::Rooms::replace_agents`].
@@ -93,7 +93,7 @@ impl LocalParticipant {
                 self.rooms.set_attributes(&self.handle, &pairs);
             }
             Change::Key(key) => {
-                self.rooms.send(&self.handle, Data::key(key));
+                self.rooms.send(&self.handle, key.into());
             }
             Change::Agents(name, at) => {
                 self.rooms
@@ -140,7 +140,7 @@ impl RemoteParticipant {
     }
 
     /// Sends a key that the caller has pressed to the other participants.
-    pub fn send_key(&self, key: char) {
+    pub fn send_key(&self, key: Key) {
         self.send(Change::Key(key));
     }
 

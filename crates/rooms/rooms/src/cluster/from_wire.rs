@@ -200,6 +200,7 @@ pub(crate) fn event(message: wire::RoomNotice) -> Option<RoomEvent> {
         | Notice::IdentityTaken(_)
         | Notice::OutsideResidency(_)
         | Notice::Agent(_)
+        | Notice::Speech(_)
         | Notice::Key(_)
         | Notice::Packet(_)
         | Notice::Checkpoint(_) => None,
@@ -450,6 +451,7 @@ fn permissions(info: wire::PermissionInfo) -> Permissions {
         ),
         can_publish_data: info.can_publish_data,
         can_update_metadata: info.can_update_metadata,
+        can_receive_call_input: info.can_receive_call_input,
         is_hidden: info.hidden,
     }
 }

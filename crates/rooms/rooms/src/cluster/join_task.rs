@@ -29,13 +29,13 @@ use super::client::{LocalParticipant, locked};
 use super::locator::{Goal, Location, Purpose, RoomNode};
 use super::{
     Change, ENTER_TIMEOUT, LocalNode, ParticipantLink, REQUEST_TIMEOUT, RelayedAudio,
-    RemoteParticipant, from_wire, to_wire,
+    RemoteParticipant, from_wire, speech, to_wire,
 };
 use crate::hosted_room::Gathering;
 use crate::join::CALL_ID;
 use crate::{
-    Checkpoint, Data, Departure, Join, NotEntered, ParticipantHandle, RoomEvent, RoomUpdate, Rooms,
-    SavedParticipant, SavedRoom, Sharing,
+    Checkpoint, Data, Departure, Join, Key, NotEntered, ParticipantHandle, RoomEvent, RoomUpdate,
+    Rooms, SavedParticipant, SavedRoom, Sharing,
 };
 
 /// Hosts that may fail to admit the caller in one round.
@@ -418,7 +418,7 @@ impl JoinTask {
             tokio::select! {
                 notice = stream.notices.message() => match notice {
                     Ok(Some(notice)) => {
-                        self.handle_notice(notice)?;
+                        self.handle_notice(notice, stream.node.id)?;
                         if self.destination().is_some() {
                             return Ok(());
                         }
@@ -459,7 +459,7 @@ impl JoinTask {
         Ok(())
     }
 
-    fn handle_notice(&mut self, message: wire::RoomNotice) -> Result<(), RoomEvent> {
+    fn handle_notice(&mut self, message: wire::RoomNotice, node: u64) -> Result<(), RoomEvent> {
         if let Some(Notice::Checkpoint(checkpoint)) = message.notice {
             if let Some(checkpoint) = from_wire::checkpoint(&self.join.room, checkpoint) {
                 self.keep_checkpoint(checkpoint);
@@ -477,7 +477,7 @@ impl JoinTask {
         {
             self.join
                 .sink
-                .room_update(&RoomUpdate::Data(Arc::new(Data::key(key))));
+                .room_update(&RoomUpdate::Data(Arc::new(Key::public(key).into())));
         }
         if let Some(Notice::Packet(packet)) = &message.notice {
             let data = Data::for_caller(&packet.peer, packet.octets.clone());
@@ -487,6 +487,12 @@ impl JoinTask {
         }
         if let Some(Notice::Agent(name)) = &message.notice {
             self.join.sink.agent_joined(name);
+        }
+        if let Some(Notice::Speech(speech)) = message.notice {
+            let round_trip = self.local.peers.links().round_trip(node);
+            self.join
+                .sink
+                .room_event(RoomEvent::Speech(speech::from_wire(speech, round_trip)));
         }
         match from_wire::event(message) {
             Some(removed @ RoomEvent::Removed(_)) => return Err(removed),
@@ -570,7 +576,8 @@ impl JoinTask {
                 Change::Key(key) => {
                     let message = wire::SendKeyRequest {
                         session,
-                        key: key.into(),
+                        key: key.digit.into(),
+                        is_sensitive: key.is_sensitive,
                     };
                     client.send_key(message).await
                 }
@@ -747,6 +754,7 @@ impl JoinTask {
                 | Notice::Fault(_)
                 | Notice::Recorded(_)
                 | Notice::Agent(_)
+                | Notice::Speech(_)
                 | Notice::Checkpoint(_)
                 | Notice::Moved(_)
                 | Notice::Key(_)

@@ -15,6 +15,7 @@ mod relayed;
 mod reports;
 mod requests;
 mod service;
+mod speech;
 mod to_wire;
 
 use std::collections::{BTreeMap, HashMap};

@@ -13,7 +13,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
-use tandem_model::{BRIDGE_ATTRIBUTE, OtherParty, ReasonCode, RoomName, Timestamp};
+use tandem_model::{BRIDGE_ATTRIBUTE, OtherParty, ReasonCode, RoomName, SpeechEvent, Timestamp};
 use tandem_rtp_io::{LegId, MediaEvent, MediaEvents, NoSession, RelayKeys, RelaySession};
 use tandem_tasks::lock;
 use tandem_wire::internal as wire;
@@ -23,7 +23,7 @@ use tokio::time::sleep;
 use tonic::Status;
 use tracing::{Instrument as _, Span};
 
-use super::{LocalNode, from_wire, to_wire};
+use super::{LocalNode, from_wire, speech, to_wire};
 use crate::join::CALL_ID;
 use crate::{
     Checkpoint, Data, Departure, Join, JoinError, ParticipantHandle, ParticipantKind,
@@ -32,7 +32,7 @@ use crate::{
 
 /// Messages that may wait to be sent to the caller's node.
 pub(super) const NOTICE_BOUND: usize = 64;
-/// DTMF keys, RPCs and faults leave this many places free for the other events, which are rare.
+/// DTMF keys, RPCs, speech and faults leave this many places free for the other events, which are rare.
 const RESERVED_NOTICES: usize = 4;
 /// How long a participant stays without a packet from a gateway. Longer than another node needs to take over its call.
 const GATEWAY_TIMEOUT: Duration = Duration::from_secs(12);
@@ -385,6 +385,7 @@ impl RelayedParticipant {
                 self.is_heard = false;
                 Notice::Unattended(wire::Done {})
             }
+            ParticipantEvent::Speech(event) => Notice::Speech(speech::to_wire(event)),
             ParticipantEvent::Agent(name) => Notice::Agent(name),
             ParticipantEvent::BridgeEnded => Notice::BridgeEnded(wire::Done {}),
             ParticipantEvent::OtherParty(state) => {
@@ -464,6 +465,7 @@ enum ParticipantEvent {
     OtherParty(OtherParty),
     Recorded,
     Agent(String),
+    Speech(SpeechEvent),
     Fault(ReasonCode),
     Removed(RemovalReason),
     /// The node with this id has adopted the room.
@@ -494,7 +496,10 @@ impl ParticipantSink for EventForwarder {
             RoomEvent::Fault(_) if self.0.capacity() <= RESERVED_NOTICES => {}
             RoomEvent::Fault(reason) => self.forward(ParticipantEvent::Fault(reason)),
             RoomEvent::Removed(why) => self.forward(ParticipantEvent::Removed(why)),
-            RoomEvent::Entered { .. } | RoomEvent::NotEntered(_) | RoomEvent::Lost => {}
+            RoomEvent::Entered { .. }
+            | RoomEvent::NotEntered(_)
+            | RoomEvent::Lost
+            | RoomEvent::Speech(_) => {}
         }
     }
 
@@ -530,7 +535,12 @@ impl MediaEvents for EventForwarder {
     fn media_event(&self, _: u64, event: MediaEvent) {
         match event {
             MediaEvent::RelayLost => self.forward(ParticipantEvent::RelayLost),
-            MediaEvent::Digit(_) | MediaEvent::DtmfDetected(_) | MediaEvent::Beep => {}
+            MediaEvent::Speech(_) if self.0.capacity() <= RESERVED_NOTICES => {}
+            MediaEvent::Speech(event) => self.forward(ParticipantEvent::Speech(event)),
+            MediaEvent::Digit(_)
+            | MediaEvent::DtmfDetected(_)
+            | MediaEvent::Beep
+            | MediaEvent::AnsweredBy(_) => {}
             MediaEvent::PromptDone(_)
             | MediaEvent::PlaybackDone(_)
             | MediaEvent::Dialled

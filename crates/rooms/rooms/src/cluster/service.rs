@@ -20,7 +20,7 @@ use tonic::{Request, Response, Status};
 use super::locator::{Goal, Location, Purpose};
 use super::relayed::{Entry, NOTICE_BOUND, RelayedParticipant};
 use super::{LocalNode, from_wire, moves, to_wire};
-use crate::{Data, ParticipantHandle, Rooms};
+use crate::{Data, Key, ParticipantHandle, Rooms};
 
 /// Metadata key of a redirect, with the id of the node to ask instead.
 pub(crate) const ELSEWHERE: &str = "tandem-node";
@@ -132,12 +132,18 @@ impl wire::rooms_server::Rooms for Service {
         request: Request<wire::SendKeyRequest>,
     ) -> Result<Response<wire::Done>, Status> {
         let request = request.into_inner();
-        let key = request
+        let digit = request
             .key
             .parse()
             .map_err(|_| Status::invalid_argument("the key is malformed"))?;
-        self.rooms
-            .send(&self.participant(request.session)?, Data::key(key));
+        self.rooms.send(
+            &self.participant(request.session)?,
+            Key {
+                digit,
+                is_sensitive: request.is_sensitive,
+            }
+            .into(),
+        );
         Ok(Response::new(wire::Done {}))
     }
 

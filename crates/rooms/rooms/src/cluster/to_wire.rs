@@ -363,6 +363,7 @@ fn permissions(permissions: &Permissions) -> wire::PermissionInfo {
         sources: sources.iter().copied().map(source).collect(),
         can_publish_data: permissions.can_publish_data,
         can_update_metadata: permissions.can_update_metadata,
+        can_receive_call_input: permissions.can_receive_call_input,
         hidden: permissions.is_hidden,
     }
 }

@@ -105,6 +105,7 @@ fn message(from: Sender, to: &str, request: &wire::RpcRequest) -> Data {
         packet: packet.encode_to_vec().into(),
         is_reliable: true,
         key: None,
+        is_sensitive: false,
         to: vec![to.into()],
     }
 }

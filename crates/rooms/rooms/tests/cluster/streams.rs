@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex};
 
 use tandem_model::{RoomName, Timestamp};
 use tandem_rooms::{
-    Data, Entering, Join, ParticipantKind, RemovalReason, RoomEvent, RoomMover, RoomUpdate,
+    Entering, Join, Key, ParticipantKind, RemovalReason, RoomEvent, RoomMover, RoomUpdate,
 };
 use tandem_rtp_io::{FrameSink, FrameSource, StreamAudio, StreamLeg};
 use tandem_rtp_proto::Codec;
@@ -104,14 +104,50 @@ fn relayed_stream_gets_keys_and_is_replaced() {
     let Some(Membership::Remote(caller)) = &phone.membership else {
         panic!("the room is on the other node");
     };
-    caller.send_key('5');
-    let key = RoomUpdate::Data(Arc::new(Data::key('5')));
+    caller.send_key(Key::public('5'));
+    let key = RoomUpdate::Data(Arc::new(Key::public('5').into()));
     wait_until("the key arrives", || stream.sink.updates().contains(&key));
     caller.replace_agents(None, Timestamp::default());
     let removed = RoomEvent::Removed(RemovalReason::ParticipantRemoved);
     wait_until("the stream is removed", || {
         stream.sink.has(|event| event == removed)
     });
+}
+
+#[test]
+fn sensitive_key_reaches_only_those_with_the_permission() {
+    let nodes = nodes(2);
+    let name = room_owned_by(&nodes[1], "card");
+    let phone = ToneParticipant::call(&nodes[0], &name, "a", Codec::Pcmu, 440.0).joined();
+    let [agent, payment] = [("agent", false), ("payment", true)].map(|(identity, is_permitted)| {
+        let sink = Arc::new(Sink::default());
+        let mut join = Join {
+            kind: ParticipantKind::Stream,
+            ..join(&name, identity, None, &sink)
+        };
+        join.restrictions.permissions.can_receive_call_input = is_permitted;
+        (sink, nodes[1].cluster.enter(join, audio(Codec::Pcmu)))
+    });
+    let Some(Membership::Remote(caller)) = &phone.membership else {
+        panic!("the room is on the other node");
+    };
+    let keys = |sink: &Sink| {
+        let key = |update| {
+            let RoomUpdate::Data(data) = update else {
+                return None;
+            };
+            data.key
+        };
+        String::from_iter(sink.updates().into_iter().filter_map(key))
+    };
+
+    caller.send_key(Key::sensitive('4'));
+    caller.send_key(Key::public('5'));
+
+    wait_until("the keys arrive", || {
+        keys(&payment.0) == "45" && !keys(&agent.0).is_empty()
+    });
+    assert_eq!(keys(&agent.0), "5");
 }
 
 #[test]

@@ -279,17 +279,14 @@ impl Agents {
 impl State {
     fn tick(&mut self, now: Instant) {
         self.dispatcher.handle_timeout(now);
-        let waiting = self
-            .dispatcher
-            .jobs()
-            .filter(|job| job.is_waiting())
-            .count();
+        let waiting = || self.dispatcher.jobs().filter(|job| job.is_waiting());
+        instruments::waiting_jobs(waiting().map(|job| &*job.dispatch.agent.agent_name));
         let assigned = self
             .dispatcher
             .jobs()
             .filter(|job| job.is_assigned())
             .count();
-        instruments::agents(self.senders.len(), waiting, assigned);
+        instruments::agents(self.senders.len(), waiting().count(), assigned);
     }
 
     fn send(&self, worker: &WorkerId, message: Message) {

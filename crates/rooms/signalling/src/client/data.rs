@@ -71,6 +71,7 @@ pub(super) fn from_client(
         packet: packet.encode_to_vec().into(),
         is_reliable,
         key,
+        is_sensitive: false,
     })
 }
 
@@ -163,7 +164,7 @@ mod tests {
 
     #[test]
     fn keys_of_callers() {
-        let mut data = Data::key('#');
+        let mut data = Data::from(tandem_rooms::Key::public('#'));
         data.from = anna();
         let sent = wire::DataPacket::decode(packet(&data)).expect("a packet");
         let dtmf = wire::SipDtmf {

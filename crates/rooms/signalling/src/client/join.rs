@@ -19,6 +19,8 @@ use tandem_rooms::{ParticipantKind, Permissions, Publishing, TrackSource};
 use tandem_wire::livekit::RoomConfiguration;
 use tandem_wire::{Bounded as _, livekit_rtc as wire};
 
+use crate::claims::CALL_INPUT;
+
 /// The longest decoded request, in bytes.
 const MAX_REQUEST_LEN: u64 = 1 << 20;
 /// The longest identity, in bytes.
@@ -59,6 +61,7 @@ struct JoinGrant {
     can_publish_data: Option<bool>,
     can_publish_sources: Vec<String>,
     can_update_own_metadata: bool,
+    can_receive_sensitive_data: Vec<String>,
     hidden: bool,
 }
 
@@ -201,6 +204,10 @@ impl JoinGrant {
             publishing: Publishing::new(can_publish, sources.collect()),
             can_publish_data: self.can_publish_data.unwrap_or(can_publish),
             can_update_metadata: self.can_update_own_metadata,
+            can_receive_call_input: self
+                .can_receive_sensitive_data
+                .iter()
+                .any(|class| class.eq_ignore_ascii_case(CALL_INPUT)),
             is_hidden: self.hidden,
         }
     }

@@ -37,6 +37,7 @@ use tandem_api_base::auth::Keys;
 use tandem_api_base::call_scope::CallScope;
 use tandem_api_base::key_lookup::KeyLookup;
 use tandem_api_base::keys::{KeyLease, KeyLeases};
+use tandem_api_base::revoked_tokens::is_revoked;
 use tandem_control_plane::ControlPlane;
 use tandem_model::{ReasonCode, Residency, Role, RoomName};
 use tandem_rooms::{
@@ -194,6 +195,15 @@ impl Signal {
     ) -> Result<Admitted, Refusal> {
         let parsed = JoinClaims::parse(claims.clone())?;
         let joiner = parsed.joiner(claims)?;
+        if is_revoked(
+            &self.plane.catalog(),
+            &joiner.room,
+            &joiner.identity,
+            &joiner.claims,
+        ) {
+            let text = "this token has been revoked: ask for a new one";
+            return Err((StatusCode::UNAUTHORIZED, text.to_owned()));
+        }
         let now = Instant::now();
         let allowance = self.budgets.admit(&joiner.room, &joiner.identity, now).map_err(|wait| {
             // Rounded up, so that a client which waits this long is admitted.

@@ -23,11 +23,14 @@ const MAX_DESCRIPTION: usize = 4 << 10;
 const MAX_SAVED_JOB_LEN: usize = 2 << 10;
 
 /// The claims that describe a participant and its room.
-const RENEWED_CLAIMS: [&str; 13] = [
+const RENEWED_CLAIMS: [&str; 15] = [
     "iss",
     "sub",
     "jti",
     "exp",
+    // A revocation of the first token must cover its renewals.
+    "nbf",
+    "iat",
     "kind",
     "kindDetails",
     "metadata",
@@ -52,7 +55,6 @@ pub(super) struct TokenRenewal {
 #[derive(Serialize)]
 struct Renewed<'a> {
     exp: u64,
-    nbf: u64,
     name: &'a str,
 }
 
@@ -136,7 +138,6 @@ impl TokenRenewal {
         let renewed = Renewed {
             // A renewal never shortens the validity of the first token.
             exp: (now + VALIDITY_S).max(first as u64),
-            nbf: now,
             name: &info.name,
         };
         overwrite(&mut claims, &renewed);

@@ -223,6 +223,9 @@ pub fn permissions(permission: &wire::ParticipantPermission) -> Permissions {
         publishing: Publishing::new(permission.can_publish, sources.collect()),
         can_publish_data: permission.can_publish_data,
         can_update_metadata: permission.can_update_metadata,
+        can_receive_call_input: permission
+            .can_receive_sensitive_data()
+            .any(|class| class == wire::SensitivityClass::ScCallInput),
         is_hidden: permission.hidden,
     }
 }

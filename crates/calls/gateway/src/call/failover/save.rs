@@ -178,6 +178,7 @@ fn answered_call(call: &mut LiveCall, node: LocalNode<'_>, now: Instant) -> Opti
         // The record has these, or they follow from it.
         id: _,
         details: _,
+        agent: _,
         status_callbacks: _,
         final_status: _,
         // These follow from the attributes of the participant, and from its room.

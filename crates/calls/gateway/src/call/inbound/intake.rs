@@ -395,11 +395,7 @@ impl Intake<'_> {
             // Until its ACK, a call of a flood has only the trace of a refused INVITE. It reserves no capacity either, or
             // forged INVITEs could keep real callers out.
             if !is_flood {
-                let room = rule.spec.room.config.as_deref();
-                let routing = rule.spec.attributes.routing_policy();
-                let names_agent = room.is_some_and(|room| !room.agents.is_empty())
-                    || routing.is_some_and(|routing| !routing.agents.is_empty());
-                cx.services.capacity().add_call(names_agent);
+                cx.services.capacity().add_call(rule.spec.names_agent());
                 trace::begun(call.profile(), &call.media, cx.services);
             }
             call.profile()

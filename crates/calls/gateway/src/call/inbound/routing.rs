@@ -1,4 +1,4 @@
-//! Follows the attributes `tandem.route.*` of a call's rule, before the call enters its room.
+//! Follows `agent_split` and the attributes `tandem.route.*` of a call's rule, before the call enters its room.
 //!
 //! These attributes are the rule's *routing policy*. It may refuse the call, choose among agents, or name a *routing
 //! callback*: an HTTP server of the application that is asked about each call. The server's JSON `Answer` may refuse
@@ -81,14 +81,21 @@ pub(in crate::call) fn begin(call: &mut LiveCall, cx: &mut CallContext<'_>) -> O
     let Side::Inbound(inbound) = &call.side else {
         return None;
     };
-    let policy = inbound.rule.spec.attributes.routing_policy()?;
-    if !matches!(inbound.routing.0, State::Undecided) {
+    let spec = &inbound.rule.spec;
+    let policy = spec.attributes.routing_policy();
+    let has_decisions = policy.is_some() || spec.chooses_agent();
+    if !has_decisions || !matches!(inbound.routing.0, State::Undecided) {
         return None;
     }
-    let Some(url) = &policy.url else {
+    let Some(RoutingPolicy {
+        url: Some(url),
+        timeout,
+        ..
+    }) = policy
+    else {
         return decide(call, None, cx.services);
     };
-    let timeout = policy.timeout.unwrap_or(RoutingPolicy::DEFAULT_TIMEOUT);
+    let timeout = timeout.unwrap_or(RoutingPolicy::DEFAULT_TIMEOUT);
     // Forged INVITEs must not become requests to the application.
     let asked = if cx.edge.shares().is_flood(call.slot) {
         Err(Failure::Flood)

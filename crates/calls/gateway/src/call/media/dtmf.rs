@@ -26,6 +26,9 @@ pub(crate) enum DtmfSource {
     Tone,
 }
 
+/// The most time from the beginning of a tone until the call learns of its key.
+const TONE_DELAY: Duration = Duration::from_millis(200);
+
 /// DTMF of one call. Counts a key once, even if the peer sends it in two ways.
 #[derive(Default, Debug)]
 pub(crate) struct DtmfFilter {
@@ -34,12 +37,26 @@ pub(crate) struct DtmfFilter {
     /// The last key that was detected in the audio.
     heard: Option<(char, Instant)>,
     presses: TokenBucket,
+    /// When the last sensitive input has ended.
+    sensitive_until: Option<Instant>,
 }
 
 impl DtmfFilter {
     /// Whether this is a new key press, within the call's rate.
     pub(crate) fn register_press(&mut self, source: DtmfSource, key: char, now: Instant) -> bool {
         self.is_new(source, key, now) && self.presses.take(KEY_RATE, now)
+    }
+
+    pub(crate) fn end_sensitive_input(&mut self, now: Instant) {
+        self.sensitive_until = Some(now);
+    }
+
+    /// Whether a key that arrives now may have been pressed during a sensitive input that has ended.
+    pub(crate) fn is_left_from_sensitive_input(&self, source: DtmfSource, now: Instant) -> bool {
+        source == DtmfSource::Tone
+            && self
+                .sensitive_until
+                .is_some_and(|end| now < end + TONE_DELAY)
     }
 
     /// Once the peer has signalled a key, only keys that arrive in the same way count.

@@ -70,6 +70,8 @@ pub(in crate::call) fn media_event(
         | MediaEvent::PlaybackDone(_)
         | MediaEvent::Dialled
         | MediaEvent::Beep
+        | MediaEvent::AnsweredBy(_)
+        | MediaEvent::Speech(_)
         | MediaEvent::SpeechSent
         | MediaEvent::OtherPayloadType(_)
         | MediaEvent::Silent(_)

@@ -1,8 +1,8 @@
 //! Builds the outbound calls of a TwiML `<Dial>`.
 
 use tandem_model::{
-    ACCEPTED_ATTRIBUTE, Attributes, ForwardingReason, PhoneNumber, RoutingPolicy, StatusEvent,
-    TrunkId,
+    ACCEPTED_ATTRIBUTE, Attributes, ForwardingReason, MachinePolicy, PhoneNumber, RoutingPolicy,
+    StatusEvent, TrunkId,
 };
 use tandem_outbound::{Dial, OutboundRequest};
 use tandem_twiml::{self as twiml, Address, Callee};
@@ -26,6 +26,8 @@ impl Callees<'_> {
             request.limits.max_call_duration = Some(dial.options.time_limit + dial.timeout);
             let attributes = &mut request.participant.attributes;
             attributes.extend(self.voice_attributes(callee));
+            let machine = callee.machine.iter().flat_map(MachinePolicy::to_attributes);
+            attributes.extend(machine.map(|(name, value)| (name.into(), value.into())));
             if dial.is_screened() && callee.screening.is_none() {
                 attributes.insert(ACCEPTED_ATTRIBUTE.into(), "true".into());
             }

@@ -156,6 +156,8 @@ impl LiveCall {
     /// Notes that the room has admitted the call. The node of a remote room does not tell the room's id.
     pub(super) fn entered(&mut self, room: Option<&RoomSid>) {
         self.side.take_pending_join();
+        // The agent of a former room owes no reply.
+        self.agent.excuse();
         // From now on, the call leaves its bridge through its participant.
         self.failover.take_bridge();
         let participant = self.participant.id();

@@ -17,6 +17,7 @@ pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext
         RoomEvent::Unattended => Input::Unattended,
         RoomEvent::BridgeEnded => return dial::handle_bridge_end(call, cx),
         RoomEvent::OtherParty(state) => return follow_other_party(call, state, cx),
+        RoomEvent::Speech(event) => return call.handle_speech(event, cx),
         RoomEvent::Recorded => return announce_recording(call, cx),
         RoomEvent::Fault(reason) => return cx.services.notice(&call.id, reason),
         RoomEvent::Entered { heard } => {

@@ -11,7 +11,7 @@ mod suffix;
 
 use tandem_model::{Attributes, BRIDGED_CALL_ATTRIBUTE, CallId, ParticipantSid, ReasonCode};
 use tandem_rooms::{
-    Data, Departure, ParticipantHandle, RelayedAudio, RemoteParticipant, SavedParticipant,
+    Data, Departure, Key, ParticipantHandle, RelayedAudio, RemoteParticipant, SavedParticipant,
 };
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::reason_phrase;
@@ -113,10 +113,10 @@ impl RoomParticipant {
     }
 
     /// Sends a DTMF key of the peer to the other participants.
-    pub(super) fn send_key(&self, key: char, services: &Services) {
+    pub(super) fn send_key(&self, key: Key, services: &Services) {
         match self {
             Self::Local(handle) => {
-                services.rooms.send(handle, Data::key(key));
+                services.rooms.send(handle, key.into());
             }
             Self::Remote(handle) => handle.send_key(key),
             Self::Absent | Self::Removed(_) => {}

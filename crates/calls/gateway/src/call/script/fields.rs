@@ -9,6 +9,7 @@ use crate::call::Side;
 use crate::call::options::CallProfile;
 use crate::callbacks::{Fields, field};
 use crate::services::Services;
+use crate::status_callbacks::answered_by;
 
 /// Stands for a number that the call hides.
 const HIDDEN: &str = "anonymous";
@@ -55,6 +56,10 @@ pub(super) fn of_webhook(call: CallProfile<'_>, has_ended: bool, services: &Serv
             .map(CallId::to_sid)
             .map(|sid| field("ParentCallSid", sid)),
     );
+    let record = call
+        .machine_policy()
+        .and_then(|_| services.plane.calls().get(call.id));
+    fields.extend(record.as_ref().and_then(answered_by));
     fields.extend(custom_headers(call, services));
     fields
 }

@@ -25,13 +25,25 @@ pub(super) fn end(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     fallback_call::settle(call, cx);
 }
 
-/// Turns to the rule's fallback. If that fails, the caller goes on waiting.
+/// Turns to the rule's fallback after a wait.
 pub(super) fn fall_back(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+    cx.services.notice(&call.id, ReasonCode::WaitTimeout);
+    begin_fallback(call, cx);
+}
+
+/// Turns to the rule's fallback after the agent has fallen silent. The agent goes first, so that the caller waits again.
+pub(super) fn abandon_agent(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+    call.script.handle_move();
+    call.participant.replace_agents(&call.id, None, cx.services);
+    begin_fallback(call, cx);
+}
+
+/// If the fallback fails, the caller goes on waiting.
+fn begin_fallback(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     let policy = call.profile().wait_policy();
     let Some(fallback) = policy.and_then(|policy| policy.fallback) else {
         return;
     };
-    cx.services.notice(&call.id, ReasonCode::WaitTimeout);
     call.script.handle_move();
     let (kind, has_begun) = match fallback {
         Fallback::Agent(name) => (

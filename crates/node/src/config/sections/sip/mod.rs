@@ -60,6 +60,10 @@ pub struct Sip {
     /// How long a call may last, unless its trunk sets a limit.
     #[serde(with = "Between::<SECOND, DAY>")]
     pub max_call_duration: Duration,
+    /// How long an agent may leave two utterances of its caller unanswered before it counts as silent, unless the rule sets
+    /// `tandem.wait.silence`.
+    #[serde(with = "Between::<SECOND, DAY>")]
+    pub silent_agent_timeout: Duration,
     /// How long to wait for the next digit of a PIN.
     #[serde(with = "Timeout")]
     pub digit_timeout: Duration,
@@ -118,6 +122,7 @@ impl Default for Sip {
             retry_after: Duration::from_secs(10),
             ringing_timeout: Duration::from_secs(3 * 60),
             max_call_duration: Duration::from_hours(24),
+            silent_agent_timeout: Duration::from_secs(20),
             digit_timeout: Duration::from_secs(10),
             advertised_ip: None,
             advertised_host: None,

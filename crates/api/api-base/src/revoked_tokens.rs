@@ -1,0 +1,37 @@
+//! Names the participants whose tokens are revoked, and checks tokens against the catalog.
+
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use ring::digest::{SHA256, digest};
+use serde_json::{Map, Value};
+use tandem_catalog::Catalog;
+use tandem_model::RoomName;
+
+/// The name of an identity in a room, for the log. It is a hash, because both may have personal data.
+#[must_use]
+pub fn participant_hash(room: &RoomName, identity: &str) -> Box<str> {
+    let room = room.as_str();
+    let hash = digest(
+        &SHA256,
+        format!("{} {room} {identity}", room.len()).as_bytes(),
+    );
+    URL_SAFE_NO_PAD.encode(&hash.as_ref()[..16]).into()
+}
+
+/// Whether a token with these claims has been revoked for this identity in this room.
+#[must_use]
+pub fn is_revoked(
+    catalog: &Catalog,
+    room: &RoomName,
+    identity: &str,
+    claims: &Map<String, Value>,
+) -> bool {
+    let valid_from = claims
+        .get("nbf")
+        .or(claims.get("iat"))
+        .and_then(Value::as_f64);
+    catalog.token_revocations().refuses(
+        &participant_hash(room, identity),
+        valid_from.map(|seconds| seconds as u64),
+    )
+}

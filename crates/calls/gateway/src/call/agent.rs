@@ -1,0 +1,158 @@
+//! Follows how the agent of a call serves its peer: whether it comes, how it converses, and whether it falls silent.
+
+use std::time::{Duration, Instant};
+
+use tandem_call::{ConversationMeter, Input};
+use tandem_call_log::{CallEvent, CallRecord};
+use tandem_model::{AnsweredBy, CallId, ReasonCode, SpeechEvent};
+use tandem_telemetry::instruments::AgentSeries;
+
+use super::details::since_answer;
+use super::node::LocalNode;
+use super::options::CallProfile;
+use crate::services::Services;
+
+/// A caller who hangs up sooner has not waited for an agent, unless it is known that none was coming.
+const MIN_WAIT: Duration = Duration::from_secs(5);
+/// How often a conversation alone has its call saved. A copy after each utterance would load the links between nodes.
+const SAVE_INTERVAL: Duration = Duration::from_secs(30);
+
+/// The agent of one call.
+#[derive(Default)]
+pub(super) struct AgentMonitor {
+    /// When the call has entered its first room.
+    entered_at: Option<Instant>,
+    /// Whether the peer has had somebody to talk to, or a script.
+    is_attended: bool,
+    /// `None` until somebody speaks.
+    conversation: Option<Box<Measured>>,
+}
+
+struct Measured {
+    meter: ConversationMeter,
+    saved_at: Instant,
+}
+
+impl AgentMonitor {
+    /// Takes an input of the call's state machine.
+    pub(super) fn follow(&mut self, input: &Input, now: Instant) {
+        self.is_attended |= matches!(
+            input,
+            Input::Heard | Input::Entered { heard: true } | Input::AnswerRequested
+        );
+        if matches!(input, Input::Entered { .. }) {
+            self.entered_at.get_or_insert(now);
+        }
+    }
+
+    /// Adds an event to the record of an answered call. Returns whether the call should be saved.
+    pub(super) fn handle_speech(
+        &mut self,
+        event: SpeechEvent,
+        call: CallProfile<'_>,
+        node: LocalNode<'_>,
+        now: Instant,
+    ) -> bool {
+        node.services.plane.calls().update(call.id, |record| {
+            let Some(age) = since_answer(record, tandem_telemetry::now()) else {
+                return;
+            };
+            let details = &mut record.details;
+            let conversation = details.conversation.get_or_insert_default();
+            let measured = self.conversation.get_or_insert_with(|| {
+                let of_policy = call.wait_policy().and_then(|policy| policy.silence);
+                let timeout = of_policy.unwrap_or(node.config.silent_agent_timeout);
+                let answered_at = now.checked_sub(age).unwrap_or(now);
+                let meter = ConversationMeter::new(answered_at, timeout, conversation);
+                Box::new(Measured {
+                    meter,
+                    saved_at: now,
+                })
+            });
+            if let Some(time) = measured.meter.handle_event(event, conversation, now) {
+                AgentSeries::of(details.agent.as_deref()).record_reply(time);
+            }
+            // An agent listens to a greeting or a menu without a word.
+            if details.answered_by.is_some_and(AnsweredBy::is_machine) {
+                measured.meter.excuse_agent();
+            }
+        });
+        let due = self
+            .conversation
+            .as_mut()
+            .filter(|measured| now >= measured.saved_at + SAVE_INTERVAL);
+        due.map(|measured| measured.saved_at = now).is_some()
+    }
+
+    /// The peer's speech so far needs no reply.
+    pub(super) fn excuse(&mut self) {
+        if let Some(measured) = &mut self.conversation {
+            measured.meter.excuse_agent();
+        }
+    }
+
+    pub(super) fn poll_timeout(&self) -> Option<Instant> {
+        self.conversation.as_ref()?.meter.poll_timeout()
+    }
+
+    /// Reports an agent that has fallen silent. Returns whether it has.
+    pub(super) fn handle_timeout(
+        &mut self,
+        call: &CallId,
+        services: &Services,
+        now: Instant,
+    ) -> bool {
+        let Some(measured) = &mut self.conversation else {
+            return false;
+        };
+        let calls = services.plane.calls();
+        let mut is_silent = false;
+        calls.update(call, |record| {
+            let conversation = record.details.conversation.get_or_insert_default();
+            is_silent = measured.meter.handle_timeout(conversation, now);
+        });
+        if is_silent {
+            services.notice(call, ReasonCode::AgentSilent);
+            calls.tell(call, CallEvent::AgentSilent);
+        }
+        is_silent
+    }
+
+    /// Ends the conversation in the call's present room, as at a move or at the call's end.
+    pub(super) fn finish(&mut self, call: &CallId, services: &Services, now: Instant) {
+        if let Some(mut measured) = self.conversation.take() {
+            services.plane.calls().update(call, |record| {
+                measured
+                    .meter
+                    .finish(record.details.conversation.get_or_insert_default(), now);
+            });
+        }
+    }
+
+    /// The reason for the end of a call. It differs from `reason` if a caller has given up
+    /// waiting for the agent of its rule.
+    pub(super) fn end_reason(
+        &self,
+        reason: ReasonCode,
+        call: CallProfile<'_>,
+        services: &Services,
+        now: Instant,
+    ) -> ReasonCode {
+        let has_given_up =
+            matches!(reason, ReasonCode::Cancelled | ReasonCode::CallerHangup) && !self.is_attended;
+        if !has_given_up || !call.requests_agent() {
+            return reason;
+        }
+        let has_fault = |record: CallRecord| {
+            [ReasonCode::NoAgentWorker, ReasonCode::AgentFailed]
+                .iter()
+                .any(|fault| record.notices.contains(fault))
+        };
+        let has_waited = self.entered_at.is_some_and(|at| now >= at + MIN_WAIT);
+        if has_waited || services.plane.calls().get(call.id).is_some_and(has_fault) {
+            ReasonCode::AgentUnavailable
+        } else {
+            reason
+        }
+    }
+}

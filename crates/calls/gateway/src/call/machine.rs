@@ -1,0 +1,63 @@
+//! Finds out whether a person or a machine has answered an outbound call, if its request asks for that.
+//!
+//! The result is only reported. Whether to hang up is the application's decision.
+
+use tandem_call_log::CallEvent;
+use tandem_model::{ANSWERED_BY_ATTRIBUTE, AnsweredBy};
+
+use super::LiveCall;
+use super::details::since_answer;
+use super::options::CallProfile;
+use crate::services::Services;
+
+/// Begins the detection of an answered call.
+pub(super) fn listen(call: &LiveCall, services: &Services) {
+    if let Some(policy) = call.profile().machine_policy() {
+        call.media.with_leg(services, |media, leg| {
+            media.detect_machine(leg, policy.detection)
+        });
+    }
+}
+
+/// Ends a detection that a take-over has interrupted. The beginning of the greeting is lost, so any result would be a guess.
+pub(super) fn resume(call: &mut LiveCall, services: &Services) {
+    if call.profile().machine_policy().is_some() && result(call.profile(), services).is_none() {
+        report(call, AnsweredBy::Unknown, services);
+    }
+}
+
+/// Whether the call's TwiML must wait for the result.
+pub(super) fn delays_script(call: CallProfile<'_>, services: &Services) -> bool {
+    call.machine_policy()
+        .is_some_and(|policy| policy.delays_script)
+        && result(call, services).is_none()
+}
+
+fn result(call: CallProfile<'_>, services: &Services) -> Option<AnsweredBy> {
+    services.plane.calls().get(call.id)?.details.answered_by
+}
+
+/// Shows the result as an attribute, in the record, by webhook and by callback. [`LiveCall::drive`] must follow.
+pub(super) fn report(call: &mut LiveCall, result: AnsweredBy, services: &Services) {
+    let Some(policy) = call
+        .profile()
+        .machine_policy()
+        .filter(|_| call.closing.is_none())
+    else {
+        return;
+    };
+    tracing::debug!(call = %call.id, ?result, "it is decided who has answered");
+    call.participant
+        .set_attributes(&[(ANSWERED_BY_ATTRIBUTE, result.as_str())], services);
+    let calls = services.plane.calls();
+    calls.update(&call.id, |record| record.details.answered_by = Some(result));
+    calls.tell(&call.id, CallEvent::AnsweredBy);
+    if let Some(record) = calls.get(&call.id) {
+        let duration = since_answer(&record, tandem_telemetry::now()).unwrap_or_default();
+        call.status_callbacks
+            .report_detection(&policy, &record, duration, &services.callbacks);
+    }
+    if policy.delays_script {
+        call.script.handle_active();
+    }
+}

@@ -1,0 +1,105 @@
+use super::*;
+use crate::Sound;
+use crate::tone::Sine;
+
+const RATE: u32 = Sound::RATE;
+const FRAME_LEN: usize = RATE as usize / 50;
+const GREETING: &str =
+    "You have reached the mailbox of this number. Please leave a message after the tone.";
+
+fn speech(text: &str) -> Vec<i16> {
+    let samples = Sound::from_text(text).samples().to_vec();
+    let end = samples
+        .iter()
+        .rposition(|sample| sample.unsigned_abs() > 500);
+    samples[..end.expect("audible")].to_vec()
+}
+
+fn silence(millis: usize) -> Vec<i16> {
+    vec![0; millis * FRAME_LEN / 20]
+}
+
+fn tone(hertz: f32, millis: usize) -> Vec<i16> {
+    let mut samples = silence(millis);
+    Sine::new(hertz, RATE, 6_000).fill(&mut samples);
+    samples
+}
+
+/// The result with its time, on a line with noise at about -45 dBov that begins after 100 ms.
+fn detect(mode: &str, parts: &[Vec<i16>]) -> (AnsweredBy, Duration) {
+    let mut seed = 1_u32;
+    let noisy = parts
+        .concat()
+        .into_iter()
+        .chain(silence(40_000))
+        .map(|sample| {
+            seed = seed.wrapping_mul(1_664_525).wrapping_add(1_013_904_223);
+            sample.saturating_add((seed >> 16) as i16 / 100)
+        });
+    let line = Vec::from_iter(silence(100).into_iter().chain(noisy));
+    let mut detector = MachineDetector::new(MachineDetection::of_twilio_mode(mode).expect("known"));
+    let result = line
+        .chunks(FRAME_LEN)
+        .find_map(|frame| detector.detect(frame, RATE));
+    (result.expect("decided"), detector.elapsed - FRAME * 5)
+}
+
+fn length(samples: &[i16]) -> Duration {
+    Duration::from_secs(samples.len() as u64) / RATE
+}
+
+#[test]
+fn person_is_known_soon_after_a_word() {
+    let word = speech("Hello?");
+    let end = Duration::from_millis(500) + length(&word);
+
+    let (result, at) = detect("DetectMessageEnd", &[silence(500), word]);
+
+    assert_eq!(result, AnsweredBy::Human);
+    assert!((1_000..1_400).contains(&(at - end).as_millis()), "{at:?}");
+}
+
+#[test]
+fn machine_is_known_during_its_greeting() {
+    let (result, at) = detect("Enable", &[silence(500), speech(GREETING)]);
+
+    assert_eq!(result, AnsweredBy::MachineStart);
+    assert!((2_900..3_500).contains(&at.as_millis()), "{at:?}");
+}
+
+#[test]
+fn ends_of_greetings() {
+    let end = |parts: &[Vec<i16>]| detect("DetectMessageEnd", &[silence(200), parts.concat()]).0;
+    let greeting = || speech(GREETING);
+
+    assert_eq!(
+        end(&[greeting(), silence(1_500), tone(1_100.0, 500)]),
+        AnsweredBy::MachineEndBeep
+    );
+    assert_eq!(
+        end(&[speech("Hi."), silence(300), tone(1_000.0, 400)]),
+        AnsweredBy::MachineEndBeep
+    );
+    assert_eq!(end(&[greeting()]), AnsweredBy::MachineEndSilence);
+    assert_eq!(end(&[greeting().repeat(9)]), AnsweredBy::MachineEndOther);
+}
+
+#[test]
+fn tones_of_faxes_and_carriers() {
+    let information = [tone(913.8, 274), tone(1_370.6, 274), tone(1_776.7, 380)];
+
+    assert_eq!(detect("Enable", &[tone(2_100.0, 3_000)]).0, AnsweredBy::Fax);
+    assert_eq!(detect("Enable", &[tone(1_100.0, 500)]).0, AnsweredBy::Fax);
+    assert_eq!(detect("Enable", &information).0, AnsweredBy::MachineStart);
+    assert_eq!(
+        detect("DetectMessageEnd", &information).0,
+        AnsweredBy::MachineEndOther
+    );
+}
+
+#[test]
+fn noise_and_a_click_are_unknown() {
+    let (result, at) = detect("Enable", &[silence(900), tone(300.0, 100)]);
+
+    assert_eq!((result, at.as_millis()), (AnsweredBy::Unknown, 4_900));
+}
