@@ -47,6 +47,8 @@ export interface Call {
   agent_name: string;
   first_word_seconds?: number;
   beep_seconds?: number;
+  answered_by: string;
+  conversation?: Conversation;
   q850_cause: number;
   route_set_id: string;
   attempts: CallStep[];
@@ -55,6 +57,21 @@ export interface Call {
   sent_quality?: SentQuality;
   quality: QualitySample[];
   recording_ids: string[];
+}
+
+export interface Conversation {
+  reply_seconds: number[];
+  longest_wait_seconds: number;
+  peer_talk_seconds: number;
+  agent_talk_seconds: number;
+  ignored_interruptions: number;
+  utterances: Utterance[];
+}
+
+export interface Utterance {
+  speaker: "peer" | "agent";
+  offset_seconds: number;
+  length_seconds: number;
 }
 
 /** A DialAttempt or a CallTransfer. */
@@ -96,6 +113,11 @@ export interface CallStats {
   mos?: number;
   packet_loss?: number;
   first_word_seconds?: number;
+  agent_failures: Uint64;
+  reply_seconds?: number;
+  longest_wait_seconds?: number;
+  agent_talk_share?: number;
+  ignored_interruptions: Uint64;
 }
 
 export interface CallStatsGroup {

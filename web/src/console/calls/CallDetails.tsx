@@ -40,6 +40,7 @@ function factsOf(call: Call) {
     Participant: call.participant_identity,
     Agent: call.agent_name,
     "First word": ifSet(call.first_word_seconds, (delay) => `${seconds(delay)} after the answer`),
+    "Answered by": capitalized(call.answered_by.replaceAll("_", " ")),
     Beep: ifSet(call.beep_seconds, (delay) => `${seconds(delay)} after the answer`),
     "Held by": capitalized(call.held_by),
     Codec: call.codec,

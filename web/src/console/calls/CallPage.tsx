@@ -12,6 +12,7 @@ import {saveFile} from "../ui/files";
 import {Page} from "../ui/layout";
 import {CallDetails} from "./CallDetails";
 import {CallState, partiesOf} from "./CallTable";
+import {ConversationCard} from "./Conversation";
 import {Candidates, Decision} from "./ExplanationView";
 import {Ladder} from "./Ladder";
 import {pcapOf} from "./pcap";
@@ -81,6 +82,7 @@ function Panels({call}: {call: Call}) {
         <Card title="Explanation">
           <Loaded query={explanation}>{(data) => <Decision explanation={data} isPoor={isPoor(call)} />}</Loaded>
         </Card>
+        <ConversationCard call={call} />
         <CallRecordings ids={call.recording_ids} />
         <QualityOverTime samples={call.quality} />
         <Card title="Messages" aside={<PcapButton call={call} trace={trace.data} />}>

@@ -141,6 +141,12 @@ const WAITING: Setting[] = [
   {...WAIT, name: "tandem.wait.timeout", label: "Wait for", hint: "From 1s to 24h, such as 30s or 5m."},
   {
     ...WAIT,
+    name: "tandem.wait.silence",
+    label: "Wait for a silent agent",
+    hint: "The fallback also begins if the agent leaves two questions unanswered for so long, such as 20s.",
+  },
+  {
+    ...WAIT,
     name: "tandem.wait.fallback",
     label: "After the wait",
     hint: "agent:NAME, account:USER, room:NAME or number:NUMBER. Without it, the call ends.",

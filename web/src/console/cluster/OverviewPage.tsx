@@ -6,6 +6,7 @@ import {CallTable, hasFailed} from "../calls/CallTable";
 import {useLatestCalls} from "../calls/latest";
 import {PeriodPicker} from "../statistics/period";
 import {PeriodCharts, PeriodStats, useSteps} from "../statistics/PeriodStats";
+import {TroubledAgents} from "../statistics/TroubledAgents";
 import {TroubledTrunks} from "../statistics/TroubledTrunks";
 import {authorOf, summarize} from "../history/Changes";
 import {link} from "../shell/location";
@@ -147,6 +148,7 @@ export function OverviewPage() {
       )}
       <Missing gaps={stats.data?.problems?.length ? stats.data : query.data} />
       <Stats stats={stats.data?.total?.stats} />
+      <TroubledAgents />
       <TroubledTrunks latest={query} />
       <PeriodCharts query={stats} />
       <div class="columns">

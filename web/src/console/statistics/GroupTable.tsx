@@ -41,6 +41,20 @@ const STATS_COLUMNS = [
   column("MOS", ({mos}) => <ScoreBadge mos={mos} />),
 ];
 
+/** An agent is judged by its conversations, and less by its callers' lines. */
+const AGENT_COLUMNS = [
+  column("Calls", ({attempts}) => number(attempts), false),
+  column("Failed", ({agent_failures}) => number(agent_failures), false),
+  column("Minutes", ({minutes}) => number(Math.round(minutes))),
+  column("ACD", ({acd_seconds}) => ifSet(acd_seconds, duration)),
+  column("First word", ({first_word_seconds}) => ifSet(first_word_seconds, seconds)),
+  column("Reply", ({reply_seconds}) => ifSet(reply_seconds, seconds)),
+  column("Longest wait", ({longest_wait_seconds}) => ifSet(longest_wait_seconds, seconds)),
+  column("Talks", ({agent_talk_share}) => ifSet(agent_talk_share, percent)),
+  column("Talked over", ({ignored_interruptions}) => number(ignored_interruptions)),
+  column("MOS", ({mos}) => <ScoreBadge mos={mos} />),
+];
+
 function groupCell(by: string, {key, name}: CallStatsGroup) {
   if (!key) return <span class="text-body-secondary">No {by}</span>;
   if (!CALL_FILTERS[by]) return key;
@@ -71,7 +85,7 @@ export function GroupTable({by, aside}: {by: string; aside: ComponentChild}) {
       <small class="narrow-only">{summaryOf(group.stats)}</small>
     </>
   );
-  const columns = [{title: capitalized(by), cell}, ...STATS_COLUMNS];
+  const columns = [{title: capitalized(by), cell}, ...(by === "agent" ? AGENT_COLUMNS : STATS_COLUMNS)];
   const title = `Calls by ${by}`;
   const leftOut = query.data?.groups_left_out ?? 0;
   return (

@@ -1,4 +1,4 @@
-// Decides which trunks need attention. docs/console.md lists the limits for operators.
+// Decides which trunks and agents need attention. docs/console.md lists the limits for operators.
 import type {Call, CallStats, CallStatsGroup, TrunkHealth} from "../api/messages";
 
 /** Fewer calls say more about their callers than about their trunk. */
@@ -12,6 +12,8 @@ const MIN_LOST_PACKETS = 5;
 /** The statistics do not count packets. Nearly all calls have one every 20 ms. */
 const PACKETS_PER_MINUTE = 3000;
 const BAD_LOSS = 0.03;
+/** As in the alert TandemAgentFails. */
+const BAD_AGENT_FAILURE_SHARE = 0.05;
 
 export type Measure = "ner" | "asr" | "packet_loss" | "mos" | "pdd_seconds";
 
@@ -130,6 +132,11 @@ export function findLossyTrunks(calls: Call[]) {
     if (lost >= MIN_LOST_PACKETS && value >= BAD_LOSS) found.set(id, {measure: "packet_loss", value, calls});
   }
   return found;
+}
+
+/** The agents that fail too many of their callers. The argument is statistics by agent. */
+export function findFailingAgents(agents: CallStatsGroup[]) {
+  return agents.filter(({stats}) => Number(stats.agent_failures) > BAD_AGENT_FAILURE_SHARE * Number(stats.attempts));
 }
 
 export type Reachability = "up" | "partly down" | "down" | "unregistered" | "failing";
