@@ -33,6 +33,8 @@ tests:
       - {series: 'tandem_thread_load{job="tandem",instance="a",thread="rtp-0"}', values: 0.3x30 0.65x30}
       - {series: 'tandem_rtp_stalls_total{job="tandem",instance="a"}', values: 0+1x30 30+60x30}
       - {series: 'tandem_agent_jobs{job="tandem",instance="a",state="waiting"}', values: 0x30 2x30}
+      - {series: 'tandem_agent_calls_total{job="tandem",instance="a",agent="desk",outcome="served"}', values: 0+5x61}
+      - {series: 'tandem_agent_calls_total{job="tandem",instance="a",agent="desk",outcome="failed"}', values: 0x30 0+1x30}
       - {series: 'tandem_webhook_delay_seconds{job="tandem",instance="a"}', values: 1x30 60+60x30}
       - {series: 'tandem_webhook_deliveries_total{job="tandem",instance="a",outcome="failed"}', values: _x55 1x5}
       - {series: 'tandem_webhook_storage_failed{job="tandem",instance="a"}', values: 0x30 1x30}
@@ -69,6 +71,7 @@ tests:
           - {labels: '{alertname="TandemMediaBusy"}', value: 1}
           - {labels: '{alertname="TandemMediaStalls"}', value: 1}
           - {labels: '{alertname="TandemCallersWaitForAgents"}', value: 1}
+          - {labels: '{alertname="TandemAgentFails"}', value: 1}
           - {labels: '{alertname="TandemWebhooksDelayed"}', value: 1}
           - {labels: '{alertname="TandemWebhooksUndelivered"}', value: 1}
           - {labels: '{alertname="TandemWebhookStorageFailed"}', value: 1}

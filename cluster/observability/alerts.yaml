@@ -254,6 +254,16 @@ groups:
         annotations:
           summary: Jobs in {{ $labels.job }} wait for an agent worker.
           description: "`tandem agent jobs` shows why. Start more workers."
+      # Three calls, so that one failure of a quiet agent raises no alert.
+      - alert: TandemAgentFails
+        expr: |
+          (sum by (job, agent) (increase(tandem_agent_calls_total{outcome="failed"}[15m])) >= 3)
+          / sum by (job, agent) (increase(tandem_agent_calls_total[15m])) > 0.05
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: The agent {{ $labels.agent }} falls silent or does not come in more than 5 % of its calls.
+          description: "`tandem stats --by agent` counts the failures, and `tandem call show ID` has the notices of a call."
       - alert: TandemWebhooksDelayed
         expr: tandem_webhook_delay_seconds > 10
         for: 5m
