@@ -93,12 +93,20 @@ class World:
     async def run(self, test):
         """Runs a test, and then ends its calls, because other tests share the world."""
         try:
-            return await test(self)
+            result = await test(self)
+            await self.expect_no_silent_agent()
+            return result
         except Exception as error:
             error.add_note(log_tails(self.folder))
             raise
         finally:
             await self.end_calls()
+
+    async def expect_no_silent_agent(self):
+        """No scene has an agent that hangs, so this notice would be a false alarm."""
+        calls = (await self.twirp("Admin/ListCalls", {}))["calls"]
+        noticed = [call["call_id"] for call in calls if "agent-silent" in str(call["notices"])]
+        assert not noticed, f"healthy agents count as silent in {noticed}"
 
     async def command(self, *arguments):
         """Runs a command of `tandem` against the node."""
