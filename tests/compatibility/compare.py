@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from table import Table
 
 # Each member of these needs a row, and so do the members of all types that their used members lead to.
-DEEP_ROOTS = ["SIP", "SIPTransferError", "RoomService", "AgentDispatchService", "Egress"]
+DEEP_ROOTS = ["SIP", "SIPTransferError", "SensitiveInputError", "RoomService", "AgentDispatchService", "Egress"]
 # Only the members of these messages themselves need rows.
 SHALLOW_ROOTS = ["SignalRequest", "SignalResponse", "DataPacket", "WorkerMessage", "ServerMessage", "WebhookEvent"]
 # Tandem writes these as JSON, without a definition in proto/.

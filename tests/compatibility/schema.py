@@ -1,4 +1,4 @@
-"""Reads definitions of LiveKit's protocol from three sources into one form.
+"""Reads definitions of LiveKit's protocol from four sources into one form.
 
 A schema maps the name of each message, enum and service to its definition. Names have no package, because Tandem keeps
 the messages of signalling in another one.
@@ -14,7 +14,7 @@ from pathlib import Path
 from google.protobuf.descriptor_pb2 import FieldDescriptorProto, FileDescriptorProto, FileDescriptorSet
 from grpc_tools import protoc
 
-PYTHON_MODULES = ["agent", "agent_dispatch", "egress", "models", "room", "rtc", "sip", "webhook"]
+MODULES = ["agent", "agent_dispatch", "egress", "models", "room", "rtc", "sip", "webhook"]
 
 
 @dataclass(frozen=True)
@@ -48,17 +48,25 @@ class Definition:
 
 def of_protos(folder):
     """Tandem's schema, from the folder that contains livekit/*.proto."""
-    sources = [str(path) for path in sorted(folder.glob("livekit/*.proto"))]
+    return of_descriptors(compiled(folder, sorted(folder.glob("livekit/*.proto"))))
+
+
+def of_go_module(folder):
+    """The schema of github.com/livekit/protocol, from its folder `protobufs`."""
+    return of_descriptors(compiled(folder, [folder / f"livekit_{name}.proto" for name in MODULES]))
+
+
+def compiled(folder, sources):
     with tempfile.NamedTemporaryFile() as output:
         well_known = files("grpc_tools") / "_proto"
-        if protoc.main(["protoc", f"-I{folder}", f"-I{well_known}", f"-o{output.name}", *sources]) != 0:
+        if protoc.main(["protoc", f"-I{folder}", f"-I{well_known}", f"-o{output.name}", *map(str, sources)]) != 0:
             raise SystemExit(f"{folder} does not compile")
-        return of_descriptors(FileDescriptorSet.FromString(output.read()).file)
+        return FileDescriptorSet.FromString(output.read()).file
 
 
 def python_descriptors():
     """The files of the package livekit-protocol that Python imports."""
-    modules = [importlib.import_module(f"livekit.protocol.{name}") for name in PYTHON_MODULES]
+    modules = [importlib.import_module(f"livekit.protocol.{name}") for name in MODULES]
     return [FileDescriptorProto.FromString(module.DESCRIPTOR.serialized_pb) for module in modules]
 
 

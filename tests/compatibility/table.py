@@ -31,7 +31,10 @@ Search this page for a field, an enum value or a method to see what Tandem does 
 A message that is only found in refused fields, or in fields without effect, has no rows. Signalling, agent workers and
 webhooks are listed by their kinds of messages. Unknown fields are skipped, and so are unknown names of enum values in JSON.
 
-A test compares this page and `proto/livekit` with LiveKit's packages for Python and Node.js, in the versions that
+These parts of LiveKit are not supported: the services `Ingress` and `Connector`, the services of LiveKit Cloud, and the HTTP
+endpoints of agents (`/agents/…`), whose workers connect by WebTransport. Requests to them get 404.
+
+A test compares this page and `proto/livekit` with LiveKit's Go module and its packages for Python and Node.js, in the versions that
 `tests/setup` names. It fails for each field that has no row.
 """
 

@@ -13,10 +13,11 @@ from compare import Comparison
 ROOT = Path(__file__).parents[2]
 TANDEM = schema.of_protos(ROOT / "proto")
 NPM = schema.of_npm(os.environ["NPM_FOLDER"])
+GO = schema.of_go_module(Path(os.environ["GO_PROTOS"]))
 
 
 def problems(descriptors, rows=None):
-    livekit = schema.union(NPM, schema.of_descriptors(descriptors))
+    livekit = schema.union(schema.union(NPM, GO), schema.of_descriptors(descriptors))
     return Comparison(livekit, TANDEM, rows or table.read()).problems()
 
 
