@@ -1,5 +1,7 @@
 //! The format of the journal. Stored records must stay readable, so field numbers never change.
 
+use std::borrow::Cow;
+
 use bytes::Bytes;
 use tandem_model::Erasure;
 
@@ -55,9 +57,20 @@ pub struct Subject {
 }
 
 impl Subject {
+    /// Also for a room that has closed, and whose last event still waits to be converted.
     pub(crate) fn is_covered_by(&self, erasure: &Erasure) -> bool {
-        self.final_event
-            .as_ref()
-            .is_some_and(|event| erasure.has_id_in(&String::from_utf8_lossy(event)))
+        let text = self.final_text();
+        // The event is JSON, and its room and its call are among its strings.
+        let strings = Vec::from_iter(text.split('"').map(str::to_owned));
+        erasure.covers(&text, strings.iter())
+    }
+
+    /// See [`Delivery::has_id_of`].
+    pub(crate) fn has_id_of(&self, erasure: &Erasure) -> bool {
+        erasure.has_id_in(&self.final_text())
+    }
+
+    fn final_text(&self) -> Cow<'_, str> {
+        String::from_utf8_lossy(self.final_event.as_deref().unwrap_or_default())
     }
 }

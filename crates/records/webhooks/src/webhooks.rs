@@ -64,9 +64,16 @@ impl Webhooks {
     pub fn send(&self, mut deliveries: Vec<Delivery>, subject: Option<Subject>) {
         self.shared.change(|outbox| {
             let mut erasures = self.shared.erasures();
-            deliveries.retain(|delivery| !erasures.any(|erasure| delivery.has_id_of(erasure)));
+            // All deliveries are of one event.
+            let is_missed = deliveries
+                .iter()
+                .any(|delivery| erasures.have_missed(delivery));
+            deliveries.retain(|delivery| {
+                !is_missed && !erasures.any(|erasure| delivery.has_id_of(erasure))
+            });
             if let Some(subject) = subject
-                && !erasures.any(|erasure| subject.is_covered_by(erasure))
+                && !(is_missed && subject.final_event.is_some())
+                && !erasures.any(|erasure| subject.has_id_of(erasure))
             {
                 outbox.set_subject(subject);
             }

@@ -112,14 +112,15 @@ fn erasure_leaves_the_number_in_no_file() {
     assert_eq!(erased["stores"]["stored records"], 8, "{erased}");
     assert_eq!(ended_calls(), 2);
     assert!(!json!(node.rooms()).to_string().contains(DIGITS));
-    wait_until("no file has the number", || {
-        files_with(folder.path(), DIGITS).is_empty()
-    });
-    assert!(
+    // Events can reach the journal after the erasure. Those of this call are the last.
+    wait_until("the other caller's webhooks are stored", || {
         files_with(folder.path(), BERT)
             .iter()
             .any(|file| file.ends_with("webhooks.journal"))
-    );
+    });
+    wait_until("no file has the number", || {
+        files_with(folder.path(), DIGITS).is_empty()
+    });
 }
 
 #[test]
