@@ -1,11 +1,11 @@
-//! Who speaks when in a call with an agent. No words are known here.
+//! The timing of speech in a call with an agent. No words are known here.
 
 use std::time::Duration;
 
 /// The name of the track on which LiveKit's agents play ambient sound, typing and music.
 const BACKGROUND_TRACK: &str = "background_audio";
 
-/// What an audio track is to the phones that hear it.
+/// The role of an audio track for the phones that hear it.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub enum VoiceRole {
     /// The voice of a phone or of a client that is no agent.
@@ -33,14 +33,14 @@ pub enum Speaker {
 pub enum SpeechEvent {
     /// An utterance has begun.
     Began {
-        /// Whose it is.
+        /// The party that has begun to speak.
         speaker: Speaker,
         /// The time since its beginning.
         age: Duration,
     },
     /// An utterance has ended.
     Ended {
-        /// Whose it was.
+        /// The party that has stopped speaking.
         speaker: Speaker,
         /// The time since its end.
         age: Duration,

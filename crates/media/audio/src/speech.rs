@@ -13,7 +13,7 @@ const LOUDEST_THRESHOLD: u8 = 30;
 /// would count otherwise.
 const QUIETEST_THRESHOLD: u8 = 70;
 const SPEECH_RANGE_DB: u8 = 45;
-/// Nobody talks to a phone below -50 dBov. Soft sounds of a word may be that quiet, and so may the hiss of a line.
+/// Speech on a phone is louder than -50 dBov. Soft sounds of a word may be that quiet, and so may the hiss of a line.
 const QUIETEST_VOICE: u8 = 50;
 /// The frames in a window: 2.5 s. The loudest and quietest levels are taken from the current window and the one before.
 /// Hardly any sentence is longer without a gap.

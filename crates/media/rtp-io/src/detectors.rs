@@ -46,7 +46,7 @@ pub(crate) struct InbandDtmf {
     pub(crate) found: Option<char>,
 }
 
-/// What one frame has shown of a greeting.
+/// The results of the greeting's detectors for one frame.
 #[derive(Default)]
 pub(crate) struct Greeting {
     pub(crate) has_beeped: bool,

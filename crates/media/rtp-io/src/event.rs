@@ -28,7 +28,7 @@ pub enum MediaEvent {
     Beep,
     /// The result of [`Media::detect_machine`](crate::Media::detect_machine).
     AnsweredBy(AnsweredBy),
-    /// Somebody in the leg's mix has begun or ceased to speak. Only while a leg of the mix has the role of an agent.
+    /// An utterance in the leg's mix has begun or ended. Only while a leg of the mix has the role of an agent.
     Speech(SpeechEvent),
     /// A prompt has ended.
     PromptDone(Prompt),

@@ -304,7 +304,7 @@ impl Leg {
         self.detectors.detect_machine(self.stream.codec, settings);
     }
 
-    /// What the current 20 ms have shown of the peer's greeting.
+    /// Examines the current 20 ms of the peer's greeting.
     pub(crate) fn poll_greeting(&mut self, now: Instant) -> Greeting {
         self.detectors.poll_greeting(now)
     }

@@ -79,7 +79,7 @@ pub struct ClientFeatures {
     pub capabilities: Vec<i32>,
 }
 
-/// What a participant may do. By default, that is all but receiving sensitive input.
+/// A participant's permissions. By default, it may do everything but receive sensitive input.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Permissions {
     /// Whether the participant may receive tracks of others.

@@ -32,7 +32,7 @@ pub struct MachineDetection {
     pub silence_timeout: Duration,
 }
 
-/// Who has answered a call, in the terms of Twilio's field `AnsweredBy`.
+/// The result of machine detection, in the terms of Twilio's field `AnsweredBy`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum AnsweredBy {
     /// Short speech, and then silence.

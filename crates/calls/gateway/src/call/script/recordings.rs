@@ -26,7 +26,7 @@ pub(super) struct CallRecordings {
     running: Vec<RunningRecording>,
     /// The fields of the verb's recording that has just ended, for its `action`.
     result: Fields,
-    /// Those of the last recording beside the verbs, for the call's last status callback.
+    /// The fields of the last recording beside the verbs, for the call's last status callback.
     result_of_call: Fields,
 }
 
