@@ -29,11 +29,13 @@ impl LocalFile {
     }
 
     pub(crate) fn for_reading(&self, deadline: Instant) -> Result<Sqlite, StoreError> {
-        // The new file would give a part of the records as if it were all.
+        let opened = Sqlite::for_reading(&self.path, Some(deadline));
+        // The new file would give a part of the records as if it were all. This is checked after the opening, because a
+        // repair may begin just before it.
         if DamagedFile::beside(&self.path).is_some() {
             return Err(StoreError::UnderRepair);
         }
-        Sqlite::for_reading(&self.path, Some(deadline))
+        opened
     }
 
     /// The *origin* of the file, which is its random id; `None` if it is missing or cannot be read.
