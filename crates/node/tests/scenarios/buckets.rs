@@ -191,7 +191,10 @@ fn stored_buckets_lose_access_with_their_network() {
         failed["error"].to_string().contains("forbidden network"),
         "{failed}"
     );
-    call(&node).bye();
+    let mut phone = call(&node);
+    // A room that ends at once may end before its recording has begun.
+    recording(&node, |one| one["status"] == "EGRESS_ACTIVE");
+    phone.bye();
     let local = recording(&node, |one| one["status"] == "EGRESS_COMPLETE");
     assert!(
         local["details"].to_string().contains("forbidden network"),
