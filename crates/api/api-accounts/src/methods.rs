@@ -5,13 +5,13 @@
 
 use tandem_api_base::{Handles, method_table};
 
-use crate::servers::SipServers;
+use crate::servers::{ServerService, SipServers};
 use crate::service::AccountService;
 
 /// The methods of `tandem.admin.v1.Admin` for accounts and their phones.
 pub struct AccountMethods {
     accounts: AccountService,
-    servers: SipServers,
+    servers: ServerService,
 }
 
 impl AccountMethods {
@@ -20,7 +20,7 @@ impl AccountMethods {
     pub fn new(handles: &Handles, servers: SipServers) -> Self {
         Self {
             accounts: AccountService::new(handles),
-            servers,
+            servers: ServerService::new(handles, servers),
         }
     }
 }

@@ -10,9 +10,9 @@ use tandem_wire::admin::change_event::Kind;
 
 use crate::audit_to_wire::{audit_entry, tokens_revoked};
 use crate::join_tokens::to_wire::join_change;
-use crate::keys;
 use crate::regions::country_route;
 use crate::route_sets::to_wire::route_set;
+use crate::{keys, projects};
 
 pub(crate) fn change(vault: &Vault, revision: Revision, envelope: &Envelope) -> wire::Change {
     let shows = ShownSecrets::Nothing;
@@ -62,6 +62,7 @@ fn kind(writer: &Writer<'_>, event: &Event) -> Kind {
         Event::AccountUpdated(one) => Kind::AccountUpdated(writer.account(one)),
         Event::AccountDeleted(id) => Kind::AccountDeleted(id.to_string()),
         Event::TokensRevoked(event) => Kind::TokensRevoked(tokens_revoked(event)),
+        Event::Project(event) => Kind::Project(projects::to_wire::change(event)),
         Event::Audited(entry) => Kind::Audited(audit_entry(entry)),
         Event::ApiKey(event) => keys::to_wire::event(event),
         Event::PolicyTestsSet(tests) => Kind::PolicyTestsSet(wire::PolicyTests {

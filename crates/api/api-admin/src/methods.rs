@@ -6,7 +6,6 @@ use tandem_call_store::CallStore;
 use tandem_sip_trace::Capture;
 use tandem_webhooks::Webhooks;
 
-use crate::CallStreams;
 use crate::apply::DraftService;
 use crate::calls::CallLogService;
 use crate::cluster::{AuthorityService, ClusterService};
@@ -25,13 +24,11 @@ use crate::trunk_health::TrunkHealthService;
 use crate::usage::UsageService;
 use crate::vault::VaultService;
 use crate::webhooks::WebhookService;
+use crate::{CallStreams, ProjectService};
 
-/// The operator's services, which share the name `tandem.admin.v1.Admin`.
+/// The services of one project that share the name `tandem.admin.v1.Admin`.
 pub struct AdminMethods {
     calls: CallLogService,
-    cluster: ClusterService,
-    authority: AuthorityService,
-    diagnosis: DiagnosisService,
     drafts: DraftService,
     erasure: ErasureService,
     explain: ExplainService,
@@ -39,14 +36,13 @@ pub struct AdminMethods {
     history: HistoryService,
     key_list: KeyList,
     keys: KeyService,
-    join_tokens: JoinTokenService,
     media_streams: MediaStreamService,
+    projects: ProjectService,
     regions: RegionService,
     route_sets: RouteSetService,
     stats: StatsService,
     trunk_health: TrunkHealthService,
     usage: UsageService,
-    vault: VaultService,
     webhooks: WebhookService,
 }
 
@@ -56,12 +52,12 @@ impl AdminMethods {
     pub fn new(
         handles: &Handles,
         capture: Capture,
-        store: CallStore,
+        store: &CallStore,
         recordings: CallRecordings,
         webhooks: Webhooks,
         call_streams: CallStreams,
-        node: NodeDiagnosis,
     ) -> Self {
+        let store = store.of_project(handles.plane.project());
         // The order matters. A trace is written from memory to the database some seconds after its call, and webhooks must
         // expect the last events of the rooms that are closed.
         let stores: Vec<Box<dyn Erase>> = vec![
@@ -78,9 +74,6 @@ impl AdminMethods {
         let explain = ExplainService::new(handles, records.clone());
         Self {
             calls: CallLogService::new(handles, records.clone(), explain.clone()),
-            cluster: ClusterService::new(handles),
-            authority: AuthorityService::new(handles),
-            diagnosis: DiagnosisService::new(handles, node),
             drafts: DraftService::new(handles),
             erasure: ErasureService::new(handles, records, stores),
             explain,
@@ -88,14 +81,13 @@ impl AdminMethods {
             history: HistoryService::new(handles),
             key_list: KeyList::new(handles),
             keys: KeyService::new(handles),
-            join_tokens: JoinTokenService::new(handles),
             media_streams: MediaStreamService::new(handles),
+            projects: ProjectService::new(handles, store.clone()),
             regions: RegionService::new(handles),
             route_sets: RouteSetService::new(handles),
             stats: StatsService::new(handles, store),
             trunk_health: TrunkHealthService::new(handles),
             usage: UsageService::new(handles),
-            vault: VaultService::new(handles),
             webhooks: WebhookService::new(handles, webhooks),
         }
     }
@@ -134,10 +126,13 @@ method_table! {
         Leader "SetCountryRoute" => regions.set_country_route,
         AnyNode "ListCountryRoutes" => regions.list_country_routes,
         AnyNode "ListTrunkHealth" => trunk_health.list_trunk_health,
-        AnyNode "Diagnose" => diagnosis.diagnose,
         AnyNode "ListUsage" => usage.list_usage,
-        AnyNode "GetVaultStatus" => vault.get_vault_status,
-        Leader "RotateVaultKey" => vault.rotate_vault_key,
+        Leader "CreateProject" => projects.create_project,
+        Leader "UpdateProject" => projects.update_project,
+        AnyNode "GetProject" => projects.get_project,
+        AnyNode "ListProjects" => projects.list_projects,
+        Leader "RequireReservations" => projects.require_reservations,
+        AnyNode "GetProjectUsage" => projects.get_project_usage,
         Leader "CreateKey" => keys.create_key,
         AnyNode "ListKeys" => key_list.list_keys,
         Leader "UpdateKey" => keys.update_key,
@@ -149,6 +144,37 @@ method_table! {
         AnyNode "GetObjects" => history.get_objects,
         AnyNode "Diff" => history.diff,
         Leader "Rollback" => history.rollback,
+    }
+}
+
+/// The services for the whole cluster, which no project but the default one can call.
+pub struct ClusterMethods {
+    cluster: ClusterService,
+    authority: AuthorityService,
+    diagnosis: DiagnosisService,
+    join_tokens: JoinTokenService,
+    vault: VaultService,
+}
+
+impl ClusterMethods {
+    /// `handles` are those of the node.
+    #[must_use]
+    pub fn new(handles: &Handles, node: NodeDiagnosis) -> Self {
+        Self {
+            cluster: ClusterService::new(handles),
+            authority: AuthorityService::new(handles),
+            diagnosis: DiagnosisService::new(handles, node),
+            join_tokens: JoinTokenService::new(handles),
+            vault: VaultService::new(handles),
+        }
+    }
+}
+
+method_table! { ClusterMethods;
+    "tandem.admin.v1.Admin" {
+        AnyNode "Diagnose" => diagnosis.diagnose,
+        AnyNode "GetVaultStatus" => vault.get_vault_status,
+        Leader "RotateVaultKey" => vault.rotate_vault_key,
         AnyNode "ClusterStatus" => cluster.cluster_status,
         AnyNode "ClusterInit" => cluster.cluster_init,
         Leader "ClusterAddLearner" => cluster.cluster_add_learner,

@@ -122,7 +122,7 @@ impl Readers {
     pub(crate) fn admit(&self, context: &Context) -> Result<Reader, ApiError> {
         let time_left = context.caller.time_left();
         Ok(Reader {
-            slot: self.take_slot(context.caller.key())?,
+            slot: self.take_slot(&context.project().pool_owner(context.caller.key()))?,
             readers: self.clone(),
             expires_at: time_left.and_then(|left| Instant::now().checked_add(left)),
             key: self
@@ -131,13 +131,14 @@ impl Readers {
         })
     }
 
-    fn take_slot(&self, key: &str) -> Result<Arc<Slot>, ApiError> {
+    fn take_slot(&self, owner: &str) -> Result<Arc<Slot>, ApiError> {
         let mut slots = lock(&self.slots);
-        let permit = self.pool.try_acquire(key).or_else(|| {
+
+        let permit = self.pool.try_acquire(owner).or_else(|| {
             // A stalled reader is no longer polled, so it cannot free its own slot. It is evicted once the slot is
             // needed.
             slots.retain(|(slot, _)| !slot.revoke_if_slow(self.bounds.reader_timeout));
-            self.pool.try_acquire(key)
+            self.pool.try_acquire(owner)
         });
         let Some(permit) = permit else {
             let text = format!(

@@ -12,7 +12,7 @@ use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::{Handles, Outcome};
 use tandem_call_log::trunks::{RegistrationState, TargetState, TrunkState, TrunkStates};
 use tandem_control_plane::ControlPlane;
-use tandem_model::TrunkId;
+use tandem_model::{ProjectId, TrunkId};
 use tandem_outbound::{TrunkChooser, TrunkFailure};
 use tandem_wire::admin as wire;
 
@@ -47,7 +47,11 @@ impl TrunkHealthService {
             &request.page_token,
         )?;
         let ids = &request.trunk_ids;
-        let is_wanted = |id: &TrunkId| ids.is_empty() || ids.iter().any(|one| one == id.as_str());
+        let root = self.plane.catalog_of(ProjectId::DEFAULT);
+        let is_own = |id: &TrunkId| root.projects().of_object(id.as_str()) == context.project();
+        let is_wanted = |id: &TrunkId| {
+            is_own(id) && (ids.is_empty() || ids.iter().any(|one| one == id.as_str()))
+        };
         let failing = self.chooser.health().failing();
         let mut own = BTreeMap::from_iter(self.trunk_states.list());
         for id in failing.keys() {

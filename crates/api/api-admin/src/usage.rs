@@ -11,11 +11,11 @@ use tandem_api_base::{Answer, Handles, Outcome};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{Account, Quota, UsageLimits};
 use tandem_settings::write_limits;
-use tandem_usage::{QuotaOwner, Totals, Usage};
+use tandem_usage::{Budget, QuotaOwner, Totals, Usage};
 use tandem_wire::admin as wire;
 
 /// The order of the list.
-const KINDS: [&str; 3] = ["key", "trunk", "account"];
+const KINDS: [&str; 4] = ["project", "key", "trunk", "account"];
 
 /// The method `ListUsage`.
 #[derive(Clone)]
@@ -56,17 +56,40 @@ impl UsageService {
             let limits = options.as_ref()?.limits.if_set()?;
             Some(self.usage_of(&QuotaOwner::Trunk(id.clone()), limits))
         });
-        let keys = self.key_limits.all().into_iter().map(|(key, limits)| {
-            self.usage_of(&QuotaOwner::Key(key.as_str().into()), &limits.usage)
-        });
+        let keys = self
+            .key_limits
+            .all(self.plane.project())
+            .into_iter()
+            .map(|(key, limits)| {
+                self.usage_of(&QuotaOwner::Key(key.as_str().into()), &limits.usage)
+            });
         let accounts = catalog
             .accounts()
             .iter()
             .filter_map(|account| self.usage_of_account(account));
-        let page = paging.select(keys.chain(trunks).chain(accounts), |usage| {
-            let rank = KINDS.iter().position(|kind| *kind == usage.kind);
-            (rank, usage.id.clone())
-        });
+        let project = catalog
+            .project()
+            .map(|project| Budget::of_project(project))
+            .map(|budget| {
+                self.usage_of(
+                    &budget.owner,
+                    &UsageLimits {
+                        quota: budget.quota,
+                        ..UsageLimits::default()
+                    },
+                )
+            });
+        let page = paging.select(
+            project
+                .into_iter()
+                .chain(keys)
+                .chain(trunks)
+                .chain(accounts),
+            |usage| {
+                let rank = KINDS.iter().position(|kind| *kind == usage.kind);
+                (rank, usage.id.clone())
+            },
+        );
         let message = wire::ListUsageResponse {
             items: page.items,
             next_page_token: page.next_token,
@@ -93,15 +116,20 @@ impl UsageService {
     fn usage_of(&self, quota_owner: &QuotaOwner, limits: &UsageLimits) -> wire::Usage {
         let usage = &self.usage;
         let (kind, id, known_destinations) = match quota_owner {
-            QuotaOwner::Trunk(id) => ("trunk", id.as_str(), Vec::new()),
-            QuotaOwner::Key(key) => ("key", &**key, usage.destinations_of(quota_owner)),
-            QuotaOwner::Account(id) => ("account", id.as_str(), usage.destinations_of(quota_owner)),
+            QuotaOwner::Project(id) => ("project", id.to_string(), Vec::new()),
+            QuotaOwner::Trunk(id) => ("trunk", id.to_string(), Vec::new()),
+            QuotaOwner::Key(key) => ("key", key.to_string(), usage.destinations_of(quota_owner)),
+            QuotaOwner::Account(id) => (
+                "account",
+                id.to_string(),
+                usage.destinations_of(quota_owner),
+            ),
         };
         let totals = usage.totals(quota_owner);
         let capped = |count| u32::try_from(count).unwrap_or(u32::MAX);
         wire::Usage {
             kind: kind.to_owned(),
-            id: id.to_owned(),
+            id,
             limits: write_limits(limits),
             calls_today: capped(totals.calls),
             seconds_today: capped(totals.talk_ms / 1_000),

@@ -15,7 +15,7 @@ use tandem_api_base::time::rfc3339;
 use tandem_api_base::{Answer, ApiError, Handles, Outcome};
 use tandem_catalog::Command;
 use tandem_control_plane::ControlPlane;
-use tandem_model::{Timestamp, WebhookId};
+use tandem_model::{ProjectId, Timestamp, WebhookId};
 use tandem_webhooks::{Delivery, DeliveryState, DeliveryStatus, Webhooks};
 use tandem_wire::admin as wire;
 use tandem_wire::admin::{DeleteWebhookRequest, DeleteWebhookResponse};
@@ -104,7 +104,7 @@ impl WebhookService {
     ) -> Result<Vec<wire::WebhookEvent>, ApiError> {
         let node_id = self.plane.node_id();
         let has_body = !filter.id.is_empty();
-        let matches_filter = selector(filter)?;
+        let matches_filter = selector(self.plane.project(), filter)?;
         let selects = |delivery: &Delivery, status: &DeliveryStatus| {
             // Borrowed, because this runs for each delivery while the outbox is locked.
             let here = (
@@ -135,7 +135,10 @@ impl WebhookService {
             let text = "filter is empty: set id, or state to \"failed\"";
             return Err(ApiError::invalid(text).with("argument", "filter"));
         }
-        let here = self.webhooks.resend(selector(&filter)?).await;
+        let here = self
+            .webhooks
+            .resend(selector(self.plane.project(), &filter)?)
+            .await;
         let mut queued = u32::try_from(here).unwrap_or(u32::MAX);
         let (replies, unreachable_nodes) = self
             .ask_others(context, "ResendWebhookEvents", &request)
@@ -180,6 +183,7 @@ fn position(event: &wire::WebhookEvent) -> Position {
 }
 
 fn selector(
+    project: ProjectId,
     filter: &wire::WebhookEventFilter,
 ) -> Result<impl Fn(&Delivery, &DeliveryStatus) -> bool, ApiError> {
     if !matches!(&*filter.state, "" | "pending" | "delivered" | "failed") {
@@ -189,7 +193,7 @@ fn selector(
         );
         return Err(ApiError::invalid(text).with("argument", "filter.state"));
     }
-    Ok(|delivery: &Delivery, status: &DeliveryStatus| {
+    Ok(move |delivery: &Delivery, status: &DeliveryStatus| {
         let fields = [
             (&filter.id, &*delivery.event_id),
             (&filter.state, state_name(status.state())),
@@ -197,9 +201,10 @@ fn selector(
             (&filter.call_id, delivery.call()),
             (&filter.receiver, &*delivery.receiver),
         ];
-        fields
-            .into_iter()
-            .all(|(wanted, value)| wanted.is_empty() || wanted == value)
+        delivery.project_id() == project
+            && fields
+                .into_iter()
+                .all(|(wanted, value)| wanted.is_empty() || wanted == value)
     })
 }
 

@@ -6,7 +6,7 @@
 use serde_json::Value;
 use tandem_call_log::{CallQuery, CallRecord, CallState, Direction};
 use tandem_control_plane::ControlPlane;
-use tandem_model::{CallId, DispatchRuleId, Role};
+use tandem_model::{ApiKeyId, CallId, DispatchRuleId, Role};
 use tandem_wire::admin::{ListCallsRequest, ListCallsResponse};
 
 use crate::auth::Caller;
@@ -85,7 +85,7 @@ impl CallScope {
     /// Checks a call of this node. Other ids pass, because the call's own node checks them.
     pub async fn check_call(&self, caller: &Caller, id: &str) -> Result<(), ApiError> {
         let id = CallId::try_new(id).ok().filter(|_| self.limits(caller));
-        let Some(record) = id.and_then(|id| self.plane.calls().get(&id)) else {
+        let Some(record) = id.and_then(|id| self.plane_of(caller.key()).calls().get(&id)) else {
             return Ok(());
         };
         match (self.ownership_of(&record, caller.key()), &record.room) {
@@ -115,7 +115,10 @@ impl CallScope {
             ..CallQuery::default()
         };
         let mut calls = self.calls_of_other_nodes(key, room).await?;
-        let here = self.plane.calls().search(&query, None, MAX_CALLS as usize);
+        let here = self
+            .plane_of(key)
+            .calls()
+            .search(&query, None, MAX_CALLS as usize);
         calls.extend(here.iter().map(|record| self.ownership_of(record, key)));
         if calls.is_empty()
             || (calls.contains(&Ownership::Own) && !calls.contains(&Ownership::Foreign))
@@ -172,6 +175,10 @@ impl CallScope {
         Ok(calls)
     }
 
+    fn plane_of(&self, key: &str) -> ControlPlane {
+        self.plane.of_project(ApiKeyId::project_of(key))
+    }
+
     fn ownership_of(&self, record: &CallRecord, key: &str) -> Ownership {
         let placed_by = record.details.api_key.as_deref().unwrap_or_default();
         let rule = record
@@ -193,7 +200,7 @@ impl CallScope {
         rule: Option<&DispatchRuleId>,
         is_outbound: bool,
     ) -> Ownership {
-        let catalog = self.plane.catalog();
+        let catalog = self.plane_of(key).catalog();
         let options = rule.and_then(|id| catalog.dispatch_rule(id)?.spec.options.as_ref());
         if placed_by == key || options.is_some_and(|options| *options.api_key == *key) {
             Ownership::Own

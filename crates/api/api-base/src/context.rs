@@ -8,7 +8,8 @@ use std::time::{Duration, Instant};
 use percent_encoding::percent_decode_str;
 use tandem_catalog::{Actor, Origin};
 use tandem_control_plane::once;
-use tandem_model::{EventId, Revision};
+use tandem_model::{EventId, ProjectId, Revision, RoomName};
+use tandem_settings::read_room_name;
 
 use crate::ApiError;
 use crate::auth::Caller;
@@ -30,6 +31,8 @@ const IF_MATCH: &str = "if-match";
 const WAIT: &str = "tandem-wait-revision";
 pub(crate) const COMMENT: &str = "tandem-comment";
 const KEY: &str = "idempotency-key";
+/// The header by which the operator acts in another project.
+pub const PROJECT: &str = "tandem-project";
 
 /// Request metadata.
 #[derive(Clone, Debug, Default)]
@@ -68,7 +71,22 @@ impl Context {
         Actor {
             key: self.caller.key().into(),
             origin: self.origin.clone(),
+            project: self.project(),
         }
+    }
+
+    /// The project that the request acts in.
+    #[must_use]
+    pub fn project(&self) -> ProjectId {
+        self.caller.project()
+    }
+
+    /// Reads the name of a room in the request's project.
+    ///
+    /// # Errors
+    /// `invalid_argument` for an empty or too long name.
+    pub fn room_name(&self, field: &str, text: &str) -> Result<RoomName, ApiError> {
+        Ok(read_room_name(field, text)?.in_project(self.project()))
     }
 
     /// Sets the time at which the client stops waiting, from now.
@@ -108,6 +126,7 @@ impl Context {
         method: &str,
         header: impl Fn(&'static str) -> &'a str,
     ) -> Result<Self, ApiError> {
+        let caller = caller.in_project(header(PROJECT))?;
         let expected = revision(EXPECTED, header(EXPECTED))?;
         let matched = if_match(header(IF_MATCH))?;
         if let (Some(expected), Some(matched)) = (expected, matched)
@@ -131,7 +150,7 @@ impl Context {
             "" => EventId::from_random(rand::random()),
             // Derived, so that every node finds the same ID. The API key and the method keep the keys of different
             // clients and methods apart.
-            key => once::event_id(&[caller.key(), method, key]),
+            key => once::event_id(&[&caller.project().qualify(caller.key()), method, key]),
         };
         let origin = |client| Origin::new(client, &caller.identity, header("user-agent"));
         Ok(Self {

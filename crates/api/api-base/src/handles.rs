@@ -5,6 +5,7 @@ use std::sync::Arc;
 use tandem_control_plane::ControlPlane;
 use tandem_failover_io::Replication;
 use tandem_membership::Membership;
+use tandem_model::ProjectId;
 use tandem_outbound::{Outbound, Ringer};
 use tandem_outbox::Outboxes;
 use tandem_registrar_io::phones::PhoneRegistry;
@@ -26,6 +27,7 @@ use crate::signer::SigningKeyGenerator;
 use crate::warnings::{KnownWorkers, RuleWarnings};
 
 /// The handles that several services share. A service clones those that it needs when it is built, and keeps no others.
+#[derive(Clone)]
 pub struct Handles {
     /// The catalog, its log and the vault.
     pub plane: ControlPlane,
@@ -79,4 +81,19 @@ pub struct Handles {
     pub callback_keys: SigningKeys,
     /// Addresses that outbound trunks must not have.
     pub refused: RefusedNetworks,
+}
+
+impl Handles {
+    /// The handles from which the services of one project are built.
+    pub(crate) fn of_project(&self, project: ProjectId) -> Self {
+        let plane = self.plane.of_project(project);
+        Self {
+            commands: self.commands.with_plane(plane.clone()),
+            secrets: self.secrets.of_project(project),
+            warnings: self.warnings.with_plane(plane.clone()),
+            signing_keys: SigningKeyGenerator::default(),
+            plane,
+            ..self.clone()
+        }
+    }
 }

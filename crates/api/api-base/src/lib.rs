@@ -31,6 +31,7 @@ pub mod messages;
 pub mod methods;
 pub mod missing_nodes;
 pub mod paging;
+pub mod projects;
 pub mod request;
 pub mod revoked_tokens;
 pub mod rooms;

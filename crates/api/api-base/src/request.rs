@@ -53,6 +53,7 @@ pub fn actor(caller: &Caller, extensions: &Extensions, headers: &HeaderMap) -> A
     Actor {
         key: caller.key().into(),
         origin: client_address(extensions).map(origin),
+        project: caller.project(),
     }
 }
 

@@ -10,7 +10,7 @@ use tandem_model::RoomName;
 /// The name of an identity in a room, for the log. It is a hash, because both may have personal data.
 #[must_use]
 pub fn participant_hash(room: &RoomName, identity: &str) -> Box<str> {
-    let room = room.as_str();
+    let room = room.qualified();
     let hash = digest(
         &SHA256,
         format!("{} {room} {identity}", room.len()).as_bytes(),

@@ -1,11 +1,11 @@
 //! Rooms and participants wherever they are: on any node, or on an external server (`rooms.backend = "livekit"`).
 
-use tandem_model::RoomName;
+use tandem_control_plane::ControlPlane;
+use tandem_model::{RoomConfig, RoomName};
 use tandem_rooms::{
     BackendError, ChangedCalls, Cluster, NodeUnreachable, ParticipantInfo, RoomInfo,
     UnknownParticipant,
 };
-use tandem_settings::read_room_name;
 
 use crate::context::Context;
 use crate::{ApiError, Code};
@@ -30,11 +30,49 @@ pub async fn has_room(rooms: &Cluster, room: &RoomName) -> Result<bool, ApiError
     }
 }
 
-/// The rooms of all nodes that answer, sorted by name. If `names` is not empty, only rooms with these names.
+/// The project's rooms at all nodes that answer, sorted by name. If `names` is not empty, only rooms with these names.
 pub async fn list_rooms(rooms: &Cluster, context: &Context, names: &[&str]) -> Vec<RoomInfo> {
-    let listing = rooms.list_rooms(names).await;
+    let listing = rooms.list_rooms(context.project(), names).await;
     context.missing_nodes.add(listing.unreachable);
     listing.items
+}
+
+/// Opens a room for a client, unless it exists.
+pub async fn create_room(
+    rooms: &Cluster,
+    plane: &ControlPlane,
+    name: &RoomName,
+    config: &RoomConfig,
+) -> Result<RoomInfo, ApiError> {
+    if !name.project().is_default() && !rooms.here().has(name) {
+        let open = rooms.list_rooms(name.project(), &[]).await.items;
+        if open.iter().all(|room| room.name != *name) {
+            check_room_limit(plane, name, open.len())?;
+        }
+    }
+    let created = rooms
+        .create_room(name, config, tandem_telemetry::now())
+        .await;
+    created.map_err(room_unreachable)
+}
+
+/// Checks that the project of a new room may have one more than `open`.
+pub fn check_room_limit(
+    plane: &ControlPlane,
+    room: &RoomName,
+    open: usize,
+) -> Result<(), ApiError> {
+    let catalog = plane.catalog_of(room.project());
+    let limit = catalog
+        .project()
+        .map_or(0, |project| project.spec.limits.rooms);
+    if limit == 0 || open < limit as usize {
+        return Ok(());
+    }
+    let text = format!(
+        "the project has {open} rooms, and its limit is {limit}: delete one, or ask the operator"
+    );
+    Err(ApiError::new(Code::ResourceExhausted, text).with("limit", "rooms"))
 }
 
 /// Hangs up a call by removing its participant. Succeeds if it has already left.
@@ -71,8 +109,12 @@ pub async fn participant_of(
 }
 
 /// The name of a room, if the room is on this node.
-pub fn room_here(rooms: &Cluster, name: &str) -> Result<Option<RoomName>, ApiError> {
-    let name = read_room_name("room", name)?;
+pub fn room_here(
+    rooms: &Cluster,
+    context: &Context,
+    name: &str,
+) -> Result<Option<RoomName>, ApiError> {
+    let name = context.room_name("room", name)?;
     Ok(rooms.here().has(&name).then_some(name))
 }
 

@@ -1,6 +1,7 @@
 //! Decides which secrets a response shows.
 
 use tandem_control_plane::Vault;
+use tandem_model::ProjectId;
 
 use crate::auth::Grant;
 use crate::context::Context;
@@ -15,6 +16,14 @@ pub struct Secrets {
 }
 
 impl Secrets {
+    /// Only the default project is ever shown passwords, because the others may have lent trunks.
+    pub(crate) fn of_project(&self, project: ProjectId) -> Self {
+        Self::new(
+            self.vault.clone(),
+            self.reveals_passwords && project.is_default(),
+        )
+    }
+
     /// `reveals_passwords` is `api.reveal_secrets` of the configuration.
     #[must_use]
     pub fn new(vault: Vault, reveals_passwords: bool) -> Self {

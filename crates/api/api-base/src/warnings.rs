@@ -8,8 +8,8 @@ use std::sync::Arc;
 use tandem_catalog::{Accounts, Catalog};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{
-    Account, AgentDispatch, DispatchRule, Fallback, RECORDING_ATTRIBUTE, Region, WaitPolicy,
-    normalize,
+    Account, AgentDispatch, DispatchRule, Fallback, ProjectId, RECORDING_ATTRIBUTE, Region,
+    WaitPolicy, normalize,
 };
 
 use crate::messages::to_wire::number;
@@ -21,10 +21,10 @@ const MAX_NAME_LEN: usize = 64;
 /// The agent workers of the cluster. The trait keeps the services of rules independent of the signalling.
 pub trait KnownWorkers: Send + Sync {
     /// Whether a worker is registered for this agent and deployment.
-    fn has_worker(&self, agent_name: &str, deployment: &str) -> bool;
+    fn has_worker(&self, project: ProjectId, agent_name: &str, deployment: &str) -> bool;
 
     /// The regions with a worker that would take a job of this agent now, or of any agent.
-    fn free_regions(&self, agent: Option<&AgentDispatch>) -> BTreeSet<Region>;
+    fn free_regions(&self, project: ProjectId, agent: Option<&AgentDispatch>) -> BTreeSet<Region>;
 
     /// The API keys with which workers have connected.
     fn api_keys(&self) -> BTreeSet<String>;
@@ -41,6 +41,13 @@ pub struct RuleWarnings {
 }
 
 impl RuleWarnings {
+    pub(crate) fn with_plane(&self, plane: ControlPlane) -> Self {
+        Self {
+            plane,
+            ..self.clone()
+        }
+    }
+
     /// `workers` is `None` if an external server has the rooms.
     #[must_use]
     pub fn new(
@@ -85,9 +92,9 @@ impl RuleWarnings {
             }
         }
         match &self.workers {
-            Some(workers) => {
-                agents.retain(|(name, deployment)| !workers.has_worker(name, deployment))
-            }
+            Some(workers) => agents.retain(|(name, deployment)| {
+                !workers.has_worker(self.plane.project(), name, deployment)
+            }),
             // An external server does not show its workers.
             None => agents.clear(),
         }

@@ -2,6 +2,7 @@
 
 use http::StatusCode;
 use tandem_api_base::{ApiError, Code};
+use tandem_model::ApiKeyId;
 
 /// The beginning of all paths.
 pub const PATH_PREFIX: &str = "/2010-04-01/";
@@ -24,6 +25,11 @@ pub(crate) enum Endpoint<'a> {
     ListNumbers,
     FetchNumber(&'a str),
     UpdateNumber(&'a str),
+    CreateAccount,
+    ListAccounts,
+    FetchAccount(&'a str),
+    UpdateAccount(&'a str),
+    ListUsage(&'a str),
 }
 
 impl<'a> Endpoint<'a> {
@@ -31,7 +37,13 @@ impl<'a> Endpoint<'a> {
     pub(crate) fn find(name: &'a str) -> Result<Self, ApiError> {
         let (method, path) = name.split_once(' ').unwrap_or_default();
         let path = path.strip_suffix(".json").unwrap_or_default();
+        let account = account_of(path);
         Ok(match (method, &below_account(path)[..]) {
+            ("POST", []) if path == "Accounts" => Self::CreateAccount,
+            ("GET", []) if path == "Accounts" => Self::ListAccounts,
+            ("GET", []) if !account.is_empty() => Self::FetchAccount(account),
+            ("POST", []) if !account.is_empty() => Self::UpdateAccount(account),
+            ("GET", ["Usage", "Records"]) => Self::ListUsage(account),
             ("POST", ["Calls"]) => Self::CreateCall,
             ("POST", ["Calls", call]) => Self::UpdateCall(call),
             ("GET", ["Calls", call]) => Self::FetchCall(call),
@@ -51,7 +63,7 @@ impl<'a> Endpoint<'a> {
             ("POST", ["IncomingPhoneNumbers", sid]) => Self::UpdateNumber(sid),
             // Not 404 with 20404, which tells a bot that its call has ended.
             _ => {
-                let text = "this request is not served: docs/twilio.md lists those for Calls, Recordings (as WAV) and IncomingPhoneNumbers";
+                let text = "this request is not served: docs/twilio.md lists those for Calls, Recordings (as WAV), IncomingPhoneNumbers, Accounts and Usage";
                 return Err(ApiError::new(Code::BadRoute, text));
             }
         })
@@ -70,6 +82,11 @@ impl<'a> Endpoint<'a> {
             Self::FetchRecording(_) => "FetchRecording",
             Self::DeleteRecording(_) => "DeleteRecording",
             Self::ListNumbers => "ListIncomingPhoneNumber",
+            Self::CreateAccount => "CreateAccount",
+            Self::ListAccounts => "ListAccount",
+            Self::FetchAccount(_) => "FetchAccount",
+            Self::UpdateAccount(_) => "UpdateAccount",
+            Self::ListUsage(_) => "ListUsageRecord",
             Self::FetchNumber(_) => "FetchIncomingPhoneNumber",
             Self::UpdateNumber(_) => "UpdateIncomingPhoneNumber",
         }
@@ -77,7 +94,10 @@ impl<'a> Endpoint<'a> {
 
     /// The status of a success.
     pub(crate) fn status(self) -> StatusCode {
-        if matches!(self, Self::CreateCall | Self::StartRecording(_)) {
+        if matches!(
+            self,
+            Self::CreateCall | Self::StartRecording(_) | Self::CreateAccount
+        ) {
             StatusCode::CREATED
         } else if matches!(self, Self::DeleteRecording(_)) {
             StatusCode::NO_CONTENT
@@ -94,6 +114,19 @@ pub fn recording_file(path: &str) -> Option<&str> {
         return None;
     };
     Some(name.strip_suffix(".wav").unwrap_or(name)).filter(|sid| !sid.contains('.'))
+}
+
+/// The project that a path below an account names; empty for the account itself, and for a key of the default project.
+pub(crate) fn project_of(path: &str) -> String {
+    if below_account(path).is_empty() {
+        return String::new();
+    }
+    ApiKeyId::project_of(account_of(path)).to_field()
+}
+
+fn account_of(path: &str) -> &str {
+    let rest = path.strip_prefix("Accounts/").unwrap_or_default();
+    rest.split('/').next().unwrap_or_default()
 }
 
 /// The account is ignored, because Twilio's client for Node.js only takes names that begin with `AC`.

@@ -5,7 +5,9 @@ use http::StatusCode;
 use http::header::CONTENT_TYPE;
 use serde_json::json;
 use tandem_api_base::auth::REQUIRED_ROLE;
+use tandem_api_base::projects::OPERATOR_ONLY;
 use tandem_api_base::{ApiError, Code};
+use tandem_model::ReasonCode;
 
 /// The entry of [`ApiError::meta`] in which a [`TwilioCode`] travels between nodes.
 const FAULT: &str = "twilio_code";
@@ -58,13 +60,20 @@ fn status_and_code(error: &ApiError) -> (StatusCode, u32) {
     if let Some(code) = error.meta.get(FAULT).and_then(|code| code.parse().ok()) {
         return (StatusCode::BAD_REQUEST, code);
     }
+    let reason = error.meta.get("reason").map(String::as_str);
     match error.code {
         Code::Unauthenticated => (StatusCode::UNAUTHORIZED, 20_003),
         Code::NotFound => (StatusCode::NOT_FOUND, 20_404),
         Code::BadRoute | Code::Unimplemented => (StatusCode::METHOD_NOT_ALLOWED, 20_004),
         Code::ResourceExhausted => (StatusCode::TOO_MANY_REQUESTS, 20_429),
         Code::Unavailable => (StatusCode::SERVICE_UNAVAILABLE, 20_503),
-        Code::PermissionDenied if error.meta.contains_key(REQUIRED_ROLE) => {
+        // Twilio's code for an account that is not active.
+        Code::PermissionDenied if reason == Some(ReasonCode::ProjectSuspended.code()) => {
+            (StatusCode::UNAUTHORIZED, 20_005)
+        }
+        Code::PermissionDenied
+            if error.meta.contains_key(REQUIRED_ROLE) || reason == Some(OPERATOR_ONLY) =>
+        {
             (StatusCode::FORBIDDEN, 20_403)
         }
         Code::PermissionDenied => (StatusCode::BAD_REQUEST, TwilioCode::CallNotAllowed as u32),

@@ -7,6 +7,7 @@
 //!
 //! A new call is a `CreateSIPParticipant` with the attributes `tandem.voice.*`. Read `serve.rs` first.
 
+mod accounts;
 mod auth;
 mod calls;
 mod endpoint;

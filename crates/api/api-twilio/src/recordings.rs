@@ -127,7 +127,7 @@ impl Recordings {
         let mut found = Vec::new();
         if let Some(call) = call.map(str::to_owned).or(form.take("CallSid")) {
             let record = self.calls.record(context, &call)?;
-            for id in CallRecordings::new(self.egress.clone())
+            for id in CallRecordings::new(self.egress.clone(), context.project())
                 .ids(&record)
                 .await
                 .iter()

@@ -13,23 +13,27 @@ use futures::future::BoxFuture;
 use http::Method;
 use http::request::Parts;
 use serde::Serialize;
+use tandem_api_admin::ProjectService;
 use tandem_api_base::auth::{Caller, Keys};
 use tandem_api_base::call::{Call, Encoding, Reply};
 use tandem_api_base::commands::Commands;
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::forward::other_nodes::is_unknown_call;
+use tandem_api_base::projects::PerProject;
 use tandem_api_base::request::{RequestLimits, client_address, collected, header};
 use tandem_api_base::timeouts::too_slow;
 use tandem_api_base::traced::{code_of, traced};
 use tandem_api_base::{ApiError, Code, Handles};
 use tandem_api_livekit::EgressService;
+use tandem_call_store::CallStore;
 use tandem_telemetry::instruments::ApiRequest;
 use tandem_telemetry::spans::{self, TRACEPARENT};
 
+use crate::accounts::Accounts;
 use crate::auth;
 use crate::calls::Calls;
-use crate::endpoint::Endpoint;
+use crate::endpoint::{Endpoint, project_of};
 use crate::error::failure;
 use crate::form::Form;
 use crate::numbers::Numbers;
@@ -44,23 +48,35 @@ pub struct Twilio {
     keys: Keys,
     commands: Commands,
     forwarder: Forwarder,
+    resources: Arc<PerProject<Resources>>,
+}
+
+/// The resources of one project.
+struct Resources {
     calls: Arc<Calls>,
-    recordings: Arc<Recordings>,
-    numbers: Arc<Numbers>,
+    recordings: Recordings,
+    numbers: Numbers,
+    accounts: Accounts,
 }
 
 impl Twilio {
     /// Twilio's API for the holders of these keys.
     #[must_use]
-    pub fn new(handles: &Handles, egress: EgressService, keys: Keys) -> Self {
-        let calls = Arc::new(Calls::new(handles));
+    pub fn new(handles: &Handles, egress: EgressService, store: CallStore, keys: Keys) -> Self {
+        let resources = move |handles: &Handles| {
+            let calls = Arc::new(Calls::new(handles));
+            Resources {
+                recordings: Recordings::new(Arc::clone(&calls), egress.clone()),
+                numbers: Numbers::new(handles),
+                accounts: Accounts::new(ProjectService::new(handles, store.clone())),
+                calls,
+            }
+        };
         Self {
             keys,
             commands: handles.commands.clone(),
             forwarder: handles.forwarder.clone(),
-            recordings: Arc::new(Recordings::new(Arc::clone(&calls), egress)),
-            numbers: Arc::new(Numbers::new(handles)),
-            calls,
+            resources: Arc::new(PerProject::new(handles, resources)),
         }
     }
 
@@ -68,8 +84,9 @@ impl Twilio {
     ///
     /// # Errors
     /// `unauthenticated`.
-    pub fn caller(&self, authorization: &str) -> Result<Caller, ApiError> {
-        Ok(auth::caller(&self.keys, authorization)?)
+    pub fn caller(&self, authorization: &str, path: &str) -> Result<Caller, ApiError> {
+        // The key of the main account acts in a subaccount by naming it in the path.
+        auth::caller(&self.keys, authorization)?.in_project(&project_of(path))
     }
 
     /// Serves a path after [`PATH_PREFIX`](crate::PATH_PREFIX).
@@ -116,7 +133,7 @@ impl Twilio {
         limits: RequestLimits,
     ) -> Result<Response, ApiError> {
         let header = |name| header(&parts.headers, name);
-        let caller = self.caller(header("authorization"))?;
+        let caller = self.caller(header("authorization"), path)?;
         // Nodes forward a request by name and body, so the name must carry the method and the path.
         let name = format!("{} {path}", parts.method);
         let endpoint = Endpoint::find(&name)?;
@@ -152,7 +169,9 @@ impl Twilio {
         let endpoint = Endpoint::find(name)?;
         spans::method(SERVICE, endpoint.label());
         self.commands.wait_for_revision(&call.context).await?;
-        if let Endpoint::UpdateNumber(_) = endpoint {
+        if let Endpoint::UpdateNumber(_) | Endpoint::CreateAccount | Endpoint::UpdateAccount(_) =
+            endpoint
+        {
             return self
                 .commands
                 .decide_here(&call.context, self.reply(endpoint, &call))
@@ -171,12 +190,13 @@ impl Twilio {
     async fn reply(&self, endpoint: Endpoint<'_>, call: &Call) -> Result<Reply, ApiError> {
         let context = &call.context;
         let mut form = Form::decode(&call.body)?;
-        let Self {
+        let resources = self.resources.of(&context.caller)?;
+        let Resources {
             calls,
             recordings,
             numbers,
-            ..
-        } = self;
+            accounts,
+        } = &*resources;
         let body = match endpoint {
             Endpoint::CreateCall => json(&calls.create(context, &mut form).await?),
             Endpoint::UpdateCall(sid) => json(&calls.update(context, sid, &mut form).await?),
@@ -197,6 +217,11 @@ impl Twilio {
             Endpoint::DeleteRecording(sid) => {
                 recordings.delete(context, sid).await.map(|()| Vec::new())?
             }
+            Endpoint::CreateAccount => json(&accounts.create(context, &mut form).await?),
+            Endpoint::ListAccounts => json(&accounts.list(context, &mut form).await?),
+            Endpoint::FetchAccount(sid) => json(&accounts.fetch(context, sid).await?),
+            Endpoint::UpdateAccount(sid) => json(&accounts.update(context, sid, &mut form).await?),
+            Endpoint::ListUsage(sid) => json(&accounts.usage(context, sid, &mut form).await?),
             Endpoint::ListNumbers => json(&numbers.list(context, &mut form)?),
             Endpoint::FetchNumber(sid) => json(&numbers.fetch(context, sid)?),
             Endpoint::UpdateNumber(sid) => json(&numbers.update(context, sid, &mut form).await?),

@@ -5,11 +5,11 @@ use serde::{Deserialize, Serialize};
 use tandem_api_base::auth::Grant;
 use tandem_api_base::call_changes::CallChanges;
 use tandem_api_base::context::Context;
-use tandem_api_base::rooms::{check_own_rooms, list_rooms, room_unreachable};
+use tandem_api_base::rooms::{check_own_rooms, create_room, list_rooms, room_unreachable};
 use tandem_api_base::{ApiError, Code, Handles};
+use tandem_control_plane::ControlPlane;
 use tandem_model::{RoomConfig, RoomName};
 use tandem_rooms::{Cluster, RoomInfo};
-use tandem_settings::read_room_name;
 use utoipa::{IntoParams, ToSchema};
 
 use crate::answer::{Time, time};
@@ -29,6 +29,7 @@ const IGNORED: [&str; 4] = ["geoFence", "webhook", "autoStartConfig", "multiComp
 
 /// The handlers of `rooms`.
 pub(crate) struct Rooms {
+    plane: ControlPlane,
     rooms: Cluster,
     call_changes: CallChanges,
 }
@@ -36,6 +37,7 @@ pub(crate) struct Rooms {
 impl Rooms {
     pub(super) fn new(handles: &Handles) -> Self {
         Self {
+            plane: handles.plane.clone(),
             rooms: handles.rooms.clone(),
             call_changes: CallChanges::new(handles),
         }
@@ -56,12 +58,12 @@ impl Rooms {
         )?;
         let new: NewRoom = object.read()?;
         let name = match new.custom_room_id.flatten() {
-            Some(id) => read_room_name("customRoomId", &id)?,
+            Some(id) => request.context.room_name("customRoomId", &id)?,
             None => {
                 let id = self
                     .rooms
                     .draw_local(random_id, |id| RoomName::try_new(id).ok());
-                read_room_name("roomId", &id)?
+                request.context.room_name("roomId", &id)?
             }
         };
         let departure_timeout_s = new.auto_close_config.and_then(|config| config.duration);
@@ -70,12 +72,7 @@ impl Rooms {
             departure_timeout_s: departure_timeout_s.unwrap_or_default(),
             ..RoomConfig::default()
         };
-        let now = tandem_telemetry::now();
-        let info = self
-            .rooms
-            .create_room(&name, &config, now)
-            .await
-            .map_err(room_unreachable)?;
+        let info = create_room(&self.rooms, &self.plane, &name, &config).await?;
         let room = Room {
             warnings: Some(object.warn_without_effect(&IGNORED)),
             ..Room::new(&info)
@@ -108,7 +105,9 @@ impl Rooms {
     ) -> Outcome<Room> {
         request.context.caller.check(Grant::RoomCreate)?;
         check_own_rooms(&self.rooms)?;
-        let name = read_room_name("roomId", &body.parse()?.room_id)?;
+        let name = request
+            .context
+            .room_name("roomId", &body.parse()?.room_id)?;
         let mut room = self.find(&request.context, name.as_str()).await?;
         // The room may have ended by itself during this request, which counts as success too.
         let deleted = self.rooms.delete_room(&name).await;

@@ -18,6 +18,7 @@ use tandem_api_base::commands::Commands;
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::forward::other_nodes::is_unknown_call;
+use tandem_api_base::projects::PerProject;
 use tandem_api_base::request::{RequestLimits, client_address, collected, header};
 use tandem_api_base::timeouts::{ANSWER_TIMEOUT, too_slow};
 use tandem_api_base::traced::{code_of, traced};
@@ -39,14 +40,19 @@ pub struct VideoSdk {
     commands: Commands,
     forwarder: Forwarder,
     keys: VideoSdkKeys,
-    resources: Arc<Resources>,
+    resources: Arc<PerProject<Resources>>,
     scope: CallScope,
 }
 
 impl VideoSdk {
     /// VideoSDK's API for tokens of these keys.
     pub fn new(handles: &Handles, egress: EgressService, keys: VideoSdkKeys) -> Self {
-        let resources = Arc::new(Resources::new(handles, egress, &keys));
+        let resources = {
+            let keys = keys.clone();
+            Arc::new(PerProject::new(handles, move |handles| {
+                Resources::new(handles, egress.clone(), &keys)
+            }))
+        };
         Self {
             commands: handles.commands.clone(),
             forwarder: handles.forwarder.clone(),
@@ -105,7 +111,12 @@ impl VideoSdk {
             endpoints::find(parts.method.as_str(), path).map_err(no_route)?;
         let status = endpoint.operation.status();
         if let Handler::Public(handler) = endpoint.handler {
-            return Ok((status, handler(&self.resources)?));
+            // A token is optional here, and only selects the project.
+            let caller = self
+                .keys
+                .caller(header(&parts.headers, "authorization"))
+                .unwrap_or_default();
+            return Ok((status, handler(&*self.resources.of(&caller)?)?));
         }
         let caller = self.keys.caller(header(&parts.headers, "authorization"))?;
         let timeout = if endpoint.operation.waits_for_answer() {
@@ -169,9 +180,10 @@ impl VideoSdk {
 
     /// Runs the handler. If the request concerns a phone call that this node does not know, the other nodes are asked.
     async fn reply(&self, handler: Handler, request: &RestRequest<'_>) -> Result<Reply, ApiError> {
+        let resources = self.resources.of(&request.context.caller)?;
         let reply = match handler {
-            Handler::Public(handler) => handler(&self.resources),
-            Handler::Authenticated(handler) => handler(&self.resources, request).await,
+            Handler::Public(handler) => handler(&resources),
+            Handler::Authenticated(handler) => handler(&resources, request).await,
         };
         match reply {
             Err(error) if is_unknown_call(&error) => {

@@ -4,7 +4,7 @@ use std::sync::{Arc, LazyLock};
 
 use futures::future::BoxFuture;
 use tandem_api_accounts::AccountMethods;
-use tandem_api_admin::{AdminMethods, CallStreams};
+use tandem_api_admin::{AdminMethods, CallStreams, ClusterMethods};
 use tandem_api_base::ApiError;
 use tandem_api_base::audit::AuditMethods;
 use tandem_api_base::auth::Caller;
@@ -34,6 +34,7 @@ pub static METHODS: LazyLock<Vec<MethodName<'static>>> = LazyLock::new(|| {
         DispatchService::METHODS,
         AccountMethods::METHODS,
         AdminMethods::METHODS,
+        ClusterMethods::METHODS,
         CallStreams::METHODS,
         AuditMethods::METHODS,
     ];

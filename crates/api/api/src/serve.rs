@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use tandem_api_accounts::{AccountMethods, SipServers};
-use tandem_api_admin::{AdminMethods, CallStreams, NodeDiagnosis, Watchers};
+use tandem_api_admin::{AdminMethods, CallStreams, ClusterMethods, NodeDiagnosis, Watchers};
 use tandem_api_base::Handles;
 use tandem_api_base::audit::{Audit, AuditMethods, AuditQueue};
 use tandem_api_base::call_scope::CallScope;
@@ -20,7 +20,7 @@ use tandem_api_base::key_lookup::KeyLookup;
 use tandem_api_base::keys::{KeyLeases, KeyUses, LimitsByKey};
 use tandem_api_base::listen::grpc::serve_grpc;
 use tandem_api_base::listen::http::serve_http;
-use tandem_api_base::methods::dispatcher::Dispatcher;
+use tandem_api_base::methods::dispatcher::{Dispatcher, Tables};
 use tandem_api_base::request::RequestLimits;
 use tandem_api_base::secrets::Secrets;
 use tandem_api_base::signer::SigningKeyGenerator;
@@ -28,12 +28,14 @@ use tandem_api_base::warnings::{KnownWorkers, RuleWarnings};
 use tandem_api_livekit::{CallRecordings, EgressService, LiveKitMethods};
 use tandem_api_twilio::Twilio;
 use tandem_api_videosdk::VideoSdk;
+use tandem_call_store::CallStore;
 use tandem_oidc::Provider;
 use tandem_signalling::{Agents, DispatchService, Signalling};
 use tandem_sip_proto::OwnPort;
+use tandem_sip_trace::Capture;
 use tandem_tasks::{Spawner, TaskGroup};
 use tandem_tcp_io::{FairListener, PortLimits};
-use tandem_webhooks::{WebhookReplication, WebhookReplicationService};
+use tandem_webhooks::{WebhookReplication, WebhookReplicationService, Webhooks};
 use tandem_wire::DESCRIPTORS;
 use tandem_wire::internal::forward_server::ForwardServer;
 use tandem_wire::internal::webhook_copies_server::WebhookCopiesServer;
@@ -158,7 +160,7 @@ async fn start(
         Arc::clone(nodes),
         backends.rooms.here().clone(),
         config.keys.clone(),
-        notifier.livekit_events(),
+        notifier.events.clone(),
         config.region_url.as_deref(),
     );
     let handles = handles(
@@ -201,27 +203,24 @@ async fn start(
     let sip_servers = SipServers::default();
     let diagnosis = NodeDiagnosis::default();
     let call_streams = CallStreams::new(&handles, options.watch, stopping.clone());
-    let dispatcher = Arc::new(Dispatcher::new(
-        &handles,
-        vec![
-            Box::new(LiveKitMethods::new(&handles, egress.clone())),
-            Box::new(DispatchService::new(&handles, agents)),
-            Box::new(call_streams.clone()),
-            Box::new(AuditMethods::new(handles.audit.clone())),
-            Box::new(AccountMethods::new(&handles, sip_servers.clone())),
-            Box::new(AdminMethods::new(
-                &handles,
-                config.capture.clone(),
-                records.clone(),
-                CallRecordings::new(egress.clone()),
-                notifier.webhooks.clone(),
-                call_streams.clone(),
-                diagnosis.clone(),
-            )),
-        ],
-    ));
+    let of_cluster: Tables = vec![
+        Box::new(ClusterMethods::new(&handles, diagnosis.clone())),
+        Box::new(AuditMethods::new(handles.audit.clone())),
+    ];
+    let shared = SharedServices {
+        egress: egress.clone(),
+        agents,
+        call_streams: call_streams.clone(),
+        sip_servers: sip_servers.clone(),
+        capture: config.capture.clone(),
+        records: records.clone(),
+        webhooks: notifier.webhooks.clone(),
+    };
+    let dispatcher = Arc::new(Dispatcher::new(&handles, of_cluster, move |handles| {
+        shared.tables(handles)
+    }));
     let videosdk = VideoSdk::new(&handles, egress.clone(), config.videosdk_keys.clone());
-    let twilio = Twilio::new(&handles, egress.clone(), config.keys.clone());
+    let twilio = Twilio::new(&handles, egress.clone(), records, config.keys.clone());
 
     let provider = config.oidc.take();
     let provider = provider.map(|oidc| start_provider(oidc, &tasks));
@@ -283,6 +282,38 @@ async fn start(
         notifier,
         webhook_replication,
     })
+}
+
+/// The parts of a node that the services of all projects share. Each takes the project from the request, or from its handle.
+struct SharedServices {
+    egress: EgressService,
+    agents: Agents,
+    call_streams: CallStreams,
+    sip_servers: SipServers,
+    capture: Capture,
+    records: CallStore,
+    webhooks: Webhooks,
+}
+
+impl SharedServices {
+    /// The methods of the project that `handles` belong to.
+    fn tables(&self, handles: &Handles) -> Tables {
+        let recordings = CallRecordings::new(self.egress.clone(), handles.plane.project());
+        vec![
+            Box::new(LiveKitMethods::new(handles, self.egress.clone())),
+            Box::new(DispatchService::new(handles, self.agents.clone())),
+            Box::new(self.call_streams.clone()),
+            Box::new(AccountMethods::new(handles, self.sip_servers.clone())),
+            Box::new(AdminMethods::new(
+                handles,
+                self.capture.clone(),
+                &self.records,
+                recordings,
+                self.webhooks.clone(),
+                self.call_streams.clone(),
+            )),
+        ]
+    }
 }
 
 /// The handles that send to the leader. Each has a task that is already running.

@@ -1,7 +1,9 @@
 //! Name and role of the holder of an ID token.
 
+use std::collections::BTreeMap;
+
 use serde_json::Value;
-use tandem_model::Role;
+use tandem_model::{ProjectId, Role};
 
 use crate::claims::Claims;
 use crate::error::bounded;
@@ -18,13 +20,24 @@ pub struct Person {
     pub name: String,
     /// The provider's id of the person, which never changes.
     pub subject: String,
-    /// The highest role of the person's groups.
-    pub role: Role,
+    /// The highest role of their groups in each project where they have one. Never empty.
+    pub role_by_project: BTreeMap<ProjectId, Role>,
     /// The end of the token, in Unix seconds.
     pub expires: u64,
 }
 
 impl Person {
+    /// Their role in the default project, or else in the first one where they have any. Requests act in that project
+    /// unless they select another.
+    #[must_use]
+    pub fn role(&self) -> Role {
+        self.role_by_project
+            .values()
+            .next()
+            .copied()
+            .unwrap_or_default()
+    }
+
     /// Reads the claims of a token whose signature and times are verified.
     pub(crate) fn of(claims: &Claims, settings: &Settings, expires: u64) -> Result<Self, Refusal> {
         let subject = claims.text("sub");
@@ -33,18 +46,24 @@ impl Person {
         let name = name.filter(|_| is_trusted(claims, &settings.name_claim));
         let name = bounded(name.unwrap_or(subject));
         let groups = groups(claims, &settings.groups_claim, &name)?;
-        let roles = groups
-            .iter()
-            .filter_map(|group| settings.role_by_group.get(*group));
-        let Some(&role) = roles.max() else {
+        let highest = |(project, role_by_group): (&ProjectId, &BTreeMap<String, Role>)| {
+            let roles = groups.iter().filter_map(|group| role_by_group.get(*group));
+            Some((*project, *roles.max()?))
+        };
+        let of_default = std::iter::once((&ProjectId::DEFAULT, &settings.role_by_group));
+        let role_by_project: BTreeMap<_, _> = of_default
+            .chain(&settings.role_by_group_by_project)
+            .filter_map(highest)
+            .collect();
+        if role_by_project.is_empty() {
             let listed = groups.into_iter().take(MAX_LISTED_GROUPS);
             let groups = listed.map(bounded).collect();
             return Err(Refusal::NoRole { name, groups });
-        };
+        }
         Ok(Self {
             name,
             subject: subject.to_owned(),
-            role,
+            role_by_project,
             expires,
         })
     }

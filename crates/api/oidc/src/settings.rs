@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use openidconnect::IssuerUrl;
 use openidconnect::url::{Host, Url};
-use tandem_model::Role;
+use tandem_model::{ProjectId, Role};
 
 /// How a node uses its provider. It has no `Debug`, because of the secret.
 #[derive(Clone)]
@@ -30,6 +30,8 @@ pub struct Settings {
     /// The claim with a person's groups: its name, or a path with dots.
     pub groups_claim: String,
     pub role_by_group: BTreeMap<String, Role>,
+    /// The same for each other project.
+    pub role_by_group_by_project: BTreeMap<ProjectId, BTreeMap<String, Role>>,
     /// Keeps the provider's public keys for a start while the provider is away.
     pub key_file: PathBuf,
 }

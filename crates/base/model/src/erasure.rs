@@ -2,11 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use crate::{MIN_SEARCHED_LEN, PhoneNumber};
+use crate::{MIN_SEARCHED_LEN, PhoneNumber, ProjectId};
 
 /// One person's number and ended calls.
 #[derive(Clone)]
 pub struct Erasure {
+    project: ProjectId,
     number: PhoneNumber,
     ids: BTreeSet<String>,
     live: BTreeSet<String>,
@@ -17,10 +18,23 @@ impl Erasure {
     #[must_use]
     pub fn new(number: &str) -> Self {
         Self {
+            project: ProjectId::DEFAULT,
             number: PhoneNumber::new(number),
             ids: BTreeSet::new(),
             live: BTreeSet::new(),
         }
+    }
+
+    /// Erases in this project, and not in the default one.
+    #[must_use]
+    pub fn in_project(self, project: ProjectId) -> Self {
+        Self { project, ..self }
+    }
+
+    /// The only project whose data may be erased.
+    #[must_use]
+    pub fn project(&self) -> ProjectId {
+        self.project
     }
 
     /// The number without its leading `+`.

@@ -1,6 +1,8 @@
 use std::fmt;
 use std::sync::Arc;
 
+use crate::ProjectId;
+
 /// The alphabet of generated identifiers: base 57, without the look-alikes `0 1 I O l`.
 const ALPHABET: &[u8; 57] = b"23456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz";
 
@@ -196,6 +198,39 @@ identifier!(
     "TR_"
 );
 
+impl CallId {
+    /// Begins the ids of calls outside the default project. No random part has the letter `O`.
+    const PROJECT_PREFIX: &str = "SCL_O";
+
+    /// Gives a newly generated id to a project.
+    #[must_use]
+    pub fn in_project(self, project: ProjectId) -> Self {
+        if project.is_default() {
+            return self;
+        }
+        let random = self.0.strip_prefix(Self::PREFIX).unwrap_or(&self.0);
+        Self(
+            [Self::PROJECT_PREFIX, project.tag(), random]
+                .concat()
+                .into(),
+        )
+    }
+
+    /// The project of the call, and of the branches whose ids extend its own.
+    #[must_use]
+    pub fn project(&self) -> ProjectId {
+        Self::project_of(&self.0)
+    }
+
+    /// [`Self::project`] of an id as text.
+    #[must_use]
+    pub fn project_of(id: &str) -> ProjectId {
+        let rest = id.strip_prefix(Self::PROJECT_PREFIX).map(str::as_bytes);
+        let tag = rest.and_then(|rest| rest.get(..ProjectId::TAG_LEN));
+        tag.and_then(ProjectId::from_tag).unwrap_or_default()
+    }
+}
+
 /// The form of a new API key's id.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub enum ApiKeyForm {
@@ -216,7 +251,46 @@ impl ApiKeyId {
         Self(format!("{}{random:032x}", Self::TWILIO_PREFIX).into())
     }
 
-    /// Whether [`Self::from_random`] or [`Self::for_twilio`] can return this text.
+    /// Generates the id of a project's key. It ends with the project's id: after a dot, or as hexadecimal digits in
+    /// Twilio's form.
+    #[must_use]
+    pub fn generate(form: ApiKeyForm, project: ProjectId, random: u128) -> Self {
+        match form {
+            ApiKeyForm::LiveKit if project.is_default() => Self::from_random(random),
+            ApiKeyForm::LiveKit => Self(format!("{}.{project}", Self::from_random(random)).into()),
+            ApiKeyForm::Twilio if project.is_default() => Self::for_twilio(random),
+            ApiKeyForm::Twilio => {
+                let append = |bits: u128, byte| bits << 8 | u128::from(byte);
+                Self::for_twilio(project.to_string().bytes().fold(random, append))
+            }
+        }
+    }
+
+    /// The project that a key selects. A node can tell it even if it has not heard of the key yet, or has forgotten it.
+    #[must_use]
+    pub fn project_of(key: &str) -> ProjectId {
+        let after_dot = || {
+            let (random, project) = key.strip_prefix(Self::PREFIX)?.split_once('.')?;
+            ProjectId::parse(project).filter(|_| random.len() == IdSuffix::LENGTH)
+        };
+        let in_digits = || {
+            let digits = key
+                .strip_prefix(Self::TWILIO_PREFIX)
+                .filter(|digits| digits.len() == 32)?;
+            let bytes = u128::from_str_radix(digits, 16).ok()?.to_be_bytes();
+            let (rest, tag) = bytes.split_last_chunk::<{ ProjectId::TAG_LEN }>()?;
+            ProjectId::from_tag(tag).filter(|_| rest.ends_with(ProjectId::PREFIX.as_bytes()))
+        };
+        after_dot().or_else(in_digits).unwrap_or_default()
+    }
+
+    /// The project that this key selects.
+    #[must_use]
+    pub fn project(&self) -> ProjectId {
+        Self::project_of(&self.0)
+    }
+
+    /// Whether [`Self::generate`] can return this text.
     #[must_use]
     pub fn is_generated(text: &str) -> bool {
         let has_form = |prefix, length, alphabet: &[u8]| {
@@ -226,6 +300,7 @@ impl ApiKeyId {
         };
         has_form(Self::PREFIX, IdSuffix::LENGTH, ALPHABET)
             || has_form(Self::TWILIO_PREFIX, 32, b"0123456789abcdef")
+            || !Self::project_of(text).is_default()
     }
 }
 

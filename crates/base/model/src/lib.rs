@@ -29,6 +29,8 @@ mod place;
 mod policy;
 mod policy_test;
 mod profile;
+mod project;
+mod project_id;
 mod reason;
 mod registration;
 mod residency;
@@ -97,6 +99,8 @@ pub use profile::{
     IdentityHeader, LocationObject, NumberFormat, Preset, PrivacyStyle, TrunkProfile,
     UnknownChoice,
 };
+pub use project::{Project, ProjectLimits, ProjectSpec, ProjectState};
+pub use project_id::ProjectId;
 pub use reason::ReasonCode;
 pub use registration::Registration;
 pub use residency::Residency;

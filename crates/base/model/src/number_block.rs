@@ -103,6 +103,18 @@ impl NumberBlock {
 }
 
 impl Stem {
+    /// The leading digits, without `+`.
+    #[must_use]
+    pub fn digits(&self) -> &str {
+        &self.digits
+    }
+
+    /// The number of digits of its numbers; `None` for any.
+    #[must_use]
+    pub fn length(&self) -> Option<usize> {
+        self.length
+    }
+
     /// The lengths that identify the stem among those of one number.
     #[must_use]
     pub fn form(&self) -> StemForm {

@@ -290,6 +290,10 @@ reasons! {
     EncryptionDeclined = "encryption-declined", "The callee refused both offers of SRTP, so the call is not encrypted.", "Switch SRTP on at the peer, or set media_encryption to require or to disable.";
     /// The API key of a call or a script may no longer act.
     KeyEnded = "key-ended", "The API key that asked for this is revoked, has expired, or has lost its role.", "Use another key.";
+    /// The project of a call is suspended or closed.
+    ProjectSuspended = "project-suspended", "The operator has suspended or closed the call's project.", "Ask the operator, who can run `tandem project resume`.";
+    /// A call over a lent carrier would show a foreign number, or choose its own headers.
+    CarrierRestricted = "carrier-restricted", "On a lent carrier, a project shows only its reserved numbers, and sets no addresses of its own.", "Call from a number that `tandem project get` lists, or use a trunk of your own.";
     /// A request to an application could not be signed.
     NotSigned = "not-signed", "The gateway lacks the secret of the API key that signs, and no voter has signed for it.", "Use a key with the role application, or restore the link to the voters.";
     /// One call has dialled too many numbers.

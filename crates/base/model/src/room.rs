@@ -1,6 +1,7 @@
+use std::borrow::Cow;
 use std::fmt;
 
-use crate::AssertedAttribute;
+use crate::{AssertedAttribute, ProjectId};
 use crate::{Attributes, Sealed};
 
 /// The attribute of a caller that requests a recording of the call, with the value `true`.
@@ -58,7 +59,10 @@ pub const AGENT_DIALLED_ATTRIBUTE: &str = "sip.agentDialled";
 
 /// The name of a room: 1 to 256 bytes of text.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct RoomName(Box<str>);
+pub struct RoomName {
+    project: ProjectId,
+    name: Box<str>,
+}
 
 /// The text is empty or too long for a room name.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
@@ -74,7 +78,7 @@ impl RoomName {
     /// The longest name, in bytes.
     pub const MAX_BYTES: usize = 256;
 
-    /// Parses a room name.
+    /// Parses a room name of the default project.
     ///
     /// # Errors
     /// [`InvalidRoomName`] when the text is empty or longer than [`Self::MAX_BYTES`].
@@ -85,19 +89,49 @@ impl RoomName {
                 actual: text.len(),
             });
         }
-        Ok(Self(text.into()))
+        Ok(Self {
+            project: ProjectId::DEFAULT,
+            name: text.into(),
+        })
     }
 
-    /// The name.
+    /// The room of this name in a project.
+    #[must_use]
+    pub fn in_project(self, project: ProjectId) -> Self {
+        Self { project, ..self }
+    }
+
+    /// The project that has the room.
+    #[must_use]
+    pub fn project(&self) -> ProjectId {
+        self.project
+    }
+
+    /// The name with its project, for other nodes.
+    #[must_use]
+    pub fn qualified(&self) -> Cow<'_, str> {
+        self.project.qualify(&self.name)
+    }
+
+    /// Reads the output of [`Self::qualified`].
+    ///
+    /// # Errors
+    /// As [`Self::try_new`].
+    pub fn from_qualified(text: &str) -> Result<Self, InvalidRoomName> {
+        let (project, name) = ProjectId::split(text);
+        Ok(Self::try_new(name)?.in_project(project))
+    }
+
+    /// The name as clients know it, without the project.
     #[must_use]
     pub fn as_str(&self) -> &str {
-        &self.0
+        &self.name
     }
 }
 
 impl fmt::Display for RoomName {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str(&self.0)
+        formatter.write_str(&self.name)
     }
 }
 

@@ -96,6 +96,8 @@ events! {
     SwitchRoomCompleted = "switch-room-completed";
     /// The caller remains in the old room.
     SwitchRoomFailed = "switch-room-failed";
+    /// All events in LiveKit's form, such as `room_started`, signed with an API key.
+    LiveKit = "livekit";
 }
 
 impl WebhookEvent {
@@ -398,7 +400,7 @@ mod tests {
         for event in WebhookEvent::ALL {
             assert_eq!(WebhookEvent::try_new(event.as_str()), Ok(*event));
         }
-        assert_eq!(WebhookEvent::ALL.len(), 15);
+        assert_eq!(WebhookEvent::ALL.len(), 16);
         assert_eq!(WebhookEvent::try_new("call-began"), Err(UnknownEvent));
     }
 }

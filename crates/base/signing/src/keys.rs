@@ -1,13 +1,14 @@
 //! Chooses the API key of a signature. Keys come from the node's configuration, and from *the log*: the cluster's
 //! replicated settings, where clients create and revoke them.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use http::Request;
-use tandem_model::{PERSON_PREFIX, Role, SigningKey};
+use tandem_model::{PERSON_PREFIX, ProjectId, Role, SigningKey};
 
 use crate::{Unsigned, UnsignedRequest};
 
@@ -20,9 +21,9 @@ pub trait SigningKeyStore: Send + Sync {
     /// Whether the key is active, and this node or the voters have its secret.
     fn can_sign(&self, name: &str) -> bool;
     /// The newest such key that is marked to sign.
-    fn marked(&self) -> Option<String>;
+    fn marked(&self, project: ProjectId) -> Option<String>;
     /// The oldest such key; that of a viewer only if there is no other.
-    fn oldest(&self) -> Option<String>;
+    fn oldest(&self, project: ProjectId) -> Option<String>;
     /// `None` if no voter has the key, or none answers in time.
     fn sign_at_voter<'a>(
         &'a self,
@@ -44,6 +45,7 @@ pub struct SigningKeys {
 #[derive(Clone)]
 pub struct Signer {
     keys: SigningKeys,
+    project: ProjectId,
     name: String,
     requester: Option<Box<str>>,
 }
@@ -90,14 +92,17 @@ impl SigningKeys {
     /// The signer for the work of an API key. Rules, which pass `None` or an empty name, and people have no key of their own,
     /// and get the default one.
     #[must_use]
-    pub fn signer(&self, requester: Option<&str>) -> Signer {
+    pub fn signer(&self, project: ProjectId, requester: Option<&str>) -> Signer {
         let requester = requester.filter(|name| !name.is_empty());
         let own_key = requester
             .filter(|name| !name.starts_with(PERSON_PREFIX))
             .map(str::to_owned);
         Signer {
             keys: self.clone(),
-            name: own_key.or_else(|| self.default_key()).unwrap_or_default(),
+            project,
+            name: own_key
+                .or_else(|| self.default_key(project))
+                .unwrap_or_default(),
             requester: requester.map(Box::from),
         }
     }
@@ -105,19 +110,24 @@ impl SigningKeys {
     /// The first of these that is active: the preferred key, the marked key of the log, the first configured key by name,
     /// and the oldest key of the log.
     #[must_use]
-    pub fn default_key(&self) -> Option<String> {
+    pub fn default_key(&self, project: ProjectId) -> Option<String> {
+        // The keys of the configuration are the operator's.
+        if !project.is_default() {
+            let stored = self.stored.as_ref()?;
+            return stored.marked(project).or_else(|| stored.oldest(project));
+        }
         self.preferred
             .as_deref()
             .filter(|name| self.can_sign(name))
             .map(str::to_owned)
-            .or_else(|| self.stored.as_ref()?.marked())
+            .or_else(|| self.stored.as_ref()?.marked(project))
             .or_else(|| {
                 self.configured
                     .keys()
                     .find(|name| self.can_sign(name))
                     .cloned()
             })
-            .or_else(|| self.stored.as_ref()?.oldest())
+            .or_else(|| self.stored.as_ref()?.oldest(project))
     }
 
     /// Whether this is a key of the log that may no longer use calls and rooms.
@@ -158,6 +168,12 @@ impl Signer {
     #[must_use]
     pub fn name(&self) -> &str {
         &self.name
+    }
+
+    /// The owner of its requests in a shared pool: their project, or else their requester, or else `server`.
+    #[must_use]
+    pub fn pool_owner<'a>(&'a self, server: &'a str) -> Cow<'a, str> {
+        self.project.pool_owner(self.requester().unwrap_or(server))
     }
 
     /// The API key or person that has asked for the work; `None` for that of a rule.
@@ -230,11 +246,11 @@ mod tests {
             matches!(name, "old" | "viewer")
         }
 
-        fn marked(&self) -> Option<String> {
+        fn marked(&self, _: ProjectId) -> Option<String> {
             self.marked.map(str::to_owned)
         }
 
-        fn oldest(&self) -> Option<String> {
+        fn oldest(&self, _: ProjectId) -> Option<String> {
             Some("old".to_owned())
         }
 
@@ -266,8 +282,11 @@ mod tests {
             (keys(&["a", "b"], None, None), "a"),
             (keys(&["revoked"], Some("revoked"), None), "old"),
         ] {
-            assert_eq!(keys.signer(None).name(), expected);
-            assert_eq!(keys.signer(Some("oidc:ann")).name(), expected);
+            assert_eq!(keys.signer(ProjectId::DEFAULT, None).name(), expected);
+            assert_eq!(
+                keys.signer(ProjectId::DEFAULT, Some("oidc:ann")).name(),
+                expected
+            );
         }
     }
 
@@ -275,7 +294,12 @@ mod tests {
     fn no_key_signs_for_another() {
         let keys = keys(&["a", "revoked"], None, Some("viewer"));
         let text = Unsigned::Form(String::new());
-        let sign = |requester| keys.signer(requester).sign(&text).now_or_never().unwrap();
+        let sign = |requester| {
+            keys.signer(ProjectId::DEFAULT, requester)
+                .sign(&text)
+                .now_or_never()
+                .unwrap()
+        };
         assert_eq!(sign(None).ok(), text.sign("stored"));
         assert_eq!(sign(Some("a")).ok(), text.sign("secret"));
         assert_eq!(sign(Some("admin")).unwrap(), "of a voter");

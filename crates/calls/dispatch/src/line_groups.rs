@@ -29,7 +29,7 @@ impl LineGroups {
     #[must_use]
     pub fn of(catalog: &Catalog) -> Self {
         let mut leaders = BTreeMap::new();
-        for lines in related_lines(catalog) {
+        for lines in catalog.of_each_project().flat_map(related_lines) {
             for group in deal(&lines) {
                 leaders.extend(
                     group

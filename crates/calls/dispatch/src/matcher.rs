@@ -149,6 +149,7 @@ impl Matcher {
                 | Event::AccountDeleted(_)
                 | Event::Audited(_)
                 | Event::TokensRevoked(_)
+                | Event::Project(_)
                 | Event::ApiKey(_)
                 | Event::PolicyTestsSet(_)
                 | Event::WebhookKeySet(_) => {}

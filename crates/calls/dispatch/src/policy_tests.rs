@@ -97,7 +97,10 @@ pub fn check_change(recent: &Routing, catalog: &Catalog, events: &[Event]) -> Re
     let sets_tests = |event| matches!(event, &Event::PolicyTestsSet(_));
     let has_tests = !catalog.policy_tests().is_empty() || events.iter().any(sets_tests);
     // An audit entry or a revocation must be recorded even while a test fails.
-    let changes_nothing = matches!(events, [] | [Event::Audited(_) | Event::TokensRevoked(_)]);
+    let changes_nothing = matches!(
+        events,
+        [] | [Event::Audited(_) | Event::TokensRevoked(_)] | [Event::Project(_), ..]
+    );
     if !has_tests || changes_nothing {
         return Ok(());
     }

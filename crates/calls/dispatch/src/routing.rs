@@ -44,6 +44,10 @@ impl Routing {
         &self.matcher
     }
 
+    pub(crate) fn shared_matcher(&self) -> Arc<Matcher> {
+        Arc::clone(&self.matcher)
+    }
+
     /// Reads the numbers of a call as a live gateway does: see [`Matcher::read_numbers`].
     #[must_use]
     pub fn read_numbers<'a>(&self, call: &Attempt<'a>, requested: &'a str) -> CallNumbers<'a> {

@@ -36,7 +36,7 @@ impl EmergencyPorts {
         services: &Services,
     ) -> Result<Option<Permit>, NoPort> {
         // Only the phones of accounts place emergency calls, so a cluster without accounts reserves nothing.
-        let has_spare = services.plane.matcher().accounts().is_empty()
+        let has_spare = !services.plane.cluster_routing().root().has_any_account()
             || services.media.has_more_free_ports_than(self.reserved);
         self.decide(in_emergency, has_spare)
     }

@@ -62,7 +62,7 @@ impl Facts {
             residency: request.residency.clone(),
             account: phones.and_then(|phones| {
                 plane
-                    .catalog()
+                    .catalog_of(request.call.project())
                     .accounts()
                     .by_id(phones.account.as_str())
                     .cloned()

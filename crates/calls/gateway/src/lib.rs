@@ -25,6 +25,7 @@ mod owner;
 mod pending_byes;
 mod phone_route;
 mod phones;
+mod project;
 mod record;
 mod relay;
 mod residency;

@@ -4,7 +4,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use tandem_control_plane::Vault;
-use tandem_model::{Auth, InboundTrunk};
+use tandem_model::{Auth, InboundTrunk, ProjectId};
 use tandem_outbound::OutboundRequest;
 use tandem_sip_proto::Message;
 use tandem_sip_proto::digest::Login;
@@ -14,8 +14,12 @@ use crate::shared::Shared;
 use crate::sip::next_hop::{host_and_port, is_at_trunk};
 
 impl CallSource {
-    pub(crate) fn new(trunk: Option<Arc<InboundTrunk>>, peer: IpAddr) -> Self {
-        Self { trunk, peer }
+    pub(crate) fn new(project: ProjectId, trunk: Option<Arc<InboundTrunk>>, peer: IpAddr) -> Self {
+        Self {
+            project,
+            trunk,
+            peer,
+        }
     }
 
     /// Credentials for a challenge to a request of ours in an inbound call: those of its trunk, which the caller knows,
@@ -34,7 +38,7 @@ impl CallSource {
         if let Some(login) = own.and_then(|auth| Self::open_login(auth, services)) {
             return Some(login);
         }
-        let catalog = services.plane.catalog();
+        let catalog = services.plane.catalog_of(self.project);
         let kept = shared.trunk_monitor().trunk_at(self.peer).cloned();
         let mut trunks = catalog.outbound_trunks();
         let provider = trunks.find(|trunk| {
@@ -58,6 +62,7 @@ impl CallSource {
 /// Where an inbound call came from.
 #[derive(Clone)]
 pub(crate) struct CallSource {
+    project: ProjectId,
     trunk: Option<Arc<InboundTrunk>>,
     peer: IpAddr,
 }

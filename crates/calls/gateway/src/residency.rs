@@ -5,7 +5,7 @@
 
 use tandem_dispatch::parts::external_rooms_text;
 use tandem_dispatch::{Decision, residency};
-use tandem_model::Residency;
+use tandem_model::{ProjectId, Residency};
 use tandem_outbound::OutboundRequest;
 use tandem_rooms::Cluster;
 
@@ -37,32 +37,43 @@ impl<'a> Location<'a> {
     /// The regions of an inbound call, if it can stay within them here.
     pub(crate) fn admit_inbound(
         &self,
+        project: ProjectId,
         decision: &Decision,
         facts: &Facts,
     ) -> Result<Residency, Breach> {
-        self.admit(self.of_inbound(decision, facts))
+        self.admit(self.of_inbound(project, decision, facts))
     }
 
     /// The regions of an outbound call, if it can stay within them here. The route of its country is read here too: a call
     /// that continues another one only brings that call's regions.
     pub(crate) fn admit_outbound(&self, request: &OutboundRequest) -> Result<Residency, Breach> {
-        let of_route = residency::of_outbound(&self.services.plane.catalog(), request.country());
-        self.admit(request.residency.intersection(&of_route))
+        let catalog = self.services.plane.catalog_of(request.call.project());
+        let of_route = residency::of_outbound(&catalog, request.country());
+        let required = of_route.intersection(&catalog.residency());
+        self.admit(required.and_then(|required| request.residency.intersection(&required)))
     }
 
     /// The regions that may keep the numbers and messages of an inbound call, even of a refused one. `None` if this gateway
     /// may not.
-    pub(crate) fn of_records(&self, decision: &Decision, facts: &Facts) -> Option<Residency> {
-        self.of_inbound(decision, facts)
+    pub(crate) fn of_records(
+        &self,
+        project: ProjectId,
+        decision: &Decision,
+        facts: &Facts,
+    ) -> Option<Residency> {
+        self.of_inbound(project, decision, facts)
             .filter(|residency| self.is_within(residency))
     }
 
-    fn of_inbound(&self, decision: &Decision, facts: &Facts) -> Option<Residency> {
-        residency::of_decision(
-            decision,
-            facts.account.as_deref(),
-            &self.services.plane.catalog(),
-        )
+    fn of_inbound(
+        &self,
+        project: ProjectId,
+        decision: &Decision,
+        facts: &Facts,
+    ) -> Option<Residency> {
+        let catalog = self.services.plane.catalog_of(project);
+        residency::of_decision(decision, facts.account.as_deref(), &catalog)?
+            .intersection(&catalog.residency())
     }
 
     fn admit(&self, residency: Option<Residency>) -> Result<Residency, Breach> {

@@ -314,7 +314,10 @@ fn single_call_room_is_local() {
     let mut phones = Vec::new();
     for (node, callers) in net.nodes.iter().zip(callers) {
         phones.extend(callers.map(|from| call(node, from, "300", 440.0)));
-        let rooms = node.cluster.here().list_rooms(&[]);
+        let rooms = node
+            .cluster
+            .here()
+            .list_rooms(tandem_model::ProjectId::DEFAULT, &[]);
         let mut names: Vec<_> = rooms.iter().map(|room| room.name.as_str()).collect();
         names.sort_unstable();
         assert_eq!(names.len(), callers.len(), "{names:?}");
@@ -322,7 +325,11 @@ fn single_call_room_is_local() {
             assert!(name.starts_with(&format!("own_{from}_")), "{name}");
             // The other nodes find it like any room.
             for other in &net.nodes {
-                let found = net.runtime.block_on(other.cluster.list_rooms(&[*name]));
+                let found = net.runtime.block_on(
+                    other
+                        .cluster
+                        .list_rooms(tandem_model::ProjectId::DEFAULT, &[*name]),
+                );
                 assert_eq!(found.items.len(), 1);
             }
         }

@@ -69,7 +69,7 @@ pub(crate) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'
                 }),
         },
         participant: OutboundParticipant {
-            room: RoomName::try_new(&request.room).map_err(|_| "room")?,
+            room: RoomName::from_qualified(&request.room).map_err(|_| "room")?,
             identity: request.identity.into(),
             name: request.name.into(),
             metadata: request.metadata.into(),

@@ -166,7 +166,10 @@ impl Outbound {
             }
         }
         place(
-            &self.nodes.plane().catalog(),
+            &self
+                .nodes
+                .plane()
+                .catalog_of(CallId::project_of(wanted.call)),
             wanted,
             &gateways,
             &self.nodes.here(),

@@ -181,7 +181,11 @@ impl<'a> Ring<'a> {
             return None;
         };
         let target = failed.forward_to.as_deref()?;
-        let catalog = self.outbound.nodes().plane().catalog();
+        let catalog = self
+            .outbound
+            .nodes()
+            .plane()
+            .catalog_of(branch.id.project());
         let request =
             self.forwardings
                 .follow(&branch.id, target, &catalog, self.outbound.router())?;

@@ -41,7 +41,7 @@ pub(crate) fn request(request: &OutboundRequest) -> wire::PlaceRequest {
         correlation_id: text(&request.correlation_id),
         other_parties: request.other_parties.to_map(),
         dtmf: dial.dtmf.to_string(),
-        room: participant.room.as_str().to_owned(),
+        room: participant.room.qualified().into_owned(),
         identity: participant.identity.to_string(),
         name: participant.name.to_string(),
         metadata: participant.metadata.to_string(),

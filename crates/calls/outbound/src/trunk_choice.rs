@@ -94,7 +94,7 @@ impl TrunkChooser {
         request: &OutboundRequest,
         check: LimitCheck<'_>,
     ) -> bool {
-        let catalog = self.nodes.plane().catalog();
+        let catalog = self.nodes.plane().catalog_of(request.call.project());
         let id = request.dial.trunk_id.as_ref();
         let trunk = id.and_then(|id| catalog.outbound_trunk(id));
         let is_failing = trunk.is_some_and(|trunk| !self.health.allows_call(trunk, Instant::now()));
@@ -174,7 +174,7 @@ impl TrunkChooser {
         request: &OutboundRequest,
         stage: ChoiceStage,
     ) -> Vec<(Prospect, Arc<OutboundTrunk>)> {
-        let catalog = self.nodes.plane().catalog();
+        let catalog = self.nodes.plane().catalog_of(request.call.project());
         let gateways = self.nodes.gateways();
         let untried = request.dial.route.iter().flat_map(|route| &route.untried);
         let rank = |id| {

@@ -58,7 +58,7 @@ impl TrunkHealth {
         // A change of the trunk counts at once, before `follow_probes` has forgotten its failures.
         let failed = failed
             .get(&trunk.id)
-            .filter(|failed| *failed.trunk == *trunk);
+            .filter(|failed| is_same_version(&failed.trunk, trunk));
         failed.is_none_or(|failed| failed.breaker.allows_call(now))
     }
 
@@ -110,7 +110,10 @@ impl TrunkHealth {
     pub fn follow_probes(&self, catalog: &Catalog) -> Vec<TrunkId> {
         let mut all = lock(&self.failed);
         // A change of the trunk may be the remedy.
-        all.retain(|id, failed| catalog.outbound_trunk(id) == Some(&failed.trunk));
+        all.retain(|id, failed| {
+            let stored = catalog.containing(id.as_str()).outbound_trunk(id);
+            stored.is_some_and(|stored| is_same_version(stored, &failed.trunk))
+        });
         for (id, failed) in all.iter_mut() {
             match self.states.health(id) {
                 TargetHealth::Unknown => {}
@@ -122,4 +125,9 @@ impl TrunkHealth {
         let silent = all.iter().filter(|(_, one)| one.breaker.wants_probes());
         silent.map(|(id, _)| id.clone()).collect()
     }
+}
+
+/// Compares no settings, because a lent trunk has other numbers in each project.
+fn is_same_version(one: &OutboundTrunk, other: &OutboundTrunk) -> bool {
+    one.stamps == other.stamps
 }

@@ -3,8 +3,8 @@
 use std::fmt;
 
 use tandem_model::{
-    Account, AccountId, AllowedDestinations, ApiKeyId, Quota, ReasonCode, TrunkId, TrunkOptions,
-    UsageLimits,
+    Account, AccountId, AllowedDestinations, ApiKeyId, Project, ProjectId, Quota, ReasonCode,
+    TrunkId, TrunkOptions, UsageLimits,
 };
 
 /// The API key or account that a call is placed for. The default adds no limit to those of the trunk.
@@ -33,6 +33,8 @@ pub enum QuotaOwner {
     Key(Box<str>),
     /// An account, for its calls to outside numbers.
     Account(AccountId),
+    /// A project, for all its calls.
+    Project(ProjectId),
 }
 
 impl QuotaOwner {
@@ -42,6 +44,7 @@ impl QuotaOwner {
             Self::Trunk(id) => format!("trunk:{id}"),
             Self::Key(key) => key.to_string(),
             Self::Account(id) => format!("account:{id}"),
+            Self::Project(id) => format!("project:{id}"),
         }
     }
 }
@@ -52,6 +55,7 @@ impl fmt::Display for QuotaOwner {
             Self::Trunk(id) => write!(formatter, "trunk {id}"),
             Self::Key(key) => write!(formatter, "API key {key:?}"),
             Self::Account(id) => write!(formatter, "account {id}"),
+            Self::Project(id) => write!(formatter, "project {id}"),
         }
     }
 }
@@ -66,6 +70,15 @@ pub struct Budget {
 }
 
 impl Budget {
+    /// A project always counts, because it may get its first limit while its calls run.
+    #[must_use]
+    pub fn of_project(project: &Project) -> Self {
+        Self {
+            owner: QuotaOwner::Project(project.id),
+            quota: project.spec.limits.quota,
+        }
+    }
+
     /// `None` if the trunk has no quota.
     #[must_use]
     pub fn of_trunk(id: &TrunkId, options: Option<&TrunkOptions>) -> Option<Self> {

@@ -214,14 +214,23 @@ impl Usage {
         let catalog = self.nodes.plane().catalog();
         // Limits are read from the present catalog, so that raising one keeps live calls from being cut off.
         let limit = |budget: &Budget| {
+            if let QuotaOwner::Project(id) = budget.owner
+                && let Some(project) = catalog.projects().get(id)
+            {
+                return project.spec.limits.quota.minutes_per_day;
+            }
             if let QuotaOwner::Account(id) = &budget.owner
-                && let Some(account) = catalog.accounts().by_id(id.as_str())
+                && let Some(account) = catalog
+                    .containing(id.as_str())
+                    .accounts()
+                    .by_id(id.as_str())
             {
                 return Budget::of_account(account).quota.minutes_per_day;
             }
             let QuotaOwner::Trunk(id) = &budget.owner else {
                 return budget.quota.minutes_per_day;
             };
+            let catalog = catalog.containing(id.as_str());
             let inbound = catalog.inbound_trunk(id).map(|trunk| &trunk.spec.options);
             match inbound.or(catalog.outbound_trunk(id).map(|trunk| &trunk.spec.options)) {
                 Some(options) => options

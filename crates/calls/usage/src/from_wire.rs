@@ -1,6 +1,6 @@
 //! Reads a report of usage counts from protobuf.
 
-use tandem_model::{AccountId, TrunkId};
+use tandem_model::{AccountId, ProjectId, TrunkId};
 use tandem_wire::internal::{self as wire, usage_count};
 
 use crate::QuotaOwner;
@@ -12,6 +12,7 @@ pub(crate) fn report(report: wire::UsageReport) -> Report {
     let counts = report.counts.into_iter().filter_map(|sent| {
         let owner = match sent.owner? {
             usage_count::Owner::TrunkId(id) => QuotaOwner::Trunk(TrunkId::try_new(id).ok()?),
+            usage_count::Owner::ProjectId(id) => QuotaOwner::Project(ProjectId::parse(&id)?),
             usage_count::Owner::Key(key) => QuotaOwner::Key(key.into()),
             usage_count::Owner::AccountId(id) => QuotaOwner::Account(AccountId::try_new(id).ok()?),
         };

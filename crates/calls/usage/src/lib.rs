@@ -127,7 +127,9 @@ impl Usage {
         let label = match owner {
             QuotaOwner::Key(key) => key,
             // A series for each account would be too many.
-            QuotaOwner::Account(_) | QuotaOwner::Trunk(_) => ACCOUNTS_TRUNK,
+            QuotaOwner::Account(_) | QuotaOwner::Trunk(_) | QuotaOwner::Project(_) => {
+                ACCOUNTS_TRUNK
+            }
         };
         instruments::new_destination(label, 1);
         if let Some(observer) = self.observer.get() {

@@ -12,6 +12,7 @@ pub(crate) fn report(report: Report) -> wire::UsageReport {
         .map(|(owner, node, count)| wire::UsageCount {
             owner: Some(match owner {
                 QuotaOwner::Trunk(id) => usage_count::Owner::TrunkId(id.to_string()),
+                QuotaOwner::Project(id) => usage_count::Owner::ProjectId(id.to_string()),
                 QuotaOwner::Key(key) => usage_count::Owner::Key(key.into()),
                 QuotaOwner::Account(id) => usage_count::Owner::AccountId(id.to_string()),
             }),

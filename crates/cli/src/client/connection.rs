@@ -23,6 +23,10 @@ pub struct Connection {
     /// Secret of the API key [env: LIVEKIT_API_SECRET]
     #[arg(long, value_name = "SECRET", help_heading = "Connection")]
     api_secret: Option<String>,
+    /// Act in another project, as the operator or with a role there [env: TANDEM_PROJECT]
+    // Hidden, because a cluster with one project has no use for it.
+    #[arg(long, value_name = "ID", help_heading = "Connection", hide = true)]
+    project: Option<String>,
 }
 
 impl Connection {
@@ -34,10 +38,16 @@ impl Connection {
     ) -> Self {
         Self {
             context: None,
+            project: None,
             url: Some(url.into()),
             api_key: Some(api_key.into()),
             api_secret: Some(api_secret.into()),
         }
+    }
+
+    /// The project that requests select; `None` for that of the API key.
+    pub(crate) fn project(&self) -> Option<String> {
+        self.project.clone().or_else(|| variable("TANDEM_PROJECT"))
     }
 
     /// The same API key at another node.

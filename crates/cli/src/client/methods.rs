@@ -3,8 +3,11 @@
 use std::marker::PhantomData;
 
 use tandem_wire::admin::{
-    AddStreamRequest, DiagnoseRequest, DiagnoseResponse, ListStreamsRequest, ListStreamsResponse,
-    MediaStream, RemoveStreamRequest,
+    AddStreamRequest, CreateProjectRequest, CreateProjectResponse, DiagnoseRequest,
+    DiagnoseResponse, GetProjectRequest, GetProjectUsageRequest, ListProjectsRequest,
+    ListProjectsResponse, ListStreamsRequest, ListStreamsResponse, MediaStream, Project,
+    ProjectUsage, RemoveStreamRequest, RequireReservationsRequest, RequireReservationsResponse,
+    UpdateProjectRequest,
 };
 use tandem_wire::admin::{
     ApplyRequest, ApplyResponse, Call, CallTrace, ClusterAddLearnerRequest, ClusterDemoteRequest,
@@ -165,6 +168,19 @@ pub(crate) const GET_VAULT_STATUS: Method<GetVaultStatusRequest, GetVaultStatusR
     Method::new(ADMIN, "GetVaultStatus");
 pub(crate) const ROTATE_VAULT_KEY: Method<RotateVaultKeyRequest, RotateVaultKeyResponse> =
     Method::new(ADMIN, "RotateVaultKey");
+pub(crate) const CREATE_PROJECT: Method<CreateProjectRequest, CreateProjectResponse> =
+    Method::new(ADMIN, "CreateProject");
+pub(crate) const UPDATE_PROJECT: Method<UpdateProjectRequest, Project> =
+    Method::new(ADMIN, "UpdateProject");
+pub(crate) const GET_PROJECT: Method<GetProjectRequest, Project> = Method::new(ADMIN, "GetProject");
+pub(crate) const LIST_PROJECTS: Method<ListProjectsRequest, ListProjectsResponse> =
+    Method::new(ADMIN, "ListProjects");
+pub(crate) const REQUIRE_RESERVATIONS: Method<
+    RequireReservationsRequest,
+    RequireReservationsResponse,
+> = Method::new(ADMIN, "RequireReservations");
+pub(crate) const GET_PROJECT_USAGE: Method<GetProjectUsageRequest, ProjectUsage> =
+    Method::new(ADMIN, "GetProjectUsage");
 pub(crate) const CREATE_KEY: Method<CreateKeyRequest, CreateKeyResponse> =
     Method::new(ADMIN, "CreateKey");
 pub(crate) const LIST_KEYS: Method<ListKeysRequest, ListKeysResponse> =

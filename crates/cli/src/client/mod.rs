@@ -90,13 +90,18 @@ impl Client {
         room: &str,
         destination: &str,
     ) -> Result<Self, ClientError> {
-        let connection = connection.resolve()?;
-        if connection.session.is_some() {
-            return Self::with_credentials(&connection.url, Credentials::Session(connection.name));
-        }
-        let token = sign(&connection, room, destination)
-            .map_err(|error| ClientError::Connection(error.to_string()))?;
-        Self::with_authorization(&connection.url, format!("Bearer {token}"))
+        let context = connection.resolve()?;
+        let client = if context.session.is_some() {
+            Self::with_credentials(&context.url, Credentials::Session(context.name))?
+        } else {
+            let token = sign(&context, room, destination)
+                .map_err(|error| ClientError::Connection(error.to_string()))?;
+            Self::with_authorization(&context.url, format!("Bearer {token}"))?
+        };
+        Ok(match connection.project() {
+            Some(project) => client.with_header("tandem-project", project),
+            None => client,
+        })
     }
 
     /// Like [`Self::new`], with the whole value of the Authorization header.

@@ -14,6 +14,7 @@ mod import;
 mod key;
 mod participant;
 mod policy_test;
+mod project;
 mod recording;
 mod region;
 mod resource;
@@ -117,6 +118,9 @@ pub enum AdminCommand {
     /// Create, list, change and revoke API keys
     #[command(subcommand)]
     Key(key::KeyCommand),
+    /// Keep customers, or staging and production, apart in one cluster
+    #[command(subcommand)]
+    Project(project::ProjectCommand),
     /// Create a cluster, show it, and change its members
     #[command(subcommand)]
     Cluster(cluster::ClusterCommand),
@@ -176,6 +180,7 @@ impl AdminCommand {
             Self::Whoami(common) => sign_in::whoami::run(&common, out),
             Self::Context(command) => context::run(&command, out),
             Self::Key(command) => key::run(command, out),
+            Self::Project(command) => project::run(command, out),
             Self::Cluster(command) => cluster::run(command, out),
             Self::Region(command) => region::run(&command, out),
             Self::Apply(args) => apply::run(&args, out),

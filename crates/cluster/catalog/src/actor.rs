@@ -2,6 +2,8 @@
 
 use std::net::IpAddr;
 
+use tandem_model::ProjectId;
+
 /// The requester of a change.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Actor {
@@ -9,6 +11,8 @@ pub struct Actor {
     pub key: Box<str>,
     /// `None` for changes of Tandem itself.
     pub origin: Option<Origin>,
+    /// The project in which its command is decided.
+    pub project: ProjectId,
 }
 
 /// The client that sent a request.
@@ -20,12 +24,13 @@ pub struct Origin {
 }
 
 impl Actor {
-    /// An actor without an origin.
+    /// An actor of the default project, without an origin.
     #[must_use]
     pub fn new(key: &str) -> Self {
         Self {
             key: key.into(),
             origin: None,
+            project: ProjectId::DEFAULT,
         }
     }
 }

@@ -7,6 +7,7 @@
 //! of PIN, trunk, caller and called number that an inbound trunk or a dispatch rule matches. Two trunks, or two rules,
 //! conflict if they share a claim.
 
+pub(crate) mod projects;
 pub(crate) mod secrets;
 
 use std::sync::Arc;
@@ -15,18 +16,22 @@ use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
 use tandem_model::{
     CountryRoute, Destination, DispatchRule, DispatchRuleId, InboundTrunk, OutboundTrunk,
-    PhoneNumber, PolicyTest, Revision, RouteSet, TrunkId, Webhook, WebhookId, WebhookKey,
-    international_prefix,
+    PhoneNumber, PolicyTest, Project, ProjectId, Revision, RouteSet, TrunkId, Webhook, WebhookId,
+    WebhookKey, international_prefix,
 };
 
+use self::projects::Projects;
 use crate::claims::{Claim, ClaimIndex, Scope};
 use crate::joining::Joining;
+use crate::number_owners::NumberOwners;
 use crate::numbers::{NumberIndex, contains_number};
 use crate::trust::TrustState;
 use crate::vault::Rotations;
-use crate::{Accounts, ApiKeys, Change, Envelope, Event, Object, ObjectId, TokenRevocations};
+use crate::{
+    Accounts, ApiKeys, Change, Envelope, Event, Object, ObjectId, ProjectEvent, TokenRevocations,
+};
 
-/// All trunks, route sets, rules, country routes, webhooks and accounts at one revision. Cloning it is cheap: the maps share structure.
+/// All trunks, route sets, rules, country routes, webhooks and accounts of one project at one revision. Cloning it is cheap: the maps share structure.
 #[derive(Clone, Default, Debug)]
 pub struct Catalog {
     revision: Revision,
@@ -50,6 +55,14 @@ pub struct Catalog {
     inbound_numbers: NumberIndex<TrunkId>,
     outbound_numbers: NumberIndex<TrunkId>,
     rule_numbers: NumberIndex<DispatchRuleId>,
+    /// `None` in the root catalog.
+    project: Option<Arc<Project>>,
+    /// Empty unless this is the root catalog.
+    projects: Projects,
+    /// The operator's trunks that the project may call over. They are not among its objects.
+    lent_trunks: OrdMap<TrunkId, Arc<OutboundTrunk>>,
+    /// The numbers that are reserved for the project.
+    reserved: NumberOwners,
 }
 
 impl Catalog {
@@ -71,10 +84,12 @@ impl Catalog {
         self.inbound_trunks.get(id)
     }
 
-    /// The outbound trunk of this id.
+    /// The outbound trunk of this id, which may be a lent one.
     #[must_use]
     pub fn outbound_trunk(&self, id: &TrunkId) -> Option<&Arc<OutboundTrunk>> {
-        self.outbound_trunks.get(id)
+        self.outbound_trunks
+            .get(id)
+            .or_else(|| self.lent_trunks.get(id))
     }
 
     /// The route set of this id.
@@ -93,12 +108,22 @@ impl Catalog {
     /// Whether calls can leave through this id: it belongs to an outbound trunk or to a route set.
     #[must_use]
     pub fn is_outbound_target(&self, id: &TrunkId) -> bool {
-        self.outbound_trunks.contains_key(id) || self.route_sets.contains_key(id)
+        self.outbound_trunk(id).is_some() || self.route_sets.contains_key(id)
     }
 
     /// Trunks of both directions and route sets share one space of ids.
     pub(crate) fn is_free_trunk_id(&self, id: &TrunkId) -> bool {
         !self.inbound_trunks.contains_key(id) && !self.is_outbound_target(id)
+    }
+
+    /// Whether any object but a country route has this id.
+    pub(crate) fn has_id(&self, id: &str) -> bool {
+        self.inbound_trunks.contains_key(id)
+            || self.outbound_trunks.contains_key(id)
+            || self.route_sets.contains_key(id)
+            || self.dispatch_rules.contains_key(id)
+            || self.webhooks.contains_key(id)
+            || self.accounts.by_id(id).is_some()
     }
 
     /// The dispatch rule of this id.
@@ -123,13 +148,14 @@ impl Catalog {
         trunks.filter(move |trunk| contains_number(&trunk.spec.numbers, number))
     }
 
-    /// The outbound trunks that name a number, by ascending id.
+    /// The outbound trunks that name a number, by ascending id, and then such lent ones.
     pub fn outbound_trunks_of_number<'a>(
         &'a self,
         number: &'a PhoneNumber,
     ) -> impl Iterator<Item = &'a Arc<OutboundTrunk>> {
         let trunks = self.outbound_numbers.candidates(number);
         let trunks = trunks.filter_map(|id| self.outbound_trunks.get(id));
+        let trunks = trunks.chain(self.lent_trunks());
         trunks.filter(move |trunk| contains_number(&trunk.spec.numbers, number))
     }
 
@@ -283,11 +309,16 @@ impl Catalog {
 
     /// Applies a recorded envelope. Only the log's state machine calls this.
     pub fn apply(&mut self, envelope: &Envelope) {
+        let project = envelope.actor.project;
         for event in &envelope.events {
-            self.fold(event);
+            self.fold_in(project, event);
         }
         self.revision = self.revision.next();
-        self.revisions_since_change = if envelope.is_bookkeeping() {
+        if !envelope.is_bookkeeping() {
+            self.note_change_of(project, self.revision);
+        }
+        // The change of another project must not invalidate the revision that a client of this one expects.
+        self.revisions_since_change = if envelope.is_bookkeeping() || !project.is_default() {
             self.revisions_since_change + 1
         } else {
             0
@@ -306,8 +337,14 @@ impl Catalog {
     #[must_use]
     pub fn restored(revision: Revision, objects: impl IntoIterator<Item = Event>) -> Self {
         let mut catalog = Self::default();
+        let mut project = ProjectId::DEFAULT;
         for object in objects {
-            catalog.fold(&object);
+            catalog.fold_in(project, &object);
+            // The objects of a project follow the event that creates it.
+            if let Event::Project(ProjectEvent::Set(next)) = &object {
+                project = next.id;
+                catalog.note_change_of(project, revision);
+            }
         }
         catalog.revision = revision;
         catalog
@@ -391,8 +428,17 @@ impl Catalog {
         scope.find(|claim| index.owner_of(scope, claim, own_id).map(Arc::as_ref))
     }
 
+    /// Applies an event that was decided in a project to the root catalog.
+    pub(crate) fn fold_in(&mut self, project: ProjectId, event: &Event) {
+        if project.is_default() || event.is_of_cluster() {
+            return self.fold(event);
+        }
+        self.projects.fold_in(project, event);
+    }
+
     fn fold(&mut self, event: &Event) {
         match event {
+            Event::Project(event) => self.fold_project(event),
             Event::InboundTrunkCreated(trunk) | Event::InboundTrunkUpdated(trunk) => {
                 self.fold_inbound_trunk(&trunk.id, Some(trunk));
             }
@@ -472,6 +518,7 @@ impl Catalog {
         if let Some(now) = now {
             self.outbound_numbers.change(id, &now.spec.numbers, true);
         }
+        self.update_lent_trunk(id);
     }
 
     fn fold_dispatch_rule(&mut self, id: &DispatchRuleId, now: Option<&Arc<DispatchRule>>) {

@@ -15,15 +15,17 @@ use tandem_model::{
     TrunkOptionsUpdate, WebhookId, WebhookKey, WebhookSpec,
 };
 
-use crate::TokenRevocation;
 use crate::joining::JoinCommand;
 use crate::trust::TrustCommand;
 use crate::vault::VaultCommand;
 use crate::{AccountUpdate, AuditEntry, Draft, KeyCommand, ListChange, Rollback};
+use crate::{ProjectCommand, TokenRevocation};
 
 /// A requested change, which [`crate::decide`] may refuse.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Command {
+    /// Manages projects.
+    Project(ProjectCommand),
     /// Adds an inbound trunk.
     CreateInboundTrunk(Box<InboundTrunkSpec>),
     /// Replaces an inbound trunk. A username without a password keeps the stored password. The options are also kept, as

@@ -10,6 +10,7 @@ mod follow;
 mod inbound;
 mod outbound;
 
+mod project;
 mod route;
 mod route_set;
 mod routing;
@@ -39,13 +40,15 @@ pub struct Facts {
     pub expected_revision: Option<Revision>,
 }
 
-/// Decides a command against the catalog.
+/// Decides a command in the project of its actor. `root` is the catalog with all projects.
 ///
 /// # Errors
 /// [`Refusal`] when a field is invalid, an object is missing, or another object claims the same calls.
-pub fn decide(catalog: &Catalog, command: &Command, facts: Facts) -> Result<Envelope, Refusal> {
-    check_expected(catalog, facts.expected_revision)?;
-    let events = all_events_of(catalog, command, &facts)?;
+pub fn decide(root: &Catalog, command: &Command, facts: Facts) -> Result<Envelope, Refusal> {
+    let own = root.of_project(facts.actor.project);
+    check_expected(&own, facts.expected_revision)?;
+    let events = all_events_of(&own, command, &facts)?;
+    project::check_events(root, &own, &events)?;
     Ok(Envelope {
         event_id: facts.event_id,
         actor: facts.actor,
@@ -174,6 +177,7 @@ fn events_of(catalog: &Catalog, command: &Command, facts: &Facts) -> Result<Vec<
             ))
         }
         Command::ApiKey(command) => api_key::decide(catalog.api_keys(), command, facts),
+        Command::Project(command) => project::decide(catalog, command, facts),
         Command::Apply(draft) => plan::events(catalog, draft, recorded_at),
         Command::Rollback(rollback) => Ok(rollback.plan(catalog, recorded_at)?.events),
         Command::All(_) => all_events_of(catalog, command, facts),
@@ -212,7 +216,7 @@ fn free_trunk_id(catalog: &Catalog, random: u128) -> TrunkId {
 }
 
 /// Makes ids from `random`, `random + 1` and so on, and returns the first free one.
-fn first_free<I>(random: u128, name: fn(u128) -> I, is_free: impl Fn(&I) -> bool) -> I {
+fn first_free<I>(random: u128, name: impl Fn(u128) -> I, is_free: impl Fn(&I) -> bool) -> I {
     (0..=u128::MAX)
         .map(|step| name(random.wrapping_add(step)))
         .find(is_free)

@@ -7,8 +7,8 @@ use std::sync::Arc;
 
 use tandem_model::{
     Account, AccountId, CountryRoute, Destination, DispatchRule, DispatchRuleId, EventId,
-    InboundTrunk, OutboundTrunk, PolicyTest, Revision, RouteSet, Timestamp, TrunkId, Webhook,
-    WebhookId, WebhookKey,
+    InboundTrunk, OutboundTrunk, PolicyTest, Project, Revision, RouteSet, Timestamp, TrunkId,
+    Webhook, WebhookId, WebhookKey,
 };
 
 use crate::TokensRevoked;
@@ -76,6 +76,8 @@ pub enum Event {
     ApiKey(KeyEvent),
     /// The tokens of a room participant were revoked.
     TokensRevoked(Box<TokensRevoked>),
+    /// The operator has changed a project, or the rules for all projects.
+    Project(ProjectEvent),
 }
 
 /// The object that an event creates or changes, in its new state.
@@ -87,6 +89,15 @@ enum ObjectRef<'a> {
     CountryRoute(&'a Arc<CountryRoute>),
     Webhook(&'a Arc<Webhook>),
     Account(&'a Arc<Account>),
+}
+
+/// A change that only the operator makes.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum ProjectEvent {
+    /// A project was created or changed.
+    Set(Arc<Project>),
+    /// Whether projects may list only the numbers that are reserved for them.
+    ReservationsRequired(bool),
 }
 
 impl Event {
@@ -232,6 +243,12 @@ impl Event {
         })
     }
 
+    /// Whether the event changes the root catalog, in whichever project it was decided.
+    pub(crate) fn is_of_cluster(&self) -> bool {
+        self.object_id().is_none()
+            && !matches!(self, Self::WebhookKeySet(_) | Self::PolicyTestsSet(_))
+    }
+
     fn object_ref(&self) -> Option<ObjectRef<'_>> {
         Some(match self {
             Self::InboundTrunkCreated(trunk) | Self::InboundTrunkUpdated(trunk) => {
@@ -263,6 +280,7 @@ impl Event {
             | Self::AccountDeleted(_)
             | Self::Audited(_)
             | Self::TokensRevoked(_)
+            | Self::Project(_)
             | Self::ApiKey(_)
             | Self::PolicyTestsSet(_)
             | Self::WebhookKeySet(_) => return None,

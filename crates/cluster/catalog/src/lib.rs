@@ -19,9 +19,11 @@ mod event;
 pub mod joining;
 mod list_change;
 mod merge;
+mod number_owners;
 mod numbers;
 mod object;
 mod plan;
+mod project_command;
 mod refusal;
 mod reseal;
 mod revocations;
@@ -40,6 +42,7 @@ pub use api_keys::{
 };
 pub use audit::{AuditEntry, AuditedAction};
 pub use catalog::Catalog;
+pub use catalog::projects::Projects;
 pub use change::Change;
 pub use command::{
     Command, DispatchRuleUpdate, InboundTrunkUpdate, OutboundTrunkUpdate, RoutingRuleUpdate,
@@ -47,10 +50,11 @@ pub use command::{
 };
 pub use decide::{Facts, check_expected, decide};
 pub use draft::Draft;
-pub use event::{Envelope, Event};
+pub use event::{Envelope, Event, ProjectEvent};
 pub use list_change::ListChange;
 pub use object::{Object, ObjectId, TRUNK_ATTRIBUTES};
 pub use plan::{Plan, Problem, plan};
+pub use project_command::{ProjectCommand, ProjectUpdate};
 pub use refusal::Refusal;
 pub use reseal::{Resealer, Resealing};
 pub use revocations::{TokenRevocation, TokenRevocations, TokensRevoked};

@@ -152,6 +152,11 @@ impl Object {
 }
 
 impl ObjectId {
+    /// Whether no other project can have an object with this id. Country routes are named after their countries.
+    pub(crate) fn is_unique_in_cluster(&self) -> bool {
+        !matches!(self, Self::CountryRoute(_))
+    }
+
     /// The kind's name in the API, such as `inbound_trunk`.
     #[must_use]
     pub fn kind(&self) -> &'static str {

@@ -13,7 +13,7 @@ use std::sync::{Arc, Mutex};
 
 use prost::Message;
 use sha2::{Digest, Sha256};
-use tandem_catalog::{Catalog, Event, KeyEvent};
+use tandem_catalog::{Catalog, Event, KeyEvent, ProjectEvent};
 use tandem_model::{EventId, Revision};
 use tandem_tasks::lock;
 
@@ -106,7 +106,7 @@ impl SnapshotDir {
         let mut writer = Writer::create(&next)?;
         writer.record(&head_to_wire(meta, catalog, event_ids).encode_to_vec())?;
         let mut buffer = Vec::new();
-        for object in objects(catalog) {
+        for object in all_objects(catalog) {
             codec::encode_object(&object, &mut buffer);
             writer.record(&buffer)?;
         }
@@ -252,6 +252,22 @@ impl SnapshotFile {
                 .map_err(|_| corrupt("an event id in the snapshot is malformed"))?,
         })
     }
+}
+
+/// The default project, and then each other one with its objects, as [`Catalog::restored`] expects them.
+fn all_objects(root: &Catalog) -> impl Iterator<Item = Event> {
+    let reservations = root
+        .projects()
+        .requires_reservations()
+        .then_some(ProjectEvent::ReservationsRequired(true));
+    let of_projects = root.of_each_project().flat_map(|catalog| {
+        let project = catalog.project().cloned().map(ProjectEvent::Set);
+        project
+            .map(Event::Project)
+            .into_iter()
+            .chain(objects(catalog))
+    });
+    of_projects.chain(reservations.map(Event::Project))
 }
 
 /// Converts each object of the catalog to the event that would create it.

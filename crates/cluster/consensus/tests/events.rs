@@ -6,17 +6,21 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use tandem_catalog::{Actor, Envelope, Event, Origin, TokenRevocation, TokensRevoked};
+use tandem_catalog::{
+    Actor, Envelope, Event, Origin, ProjectEvent, TokenRevocation, TokensRevoked,
+};
 use tandem_consensus::{DecodeError, decode, encode};
 use tandem_model::{
     Account, AccountId, AccountOptions, AccountSpec, AgentDispatch, AgentSplitTarget,
-    AllowedAddress, AllowedDestinations, Auth, CallLimits, CallerPattern, CodecChoice, CountryCode,
-    CountryRoute, CountryRouteSpec, Destination, DispatchRule, DispatchRuleId, DispatchRuleSpec,
-    EventId, HeaderRules, Headers, InboundTrunk, InboundTrunkSpec, IncludeHeaders, MediaConfig,
-    MediaEncryption, OutboundTrunk, OutboundTrunkSpec, PhoneNumber, PinTag, Region, Registration,
-    Residency, Revision, RoomConfig, RoomName, RoomOptions, RoutePolicy, RuleDirection, RuleKind,
-    RuleOptions, RuleScope, Sealed, SealedPin, SipTransport, Stamps, Timestamp, TrunkId,
-    TrunkOptions, Webhook, WebhookEvent, WebhookId, WebhookKey, WebhookSpec, WebhookUrl,
+    AllowedAddress, AllowedDestinations, ApiKeyForm, ApiKeyId, Auth, CallLimits, CallerPattern,
+    CodecChoice, CountryCode, CountryRoute, CountryRouteSpec, Destination, DispatchRule,
+    DispatchRuleId, DispatchRuleSpec, EventId, HeaderRules, Headers, InboundTrunk,
+    InboundTrunkSpec, IncludeHeaders, MediaConfig, MediaEncryption, OutboundTrunk,
+    OutboundTrunkSpec, PhoneNumber, PinTag, Project, ProjectId, ProjectLimits, ProjectSpec,
+    ProjectState, Quota, Region, Registration, Residency, Revision, RoomConfig, RoomName,
+    RoomOptions, RoutePolicy, RuleDirection, RuleKind, RuleOptions, RuleScope, Sealed, SealedPin,
+    SipTransport, Stamps, Timestamp, TrunkId, TrunkOptions, Webhook, WebhookEvent, WebhookId,
+    WebhookKey, WebhookSpec, WebhookUrl,
 };
 
 #[test]
@@ -75,7 +79,7 @@ fn write_fixture() {
 }
 
 /// The fixtures and their content. Samples of later additions get a file of their own.
-fn fixtures() -> [(&'static str, Vec<Envelope>); 2] {
+fn fixtures() -> [(&'static str, Vec<Envelope>); 3] {
     let first = [
         samples(),
         route_samples(),
@@ -92,6 +96,7 @@ fn fixtures() -> [(&'static str, Vec<Envelope>); 2] {
     [
         ("events_v2.bin", first.concat()),
         ("splits_and_revocations.bin", split_and_revocation_samples()),
+        ("projects.bin", project_samples()),
     ]
 }
 
@@ -114,6 +119,50 @@ fn split_and_revocation_samples() -> Vec<Envelope> {
         Event::DispatchRuleCreated(Arc::new(rule)),
         Event::TokensRevoked(Box::new(revoked)),
     ])]
+}
+
+fn project_samples() -> Vec<Envelope> {
+    let id = ProjectId::from_random(7);
+    let quota = Quota {
+        calls_per_day: 1,
+        minutes_per_day: 2,
+        concurrent_calls: 3,
+        calls_per_second: 4,
+    };
+    let spec = ProjectSpec {
+        name: "ann".into(),
+        state: ProjectState::Suspended,
+        domain: "ann.example.com".into(),
+        numbers: numbers(&["+4930*"]),
+        carriers: vec![outbound_trunk().id],
+        residency: Residency::from_names(&["eu".to_owned()]).expect("a region"),
+        limits: ProjectLimits {
+            quota,
+            ..ProjectLimits::default()
+        },
+    };
+    let project = Project {
+        id,
+        stamps: stamps(),
+        first_key: ApiKeyId::generate(ApiKeyForm::LiveKit, id, 8),
+        spec,
+    };
+    let webhook = Webhook {
+        id: WebhookId::from_random(9),
+        stamps: stamps(),
+        spec: WebhookSpec {
+            url: WebhookUrl::try_new("https://ann.example.com/events").expect("a URL"),
+            sealed_url: None,
+            events: vec![WebhookEvent::LiveKit],
+        },
+    };
+    let mut of_project = envelope(vec![Event::WebhookCreated(Arc::new(webhook))]);
+    of_project.actor.project = id;
+    let changes = [
+        ProjectEvent::Set(Arc::new(project)),
+        ProjectEvent::ReservationsRequired(true),
+    ];
+    vec![envelope(changes.map(Event::Project).into()), of_project]
 }
 
 fn fixture(name: &str) -> PathBuf {
@@ -231,7 +280,8 @@ fn webhook_samples() -> Vec<Envelope> {
         ]),
         envelope(vec![Event::WebhookUpdated(webhook(
             Stamps::default(),
-            WebhookEvent::ALL,
+            // The events that existed when this sample was frozen.
+            &WebhookEvent::ALL[..15],
         ))]),
         envelope(vec![Event::WebhookDeleted(id())]),
     ]
@@ -428,6 +478,7 @@ fn envelope(events: Vec<Event>) -> Envelope {
     Envelope {
         event_id: EventId::try_new("EV_abcDEF234567").expect("an id"),
         actor: Actor {
+            project: ProjectId::DEFAULT,
             key: "devkey".into(),
             origin: Some(Origin::new([192, 0, 2, 1].into(), "ann", "curl")),
         },
@@ -637,7 +688,7 @@ fn account_samples() -> Vec<Envelope> {
         attributes: trunk.spec.headers.literal,
         allowed_addresses: trunk.spec.allowed_addresses,
         allowed_destinations: AllowedDestinations::try_new(&["DE"]).expect("a country"),
-        quota: tandem_model::Quota::default(),
+        quota: Quota::default(),
         region: Region::try_new("eu").ok(),
         outbound_trunk: Some(trunk.id),
         emergency_numbers: tandem_model::EmergencyNumbers::default(),

@@ -6,25 +6,27 @@ use futures::StreamExt;
 use futures::stream::BoxStream;
 use tandem_catalog::Envelope;
 use tandem_consensus::{Consensus, JournalError};
-use tandem_model::Revision;
+use tandem_model::{ProjectId, Revision};
 use tokio::sync::watch;
 
-/// Recorded envelopes from a revision on, each once and in order: first from the journal, then as this node applies
+/// The recorded envelopes of one project from a revision on, each once and in order: first from the journal, then as this node applies
 /// them.
 ///
 /// Only a few envelopes are buffered. A slow reader gets the rest from the journal.
 pub struct Changes {
     stream: BoxStream<'static, Result<(Revision, Arc<Envelope>), JournalError>>,
     applied: watch::Receiver<Revision>,
+    project: ProjectId,
     /// The revision of the next envelope.
     next: Revision,
 }
 
 impl Changes {
-    pub(crate) fn new(consensus: &Consensus, from: Revision) -> Self {
+    pub(crate) fn new(consensus: &Consensus, project: ProjectId, from: Revision) -> Self {
         Self {
             stream: consensus.changes(from),
             applied: consensus.revisions(),
+            project,
             // Revision zero is the empty catalog, which no envelope made.
             next: from.max(Revision::ZERO.next()),
         }
@@ -47,10 +49,15 @@ impl Changes {
     /// # Errors
     /// [`JournalError`] if the disk fails or has data of a later release. The stream ends then.
     pub async fn next(&mut self) -> Option<Result<(Revision, Arc<Envelope>), JournalError>> {
-        let change = self.stream.next().await;
-        if let Some(Ok((revision, _))) = &change {
-            self.next = revision.next();
+        loop {
+            let change = self.stream.next().await;
+            if let Some(Ok((revision, envelope))) = &change {
+                self.next = revision.next();
+                if envelope.actor.project != self.project {
+                    continue;
+                }
+            }
+            return change;
         }
-        change
     }
 }

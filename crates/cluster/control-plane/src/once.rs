@@ -7,7 +7,7 @@ use std::sync::Arc;
 use sha2::{Digest, Sha256};
 use tandem_catalog::{
     Actor, Catalog, Command, Draft, Envelope, Event, Facts, KeyCommand, KeyEvent, Object,
-    RoutingRuleUpdate, decide,
+    ProjectCommand, ProjectEvent, RoutingRuleUpdate, decide,
 };
 use tandem_model::{
     Account, AccountSpec, Auth, EventId, RuleDirection, SealedPin, WebhookId, WebhookSpec,
@@ -87,6 +87,7 @@ pub(crate) fn may_have_led_to(vault: &Vault, command: &Command, recorded: &Envel
         Command::RevokeTokens(wanted) => {
             matches!(event, Event::TokensRevoked(event) if event.revocation == *wanted)
         }
+        Command::Project(command) => is_project_change(command, event),
         Command::Audit(_) => recorded.audit_entry().is_some(),
         Command::ReleaseNumber(_) => true,
         Command::CreateRouteSet(spec) => event.route_set().is_some_and(|set| set.spec == **spec),
@@ -124,6 +125,25 @@ pub(crate) fn may_have_led_to(vault: &Vault, command: &Command, recorded: &Envel
         Command::DeleteDispatchRule(id) => {
             matches!(event, Event::DispatchRuleDeleted(gone) if gone == id)
         }
+    }
+}
+
+fn is_project_change(command: &ProjectCommand, event: &Event) -> bool {
+    let Event::Project(event) = event else {
+        return false;
+    };
+    match (command, event) {
+        (ProjectCommand::Create(settings, ..), ProjectEvent::Set(project)) => {
+            settings.applied_to(&project.spec) == project.spec
+        }
+        (ProjectCommand::Update(id, change), ProjectEvent::Set(project)) => {
+            project.id == *id && change.applied_to(&project.spec) == project.spec
+        }
+        (
+            ProjectCommand::RequireReservations(wanted),
+            ProjectEvent::ReservationsRequired(recorded),
+        ) => wanted == recorded,
+        _ => false,
     }
 }
 

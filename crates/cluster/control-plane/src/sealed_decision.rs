@@ -22,14 +22,15 @@ pub(crate) enum Undecidable {
     NotApplied(NotApplied),
 }
 
-/// As [`decide`]. The key is that of `catalog`, which may have a rotation that this node has not applied yet.
+/// As [`decide`]. The key is that of `root`, which may have a rotation that this node has not applied yet.
 pub(crate) fn decide_sealed(
     vault: &Vault,
-    catalog: &Catalog,
+    root: &Catalog,
     command: &Command,
     facts: Facts,
 ) -> Result<Envelope, Undecidable> {
-    let mut envelope = decide(catalog, &resealed(vault, catalog, command), facts)?;
+    let catalog = &root.of_project(facts.actor.project);
+    let mut envelope = decide(root, &resealed(vault, catalog, command), facts)?;
     let mut rotations = catalog.rotations().clone();
     for event in &envelope.events {
         if let Event::Vault(event) = event {

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 use rand::distr::{Alphanumeric, SampleString as _};
 use tandem_catalog::ApiKeys;
-use tandem_model::{ApiKey, KeyState, Role, SigningKey};
+use tandem_model::{ApiKey, KeyState, ProjectId, Role, SigningKey};
 use tandem_signing::{SigningKeyStore, Unsigned};
 use tandem_wire::internal::sign_request::Content;
 use tandem_wire::internal::{SignRequest, VerifyProofRequest};
@@ -121,16 +121,19 @@ impl SigningKeyStore for StoredKeys {
         })
     }
 
-    fn marked(&self) -> Option<String> {
+    fn marked(&self, project: ProjectId) -> Option<String> {
         let all = self.all();
-        let mut marked: Vec<_> = all.iter().filter(|key| key.spec.signs).collect();
+        let mut marked: Vec<_> = all
+            .of_project(project)
+            .filter(|key| key.spec.signs)
+            .collect();
         marked.sort_by_key(|key| Reverse(key.stamps.created_at));
         self.first_signer(&marked)
     }
 
-    fn oldest(&self) -> Option<String> {
+    fn oldest(&self, project: ProjectId) -> Option<String> {
         let all = self.all();
-        let mut keys: Vec<_> = all.iter().collect();
+        let mut keys: Vec<_> = all.of_project(project).collect();
         // Viewers' keys come last. Whoever has the chosen key can forge the requests that are signed with it, and a
         // viewer should change nothing.
         keys.sort_by_key(|key| (key.spec.role == Role::Viewer, key.stamps.created_at));

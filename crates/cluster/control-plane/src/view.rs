@@ -8,7 +8,7 @@ use futures::future::BoxFuture;
 use tandem_call_log::CallLog;
 use tandem_catalog::{ApiKeys, Catalog, Envelope, Event};
 use tandem_consensus::Observer;
-use tandem_dispatch::{CallsWithoutTrunk, Matcher, Routing};
+use tandem_dispatch::{CallsWithoutTrunk, ClusterRouting, Matcher, Routing};
 use tandem_model::{Revision, VaultKeyId};
 use tokio::sync::watch;
 
@@ -29,8 +29,8 @@ impl Metrics for () {
 /// Observes the log, and publishes matcher and revision.
 pub(crate) struct View {
     matcher: ArcSwap<Matcher>,
-    /// The same matcher with its catalog, as one value, so that readers never see two revisions.
-    routing: ArcSwap<Routing>,
+    /// The matchers of all projects with their catalog, as one value, so that readers never see two revisions.
+    routing: ArcSwap<ClusterRouting>,
     revision: watch::Sender<Revision>,
     /// Separate from `revision`, so that other changes do not wake every connection that waits for the revocation of
     /// its API key.
@@ -51,7 +51,7 @@ impl View {
         Self {
             calls,
             vault,
-            routing: ArcSwap::from_pointee(Routing::new(Arc::default(), Arc::clone(&matcher))),
+            routing: ArcSwap::from_pointee(ClusterRouting::new(Arc::clone(&matcher))),
             matcher: ArcSwap::new(matcher),
             revision: watch::Sender::new(Revision::ZERO),
             api_keys: watch::Sender::default(),
@@ -71,17 +71,21 @@ impl View {
         self.api_keys.subscribe()
     }
 
-    pub(crate) fn routing(&self) -> Routing {
-        Routing::clone(&self.routing.load())
+    pub(crate) fn routing(&self) -> Guard<Arc<ClusterRouting>> {
+        self.routing.load()
     }
 
     fn publish(&self, matcher: Matcher, catalog: &Arc<Catalog>) {
         let matcher = Arc::new(matcher);
         let routing = Routing::new(Arc::clone(catalog), Arc::clone(&matcher));
-        self.routing.store(Arc::new(routing));
+        self.routing
+            .store(Arc::new(self.routing.load().updated(routing)));
         self.matcher.store(matcher);
         // Before the revision is published, so that a new webhook gets all events of each call that begins after it.
-        self.calls.set_events_enabled(catalog.webhooks().len() > 0);
+        let has_webhooks = catalog
+            .of_each_project()
+            .any(|own| own.webhooks().len() > 0);
+        self.calls.set_events_enabled(has_webhooks);
         // Also before the revision, so that a key is refused by the time that its revocation is acknowledged.
         if !self.api_keys.borrow().is_clone_of(catalog.api_keys()) {
             self.api_keys.send_replace(catalog.api_keys().clone());
@@ -101,11 +105,13 @@ impl Observer for View {
         if events.any(|event| matches!(event, Event::Vault(_))) {
             self.vault.holder().follow(catalog);
             // Events of the vault have only secrets, so the changed trunks and rules come from the catalog.
-            let changes = self.routing.load().catalog().inbound_changes_to(catalog);
+            let changes = self.routing.load().root().inbound_changes_to(catalog);
             matcher.apply(catalog.revision(), &changes);
         } else {
             for (revision, envelope) in envelopes {
-                matcher.apply(*revision, &envelope.events);
+                // Other projects have matchers of their own.
+                let is_own = envelope.actor.project.is_default();
+                matcher.apply(*revision, if is_own { &envelope.events } else { &[] });
             }
         }
         matcher.share_accounts(catalog);

@@ -17,7 +17,7 @@ const HEADINGS: [(&str, &str); 8] = [
     ),
     ("Routing as files", "apply export import test what-if"),
     ("Past changes", "history diff rollback"),
-    ("Access", "key token login logout whoami context"),
+    ("Access", "key project token login logout whoami context"),
     ("Cluster", "cluster vault backup restore"),
     ("This command", "version completion"),
 ];

@@ -48,7 +48,10 @@ fn check_people(config: &Config, mistakes: &mut SettingErrors<'_>) {
     let Some(oidc) = &config.oidc else {
         return;
     };
-    if oidc.role_by_group().is_empty() {
+    if let Err(text) = oidc.role_by_group_by_project() {
+        mistakes.at_key("oidc.projects", text);
+    }
+    if !oidc.has_groups() {
         let text = "oidc.roles has no group, so nobody could sign in: add one, as in roles.admin = [\"staff\"]";
         mistakes.at_key("oidc", text.to_owned());
     }

@@ -191,7 +191,7 @@ fn stored_buckets_lose_access_with_their_network() {
         failed["error"].to_string().contains("forbidden network"),
         "{failed}"
     );
-    let mut phone = call(&node);
+    let phone = call(&node);
     // A room that ends at once may end before its recording has begun.
     recording(&node, |one| one["status"] == "EGRESS_ACTIVE");
     phone.bye();

@@ -40,6 +40,7 @@ mod overload;
 mod peers;
 mod private_data;
 mod privileges;
+mod projects;
 mod providers;
 mod receiver;
 mod recording_index;

@@ -29,8 +29,11 @@ const READS: [&str; 8] = [
 ];
 
 /// Parts of the names of methods that need the role admin.
-const OPERATIONS: [&str; 7] = [
+const OPERATIONS: [&str; 10] = [
     "Key",
+    "CreateProject",
+    "UpdateProject",
+    "Reservations",
     "JoinToken",
     "Rotate",
     "Cluster",

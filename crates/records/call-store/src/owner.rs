@@ -138,6 +138,7 @@ impl StoreOwner {
             server,
         );
         let store = CallStore {
+            project: tandem_model::ProjectId::DEFAULT,
             author: Arc::new(author),
             commands,
             appliers: [wake_local, wake_postgres],

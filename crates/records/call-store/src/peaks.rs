@@ -107,7 +107,7 @@ impl Peaks {
         dimensions
             .map(|dimension| Group::of(dimension, record, &self.region))
             .map(|group| {
-                [group.dimension, group.key, group.trunk, group.direction].map(str::to_owned)
+                [&*group.dimension, group.key, group.trunk, group.direction].map(str::to_owned)
             })
             .collect()
     }

@@ -3,6 +3,7 @@
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
+use tandem_model::ProjectId;
 use tandem_sip_trace::Captured;
 use tandem_tasks::lock;
 use tandem_wire::internal as wire;
@@ -127,13 +128,18 @@ impl<T, F: Fn(&mut dyn Sql) -> Result<T, StoreError> + Clone + Send + 'static> R
 /// Reads for one request. A database that fails gives nothing, and is named in [`Self::problems`].
 pub struct Reader {
     databases: Arc<Databases>,
+    project: ProjectId,
     /// The databases to read. One is removed when it has failed, so that a request waits for it only once.
     places: Vec<Storage>,
     problems: Vec<String>,
 }
 
 impl Reader {
-    pub(crate) fn new(databases: Arc<Databases>, mut places: Vec<Storage>) -> Self {
+    pub(crate) fn new(
+        databases: Arc<Databases>,
+        project: ProjectId,
+        mut places: Vec<Storage>,
+    ) -> Self {
         let state = databases.progress.state();
         let mut failures = state.failures.clone();
         failures.retain(|place, _| *place == Storage::Outbox || places.contains(place));
@@ -150,6 +156,7 @@ impl Reader {
             .map(|(place, error)| place.describe(databases.node_id, error));
         Self {
             problems: problems.collect(),
+            project,
             databases,
             places,
         }
@@ -165,6 +172,7 @@ impl Reader {
     pub async fn search(&mut self, search: Search) -> Vec<StoredCall> {
         // Expired records are hidden here, because they are deleted only once a minute.
         let search = search
+            .in_project(self.project)
             .ended_since(tandem_telemetry::now().saturating_sub(self.databases.retention.calls));
         self.gather(move |sql: &mut dyn Sql| search.run(sql)).await
     }
@@ -198,12 +206,14 @@ impl Reader {
 
     /// The calls from or to a whole number without its leading `+`. A call may be listed twice.
     pub async fn calls_of_number(&mut self, number: String) -> Vec<wire::RecordKey> {
+        let number = self.project.qualify(&number).into_owned();
         self.gather(move |sql: &mut dyn Sql| database::keys_of_number(sql, &number))
             .await
     }
 
     /// The records of the admitted calls among [`Self::calls_of_number`].
     pub async fn records_of_number(&mut self, number: String) -> Vec<StoredCall> {
+        let number = self.project.qualify(&number).into_owned();
         self.gather(move |sql: &mut dyn Sql| database::calls_of_number(sql, &number))
             .await
     }

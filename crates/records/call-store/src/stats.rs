@@ -1,10 +1,11 @@
 //! The sums that a call adds to the statistics, and the ratios that follow from the sums.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use tandem_call_log::CallRecord;
-use tandem_model::{Conversation, CountryCode, DispatchRuleId, ReasonCode, TrunkId};
+use tandem_model::{Conversation, CountryCode, DispatchRuleId, ProjectId, ReasonCode, TrunkId};
 use tandem_wire::internal as wire;
 
 /// Final statuses that come from a person and not from the network: absent, busy, gave up, or declined (ITU-T E.425).
@@ -54,6 +55,12 @@ impl Dimension {
         }
     }
 
+    /// The name under which a project has its statistics, so that no row sums up the calls of two projects.
+    #[must_use]
+    pub fn name_in(self, project: ProjectId) -> Cow<'static, str> {
+        project.qualify(self.name())
+    }
+
     /// The dimension with this name.
     #[must_use]
     pub fn of_name(name: &str) -> Option<Self> {
@@ -79,9 +86,10 @@ impl Dimension {
 }
 
 /// The calls that are counted together. Groups are split by trunk and direction, so that a query can ask for one.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) struct Group<'a> {
-    pub(crate) dimension: &'a str,
+    /// From [`Dimension::name_in`].
+    pub(crate) dimension: Cow<'a, str>,
     pub(crate) key: &'a str,
     pub(crate) trunk: &'a str,
     pub(crate) direction: &'a str,
@@ -93,7 +101,7 @@ impl<'a> Group<'a> {
         // The total is not split, so that its peak is that of all trunks together.
         let trunk = record.trunk().filter(|_| dimension != Dimension::All);
         Self {
-            dimension: dimension.name(),
+            dimension: dimension.name_in(record.id.project()),
             key: dimension.key(record, region).unwrap_or_default(),
             trunk: trunk.map_or("", TrunkId::as_str),
             direction: record.direction.name(),
@@ -124,10 +132,11 @@ enum Sum {
     PeerTalkMillis,
     AgentTalkMillis,
     IgnoredInterruptions,
+    BilledMinutes,
 }
 
 /// The names of the columns, in the order of [`Sum`]. Nodes exchange the sums in this order, so add new ones at the end.
-pub(crate) const SUM_COLUMNS: [&str; 20] = [
+pub(crate) const SUM_COLUMNS: [&str; 21] = [
     "attempts",
     "answered",
     "effective",
@@ -148,6 +157,7 @@ pub(crate) const SUM_COLUMNS: [&str; 20] = [
     "peer_talk_ms",
     "agent_talk_ms",
     "ignored_interruptions",
+    "billed_minutes",
 ];
 
 /// The sums over some ended calls. They are integers, so that a replaced record can be taken out exactly.
@@ -169,10 +179,9 @@ impl Sums {
             (is_answered || (is_personal && !has_agent_failed)).into(),
         );
         sums.set(Sum::AgentFailures, has_agent_failed.into());
-        sums.set(
-            Sum::DurationMillis,
-            record.times.duration().unwrap_or_default().as_millis(),
-        );
+        let duration = record.times.duration().unwrap_or_default();
+        sums.set(Sum::DurationMillis, duration.as_millis());
+        sums.set(Sum::BilledMinutes, duration.as_millis().div_ceil(60_000));
         if let Some(delay) = record.times.post_dial_delay() {
             sums.set(Sum::PddMicros, delay.as_micros());
             sums.set(Sum::PddCalls, 1);
@@ -274,6 +283,12 @@ impl Sums {
     #[must_use]
     pub fn duration(&self) -> Duration {
         Duration::from_millis(self.get(Sum::DurationMillis))
+    }
+
+    /// The sum of the durations, each rounded up to whole minutes.
+    #[must_use]
+    pub fn billed_minutes(&self) -> u64 {
+        self.get(Sum::BilledMinutes)
     }
 
     /// The mean duration of answered calls, in seconds.

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use crossbeam_channel::Sender;
-use tandem_model::{Residency, Timestamp};
+use tandem_model::{ProjectId, Residency, Timestamp};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 use tokio::sync::oneshot;
@@ -46,9 +46,20 @@ pub struct CallStore {
     pub(crate) progress: Arc<Progress>,
     pub(crate) databases: Arc<Databases>,
     pub(crate) opened_at: Timestamp,
+    /// The project whose calls its readers find, and whose calls it erases.
+    pub(crate) project: ProjectId,
 }
 
 impl CallStore {
+    /// A handle that reads and erases the calls of this project, and not those of the default one.
+    #[must_use]
+    pub fn of_project(&self, project: ProjectId) -> Self {
+        Self {
+            project,
+            ..self.clone()
+        }
+    }
+
     /// The id of this node's database. Its records have it as their origin, also where they are copies.
     #[must_use]
     pub fn origin(&self) -> u64 {
@@ -71,7 +82,11 @@ impl CallStore {
     pub async fn reader(&self, scope: Scope) -> Reader {
         // The reader names a database that fails, and one that is only slow has all but the latest calls.
         let _ = self.settle(scope, SETTLE_TIMEOUT).await;
-        Reader::new(Arc::clone(&self.databases), self.places(scope))
+        Reader::new(
+            Arc::clone(&self.databases),
+            self.project,
+            self.places(scope),
+        )
     }
 
     /// Waits until the databases have all calls that have ended here so far.
@@ -113,6 +128,7 @@ impl CallStore {
     /// # Errors
     /// If a database has not applied it in time. Unless the outbox has failed, that happens when the database is back.
     pub async fn erase(&self, number: String) -> Result<(), StoreError> {
+        let number = self.project.qualify(&number).into_owned();
         let erasure = self.entry(Change::ErasedNumber(number), &Residency::ANYWHERE);
         self.apply(vec![erasure], Scope::All, WRITE_TIMEOUT).await
     }
@@ -128,7 +144,11 @@ impl CallStore {
         if self.settle(Scope::All, WRITE_TIMEOUT).await.is_err() {
             return Vec::new();
         }
-        let mut reader = Reader::new(Arc::clone(&self.databases), self.places(Scope::All));
+        let mut reader = Reader::new(
+            Arc::clone(&self.databases),
+            self.project,
+            self.places(Scope::All),
+        );
         reader
             .gather(move |sql: &mut dyn Sql| database::abandoned(sql, silence))
             .await

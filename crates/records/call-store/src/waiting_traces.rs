@@ -56,7 +56,10 @@ impl WaitingTraces {
         }
         let queue = &mut self.queues[usize::from(has_failed)];
         let has_room = !is_backlogged && queue.len() < MAX_WAITING_TRACES;
-        let read = || self.capture.read_call(record.sip_call_ids());
+        let read = || {
+            self.capture
+                .read_call(record.id.project(), record.sip_call_ids())
+        };
         let Some(trace) = has_room.then(read).flatten() else {
             return instruments::records("without-trace", 1);
         };
@@ -85,7 +88,7 @@ impl Waiting {
     fn complete(self, capture: &Capture) -> DueTrace {
         // A late message of a dropped trace begins a new one, which has only that message.
         let longer = capture
-            .read_call(self.record.sip_call_ids())
+            .read_call(self.record.id.project(), self.record.sip_call_ids())
             .filter(|trace| count_entries(trace) > self.entries);
         DueTrace {
             trace: wire::StoredTrace {

@@ -8,6 +8,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard};
 
+use tandem_model::ProjectId;
 use tandem_tasks::lock;
 
 use crate::{Recording, RecordingId};
@@ -23,6 +24,8 @@ const MAX_UNSAVED: usize = 10_000;
 /// Selects recordings for a list.
 #[derive(Clone, Default)]
 pub struct Filter {
+    /// Only recordings of this project.
+    pub project: ProjectId,
     pub room: Option<String>,
     /// Only recordings that are not final.
     pub only_open: bool,
@@ -106,7 +109,8 @@ impl Index {
             })
             .filter_map(|id| self.get(id))
             .filter(|found| {
-                room.is_none_or(|room| found.room == room)
+                found.project() == filter.project
+                    && room.is_none_or(|room| found.room == room)
                     && !(filter.only_open && found.status.is_final())
             })
             .take(limit)
@@ -223,6 +227,7 @@ mod tests {
         let started_at = day * DAY_NANOS;
         let id = RecordingId::new(started_at, room);
         index.save(&Recording {
+            project: String::new(),
             id,
             room: room.to_owned(),
             labels: Labels::default(),

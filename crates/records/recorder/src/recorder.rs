@@ -10,7 +10,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use futures::StreamExt as _;
-use tandem_model::{CallId, RoomName, Timestamp};
+use tandem_model::{CallId, ProjectId, RoomName, Timestamp};
 use tandem_rooms::{
     ChangedCall, ChangedCalls, Halt, ParticipantHandle, RecorderSink as _, Rooms, Subject,
 };
@@ -150,7 +150,7 @@ impl Recorder {
             .sessions
             .try_reserve()
             .ok()
-            .filter(|_| live.len() < MAX_RECORDINGS);
+            .filter(|_| has_share(&live, request.room.project()));
         let Some((permit, claim)) = permit.zip(archive.claim(id)) else {
             tracing::debug!(recording = %id, "a recording was refused: the node is busy");
             return Err(RecordingError::Busy);
@@ -179,15 +179,22 @@ impl Recorder {
             Some(_) => Store::Directory,
             None => archive.store(request.bucket.as_ref()),
         };
+        let project = request.room.project();
+        // Each project has a folder of its own, unless it brings its own bucket.
+        let stem = match request.bucket {
+            Some(_) => request.stem,
+            None => project.qualify(&request.stem).into_owned(),
+        };
         let saved = watch::Sender::new(Recording {
             id,
+            project: project.to_field(),
             room: request.room.to_string(),
             labels: request.labels,
             status: Status::Starting,
             started_at: unix_nanos,
             ended_at: None,
             format: request.format,
-            stem: request.stem,
+            stem,
             is_encrypted: archive.config.encrypts,
             store,
             is_streamed: request.socket.is_some(),
@@ -505,4 +512,16 @@ async fn delete_at_endpoint(archive: &Arc<Archive>, ids: Vec<RecordingId>) {
             return;
         }
     }
+}
+
+/// Whether a project may begin another recording. All but the default one get one only while they have fewer than are free.
+fn has_share(live: &HashMap<RecordingId, Live>, project: ProjectId) -> bool {
+    let free = MAX_RECORDINGS.saturating_sub(live.len());
+    if project.is_default() {
+        return free > 0;
+    }
+    live.values()
+        .filter(|other| other.room.project() == project)
+        .count()
+        < free
 }

@@ -2,7 +2,7 @@ use std::time::SystemTime;
 
 use futures::future::BoxFuture;
 use serde::{Deserialize, Serialize};
-use tandem_model::{Region, Residency, RoomName, SocketUrl};
+use tandem_model::{ProjectId, Region, Residency, RoomName, SocketUrl};
 use tandem_rooms::Subject;
 use tandem_telemetry::instruments;
 
@@ -44,6 +44,9 @@ pub struct Labels {
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Recording {
     pub id: RecordingId,
+    /// See [`Self::project`].
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub(crate) project: String,
     pub room: String,
     pub labels: Labels,
     pub status: Status,
@@ -125,6 +128,12 @@ impl Status {
 }
 
 impl Recording {
+    /// The project of its room.
+    #[must_use]
+    pub fn project(&self) -> ProjectId {
+        ProjectId::from_field(&self.project).unwrap_or_default()
+    }
+
     /// The path below the directory or in the bucket.
     #[must_use]
     pub fn file_name(&self) -> String {

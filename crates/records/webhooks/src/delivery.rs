@@ -1,5 +1,5 @@
 use bytes::Bytes;
-use tandem_model::Erasure;
+use tandem_model::{Erasure, ProjectId};
 
 /// One event for one receiver. The field numbers are part of the journal's format.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
@@ -25,14 +25,24 @@ pub struct Delivery {
     /// The body of the request.
     #[prost(bytes = "bytes", tag = "7")]
     pub body: Bytes,
+    /// The project of the event; empty for the default one.
+    #[prost(string, tag = "8")]
+    pub project: String,
 }
 
 impl Delivery {
+    /// The project of the event.
+    #[must_use]
+    pub fn project_id(&self) -> ProjectId {
+        ProjectId::from_field(&self.project).unwrap_or_default()
+    }
+
     pub(crate) fn is_covered_by(&self, erasure: &Erasure) -> bool {
-        erasure.covers(
-            &String::from_utf8_lossy(&self.body),
-            self.room.iter().chain(&self.call),
-        )
+        self.project_id() == erasure.project()
+            && erasure.covers(
+                &String::from_utf8_lossy(&self.body),
+                self.room.iter().chain(&self.call),
+            )
     }
 
     /// For an event after the erasure. The number alone does not count, because the person may have called again.

@@ -226,7 +226,7 @@ impl Outbox {
     /// Sets deliveries of larger rooms aside until this one fits. Returns whether it does.
     fn make_space(&mut self, delivery: &Delivery) -> bool {
         while let Some(pending) = self.pending_by_receiver.get(&delivery.receiver) {
-            match pending.admit(charge(delivery), MAX_PENDING) {
+            match pending.admit(charge(delivery, DeliveryState::Pending), MAX_PENDING) {
                 Admission::Fits => break,
                 Admission::Refused => return false,
                 Admission::Displaces(sequence) => {
@@ -298,7 +298,7 @@ impl Outbox {
 
     fn insert(&mut self, sequence: u64, delivery: Delivery, status: DeliveryStatus) {
         self.group(&delivery, &status)
-            .insert(sequence, charge(&delivery));
+            .insert(sequence, charge(&delivery, status.state()));
         self.entries.insert(sequence, (delivery, status));
         self.followers.mark(sequence);
     }
@@ -307,7 +307,7 @@ impl Outbox {
         let (delivery, status) = self.entries.remove(&sequence)?;
         self.followers.mark(sequence);
         let group = self.group(&delivery, &status);
-        group.remove(sequence, charge(&delivery));
+        group.remove(sequence, charge(&delivery, status.state()));
         if group.count() == 0 && status.state() == DeliveryState::Pending {
             self.pending_by_receiver.remove(&delivery.receiver);
         }
@@ -326,9 +326,15 @@ impl Outbox {
     }
 }
 
-fn charge(delivery: &Delivery) -> Charge<'_> {
+/// The failed and accepted deliveries of all projects share their limits, so there a project counts as one room.
+fn charge(delivery: &Delivery, state: DeliveryState) -> Charge<'_> {
+    let is_by_room = state == DeliveryState::Pending || delivery.project.is_empty();
     Charge {
-        room: delivery.room.as_deref(),
+        room: if is_by_room {
+            delivery.room.as_deref()
+        } else {
+            Some(&delivery.project)
+        },
         octets: delivery.encoded_len(),
     }
 }

@@ -54,6 +54,9 @@ pub struct Subject {
     /// The data for reporting its end; not interpreted. `None` once the subject has ended.
     #[prost(bytes = "bytes", optional, tag = "2")]
     pub final_event: Option<Bytes>,
+    /// The project of the final event; empty for the default one.
+    #[prost(string, tag = "3")]
+    pub project: String,
 }
 
 impl Subject {
@@ -62,7 +65,7 @@ impl Subject {
         let text = self.final_text();
         // The event is JSON, and its room and its call are among its strings.
         let strings = Vec::from_iter(text.split('"').map(str::to_owned));
-        erasure.covers(&text, strings.iter())
+        self.project == erasure.project().to_field() && erasure.covers(&text, strings.iter())
     }
 
     /// See [`Delivery::has_id_of`].

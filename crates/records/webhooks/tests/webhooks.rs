@@ -316,6 +316,7 @@ async fn restart_keeps_pending_and_failed_deliveries() {
 #[tokio::test]
 async fn restart_keeps_unfinished_subjects() {
     let subject = |(id, event): (&str, Option<&'static str>)| Subject {
+        project: String::new(),
         id: id.to_owned(),
         final_event: event.map(Into::into),
     };

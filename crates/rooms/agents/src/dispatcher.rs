@@ -118,7 +118,7 @@ impl Dispatcher {
     pub fn claim(&mut self, id: &WorkerId, job: &str) {
         if let Some(job) = self.jobs.get_mut(job)
             && let Some(worker) = self.pool.workers.get(id)
-            && worker.serves(&job.dispatch.agent, job.kind)
+            && worker.serves(&job.room.name, &job.dispatch.agent, job.kind)
             && job.is_assigned()
             && !job.is_at(id)
         {

@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
 
-use tandem_model::WorkerId;
+use tandem_model::{RoomName, WorkerId};
 use tandem_room::{Dispatch, ParticipantInfo, RoomSnapshot};
 
 use crate::job::WantedJob;
@@ -64,12 +64,12 @@ impl Pool {
 
     /// The kinds of jobs that the workers of a dispatch take. A named agent without workers gets a job for the room, so
     /// that the operator sees it wait.
-    fn kinds(&self, dispatch: &Dispatch) -> Vec<JobKind> {
+    fn kinds(&self, room: &RoomName, dispatch: &Dispatch) -> Vec<JobKind> {
         let mut kinds = vec![JobKind::Room, JobKind::Publisher, JobKind::Participant];
         kinds.retain(|kind| {
             self.workers
                 .values()
-                .any(|worker| worker.serves(&dispatch.agent, *kind))
+                .any(|worker| worker.serves(room, &dispatch.agent, *kind))
         });
         if kinds.is_empty() && !dispatch.agent.agent_name.is_empty() {
             kinds.push(JobKind::Room);
@@ -80,7 +80,7 @@ impl Pool {
     pub(crate) fn wanted_jobs<'a>(&self, room: &'a RoomSnapshot) -> Vec<WantedJob<'a>> {
         let mut wanted = Vec::new();
         for dispatch in &room.dispatches {
-            for kind in self.kinds(dispatch) {
+            for kind in self.kinds(&room.info.name, dispatch) {
                 let people = room
                     .participants
                     .iter()
@@ -117,7 +117,10 @@ impl Pool {
             .iter()
             .any(|dispatch| dispatch.id == job.dispatch.id)
             && job.participant.as_ref().is_none_or(is_present)
-            && (job.worker.is_some() || self.kinds(&job.dispatch).contains(&job.kind))
+            && (job.worker.is_some()
+                || self
+                    .kinds(&job.room.name, &job.dispatch)
+                    .contains(&job.kind))
     }
 
     /// The workers that could take a job and have not had their turn, in any region.
@@ -126,7 +129,7 @@ impl Pool {
         job: &'a Job,
     ) -> impl Iterator<Item = (&'a WorkerId, &'a Worker)> {
         self.workers.iter().filter(|(id, worker)| {
-            worker.serves(&job.dispatch.agent, job.kind)
+            worker.serves(&job.room.name, &job.dispatch.agent, job.kind)
                 && !worker.status.is_full
                 && !job.asked.contains(id)
         })

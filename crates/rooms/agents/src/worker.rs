@@ -1,4 +1,4 @@
-use tandem_model::AgentDispatch;
+use tandem_model::{AgentDispatch, ProjectId, RoomName};
 
 use crate::JobKind;
 
@@ -8,6 +8,8 @@ const JOB_LOAD: f32 = 0.02;
 /// A process that runs agents.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Worker {
+    /// The project of its API key. It gets jobs only in the rooms of this project.
+    pub project: ProjectId,
     /// Empty for a worker that serves all rooms that name no agent.
     pub agent_name: Box<str>,
     pub deployment: Box<str>,
@@ -29,8 +31,9 @@ pub struct WorkerStatus {
 }
 
 impl Worker {
-    pub(crate) fn serves(&self, agent: &AgentDispatch, kind: JobKind) -> bool {
-        self.kind == kind
+    pub(crate) fn serves(&self, room: &RoomName, agent: &AgentDispatch, kind: JobKind) -> bool {
+        self.project == room.project()
+            && self.kind == kind
             && self.agent_name == agent.agent_name
             && self.deployment == agent.deployment
     }

@@ -89,6 +89,7 @@ impl Bench {
 
     fn add_worker(&mut self, name: &str, agent_name: &str, kind: JobKind) {
         let worker = Worker {
+            project: tandem_model::ProjectId::DEFAULT,
             agent_name: agent_name.into(),
             deployment: "".into(),
             kind,
@@ -111,6 +112,7 @@ impl Bench {
         for (node, (name, region, millis)) in (1..).zip(workers) {
             sites.insert(node, site(region, *millis));
             let worker = Worker {
+                project: tandem_model::ProjectId::DEFAULT,
                 agent_name: "helper".into(),
                 deployment: "".into(),
                 kind: JobKind::Room,

@@ -65,6 +65,7 @@ fn new_room(sid: RoomSid, now: Instant) -> Room {
 
 fn new_dispatcher(now: Instant) -> Dispatcher {
     let worker = Worker {
+        project: tandem_model::ProjectId::DEFAULT,
         agent_name: "helper".into(),
         deployment: "".into(),
         kind: JobKind::Room,

@@ -371,7 +371,9 @@ impl HostedRoom {
         let id = participant.attributes.get(CALL_ID)?;
         let gateway = self.entry_node_by_participant.get(&participant.sid);
         Some(ChangedCall {
-            id: CallId::try_new(&**id).ok()?,
+            id: CallId::try_new(&**id)
+                .ok()
+                .filter(|id| id.project() == self.state.name().project())?,
             gateway: gateway.map(EntryNode::id),
             version: Some(participant.version),
         })

@@ -20,7 +20,7 @@ use std::time::{Duration, Instant};
 
 use ahash::RandomState;
 use tandem_model::{
-    Attributes, JobId, Residency, RoomConfig, RoomName, RoomSid, Timestamp, TrackId,
+    Attributes, JobId, ProjectId, Residency, RoomConfig, RoomName, RoomSid, Timestamp, TrackId,
 };
 use tandem_room::{
     Audience, Departure, JoinError, ParticipantInfo, Permissions, PublishError, Room, RoomInfo,
@@ -397,7 +397,26 @@ room.show_to(&handle.participant, &moved)
 
     /// All rooms, sorted by name. If `names` is not empty, only rooms with these names.
     #[must_use]
-    pub fn list_rooms(&self, names: &[&str]) -> Vec<RoomInfo> {
+    pub fn list_rooms(&self, project: ProjectId, names: &[&str]) -> Vec<RoomInfo> {
+        self.find_rooms(|name| {
+            name.project() == project && (names.is_empty() || names.contains(&name.as_str()))
+        })
+    }
+
+    /// The number of a project's rooms on this node.
+    #[must_use]
+    pub fn count_rooms(&self, project: ProjectId) -> usize {
+        let count = |shard| {
+            locked(shard)
+                .rooms_by_name
+                .keys()
+                .filter(|name| name.project() == project)
+                .count()
+        };
+        self.shared.shards.iter().map(count).sum()
+    }
+
+    pub(crate) fn find_rooms(&self, is_wanted: impl Fn(&RoomName) -> bool) -> Vec<RoomInfo> {
         let now = Instant::now();
         let mut infos = Vec::new();
         for shard in &self.shared.shards {
@@ -407,7 +426,7 @@ room.show_to(&handle.participant, &moved)
                 .iter()
                 .filter(|(_, room)| !room.state().is_over(now));
             infos.extend(
-                open.filter(|(name, _)| names.is_empty() || names.contains(&name.as_str()))
+                open.filter(|(name, _)| is_wanted(name))
                     .map(|(_, room)| room.state().info()),
             );
         }
@@ -523,7 +542,7 @@ room.show_to(&handle.participant, &moved)
     }
 
     fn add_observer(&self, room: &mut HostedRoom) {
-        if let Some(observer) = self.shared.observer.get() {
+        if let Some(observer) = self.observer_of(room.state().name()) {
             room.observe(Arc::clone(observer));
         }
     }

@@ -6,11 +6,12 @@ use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::messages::limits::{MAX_NAME_LEN, check_participant};
 use tandem_api_base::paging::{PageSize, Paging};
-use tandem_api_base::rooms::{room_here, room_unreachable};
+use tandem_api_base::rooms::{create_room, room_here};
 use tandem_api_base::{ApiError, Code, Handles, Outcome, method_table};
+use tandem_control_plane::ControlPlane;
 use tandem_model::{Attributes, DispatchId, RoomConfig, RoomName};
 use tandem_rooms::{Cluster, Dispatch, NoSuchRoom};
-use tandem_settings::{read_agent, read_room_name};
+use tandem_settings::read_agent;
 use tandem_wire::{admin, livekit as wire};
 
 use crate::agent_list::{self, AgentItem};
@@ -21,6 +22,7 @@ const SERVICE: &str = "livekit.AgentDispatchService";
 /// The methods of `livekit.AgentDispatchService`, and `ListAgents`.
 #[derive(Clone)]
 pub struct DispatchService {
+    plane: ControlPlane,
     rooms: Cluster,
     forwarder: Forwarder,
     agents: Agents,
@@ -31,6 +33,7 @@ impl DispatchService {
     #[must_use]
     pub fn new(handles: &Handles, agents: Agents) -> Self {
         Self {
+            plane: handles.plane.clone(),
             rooms: handles.rooms.clone(),
             forwarder: handles.forwarder.clone(),
             agents,
@@ -50,12 +53,9 @@ impl DispatchService {
             &request.attributes,
             &Attributes::new(),
         )?;
-        let name = read_room_name("room", &request.room)?;
+        let name = context.room_name("room", &request.room)?;
         let now = tandem_telemetry::now();
-        self.rooms
-            .create_room(&name, &RoomConfig::default(), now)
-            .await
-            .map_err(room_unreachable)?;
+        create_room(&self.rooms, &self.plane, &name, &RoomConfig::default()).await?;
         // The room may have been created on another node, or may exist there already.
         if !self.rooms.here().has(&name) {
             return self
@@ -88,7 +88,7 @@ impl DispatchService {
         request: wire::DeleteAgentDispatchRequest,
     ) -> Outcome<wire::AgentDispatch> {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
-        let Some(name) = room_here(&self.rooms, &request.room)? else {
+        let Some(name) = room_here(&self.rooms, context, &request.room)? else {
             return self
                 .forwarder
                 .to_room_node(context, (SERVICE, "DeleteDispatch"), &request)
@@ -109,7 +109,7 @@ impl DispatchService {
         request: wire::ListAgentDispatchRequest,
     ) -> Outcome<wire::ListAgentDispatchResponse> {
         context.caller.check(Grant::RoomRead(&request.room))?;
-        let Some(name) = room_here(&self.rooms, &request.room)? else {
+        let Some(name) = room_here(&self.rooms, context, &request.room)? else {
             return self
                 .forwarder
                 .to_room_node(context, (SERVICE, "ListDispatch"), &request)
@@ -148,7 +148,9 @@ impl DispatchService {
     /// Every node knows all workers, but only the jobs of its own rooms. So another node only gets the jobs.
     fn own_agent_items(&self, context: &Context) -> Vec<AgentItem> {
         self.agents.read(|dispatcher| {
-            let workers = dispatcher.workers().filter(|_| !context.is_forwarded);
+            let workers = dispatcher
+                .workers()
+                .filter(|(_, worker)| !context.is_forwarded && worker.project == context.project());
             let workers = workers.map(|(id, worker)| admin::AgentWorker {
                 id: id.to_string(),
                 agent_name: worker.agent_name.to_string(),
@@ -158,7 +160,10 @@ impl DispatchService {
                 load_percent: (worker.status.load * 100.0).round() as u32,
                 jobs: worker.status.jobs,
             });
-            let jobs = dispatcher.jobs().map(to_wire::job).map(AgentItem::job);
+            let jobs = dispatcher
+                .jobs()
+                .filter(|job| job.room.name.project() == context.project());
+            let jobs = jobs.map(to_wire::job).map(AgentItem::job);
             workers.map(AgentItem::Worker).chain(jobs).collect()
         })
     }

@@ -22,9 +22,10 @@ use serde::Deserialize;
 use serde_json::Value;
 use tandem_api_base::Handles;
 use tandem_api_base::messages::limits::MAX_NAME_LEN;
+use tandem_api_base::projects::check_active;
 use tandem_control_plane::ControlPlane;
 use tandem_membership::nodes::Nodes;
-use tandem_model::WorkerId;
+use tandem_model::{ApiKeyId, WorkerId};
 use tandem_peers::Purpose;
 use tandem_wire::internal::WorkerJoin;
 use tandem_wire::livekit::JobType;
@@ -168,6 +169,9 @@ pub(crate) async fn connect(
     else {
         return (StatusCode::UNAUTHORIZED, "permissions denied").into_response();
     };
+    if let Err(error) = check_active(&workers.plane, ApiKeyId::project_of(&key)) {
+        return (error.code.status(), error.message).into_response();
+    }
     limited(upgrade).on_upgrade(async move |socket| {
         let socket = WorkerSocket {
             workers: workers.clone(),

@@ -2,6 +2,8 @@
 //!
 //! A *stream* connects a call or a room to a *bot*, a server that exchanges audio over a WebSocket.
 
+use std::borrow::Cow;
+
 use tandem_model::{
     CallId, DispatchRuleId, ReasonCode, Residency, RoomName, StreamFormat, StreamSides, StreamSpec,
 };
@@ -74,10 +76,11 @@ impl StreamRequest {
     }
 
     /// The owner of the stream in the node's pool.
-    pub(crate) fn pool_owner(&self) -> &str {
-        self.requester()
-            .or_else(|| Some(self.call.as_ref()?.rule.as_ref()?.as_str()))
-            .unwrap_or_default()
+    pub(crate) fn pool_owner(&self) -> Cow<'_, str> {
+        let own = self
+            .requester()
+            .or_else(|| Some(self.call.as_ref()?.rule.as_ref()?.as_str()));
+        self.room.project().pool_owner(own.unwrap_or_default())
     }
 
     pub(crate) fn info(&self, sid: &str, account: &str) -> StreamInfo {

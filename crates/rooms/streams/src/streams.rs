@@ -60,7 +60,10 @@ impl Streams {
         on_event: Box<dyn Fn(StreamEvent) + Send + Sync>,
     ) -> StreamHandle {
         let sid: Box<str> = format!("MZ{:032x}", rand::random::<u128>()).into();
-        let signer = self.context.keys.signer(request.requester());
+        let signer = self
+            .context
+            .keys
+            .signer(request.room.project(), request.requester());
         let pipe = Arc::new(Pipe::new(Session::new(request.info(&sid, signer.name()))));
         let (handle, dropped) = StreamHandle::new(sid.clone(), Arc::clone(&pipe));
         let stop = Stop::new(dropped, self.tasks.stopping());

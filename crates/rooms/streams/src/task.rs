@@ -84,7 +84,7 @@ impl StreamTask {
     pub(crate) async fn run(mut self, stop: Stop) {
         let context = Arc::clone(&self.context);
 
-        let Some(_permit) = context.capacity.try_acquire(self.request.pool_owner()) else {
+        let Some(_permit) = context.capacity.try_acquire(&self.request.pool_owner()) else {
             return self.report_end(Some(StreamEvent::Failed(ReasonCode::TooManyStreams)));
         };
         let _active = ActiveStream::begin();

@@ -6,6 +6,7 @@ use std::hint::black_box;
 use std::time::Instant;
 
 use bytes::Bytes;
+use tandem_model::ProjectId;
 use tandem_sip_proto::{Flow, Limits, Message, Transport};
 use tandem_sip_trace::{Bounds, Capture, MediaFact};
 
@@ -50,7 +51,7 @@ fn main() {
         let began = Instant::now();
         capture.received(&invite, flow, began);
         capture.sent(&trying, flow, began);
-        capture.begin(call_id.as_bytes());
+        capture.begin(call_id.as_bytes(), ProjectId::DEFAULT);
         capture.note(call_id.as_bytes(), fact, began);
         capture.sent(&ringing, flow, began);
         capture.sent(&ok, flow, began);

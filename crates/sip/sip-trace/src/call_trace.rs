@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use tandem_model::ProjectId;
 use tandem_sip_proto::Flow;
 
 use crate::arena::{Arena, Run};
@@ -32,6 +33,8 @@ pub(crate) struct CallTrace {
     pub(crate) is_live: bool,
     /// Whether nothing may be recorded for this `Call-ID`.
     pub(crate) is_withheld: bool,
+    /// The projects whose calls have had this `Call-ID`.
+    pub(crate) claim: Claim,
     /// The number of messages and media events that were dropped because of a limit.
     pub(crate) left_out: u32,
     /// Octets in the arena, in whole blocks.
@@ -59,6 +62,29 @@ pub(crate) struct StoredMessage {
     pub(crate) direction: Direction,
 }
 
+/// A peer chooses its `Call-ID`, so the calls of two projects can share a trace. Then neither may read it.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub(crate) enum Claim {
+    #[default]
+    None,
+    One(ProjectId),
+    Several,
+}
+
+impl Claim {
+    pub(crate) fn add(&mut self, project: ProjectId) {
+        *self = if self.allows(project) {
+            Self::One(project)
+        } else {
+            Self::Several
+        };
+    }
+
+    pub(crate) fn allows(self, project: ProjectId) -> bool {
+        self == Self::None || self == Self::One(project)
+    }
+}
+
 impl CallTrace {
     /// Reuses the trace for another `Call-ID`. Most of its memory is kept.
     pub(crate) fn reset(&mut self, call_id: Arc<[u8]>, arena: &mut Arena) {
@@ -68,6 +94,7 @@ impl CallTrace {
         self.is_call = false;
         self.is_live = false;
         self.is_withheld = false;
+        self.claim = Claim::None;
         self.left_out = 0;
         self.next_serial = 0;
         self.messages.shrink_to(KEPT_ROOM);

@@ -4,6 +4,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use tandem_model::ProjectId;
 use tandem_sip_proto::{Flow, HeaderName, Message, Transport, masked};
 use tandem_tasks::lock;
 
@@ -74,11 +75,19 @@ impl Capture {
     }
 
     /// Marks the beginning of a call in the gateway. Calls are kept longer than other messages, and live calls longest.
-    pub fn begin(&self, sip_call_id: &[u8]) {
-        self.store().begin_call(sip_call_id);
+    pub fn begin(&self, sip_call_id: &[u8], project: ProjectId) {
+        let mut store = self.store();
+        store.begin_call(sip_call_id);
+        store.claim(sip_call_id, project);
+        drop(store);
         if let Some(hep) = &self.0.hep {
             hep.withheld().remove(sip_call_id);
         }
+    }
+
+    /// Marks a refused call, whose trace only its project may read.
+    pub fn refuse(&self, sip_call_id: &[u8], project: ProjectId) {
+        self.store().claim(sip_call_id, project);
     }
 
     /// Records a media event of a call.
@@ -190,8 +199,21 @@ impl Capture {
     }
 
     /// The records of all `Call-ID`s that a call has had (RFC 3891), in the order of time; `None` if there are none.
-    pub fn read_call<'a>(&self, sip_call_ids: impl Iterator<Item = &'a str>) -> Option<Captured> {
-        let mut parts = sip_call_ids.filter_map(|id| self.read(id.as_bytes()));
+    /// A `Call-ID` that a call of another project has had too is left out.
+    pub fn read_call<'a>(
+        &self,
+        project: ProjectId,
+        sip_call_ids: impl Iterator<Item = &'a str>,
+    ) -> Option<Captured> {
+        let is_own = |id: &[u8]| {
+            self.store()
+                .get(id)
+                .is_some_and(|(trace, _)| trace.claim.allows(project))
+        };
+        // Checked after the reading, so that it covers all that was read.
+        let mut parts = sip_call_ids
+            .map(str::as_bytes)
+            .filter_map(|id| self.read(id).filter(|_| is_own(id)));
         let mut joined = parts.next()?;
         for mut part in parts {
             joined.entries.append(&mut part.entries);

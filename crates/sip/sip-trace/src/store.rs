@@ -6,6 +6,7 @@ use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
 
 use ahash::RandomState;
+use tandem_model::ProjectId;
 use tandem_sip_proto::Flow;
 
 use crate::Direction;
@@ -230,6 +231,12 @@ impl Store {
                 trace: *index,
                 generation: trace.generation,
             });
+        }
+    }
+
+    pub(crate) fn claim(&mut self, call_id: &[u8], project: ProjectId) {
+        if let Some(index) = self.by_call_id.get(call_id) {
+            self.traces[*index as usize].claim.add(project);
         }
     }
 

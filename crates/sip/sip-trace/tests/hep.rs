@@ -10,6 +10,7 @@ use std::net::{IpAddr, SocketAddr, UdpSocket};
 use std::time::{Duration, Instant, SystemTime};
 
 use bytes::Bytes;
+use tandem_model::ProjectId;
 use tandem_sip_proto::{Flow, Transport};
 use tandem_sip_trace::{Bounds, Capture, HEP_QUEUE, HepConfig, HepOwner, QualityReport};
 
@@ -119,14 +120,14 @@ fn withheld_messages_are_not_sent() {
     );
     // No message is due before the shutdown, however slow this test runs.
     let at = Instant::now() + Duration::from_secs(600);
-    capture.begin(b"live");
+    capture.begin(b"live", ProjectId::DEFAULT);
     for call_id in ["refused", "live"] {
         capture.sent(&message(call_id), flow, at);
         capture.withhold(call_id.as_bytes());
         capture.sent(&message(call_id), flow, at);
     }
     capture.withhold(b"admitted");
-    capture.begin(b"admitted");
+    capture.begin(b"admitted", ProjectId::DEFAULT);
     capture.sent(&message("admitted"), flow, at);
     owner.shutdown();
 

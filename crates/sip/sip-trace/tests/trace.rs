@@ -4,6 +4,7 @@ use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use tandem_model::ProjectId;
 use tandem_sip_proto::{Flow, Limits, Message, Transport};
 use tandem_sip_trace::{Bounds, Capture, Captured, Direction, MediaFact, SipMessage, TraceEvent};
 
@@ -134,9 +135,9 @@ fn live_calls_are_dropped_last() {
         ..Bounds::default()
     });
     receive(&capture, "live", "");
-    capture.begin(b"live");
+    capture.begin(b"live", ProjectId::DEFAULT);
     receive(&capture, "ended", "");
-    capture.begin(b"ended");
+    capture.begin(b"ended", ProjectId::DEFAULT);
     capture.end(b"ended");
     for number in 0..100 {
         receive(&capture, &format!("scan-{number}"), "");
@@ -147,7 +148,7 @@ fn live_calls_are_dropped_last() {
     for number in 0..100 {
         let call_id = format!("call-{number}");
         receive(&capture, &call_id, "");
-        capture.begin(call_id.as_bytes());
+        capture.begin(call_id.as_bytes(), ProjectId::DEFAULT);
         capture.end(call_id.as_bytes());
     }
     assert!(is_kept("live") && is_kept("call-99") && !is_kept("ended"));
@@ -167,7 +168,7 @@ fn scanners_do_not_displace_calls() {
         for number in 0..100 {
             let call_id = format!("call-{number}");
             receive(&capture, &call_id, "");
-            capture.begin(call_id.as_bytes());
+            capture.begin(call_id.as_bytes(), ProjectId::DEFAULT);
             capture.end(call_id.as_bytes());
         }
         for number in 0..12_000_u32 {
@@ -198,7 +199,7 @@ fn memory_limit() {
         let call_id = format!("{number}");
         receive(&capture, &call_id, if number % 7 == 0 { &long } else { "" });
         if number % 3 == 0 {
-            capture.begin(call_id.as_bytes());
+            capture.begin(call_id.as_bytes(), ProjectId::DEFAULT);
         }
         let held = capture.counters();
         assert!(held.octets <= most, "{held:?}");
@@ -233,7 +234,7 @@ fn capture_turned_off() {
         ..Bounds::default()
     });
     receive(&capture, "a", "");
-    capture.begin(b"a");
+    capture.begin(b"a", ProjectId::DEFAULT);
     assert_eq!(capture.read(b"a"), None);
     assert_eq!(capture.counters().messages, 1);
 }
@@ -269,7 +270,7 @@ fn withheld_trace_stays_empty() {
     for call_id in ["refused", "live"] {
         receive(&capture, call_id, "first");
     }
-    capture.begin(b"live");
+    capture.begin(b"live", ProjectId::DEFAULT);
     for call_id in ["refused", "live"] {
         capture.withhold(call_id.as_bytes());
         receive(&capture, call_id, "second");
@@ -277,6 +278,17 @@ fn withheld_trace_stays_empty() {
     assert!(capture.read(b"refused").is_none());
     assert_eq!(messages(&capture.read(b"live").expect("kept")).len(), 2);
     // The messages are gone, and not only hidden.
-    capture.begin(b"refused");
+    capture.begin(b"refused", ProjectId::DEFAULT);
     assert!(messages(&capture.read(b"refused").expect("begun")).is_empty());
+}
+
+#[test]
+fn call_id_of_two_projects_is_read_by_neither() {
+    let capture = Capture::new(Bounds::default());
+    let [ann, bob] = [1, 2].map(ProjectId::from_random);
+    let is_readable = |project| capture.read_call(project, ["a"].into_iter()).is_some();
+    capture.begin(b"a", ann);
+    assert_eq!([ann, bob].map(is_readable), [true, false]);
+    capture.refuse(b"a", bob);
+    assert_eq!([ann, bob].map(is_readable), [false, false]);
 }

@@ -12,6 +12,7 @@ use tandem_api_base::events::queue::is_scan;
 use tandem_api_base::{ApiError, Code};
 use tandem_call_log::{CallEvent, CallLog, CallObserver, CallRecord};
 use tandem_control_plane::ControlPlane;
+use tandem_model::Erasure;
 use tandem_tasks::CancellationToken;
 use tandem_wire::admin as wire;
 use tokio::sync::watch;
@@ -78,14 +79,14 @@ impl LocalEvents {
 
     /// Removes all but the call's id from the events of the ended calls from or to a phone number. `number` is
     /// complete, without its leading `+`. The events stay in the ring, because positions count them.
-    pub(super) fn erase(&self, number: &str) -> usize {
+    pub(super) fn erase(&self, erasure: &Erasure) -> usize {
         let Some(ring) = self.ring.get() else {
             return 0;
         };
         let mut count = 0;
         let mut ids = HashSet::new();
         for call in ring.borrow().events().filter_map(|event| event.call()) {
-            if call.has_party(number) {
+            if call.id.project() == erasure.project() && call.has_party(erasure.number()) {
                 ids.insert(call.id.clone());
             }
         }

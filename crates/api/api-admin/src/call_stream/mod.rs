@@ -19,9 +19,13 @@ use futures::stream::{BoxStream, unfold};
 use tandem_api_base::auth::{Caller, Grant};
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
+use tandem_api_base::projects::admit;
 use tandem_api_base::{ApiError, Handles, Outcome, method_table};
+use tandem_control_plane::ControlPlane;
+use tandem_model::{CallId, Erasure, ProjectId};
 use tandem_tasks::CancellationToken;
 use tandem_wire::admin as wire;
+use tokio::time::{Instant, sleep_until};
 
 use self::cursor::Cursor;
 use self::local::LocalEvents;
@@ -35,6 +39,7 @@ pub type CallStream = BoxStream<'static, Result<wire::WatchCallsResponse, ApiErr
 /// The method `WatchCalls`, and this node's part of the streams at other nodes.
 #[derive(Clone)]
 pub struct CallStreams {
+    plane: ControlPlane,
     local: LocalEvents,
     forwarder: Forwarder,
     readers: Readers,
@@ -46,6 +51,7 @@ impl CallStreams {
     pub fn new(handles: &Handles, bounds: WatchBounds, stopping: CancellationToken) -> Self {
         Self {
             local: LocalEvents::new(&handles.plane, bounds.call_events, stopping.clone()),
+            plane: handles.plane.clone(),
             forwarder: handles.forwarder.clone(),
             readers: Readers::new(bounds, handles.key_leases.clone(), stopping),
         }
@@ -57,6 +63,7 @@ impl CallStreams {
     /// A missing grant, an unreadable token, or too many readers.
     pub fn open(&self, context: &Context, resume_token: &str) -> Result<CallStream, ApiError> {
         context.caller.check(Grant::SipRead)?;
+        admit(&self.plane, &context.caller)?;
         let cursor = Cursor::read(resume_token)?;
         let reader = self.readers.admit(context)?;
         let merge = Merge::new(self.local.clone(), self.forwarder.clone(), context, cursor);
@@ -76,8 +83,8 @@ impl CallStreams {
 
     /// Removes all but the ids from this node's events of the ended calls of a phone number. `number` is complete,
     /// without its leading `+`.
-    pub(crate) fn erase_number(&self, number: &str) -> usize {
-        self.local.erase(number)
+    pub(crate) fn erase_number(&self, erasure: &Erasure) -> usize {
+        self.local.erase(erasure)
     }
 
     async fn read_call_events(
@@ -105,7 +112,7 @@ impl Subscription {
             // In this order, so that a backlog of events cannot delay a shutdown or outlast the token.
             biased;
             ending = self.reader.ending() => Err(resumable(ending)),
-            response = self.merge.next(self.reader.heartbeat()) => Ok(response),
+            response = next_of_project(&mut self.merge, &self.reader, self.caller.project()) => Ok(response),
         };
         // A shutdown between the two branches would make this node report itself as unreachable.
         let ending = self.reader.ending().now_or_never();
@@ -118,6 +125,31 @@ impl Subscription {
             event.call = event.call.take().map(|call| as_seen_by(&self.caller, call));
         }
         Ok(response)
+    }
+}
+
+/// The next events of one project, or none when the heartbeat is due. Nodes exchange the events of all projects, because a
+/// position counts them all. Cancelling this loses only events of other projects.
+async fn next_of_project(
+    merge: &mut Merge,
+    reader: &Reader,
+    project: ProjectId,
+) -> wire::WatchCallsResponse {
+    let is_own = |event: &wire::CallEvent| {
+        event
+            .call
+            .as_ref()
+            .is_none_or(|call| CallId::project_of(&call.call_id) == project)
+    };
+    let due_at = reader.heartbeat().deadline();
+    loop {
+        let mut response = merge.next(sleep_until(due_at)).await;
+        let had_events = !response.events.is_empty();
+        response.events.retain(is_own);
+        let is_due = due_at <= Instant::now();
+        if !had_events || !response.events.is_empty() || is_due || !response.gaps.is_empty() {
+            return response;
+        }
     }
 }
 

@@ -102,7 +102,10 @@ impl CallLogService {
         context: &Context,
         sip_call_id: &str,
     ) -> Option<wire::CallTrace> {
-        let captured = self.records.capture().read(sip_call_id.as_bytes())?;
+        let captured = self
+            .records
+            .unrecorded(&context.caller)?
+            .read(sip_call_id.as_bytes())?;
         let mut trace = wire::CallTrace {
             sip_call_id: sip_call_id.to_owned(),
             node_id: self.plane.node_id(),

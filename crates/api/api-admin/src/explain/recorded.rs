@@ -121,7 +121,8 @@ impl ExplainService {
         sip_call_id: &str,
         caller: &Caller,
     ) -> Option<wire::ExplainResponse> {
-        let request = Evidence::read(self.records.capture(), sip_call_id).challenged_call()?;
+        let request =
+            Evidence::read(self.records.unrecorded(caller)?, sip_call_id).challenged_call()?;
         let mut answer = self.dry_run(&self.plane.routing(), &request, caller).ok()?;
         answer.cause.insert_str(
             0,

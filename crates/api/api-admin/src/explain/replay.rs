@@ -70,7 +70,13 @@ impl ExplainService {
         // Reading a trace costs more than all the rest, and most changes leave the media options alone.
         let offer =
             (media(&before) != media(&after) || record.final_status == Some(488)).then(|| {
-                let traced = Evidence::read(self.records.capture(), &record.sip_call_id).offer();
+                let sip_call_id = std::iter::once(&*record.sip_call_id);
+                let traced = Evidence::of(
+                    self.records
+                        .capture()
+                        .read_call(record.id.project(), sip_call_id),
+                )
+                .offer();
                 traced.or_else(|| Offer::of_record(record))
             });
         let offer = offer.flatten();

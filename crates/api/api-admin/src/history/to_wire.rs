@@ -11,7 +11,7 @@ use tandem_wire::admin as wire;
 
 use crate::audit_to_wire::{audit_entry, tokens_revoked};
 use crate::join_tokens::to_wire::join_change;
-use crate::{keys, objects};
+use crate::{keys, objects, projects};
 
 pub(super) fn entry(vault: &Vault, revision: Revision, entry: &Entry) -> wire::HistoryEntry {
     let envelope = &entry.envelope;
@@ -63,6 +63,9 @@ pub(crate) fn setting(event: &Event) -> Option<wire::ObjectChange> {
     }
     if let Event::ApiKey(event) = event {
         return Some(keys::change::change(event));
+    }
+    if let Event::Project(event) = event {
+        return Some(projects::to_wire::change(event));
     }
     if let Event::TokensRevoked(event) = event {
         return Some(tokens_revoked(event));

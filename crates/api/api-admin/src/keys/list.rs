@@ -91,17 +91,23 @@ impl KeyList {
 
     fn own_keys(&self) -> BTreeMap<String, wire::Key> {
         let mut keys = BTreeMap::new();
-        for (name, limits) in self.limits.configured() {
+        let project = self.plane.project();
+        for (name, limits) in self
+            .limits
+            .configured()
+            .iter()
+            .filter(|_| project.is_default())
+        {
             keys.insert(name.clone(), self.configured(name, limits));
         }
         let now = tandem_telemetry::now();
-        for key in self.plane.stored_keys().all().iter() {
+        for key in self.plane.stored_keys().all().of_project(project) {
             keys.insert(key.id.to_string(), to_wire::stored(key, now));
         }
         for key in keys.values_mut() {
             key.last_used_at = self.uses.last(&key.id).map(timestamp);
         }
-        let signer = self.callback_keys.default_key();
+        let signer = self.callback_keys.default_key(project);
         if let Some(key) = signer.and_then(|signer| keys.get_mut(&signer)) {
             key.signing_at_nodes.push(self.plane.node_id());
         }

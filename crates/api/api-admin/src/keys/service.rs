@@ -137,7 +137,8 @@ impl KeyService {
 
     /// Refuses the name of a configured key.
     fn id_of_log(&self, text: &str) -> Result<ApiKeyId, ApiError> {
-        if self.limits.configured().contains_key(text)
+        if self.plane.project().is_default()
+            && self.limits.configured().contains_key(text)
             && self.plane.stored_keys().get(text).is_none()
         {
             let text = format!(
@@ -157,7 +158,9 @@ impl KeyService {
             .stored_keys()
             .get(id.as_str())
             .is_some_and(|key| {
-                key.spec.role < role && !key.secret.as_ref().is_none_or(Vault::is_sealed_for_voters)
+                id.project() == self.plane.project()
+                    && key.spec.role < role
+                    && !key.secret.as_ref().is_none_or(Vault::is_sealed_for_voters)
             });
         if role >= Role::Editor && is_exposed && self.plane.vault().key().is_for_voters() {
             let text = format!(

@@ -20,7 +20,6 @@ use tandem_api_base::rooms::check_own_rooms;
 use tandem_api_base::{ApiError, Code, Handles, Outcome};
 use tandem_model::{IdSuffix, RoomName};
 use tandem_rooms::Cluster;
-use tandem_settings::read_room_name;
 use tandem_wire::admin::{
     AddStreamRequest, ListStreamsRequest, ListStreamsResponse, MediaStream, RemoveStreamRequest,
 };
@@ -77,7 +76,7 @@ impl MediaStreamService {
         as_reader.or_else(|_| context.caller.check(Grant::RoomRead(&request.room)))?;
         let size = PageSize::WHOLE.of(request.limit);
         let paging = Paging::read(context, size, &request.page_token)?;
-        let room = self.own_room(&request.room)?;
+        let room = self.own_room(context, &request.room)?;
         let streams = self.streams_of(context, &room).await?;
         let page = paging.take(with_keys(&streams).filter(|(key, _)| paging.is_ahead(key)));
         let response = ListStreamsResponse {
@@ -107,12 +106,12 @@ impl MediaStreamService {
 
     fn admit(&self, context: &Context, room: &str) -> Result<RoomName, ApiError> {
         context.caller.check(Grant::RoomAdmin(room))?;
-        self.own_room(room)
+        self.own_room(context, room)
     }
 
-    fn own_room(&self, room: &str) -> Result<RoomName, ApiError> {
+    fn own_room(&self, context: &Context, room: &str) -> Result<RoomName, ApiError> {
         check_own_rooms(&self.rooms)?;
-        Ok(read_room_name("room", room)?)
+        context.room_name("room", room)
     }
 
     /// The streams at all nodes that answer. For a forwarded request, those of this node.

@@ -16,7 +16,7 @@ use tandem_catalog::{
     Catalog, Draft, Object, ObjectId, Plan, Problem, Refusal, TRUNK_ATTRIBUTES, plan,
 };
 use tandem_control_plane::{ControlPlane, Vault};
-use tandem_model::{ACCOUNTS_TRUNK, AccountId, DispatchRuleId, TrunkId};
+use tandem_model::{ACCOUNTS_TRUNK, AccountId, DispatchRuleId, ProjectId, TrunkId};
 use tandem_sip_proto::RefusedNetworks;
 use tandem_telemetry::now;
 use tandem_wire::admin as wire;
@@ -64,7 +64,8 @@ impl DraftPlanner {
         catalog: &Catalog,
         message: wire::Draft,
     ) -> Result<(Draft, Plan), ApiError> {
-        let reader = DraftReader::new(self.plane.vault(), &self.refused, catalog);
+        let root = self.plane.catalog_of(ProjectId::DEFAULT);
+        let reader = DraftReader::new(self.plane.vault(), &self.refused, catalog, &root);
         reader.plan(message).map_err(problems::error)
     }
 }
@@ -80,7 +81,7 @@ pub fn check_objects(objects: Vec<wire::Object>) -> Vec<wire::Problem> {
         objects,
         prune: false,
     };
-    DraftReader::new(&vault, &refused, &catalog)
+    DraftReader::new(&vault, &refused, &catalog, &catalog)
         .plan(draft)
         .err()
         .unwrap_or_default()
@@ -90,17 +91,25 @@ struct DraftReader<'a> {
     vault: &'a Vault,
     refused: &'a RefusedNetworks,
     catalog: &'a Catalog,
+    /// Only for the ids that other projects have taken.
+    root: &'a Catalog,
     /// The position of each object in the request.
     positions: HashMap<ObjectId, usize>,
     problems: Vec<wire::Problem>,
 }
 
 impl<'a> DraftReader<'a> {
-    fn new(vault: &'a Vault, refused: &'a RefusedNetworks, catalog: &'a Catalog) -> Self {
+    fn new(
+        vault: &'a Vault,
+        refused: &'a RefusedNetworks,
+        catalog: &'a Catalog,
+        root: &'a Catalog,
+    ) -> Self {
         Self {
             vault,
             refused,
             catalog,
+            root,
             positions: HashMap::new(),
             problems: Vec::new(),
         }
@@ -141,6 +150,7 @@ impl<'a> DraftReader<'a> {
         } else {
             names = Names::of(others);
         }
+        let mut names = names.in_project(self.catalog.project_id());
         // All trunks are named before any object is read, so that a reference may precede its trunk in the draft.
         for (id, object) in &objects {
             match &object.kind {
@@ -174,11 +184,11 @@ impl<'a> DraftReader<'a> {
     }
 
     fn identify(&mut self, objects: Vec<wire::Object>) -> Vec<(ObjectId, wire::Object)> {
-        let stored = Names::of(self.catalog.objects());
+        let stored = Names::of(self.catalog.objects()).in_project(self.catalog.project_id());
         let mut identified = Vec::with_capacity(objects.len());
         for (index, object) in objects.into_iter().enumerate() {
             let id = match &object.kind {
-                Some(kind) => stored.identify(kind, self.catalog.accounts()),
+                Some(kind) => stored.identify(kind, self.catalog.accounts(), self.root),
                 None => Err(wrong(
                     "",
                     "the object is empty: set a trunk, a route set, a rule, an account, a route or a webhook",

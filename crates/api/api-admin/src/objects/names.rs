@@ -8,8 +8,10 @@ use std::collections::{BTreeSet, HashMap};
 
 use ring::digest::{SHA256, digest};
 use tandem_api_base::ApiError;
-use tandem_catalog::{Accounts, Object, ObjectId};
-use tandem_model::{AccountId, DispatchRuleId, IdSuffix, RouteSet, TrunkId, WebhookId, WebhookUrl};
+use tandem_catalog::{Accounts, Catalog, Object, ObjectId};
+use tandem_model::{
+    AccountId, DispatchRuleId, IdSuffix, ProjectId, RouteSet, TrunkId, WebhookId, WebhookUrl,
+};
 use tandem_wire::admin::object::Kind;
 use tandem_wire::document::Section;
 
@@ -34,6 +36,7 @@ pub(super) const OUTBOUND_TARGETS: Section = Section {
 /// The ids and names of some objects. Accounts are left out: they are many, and have their own index.
 #[derive(Default)]
 pub(super) struct Names {
+    project: ProjectId,
     kinds: HashMap<&'static str, OfKind>,
     suggestions: Cell<usize>,
 }
@@ -45,6 +48,11 @@ struct OfKind {
 }
 
 impl Names {
+    /// Gives new objects the ids of this project.
+    pub(super) fn in_project(self, project: ProjectId) -> Self {
+        Self { project, ..self }
+    }
+
     pub(super) fn of(objects: impl Iterator<Item = Object>) -> Self {
         let mut names = Self::default();
         // Accounts sort last.
@@ -75,10 +83,15 @@ impl Names {
     }
 
     /// The id of a drafted object: its own, that of the object with its name, or one that is derived from its name.
-    pub(super) fn identify(&self, kind: &Kind, accounts: &Accounts) -> Result<ObjectId, ApiError> {
+    pub(super) fn identify(
+        &self,
+        kind: &Kind,
+        accounts: &Accounts,
+        root: &Catalog,
+    ) -> Result<ObjectId, ApiError> {
         let id = |own: &str, name: &str, prefix: &str| match own {
             "" => self.id_for_name(Section::of(kind), name, prefix),
-            own => check_id(own).map(|()| own.to_owned()),
+            own => check_id(own).map(|()| root.available_id(self.project, own)),
         };
         let id = match kind {
             Kind::InboundTrunk(trunk) => {
@@ -112,7 +125,13 @@ impl Names {
                 let is_taken = |id: &str| accounts.by_id(id).is_some();
                 let id = match accounts.by_user(user) {
                     Some(stored) => stored.id.to_string(),
-                    None => derived_id(Section::ACCOUNTS, user, AccountId::PREFIX, is_taken),
+                    None => derived_id(
+                        self.project,
+                        Section::ACCOUNTS,
+                        user,
+                        AccountId::PREFIX,
+                        is_taken,
+                    ),
                 };
                 AccountId::try_new(id).map(ObjectId::Account)
             }
@@ -144,7 +163,7 @@ impl Names {
         }
         let known = self.kinds.get(section.kind);
         let is_taken = |id: &str| known.is_some_and(|known| known.ids.contains(id));
-        Ok(derived_id(section, name, prefix, is_taken))
+        Ok(derived_id(self.project, section, name, prefix, is_taken))
     }
 
     fn named(&self, section: Section, field: &str, name: &str) -> Result<Option<String>, ApiError> {
@@ -168,8 +187,9 @@ impl Names {
         text: &str,
     ) -> Result<String, ApiError> {
         let known = self.kinds.get(section.kind);
-        if known.is_some_and(|known| known.ids.contains(text)) {
-            return Ok(text.to_owned());
+        let with_id = |id: &str| known?.ids.get(id);
+        if let Some(id) = with_id(text).or_else(|| with_id(&self.project.substitute_id(text))) {
+            return Ok(id.clone());
         }
         self.named(section, field, text)?.ok_or_else(|| {
             let is_affordable =
@@ -191,12 +211,14 @@ impl Names {
 
 /// Not random, so that a plan shows the final id, and a repeated request creates nothing twice.
 fn derived_id(
+    project: ProjectId,
     section: Section,
     name: &str,
     prefix: &str,
     is_taken: impl Fn(&str) -> bool,
 ) -> String {
-    let mut seed = format!("{} {name}", section.kind);
+    // Two projects may apply the same file, and ids are unique in the cluster.
+    let mut seed = format!("{} {name}", project.qualify(section.kind));
     loop {
         let hash = digest(&SHA256, seed.as_bytes());
         let bits = u128::from_be_bytes(std::array::from_fn(|at| hash.as_ref()[at]));

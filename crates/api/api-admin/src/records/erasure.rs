@@ -15,7 +15,7 @@ use tandem_api_base::forward::Forwarder;
 use tandem_api_base::{ApiError, Handles, Outcome};
 use tandem_catalog::AuditedAction;
 use tandem_control_plane::ControlPlane;
-use tandem_model::{Erasure, PhoneNumber};
+use tandem_model::{CallId, Erasure, PhoneNumber};
 use tandem_rooms::{ParticipantKind, Rooms};
 use tandem_wire::admin as wire;
 
@@ -158,8 +158,11 @@ impl ErasureService {
 
     /// Adds the rooms that are named after the person and have no call any more, and spares the live calls.
     fn erasure(&self, number: &str, calls: &[String]) -> Erasure {
-        let mut erasure = Erasure::new(number);
-        for call in calls {
+        let mut erasure = Erasure::new(number).in_project(self.plane.project());
+        for call in calls
+            .iter()
+            .filter(|call| CallId::project_of(call) == self.plane.project())
+        {
             erasure.add_id(call);
         }
         for call in self.plane.calls().live_with(number) {
@@ -168,7 +171,7 @@ impl ErasureService {
                 erasure.spare(room.as_str());
             }
         }
-        for room in self.rooms.list_rooms(&[]) {
+        for room in self.rooms.list_rooms(self.plane.project(), &[]) {
             let mut phones = self.rooms.list_participants(&room.name);
             phones.retain(|participant| participant.kind == ParticipantKind::Sip);
             let is_named = erasure.has_number_in(room.name.as_str());

@@ -12,6 +12,7 @@ pub(crate) mod stores;
 use std::collections::HashSet;
 use std::sync::Arc;
 
+use tandem_api_base::auth::Caller;
 use tandem_api_base::context::Context;
 use tandem_api_base::{ApiError, Code, Handles};
 use tandem_api_livekit::CallRecordings;
@@ -78,6 +79,15 @@ impl Records {
         &self.capture
     }
 
+    /// The capture, for a search by Call-ID alone. Messages without a record belong to no project, so in a cluster with
+    /// several only the operator reads them.
+    pub(crate) fn unrecorded(&self, caller: &Caller) -> Option<&Capture> {
+        let catalog = self.plane.catalog();
+        let is_allowed =
+            catalog.project().is_none() && (catalog.projects().is_empty() || caller.is_operator());
+        is_allowed.then_some(&self.capture)
+    }
+
     /// Only the asking node reads PostgreSQL, because all nodes share it.
     pub(crate) async fn reader(&self, context: &Context) -> Reader {
         let scope = if context.is_forwarded {
@@ -99,9 +109,10 @@ impl Records {
         names: &[CallName<'_>],
     ) -> Result<Option<FoundCall>, ApiError> {
         let mut found = names.iter().find_map(|name| self.in_memory(*name));
-        let mut trace = found
-            .as_ref()
-            .and_then(|call| self.capture.read_call(call.record.sip_call_ids()));
+        let mut trace = found.as_ref().and_then(|call| {
+            self.capture
+                .read_call(call.record.id.project(), call.record.sip_call_ids())
+        });
         let is_live = found
             .as_ref()
             .is_some_and(|call| call.record.state != CallState::Ended);
@@ -134,7 +145,10 @@ impl Records {
 
     async fn trace_of_ended(&self, record: &CallRecord, reader: &mut Reader) -> Option<Captured> {
         let stored = reader.trace(record).await;
-        stored.or_else(|| self.capture.read_call(record.sip_call_ids()))
+        stored.or_else(|| {
+            self.capture
+                .read_call(record.id.project(), record.sip_call_ids())
+        })
     }
 
     fn in_memory(&self, name: CallName<'_>) -> Option<StoredCall> {

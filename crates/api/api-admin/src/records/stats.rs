@@ -13,7 +13,7 @@ use tandem_api_base::{ApiError, Handles, Outcome};
 use tandem_call_store::{CallStore, ClusterStats, Dimension, Period, RecordPeers, Stats};
 use tandem_catalog::Catalog;
 use tandem_control_plane::ControlPlane;
-use tandem_model::{DispatchRuleId, TrunkId};
+use tandem_model::{DispatchRuleId, ProjectId, TrunkId};
 use tandem_outbox::Outboxes;
 use tandem_wire::admin as wire;
 use tandem_wire::internal::{StatsRequest, StatsRow};
@@ -55,7 +55,12 @@ impl StatsService {
         } else {
             Dimension::Trunk
         };
-        let gather = |dimension| self.gather(context, stats_request(&request, dimension, period));
+        let gather = |dimension| {
+            self.gather(
+                context,
+                stats_request(context.project(), &request, dimension, period),
+            )
+        };
         let grouped = async {
             match by {
                 Some(by) => gather(by).await,
@@ -241,12 +246,13 @@ fn limit(request: &wire::GetCallStatsRequest) -> usize {
 }
 
 fn stats_request(
+    project: ProjectId,
     request: &wire::GetCallStatsRequest,
     dimension: Dimension,
     period: Period,
 ) -> StatsRequest {
     StatsRequest {
-        dimension: dimension.name().to_owned(),
+        dimension: dimension.name_in(project).into_owned(),
         since_unix_seconds: period.since,
         until_unix_seconds: period.until,
         step_seconds: period.step,

@@ -43,6 +43,10 @@ impl Erase for RecentCalls {
                 }
             }
             // An INVITE that was only challenged has a trace, but no record.
+            // The search below cannot tell whose a message is. A project reaches messages only through its records.
+            if !erasure.project().is_default() {
+                return Ok(erased.len());
+            }
             let erasure = erasure.clone();
             let has_number =
                 move |message: &[u8]| erasure.has_number_in(&String::from_utf8_lossy(message));
@@ -62,7 +66,7 @@ impl Erase for CallStreams {
     }
 
     fn erase<'a>(&'a self, erasure: &'a Erasure) -> Erased<'a> {
-        Box::pin(async { Ok(self.erase_number(erasure.number())) })
+        Box::pin(async { Ok(self.erase_number(erasure)) })
     }
 }
 
@@ -88,7 +92,7 @@ impl Erase for Rooms {
     fn erase<'a>(&'a self, erasure: &'a Erasure) -> Erased<'a> {
         Box::pin(async {
             Ok(self
-                .list_rooms(&[])
+                .list_rooms(erasure.project(), &[])
                 .iter()
                 .filter(|room| erasure.has_id_in(room.sid.as_str()))
                 .filter_map(|room| self.delete_room(&room.name).ok())

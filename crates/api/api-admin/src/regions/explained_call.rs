@@ -71,7 +71,11 @@ impl ExplainedCall {
             ));
         }
         Ok(Self {
-            id: id.unwrap_or_else(|| CallId::from_random(rand::random())),
+            id: id
+                .filter(|id| id.project() == catalog.project_id())
+                .unwrap_or_else(|| {
+                    CallId::from_random(rand::random()).in_project(catalog.project_id())
+                }),
             is_inbound,
             outbound_trunk,
             country,

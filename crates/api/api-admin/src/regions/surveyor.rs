@@ -12,13 +12,14 @@ use tandem_dispatch::parts::{RoomServers, Survey};
 use tandem_dispatch::placement::GatewayState;
 use tandem_failover_io::Replication;
 use tandem_membership::nodes::Nodes;
-use tandem_model::{AgentDispatch, Region};
+use tandem_model::{AgentDispatch, ProjectId, Region};
 
 /// Looks at the gateways, rooms and workers of the cluster.
 #[derive(Clone)]
 pub(super) struct Surveyor {
     nodes: Arc<Nodes>,
     replication: Arc<Replication>,
+    project: ProjectId,
     workers: Option<Arc<dyn KnownWorkers>>,
     /// Set if an external server has the rooms.
     external_rooms: Option<RoomServers>,
@@ -30,6 +31,7 @@ impl Surveyor {
         Self {
             nodes: Arc::clone(&handles.membership.nodes),
             replication: Arc::clone(&handles.replication),
+            project: handles.plane.project(),
             workers: handles.workers.clone(),
             external_rooms: server.map(|server| RoomServers::External(server.region().cloned())),
         }
@@ -43,7 +45,7 @@ impl Surveyor {
             gateways: self.nodes.gateways(),
             rooms: self.external_rooms.clone().unwrap_or_else(nodes),
             workers: workers
-                .map(|workers| workers.free_regions(agent))
+                .map(|workers| workers.free_regions(self.project, agent))
                 .unwrap_or_default(),
             // A node without a gateway copies no calls itself, and so cannot know that the gateways do not.
             has_failover: self.replication.copies().is_enabled()

@@ -70,6 +70,7 @@ mod tests {
 
     fn ids(key: &str, address: [u8; 4], recording: &str, seconds: u64) -> EventIds {
         let actor = Actor {
+            project: tandem_model::ProjectId::DEFAULT,
             key: key.into(),
             origin: Some(Origin::new(address.into(), "", "")),
         };

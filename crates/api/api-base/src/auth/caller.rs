@@ -3,13 +3,14 @@
 //! A *caller* here is a client of the API, not a party of a phone call. Its token claims *grants*, such as `sip.admin`,
 //! and its API key has a *role*. A request needs both the grant and a role that allows it.
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
 use jsonwebtoken::get_current_timestamp;
 use serde::Deserialize;
-use tandem_model::{KeyLimits, PERSON_PREFIX, Role};
+use tandem_model::{ApiKeyId, KeyLimits, PERSON_PREFIX, ProjectId, Role};
 use tandem_wire::internal as wire;
 
 use super::grant::{Grant, MISSING_GRANT, SipGrant, VideoGrant, check_role};
@@ -34,6 +35,10 @@ pub(super) struct TokenClaims {
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct Caller {
     key: Option<String>,
+    /// The project that its requests act in: that of its key, unless it has selected another.
+    project: ProjectId,
+    /// The roles of a person. Empty for a key, and at the nodes that a request is forwarded to.
+    role_by_project: Arc<BTreeMap<ProjectId, Role>>,
     /// The subject of the token. Other nodes receive it in the origin of a request.
     pub identity: String,
     /// Bounds `video` and `sip`, which are as the token claims them.
@@ -61,6 +66,8 @@ impl Caller {
     /// The caller of a verified LiveKit token.
     pub(super) fn of_token(key: String, role: Role, claims: TokenClaims) -> Self {
         Self {
+            role_by_project: Arc::default(),
+            project: ApiKeyId::project_of(&key),
             key: Some(key),
             identity: claims.sub.unwrap_or_default(),
             role,
@@ -104,16 +111,27 @@ impl Caller {
         caller
     }
 
-    /// A person whose ID token is verified. `expires` is in Unix seconds.
-    pub fn of_person(name: &str, subject: String, role: Role, expires: u64) -> Self {
+    /// A person whose ID token is verified, in the first project where they have a role. `expires` is in Unix seconds.
+    pub fn of_person(
+        name: &str,
+        subject: String,
+        role_by_project: BTreeMap<ProjectId, Role>,
+        expires: u64,
+    ) -> Self {
+        let (&project, &role) = role_by_project
+            .first_key_value()
+            .unwrap_or((&ProjectId::DEFAULT, &Role::Viewer));
         let mut caller = Self::with_all_grants(format!("{PERSON_PREFIX}{name}"), role, expires);
         caller.identity = subject;
+        caller.project = project;
+        caller.role_by_project = Arc::new(role_by_project);
         caller
     }
 
     /// The holder of a verified link to a recording.
-    pub fn of_recording_link() -> Self {
+    pub fn of_recording_link(project: ProjectId) -> Self {
         let mut caller = Self {
+            project,
             role: Grant::RoomRecord.least_role(),
             ..Self::default()
         };
@@ -123,6 +141,7 @@ impl Caller {
 
     fn without_grants(key: String, role: Role) -> Self {
         Self {
+            project: ApiKeyId::project_of(&key),
             key: Some(key),
             role,
             ..Self::default()
@@ -147,6 +166,8 @@ impl Caller {
     /// Lowers the rights that a gateway has stated to those of the client's own token. Without one, the caller is at most an
     /// application, whose secrets the gateway has anyway.
     pub fn limit_to(&mut self, verified: Option<&Self>) {
+        let verified = verified
+            .and_then(|verified| verified.clone().in_project(&self.project.to_string()).ok());
         match verified.filter(|verified| verified.key == self.key) {
             Some(verified) => {
                 self.limit_role(verified.role);
@@ -169,6 +190,46 @@ impl Caller {
         let mut caller = self.with_room_admin(from);
         to.clone_into(&mut caller.video.destination_room);
         caller
+    }
+
+    /// The project that its requests act in.
+    #[must_use]
+    pub fn project(&self) -> ProjectId {
+        self.project
+    }
+
+    /// The projects in which a person has a role; none for a key.
+    pub fn projects(&self) -> impl Iterator<Item = ProjectId> {
+        self.role_by_project.keys().copied()
+    }
+
+    /// Whether it is an admin of the default project, who may act in every project.
+    #[must_use]
+    pub fn is_operator(&self) -> bool {
+        let home = self.role_by_project.first_key_value();
+        let is_of_default = home.is_none_or(|home| home == (&ProjectId::DEFAULT, &Role::Admin));
+        is_of_default
+            && ApiKeyId::project_of(self.key()).is_default()
+            && self.check(Grant::Operate).is_ok()
+    }
+
+    /// Acts in the project of this id; an empty id keeps the caller's own.
+    ///
+    /// # Errors
+    /// `not_found` for another project, whether or not it exists, unless the caller is the operator or has a role there.
+    pub fn in_project(mut self, id: &str) -> Result<Self, ApiError> {
+        if id.is_empty() {
+            return Ok(self);
+        }
+        let project = ProjectId::parse(id).ok_or_else(ApiError::unknown_project)?;
+        if project != self.project && !self.is_operator() {
+            self.role = *self
+                .role_by_project
+                .get(&project)
+                .ok_or_else(ApiError::unknown_project)?;
+        }
+        self.project = project;
+        Ok(self)
     }
 
     /// Whether the request had a token.
@@ -276,6 +337,7 @@ impl Caller {
             room: self.video.room.clone(),
             destination_room: self.video.destination_room.clone(),
             all_rooms: self.video.all_rooms,
+            project: self.project.to_field(),
         }
     }
 
@@ -283,7 +345,14 @@ impl Caller {
     pub(crate) fn from_wire(claims: wire::Claims) -> Self {
         // A later release may send a role that this one does not know.
         let role = claims.role.parse().unwrap_or(Role::Viewer);
+        // The key of a project acts in no other, whatever a node states.
+        let of_key =
+            Some(ApiKeyId::project_of(&claims.key)).filter(|project| !project.is_default());
         Self {
+            role_by_project: Arc::default(),
+            project: of_key
+                .or(ProjectId::from_field(&claims.project))
+                .unwrap_or_default(),
             key: Some(claims.key).filter(|key| !key.is_empty()),
             expires: None,
             forwarded_limits: None,

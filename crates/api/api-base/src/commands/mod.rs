@@ -36,6 +36,13 @@ pub struct Commands {
 }
 
 impl Commands {
+    pub(crate) fn with_plane(&self, plane: ControlPlane) -> Self {
+        Self {
+            plane,
+            ..self.clone()
+        }
+    }
+
     /// `wait_timeout` is how long a request waits for the revision in `Tandem-Wait-Revision`.
     #[must_use]
     pub fn new(

@@ -114,6 +114,15 @@ impl ApiError {
         Self::new(Code::InvalidArgument, message)
     }
 
+    /// The error for a project that does not exist, or that the caller cannot see.
+    #[must_use]
+    pub fn unknown_project() -> Self {
+        Self::new(
+            Code::NotFound,
+            "there is no project with this id: see `tandem project list`",
+        )
+    }
+
     /// Adds an entry to `meta`.
     #[must_use]
     pub fn with(mut self, key: impl Into<Cow<'static, str>>, value: impl Into<String>) -> Self {

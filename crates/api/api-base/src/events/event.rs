@@ -5,7 +5,7 @@
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use tandem_model::{CallId, IdSuffix, RoomName, Timestamp, WebhookEvent};
+use tandem_model::{CallId, IdSuffix, ProjectId, RoomName, Timestamp, WebhookEvent};
 use tandem_webhooks::Delivery;
 
 use crate::messages::to_wire::seconds;
@@ -17,6 +17,9 @@ const FNV_PRIME: u128 = 0x0100_0000_0000_0000_0000_013b;
 /// An event without its time. Final events are stored in this form, so the names of fields must stay.
 #[derive(Serialize, Deserialize)]
 pub struct Event {
+    /// See [`Self::project`].
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    project: String,
     pub format: Format,
     pub name: String,
     pub room: Option<String>,
@@ -71,6 +74,7 @@ impl Event {
     /// messages come from [`tandem_wire::canonical_json`]. Events of one room arrive in order.
     pub fn livekit(name: &str, room: Option<&RoomName>, fields: impl Serialize) -> Self {
         Self {
+            project: room.map(RoomName::project).unwrap_or_default().to_field(),
             format: Format::LiveKit,
             name: name.to_owned(),
             room: room.map(|room| room.as_str().to_owned()),
@@ -91,6 +95,7 @@ impl Event {
     /// Also keeps the order of a call's events, although a call begins without a room and may change it.
     pub fn of_call(self, call: &CallId) -> Self {
         Self {
+            project: call.project().to_field(),
             call: Some(call.to_string()),
             ..self
         }
@@ -109,6 +114,12 @@ impl Event {
             id: Some(event_id(hash)),
             ..self
         }
+    }
+
+    /// The project of its room or its call. Only the receivers of this project get the event.
+    #[must_use]
+    pub fn project(&self) -> ProjectId {
+        ProjectId::from_field(&self.project).unwrap_or_default()
     }
 
     /// The length of all names and texts in the event's fields.
@@ -136,6 +147,7 @@ impl Event {
         }
         .expect("an event has a JSON form");
         let delivery = Delivery {
+            project: self.project,
             event_id: id,
             event: self.name,
             receiver: String::new(),

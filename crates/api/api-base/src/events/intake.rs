@@ -3,6 +3,7 @@
 //! The *notifier* is the task that converts events to webhook requests. An *input* is an event that it has not
 //! converted yet. A *flush* is a request to be told when all earlier inputs have left the intake.
 
+use std::borrow::Cow;
 use std::collections::VecDeque;
 
 use tandem_model::Timestamp;
@@ -78,20 +79,22 @@ impl Intake {
 
 fn waiting(input: Input, at: Timestamp) -> Waiting<(Input, Timestamp)> {
     Waiting {
-        room: room(&input).map(str::to_owned),
+        room: room(&input).map(Cow::into_owned),
         call: call(&input).map(str::to_owned),
         octets: FIXED_OCTETS + text_octets(&input),
         event: (input, at),
     }
 }
 
-fn room(input: &Input) -> Option<&str> {
-    match input {
-        Input::Room(event) => Some(event.room.name.as_str()),
-        Input::Call(_, call) => Some(call.room.as_ref()?.as_str()),
-        Input::Event(event) => event.room.as_deref(),
-        Input::Report(report) => report.event.as_ref()?.room.as_deref(),
-    }
+/// The qualified name, so that a flood in one project drops no events of another's room.
+fn room(input: &Input) -> Option<Cow<'_, str>> {
+    let event = match input {
+        Input::Room(event) => return Some(event.room.name.qualified()),
+        Input::Call(_, call) => return Some(call.room.as_ref()?.qualified()),
+        Input::Event(event) => event,
+        Input::Report(report) => report.event.as_ref()?,
+    };
+    Some(event.project().qualify(event.room.as_deref()?))
 }
 
 /// The subject of a report is ordered like a call, because its end must not overtake its beginning.

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use serde::Serialize;
 use tandem_call_log::{CallEvent, CallObserver, CallRecord, Direction, LockoutEvent};
-use tandem_model::{ReasonCode, Timestamp};
+use tandem_model::{ProjectId, ReasonCode, RoomName, Timestamp};
 use tandem_rooms::{LifecycleEvent, RoomObserver};
 use tandem_webhooks::Webhooks;
 use tokio::sync::{mpsc, oneshot};
@@ -26,6 +26,7 @@ const FLUSH_TIMEOUT: Duration = Duration::from_millis(500);
 pub struct EventQueue {
     inputs: mpsc::Sender<Queued>,
     dropped: Arc<AtomicU64>,
+    has_receivers: Arc<dyn Fn(ProjectId) -> bool + Send + Sync>,
 }
 
 /// An input of the notifier. Rooms and calls are converted to JSON there, outside their locks.
@@ -57,12 +58,17 @@ impl From<Report> for Input {
 
 impl EventQueue {
     /// Also returns the end that the notifier reads.
-    pub fn new() -> (Self, mpsc::Receiver<Queued>) {
+    ///
+    /// `has_receivers` tells whether a project has receivers of events in LiveKit's form.
+    pub fn new(
+        has_receivers: impl Fn(ProjectId) -> bool + Send + Sync + 'static,
+    ) -> (Self, mpsc::Receiver<Queued>) {
         let (inputs, received) = mpsc::channel(QUEUE_BOUND);
         (
             Self {
                 inputs,
                 dropped: Arc::default(),
+                has_receivers: Arc::new(has_receivers),
             },
             received,
         )
@@ -88,6 +94,10 @@ impl EventQueue {
 
 #[tonic::async_trait]
 impl RoomObserver for EventQueue {
+    fn observes(&self, room: &RoomName) -> bool {
+        (self.has_receivers)(room.project())
+    }
+
     fn room_event(&self, event: Box<LifecycleEvent>) {
         self.send(Input::Room(event));
     }

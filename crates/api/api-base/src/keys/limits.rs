@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use tandem_control_plane::StoredKeys;
-use tandem_model::KeyLimits;
+use tandem_model::{KeyLimits, ProjectId};
 
 /// The limits of the keys of all APIs.
 #[derive(Clone)]
@@ -48,9 +48,15 @@ impl LimitsByKey {
 
     /// All keys that are not revoked.
     #[must_use]
-    pub fn all(&self) -> BTreeMap<String, KeyLimits> {
+    pub fn all(&self, project: ProjectId) -> BTreeMap<String, KeyLimits> {
         let mut all = BTreeMap::clone(&self.configured);
-        for key in self.stored.all().iter().filter(|key| !key.is_revoked()) {
+        all.retain(|_, _| project.is_default());
+        for key in self
+            .stored
+            .all()
+            .of_project(project)
+            .filter(|key| !key.is_revoked())
+        {
             all.insert(key.id.to_string(), key.spec.limits.clone());
         }
         all

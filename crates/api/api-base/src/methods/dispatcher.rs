@@ -4,23 +4,33 @@
 //! of methods. A request is first tried on this node. A write that only the leader can decide fails there as undecided,
 //! and the `Forwarder` then sends it to the leader.
 
+use std::sync::Arc;
+
 use serde_json::Value;
 use tandem_rooms::Cluster;
 use tandem_telemetry::instruments::ApiRequest;
 use tandem_telemetry::spans;
 
 use super::{Invocation, Method, MethodTable, ServedBy, Serving, json};
+use crate::auth::Caller;
 use crate::call::{Call, MethodName, Reply};
 use crate::call_scope::CallScope;
 use crate::commands::Commands;
 use crate::forward::Forwarder;
+use crate::projects::{PerProject, check_default};
 use crate::rooms::check_own_rooms;
 use crate::traced::code_of;
 use crate::{ApiError, Code, Handles};
 
+/// Parts of the table, of which no two have the same method.
+pub type Tables = Vec<Box<dyn MethodTable>>;
+
 /// Serves the methods of all parts of the table.
 pub struct Dispatcher {
-    tables: Vec<Box<dyn MethodTable>>,
+    rows: Vec<Row>,
+    /// The methods that concern the whole cluster. Only the default project can call them.
+    of_cluster: Arc<Tables>,
+    of_projects: PerProject<Tables>,
     commands: Commands,
     forwarder: Forwarder,
     rooms: Cluster,
@@ -29,17 +39,27 @@ pub struct Dispatcher {
 
 /// A method, and the part of the table that has it.
 #[derive(Clone, Copy)]
-struct Row<'a> {
+struct Row {
     method: Method,
-    table: &'a dyn MethodTable,
+    is_of_cluster: bool,
+    /// The position among the tables of the cluster, or among those of a project.
+    table: usize,
 }
 
 impl Dispatcher {
-    /// No two `tables` may have the same method.
+    /// `of_project` builds the tables of one project from its handles, and must give the same methods for each.
     #[must_use]
-    pub fn new(handles: &Handles, tables: Vec<Box<dyn MethodTable>>) -> Self {
+    pub fn new(
+        handles: &Handles,
+        of_cluster: Tables,
+        of_project: impl Fn(&Handles) -> Tables + Send + Sync + 'static,
+    ) -> Self {
+        let mut rows = rows_of(&of_project(handles), false);
+        rows.extend(rows_of(&of_cluster, true));
         Self {
-            tables,
+            rows,
+            of_cluster: Arc::new(of_cluster),
+            of_projects: PerProject::new(handles, of_project),
             commands: handles.commands.clone(),
             forwarder: handles.forwarder.clone(),
             rooms: handles.rooms.clone(),
@@ -77,24 +97,30 @@ impl Dispatcher {
         }))
     }
 
-    fn find(&self, name: MethodName<'_>) -> Option<Row<'_>> {
-        self.tables.iter().find_map(|table| {
-            let method = *table.methods().iter().find(|method| method.name == name)?;
-            Some(Row {
-                method,
-                table: &**table,
-            })
-        })
+    fn find(&self, name: MethodName<'_>) -> Option<Row> {
+        self.rows
+            .iter()
+            .find(|row| row.method.name == name)
+            .copied()
     }
 
-    fn find_public(&self, name: MethodName<'_>) -> Option<Row<'_>> {
+    fn tables(&self, row: Row, caller: &Caller) -> Result<Arc<Tables>, ApiError> {
+        if row.is_of_cluster {
+            check_default(caller)?;
+            return Ok(Arc::clone(&self.of_cluster));
+        }
+        self.of_projects.of(caller)
+    }
+
+    fn find_public(&self, name: MethodName<'_>) -> Option<Row> {
         self.find(name)
             .filter(|row| row.method.served_by != ServedBy::Internal)
     }
 
-    async fn serve_here(&self, row: Row<'_>, call: Call) -> Result<Reply, ApiError> {
+    async fn serve_here(&self, row: Row, call: Call) -> Result<Reply, ApiError> {
         let (service, method) = row.method.name;
         spans::method(service, method);
+        let tables = self.tables(row, &call.context.caller)?;
         // Anonymous requests are refused later, and must not learn the external server's URL from this error.
         if needs_own_rooms(service, method) && call.context.caller.is_known() {
             check_own_rooms(&self.rooms)?;
@@ -114,8 +140,7 @@ impl Dispatcher {
             amend: amendment(method),
             commands: &self.commands,
         };
-        let serving = row
-            .table
+        let serving = tables[row.table]
             .serve(row.method.name, invocation)
             .ok_or_else(|| ApiError::new(Code::BadRoute, "no such method"))?;
         match write_context {
@@ -123,6 +148,17 @@ impl Dispatcher {
             None => serving.await,
         }
     }
+}
+
+fn rows_of(tables: &Tables, is_of_cluster: bool) -> Vec<Row> {
+    let rows = tables.iter().enumerate().flat_map(|(position, table)| {
+        table.methods().iter().map(move |method| Row {
+            method: *method,
+            is_of_cluster,
+            table: position,
+        })
+    });
+    rows.collect()
 }
 
 /// Whether a method belongs to the server that has the rooms. `MoveParticipant` does not, because a SIP caller is moved

@@ -37,7 +37,7 @@ impl CallService {
         let from = &request.room;
         let to = &request.destination_room;
         context.caller.check(Grant::MoveTo { from, to })?;
-        let (room, destination) = two_rooms(from, to)?;
+        let (room, destination) = two_rooms(context, from, to)?;
         let participant = participant_of(&self.rooms, &room, &request.identity).await?;
         if participant.kind == ParticipantKind::Stream {
             let text = "identity names a media stream, which cannot move: add a stream to destination_room";

@@ -25,9 +25,7 @@ use tandem_model::{
     WaitPolicy, international_prefix,
 };
 use tandem_outbound::{Dial, OutboundLimits, OutboundParticipant, OutboundRequest};
-use tandem_settings::{
-    read_duration, read_encryption, read_include, read_map, read_media, read_room_name,
-};
+use tandem_settings::{read_duration, read_encryption, read_include, read_map, read_media};
 use tandem_wire::livekit as wire;
 
 use super::CallService;
@@ -73,7 +71,16 @@ impl CallService {
             placed.residency = Residency::ANYWHERE;
             placed.dial.route = route;
         }
-        let placed = OutboundRequest { rule, ..placed };
+        // The gateway refuses the call if the two have no region in common.
+        let residency = placed
+            .residency
+            .intersection(&self.plane.catalog().residency())
+            .unwrap_or(placed.residency);
+        let placed = OutboundRequest {
+            rule,
+            residency,
+            ..placed
+        };
         self.check_identity_at_backend(&placed).await?;
         let mut message = wire::SipParticipantInfo {
             participant_identity: placed.participant.identity.to_string(),
@@ -176,7 +183,7 @@ impl CallService {
         trunk: OutboundTrunkSpec,
         revision: Revision,
     ) -> Result<OutboundRequest, ApiError> {
-        let room = read_room_name("room_name", &request.room_name)?;
+        let room = context.room_name("room_name", &request.room_name)?;
         let prefix = international_prefix(trunk.options.as_deref());
         let called = PhoneNumber::new(&request.sip_call_to).without_prefix(prefix);
         let identity = match (
@@ -436,6 +443,7 @@ fn call_id(context: &Context) -> CallId {
         .and_then(|id| id.as_str().strip_prefix("EV_"));
     let id = name.and_then(|name| CallId::try_new(format!("SCL_{name}")).ok());
     id.unwrap_or_else(|| CallId::from_random(rand::random()))
+        .in_project(context.project())
 }
 
 fn from_number(wanted: &str, trunk: &OutboundTrunkSpec) -> Result<PhoneNumber, ApiError> {

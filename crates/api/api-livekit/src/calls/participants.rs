@@ -29,8 +29,10 @@ pub(crate) fn call_of(
         .attributes
         .get("sip.callID")
         .filter(|_| participant.kind == ParticipantKind::Sip);
+    // A client can give itself this kind and this attribute.
     let id = id
         .and_then(|id| CallId::try_new(&**id).ok())
+        .filter(|id| id.project() == room.project())
         .ok_or_else(no_call)?;
     let live = plane
         .calls()

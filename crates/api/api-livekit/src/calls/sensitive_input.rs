@@ -51,7 +51,11 @@ impl SensitiveInputService {
             ));
         }
         let started = self
-            .change(&request.sip_call_id, Some(SensitiveInputChange::Start))
+            .change(
+                context,
+                &request.sip_call_id,
+                Some(SensitiveInputChange::Start),
+            )
             .await;
         let newest = started.map(|mut inputs| inputs.pop().unwrap_or_default());
         self.or_at_call_node(newest, context, "StartSIPSensitiveInput", &request)
@@ -65,7 +69,9 @@ impl SensitiveInputService {
     ) -> Outcome<wire::StopSensitiveInputResponse> {
         context.caller.check(Grant::SipCall)?;
         let change = SensitiveInputChange::Stop(request.sensitive_input_id.as_str().into());
-        let stopped = self.change(&request.sip_call_id, Some(change)).await;
+        let stopped = self
+            .change(context, &request.sip_call_id, Some(change))
+            .await;
         let response = stopped.map(|_| wire::StopSensitiveInputResponse {});
         self.or_at_call_node(response, context, "StopSIPSensitiveInput", &request)
             .await
@@ -77,7 +83,7 @@ impl SensitiveInputService {
         request: wire::ListSipSensitiveInputsRequest,
     ) -> Outcome<wire::ListSensitiveInputsResponse> {
         context.caller.check(Grant::SipCall)?;
-        let listed = self.change(&request.sip_call_id, None).await;
+        let listed = self.change(context, &request.sip_call_id, None).await;
         let response =
             listed.map(|sensitive_inputs| wire::ListSensitiveInputsResponse { sensitive_inputs });
         self.or_at_call_node(response, context, "ListSIPSensitiveInputs", &request)
@@ -87,10 +93,14 @@ impl SensitiveInputService {
     /// Changes a call of this node, and returns its inputs, oldest first.
     async fn change(
         &self,
+        context: &Context,
         call: &str,
         change: Option<SensitiveInputChange>,
     ) -> Result<Vec<wire::SensitiveInputInfo>, ApiError> {
-        let call = CallId::try_new(call).map_err(|_| error(SensitiveInputError::UnknownCall))?;
+        let call = CallId::try_new(call)
+            .ok()
+            .filter(|call| call.project() == context.project())
+            .ok_or_else(|| error(SensitiveInputError::UnknownCall))?;
         let is_change = change.is_some();
         let ids = self
             .gateway

@@ -14,7 +14,7 @@ use tandem_catalog::check_call;
 use tandem_dispatch::placement::Unplaced;
 use tandem_model::{ACCOUNTS_TRUNK, IdSuffix, PhoneNumber};
 use tandem_outbound::{TransferError, TransferRequest, Transferred};
-use tandem_settings::{read_duration, read_map, read_room_name, write_duration};
+use tandem_settings::{read_duration, read_map, write_duration};
 use tandem_wire::livekit as wire;
 
 use super::CallService;
@@ -53,7 +53,7 @@ impl CallService {
         }
         context.caller.check(Grant::SipCall)?;
         context.caller.check(Grant::RoomAdmin(&request.room_name))?;
-        let room = read_room_name("room_name", &request.room_name)?;
+        let room = context.room_name("room_name", &request.room_name)?;
         let to = match self.plane.catalog().accounts().named(&request.transfer_to) {
             // The gateway recognises this host, and rings the account itself.
             Some(account) => format!("<sip:{}@{ACCOUNTS_TRUNK}>", account.spec.user),

@@ -43,7 +43,9 @@ impl RecordingEvents for EgressWebhooks {
             "livekit.EgressInfo",
             &egress_info(recording, &self.links, ""),
         );
-        let room = RoomName::try_new(&recording.room).ok();
+        let room = RoomName::try_new(&recording.room)
+            .ok()
+            .map(|room| room.in_project(recording.project()));
         self.queue.send(Event::livekit(
             name,
             room.as_ref(),

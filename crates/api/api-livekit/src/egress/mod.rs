@@ -34,11 +34,11 @@ use tandem_api_base::forward::Forwarder;
 use tandem_api_base::{Answer, ApiError, Code, Handles};
 use tandem_call_store::CallStore;
 use tandem_catalog::AuditedAction;
+use tandem_model::ProjectId;
 use tandem_recorder::{
     FilePart, Filter, Recorder, Recording, RecordingError, RecordingId, RecordingKeys, Status,
 };
 use tandem_rooms::{ChangedCalls, Cluster};
-use tandem_settings::read_room_name;
 use tandem_tasks::CancellationToken;
 use tandem_wire::livekit as wire;
 
@@ -232,7 +232,7 @@ impl EgressService {
 
     /// Like [`permitted_id`], but a key with `own_calls_only` must also own the room of the recording.
     async fn changeable_id(&self, context: &Context, id: &str) -> Result<RecordingId, ApiError> {
-        let id = permitted_id(context, id)?;
+        let id = self.permitted_id(context, id).await?;
         if self.scope.limits(&context.caller)
             && let Ok(recording) = self.recorder.get(id).await
         {
@@ -264,7 +264,7 @@ impl EgressService {
         context: &Context,
         request: wire::DeleteEgressRequest,
     ) -> Outcome {
-        let id = permitted_id(context, &request.egress_id)?;
+        let id = self.permitted_id(context, &request.egress_id).await?;
         // A recording outlives the record that says whose call it was.
         if self.scope.limits(&context.caller) {
             let text = "own_calls_only is set for this API key: delete recordings with another one";
@@ -293,7 +293,7 @@ impl EgressService {
     ) -> Outcome {
         let deleted = self
             .recorder
-            .delete(permitted_id(context, &request.egress_id)?)
+            .delete(self.permitted_id(context, &request.egress_id).await?)
             .await;
         self.or_other_node(
             context,
@@ -310,7 +310,7 @@ impl EgressService {
         context: &Context,
         request: wire::ReadEgressRequest,
     ) -> Outcome<wire::ReadEgressResponse> {
-        let id = permitted_id(context, &request.egress_id)?;
+        let id = self.permitted_id(context, &request.egress_id).await?;
         let part = self.read_part(context, request).await?;
         // A read at any position is audited, because a client need not begin with the first part.
         if !context.is_forwarded {
@@ -326,7 +326,7 @@ impl EgressService {
         context: &Context,
         request: wire::ReadEgressRequest,
     ) -> Outcome<wire::ReadEgressResponse> {
-        let id = permitted_id(context, &request.egress_id)?;
+        let id = self.permitted_id(context, &request.egress_id).await?;
         let part = self.recorder.read(id, request.position).await;
         let part = part.map(part_to_wire);
         let error = match self
@@ -351,7 +351,7 @@ impl EgressService {
         if !request.egress_id.is_empty() {
             return self.list_one(context, &request).await;
         }
-        let filter = filter(&request)?;
+        let filter = filter(context.project(), &request)?;
         let call = Call::protobuf(context, &request);
         let (own, replies, orphans) = tokio::join!(
             self.recorder.list(filter.clone(), PAGE_LENGTH),
@@ -372,7 +372,7 @@ impl EgressService {
         context: &Context,
         request: &wire::ListEgressRequest,
     ) -> Outcome<wire::ListEgressResponse> {
-        let id = permitted_id(context, &request.egress_id)?;
+        let id = self.permitted_id(context, &request.egress_id).await?;
         let page_of = |one: Recording| page(vec![self.shown(context, &one)]);
         let own = self.recorder.get(id).await.map(page_of);
         match self
@@ -391,7 +391,7 @@ impl EgressService {
         id: &str,
     ) -> Result<wire::EgressInfo, ApiError> {
         let request = wire::ListEgressRequest {
-            egress_id: permitted_id(context, id)?.to_string(),
+            egress_id: self.permitted_id(context, id).await?.to_string(),
             ..Default::default()
         };
         self.list_egress(context, request)
@@ -405,7 +405,7 @@ impl EgressService {
     /// Starts a recording on the node of its room. The answer waits until the file exists, or the WebSocket is open.
     async fn start_recording<R: StartRequest>(&self, context: &Context, request: &R) -> Outcome {
         context.caller.check(Grant::RoomRecord)?;
-        let name = read_room_name("room_name", request.room_name())?;
+        let name = context.room_name("room_name", request.room_name())?;
         let Some(room) = self.rooms.here().snapshot(&name) else {
             return self
                 .forwarder
@@ -448,6 +448,18 @@ impl EgressService {
         Ok(reply.await?.read::<T>()?.into())
     }
 
+    /// Checks the grant, and reads the id. Every request that names a recording passes here, at each node that it reaches,
+    /// so a recording of another project is unknown.
+    async fn permitted_id(&self, context: &Context, id: &str) -> Result<RecordingId, ApiError> {
+        context.caller.check(Grant::RoomRecord)?;
+        let unknown = || recording_failed(RecordingError::Unknown);
+        let id = RecordingId::parse(id).ok_or_else(unknown)?;
+        match self.recorder.get(id).await {
+            Ok(recording) if recording.project() != context.project() => Err(unknown()),
+            Ok(_) | Err(_) => Ok(id),
+        }
+    }
+
     fn shown(&self, context: &Context, recording: &Recording) -> wire::EgressInfo {
         egress_info(recording, &self.links, context.caller.key())
     }
@@ -466,13 +478,7 @@ fn part_to_wire(part: FilePart) -> wire::ReadEgressResponse {
     }
 }
 
-/// Checks the grant `roomRecord`, and parses the id.
-fn permitted_id(context: &Context, id: &str) -> Result<RecordingId, ApiError> {
-    context.caller.check(Grant::RoomRecord)?;
-    RecordingId::parse(id).ok_or_else(|| recording_failed(RecordingError::Unknown))
-}
-
-fn filter(request: &wire::ListEgressRequest) -> Result<Filter, ApiError> {
+fn filter(project: ProjectId, request: &wire::ListEgressRequest) -> Result<Filter, ApiError> {
     let token = request.page_token.as_ref().map_or("", |page| &page.token);
     let before = RecordingId::parse(token);
     if before.is_none() && !token.is_empty() {
@@ -481,6 +487,7 @@ fn filter(request: &wire::ListEgressRequest) -> Result<Filter, ApiError> {
         return Err(ApiError::invalid(text).with("field", "page_token"));
     }
     Ok(Filter {
+        project,
         room: Some(request.room_name.clone()).filter(|name| !name.is_empty()),
         only_open: request.active,
         before,

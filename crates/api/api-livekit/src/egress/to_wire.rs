@@ -36,8 +36,13 @@ pub(super) fn egress_info(
         Status::Complete => wire::EgressStatus::EgressComplete,
         Status::Failed => wire::EgressStatus::EgressFailed,
     };
-    let download_url =
-        (recording.size > 0).then(|| links.url(&id, issued_to, get_current_timestamp()));
+    let download_url = (recording.size > 0).then(|| {
+        links.url(
+            &id,
+            &recording.project().qualify(issued_to),
+            get_current_timestamp(),
+        )
+    });
     wire::EgressInfo {
         egress_id: id,
         room_id: labels.room_sid.clone(),

@@ -15,11 +15,11 @@ use tandem_api_base::endpoints::Endpoints;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::messages::limits::check_metadata;
 use tandem_api_base::messages::to_wire::{participant, room};
-use tandem_api_base::rooms::{list_rooms, room_unreachable};
+use tandem_api_base::rooms::{create_room, list_rooms, room_unreachable};
 use tandem_api_base::secrets::Secrets;
 use tandem_api_base::{ApiError, Code, Handles, Outcome};
+use tandem_control_plane::ControlPlane;
 use tandem_rooms::Cluster;
-use tandem_settings::read_room_name;
 use tandem_wire::livekit as wire;
 
 use self::revocation::TokenRevoker;
@@ -30,6 +30,7 @@ const ROOM: &str = "room";
 /// The methods of `livekit.RoomService`, apart from `MoveParticipant`.
 #[derive(Clone)]
 pub(crate) struct RoomService {
+    plane: ControlPlane,
     rooms: Cluster,
     call_changes: CallChanges,
     forwarder: Forwarder,
@@ -41,6 +42,7 @@ pub(crate) struct RoomService {
 impl RoomService {
     pub(crate) fn new(handles: &Handles) -> Self {
         Self {
+            plane: handles.plane.clone(),
             rooms: handles.rooms.clone(),
             call_changes: CallChanges::new(handles),
             forwarder: handles.forwarder.clone(),
@@ -56,7 +58,7 @@ impl RoomService {
         request: wire::CreateRoomRequest,
     ) -> Outcome<wire::Room> {
         context.caller.check(Grant::RoomCreate)?;
-        let name = read_room_name("name", &request.name)?;
+        let name = context.room_name("name", &request.name)?;
         check_metadata(&request.metadata)?;
         if !request.room_preset.is_empty() {
             let text = "unknown room configuration in create room request: leave out room_preset";
@@ -82,9 +84,8 @@ impl RoomService {
             tags: request.tags,
             ..wire::RoomConfiguration::default()
         });
-        let now = tandem_telemetry::now();
-        let made = self.rooms.create_room(&name, &config, now).await;
-        Ok(room(&made.map_err(room_unreachable)?).into())
+        let made = create_room(&self.rooms, &self.plane, &name, &config).await?;
+        Ok(room(&made).into())
     }
 
     pub(crate) async fn list_rooms(
@@ -105,7 +106,7 @@ impl RoomService {
         request: wire::DeleteRoomRequest,
     ) -> Outcome<wire::DeleteRoomResponse> {
         context.caller.check(Grant::RoomCreate)?;
-        let name = read_room_name(ROOM, &request.room)?;
+        let name = context.room_name(ROOM, &request.room)?;
         let calls = self
             .rooms
             .delete_room(&name)
@@ -122,7 +123,7 @@ impl RoomService {
         request: wire::ListParticipantsRequest,
     ) -> Outcome<wire::ListParticipantsResponse> {
         context.caller.check(Grant::RoomRead(&request.room))?;
-        let name = read_room_name(ROOM, &request.room)?;
+        let name = context.room_name(ROOM, &request.room)?;
         let listed = self.rooms.list_participants(&name).await;
         let participants = listed.unwrap_or_else(|error| {
             context.missing_nodes.add([error.node]);
@@ -142,7 +143,7 @@ impl RoomService {
         request: wire::RoomParticipantIdentity,
     ) -> Outcome<wire::ParticipantInfo> {
         context.caller.check(Grant::RoomRead(&request.room))?;
-        let name = read_room_name(ROOM, &request.room)?;
+        let name = context.room_name(ROOM, &request.room)?;
         let found = self
             .rooms
             .participant(&name, &request.identity)
@@ -160,7 +161,7 @@ impl RoomService {
         request: wire::RoomParticipantIdentity,
     ) -> Outcome<wire::RemoveParticipantResponse> {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
-        let name = read_room_name(ROOM, &request.room)?;
+        let name = context.room_name(ROOM, &request.room)?;
         let revokes = request.revoke_token_ts != 0;
         // First, so that the participant cannot return in between.
         if revokes {

@@ -33,7 +33,7 @@ impl RoomService {
         request: wire::MuteRoomTrackRequest,
     ) -> Outcome<wire::MuteRoomTrackResponse> {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
-        let Some(name) = room_here(&self.rooms, &request.room)? else {
+        let Some(name) = room_here(&self.rooms, context, &request.room)? else {
             return self
                 .forwarder
                 .to_room_node(context, (SERVICE, "MutePublishedTrack"), &request)
@@ -67,7 +67,7 @@ impl RoomService {
         request: wire::UpdateParticipantRequest,
     ) -> Outcome<wire::ParticipantInfo> {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
-        let Some(name) = room_here(&self.rooms, &request.room)? else {
+        let Some(name) = room_here(&self.rooms, context, &request.room)? else {
             return self
                 .forwarder
                 .to_room_node(context, (SERVICE, "UpdateParticipant"), &request)
@@ -109,7 +109,7 @@ impl RoomService {
         request: wire::UpdateSubscriptionsRequest,
     ) -> Outcome<wire::UpdateSubscriptionsResponse> {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
-        let Some(name) = room_here(&self.rooms, &request.room)? else {
+        let Some(name) = room_here(&self.rooms, context, &request.room)? else {
             return self
                 .forwarder
                 .to_room_node(context, (SERVICE, "UpdateSubscriptions"), &request)
@@ -142,7 +142,7 @@ impl RoomService {
             let text = format!("nonce should be 16-bytes or not present, got: {nonce} bytes");
             return Err(ApiError::invalid(text).with("argument", "nonce"));
         }
-        let Some(name) = room_here(&self.rooms, &request.room)? else {
+        let Some(name) = room_here(&self.rooms, context, &request.room)? else {
             return self
                 .forwarder
                 .to_room_node(context, (SERVICE, "SendData"), &request)
@@ -192,7 +192,7 @@ impl RoomService {
     ) -> Outcome<wire::Room> {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
         check_metadata(&request.metadata)?;
-        let Some(name) = room_here(&self.rooms, &request.room)? else {
+        let Some(name) = room_here(&self.rooms, context, &request.room)? else {
             return self
                 .forwarder
                 .to_room_node(context, (SERVICE, "UpdateRoomMetadata"), &request)
@@ -216,7 +216,7 @@ impl RoomService {
             let text = "destination identity is required";
             return Err(ApiError::invalid(text).with("argument", "destination_identity"));
         }
-        let Some(name) = room_here(&self.rooms, &request.room)? else {
+        let Some(name) = room_here(&self.rooms, context, &request.room)? else {
             return self
                 .forwarder
                 .to_room_node(context, (SERVICE, "PerformRpc"), &request)
@@ -245,7 +245,7 @@ impl RoomService {
         let from = &request.room;
         let to = &request.destination_room;
         context.caller.check(Grant::MoveTo { from, to })?;
-        two_rooms(from, to)?;
+        two_rooms(context, from, to)?;
         // LiveKit's open-source server does not implement this method either.
         let text = "twirp error unknown: not implemented: move the participant instead";
         Err(ApiError::new(Code::Unimplemented, text))

@@ -13,7 +13,6 @@ use tandem_api_base::revoked_tokens::participant_hash;
 use tandem_api_base::{Answer, ApiError, Handles, Outcome};
 use tandem_catalog::{Command, TokenRevocation};
 use tandem_control_plane::{ControlPlane, Request};
-use tandem_settings::read_room_name;
 use tandem_wire::livekit as wire;
 
 /// How far `revoke_token_ts` may be from now, in seconds, as in LiveKit's server.
@@ -58,7 +57,7 @@ impl TokenRevoker {
         request: wire::RoomParticipantIdentity,
     ) -> Outcome<wire::RemoveParticipantResponse> {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
-        let room = read_room_name("room", &request.room)?;
+        let room = context.room_name("room", &request.room)?;
         let revocation = TokenRevocation {
             participant: participant_hash(&room, &request.identity),
             cutoff: cutoff(request.revoke_token_ts)?,

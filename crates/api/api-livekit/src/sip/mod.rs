@@ -256,7 +256,9 @@ impl SipService {
     ) -> Outcome<wire::ListSipOutboundTrunkResponse> {
         context.caller.check(Grant::SipRead)?;
         let catalog = self.plane.catalog();
-        let listed = catalog.outbound_trunks().filter(|trunk| {
+        let mut trunks = Vec::from_iter(catalog.outbound_trunks().chain(catalog.lent_trunks()));
+        trunks.sort_by_key(|trunk| &trunk.id);
+        let listed = trunks.into_iter().filter(|trunk| {
             is_after_cursor(request.page.as_ref(), trunk.id.as_str())
                 && matches_ids(&request.trunk_ids, trunk.id.as_str())
                 && (trunk.spec.numbers.is_empty()

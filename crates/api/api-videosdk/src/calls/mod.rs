@@ -19,7 +19,6 @@ use tandem_call_log::{CallRecord, CallState};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{CallId, DispatchRuleId, PhoneNumber, RoomName, TrunkId};
 use tandem_rooms::Cluster;
-use tandem_settings::read_room_name;
 use tandem_wire::livekit as wire;
 use utoipa::IntoParams;
 
@@ -195,7 +194,9 @@ impl Calls {
         request.context.caller.check(Grant::SipCall)?;
         let object = body.object()?;
         let record = self.record(request, &object.read::<CallName>()?.call_id)?;
-        let to = read_room_name("roomId", &object.read::<RoomSwitch>()?.room_id)?;
+        let to = request
+            .context
+            .room_name("roomId", &object.read::<RoomSwitch>()?.room_id)?;
         let (room, identity) = room_and_identity(&record)?;
         // Checked here, because this API only moves a caller to a room that is already active.
         if !has_room(&self.rooms, &to).await? {

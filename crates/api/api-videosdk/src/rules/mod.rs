@@ -15,7 +15,7 @@ use tandem_api_base::warnings::RuleWarnings;
 use tandem_api_base::{Answer, ApiError, Code, Handles};
 use tandem_catalog::{Catalog, Command, Event, texts};
 use tandem_control_plane::ControlPlane;
-use tandem_model::{DispatchRule, DispatchRuleId, PhoneNumber, Revision, RuleKind};
+use tandem_model::{ApiKeyId, DispatchRule, DispatchRuleId, PhoneNumber, Revision, RuleKind};
 use utoipa::{IntoParams, ToSchema};
 
 use crate::answer::Message;
@@ -95,7 +95,7 @@ impl Rules {
         request.context.caller.check(Grant::SipAdmin)?;
         let (direction, rule) = from_wire::creation(&read()?, self.plane.vault())?;
         if let Some(key) = rule.api_key.as_deref()
-            && !self.keys.has(key)
+            && !(ApiKeyId::project_of(key) == self.plane.project() && self.keys.has(key))
         {
             return Err(wrong(
                 "apiKey",

@@ -42,7 +42,7 @@ pub(crate) struct SignatureHeaders {
 /// The event with the call as it was at that time; `None` if VideoSDK's API has no such event.
 pub fn call_event(event: CallEvent, record: &CallRecord, plane: &ControlPlane) -> Option<Event> {
     let (name, status) = name_and_status(event, Status::of(record))?;
-    let call = Call::new(record, plane).with_status(status);
+    let call = Call::new(record, &plane.of_project(record.id.project())).with_status(status);
     let data = serde_json::to_value(call).expect("a call is JSON");
     Some(Event::videosdk(name, record.room.as_ref(), data).of_call(&record.id))
 }

@@ -1,12 +1,14 @@
 //! Tells the sender of webhooks where to deliver an event, and signs each request.
 
-use std::sync::OnceLock;
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex};
 
 use http::header::{CONTENT_TYPE, HeaderMap, HeaderName, HeaderValue};
 use tandem_api_base::signer::Signer;
 use tandem_control_plane::ControlPlane;
 use tandem_http_client::ChosenBy;
-use tandem_model::{Webhook, WebhookId, WebhookUrl};
+use tandem_model::{ProjectId, Webhook, WebhookId, WebhookUrl};
+use tandem_tasks::lock;
 use tandem_webhooks::{Delivery, Receivers, Target};
 
 /// VideoSDK's signature, over the body.
@@ -20,24 +22,24 @@ const TIMED_SIGNATURE: HeaderName = HeaderName::from_static("tandem-signature");
 pub struct CatalogReceivers {
     plane: ControlPlane,
     /// Opened once, because the cluster's key never changes.
-    signer: OnceLock<Signer>,
+    signers: Mutex<HashMap<ProjectId, Arc<Signer>>>,
 }
 
 impl CatalogReceivers {
     pub fn new(plane: ControlPlane) -> Self {
         Self {
             plane,
-            signer: OnceLock::new(),
+            signers: Mutex::default(),
         }
     }
 
-    pub fn is_empty(&self) -> bool {
-        self.plane.catalog().webhooks().len() == 0
+    pub fn is_empty(&self, project: ProjectId) -> bool {
+        self.plane.catalog_of(project).webhooks().len() == 0
     }
 
     /// The ids of the webhooks that receive the event with this name.
-    pub fn subscribed_to(&self, event: &str) -> Vec<String> {
-        let catalog = self.plane.catalog();
+    pub fn subscribed_to(&self, project: ProjectId, event: &str) -> Vec<String> {
+        let catalog = self.plane.catalog_of(project);
         let subscribed = catalog.webhooks().filter(|webhook| {
             webhook
                 .spec
@@ -46,6 +48,18 @@ impl CatalogReceivers {
                 .any(|wanted| wanted.as_str() == event)
         });
         subscribed.map(|webhook| webhook.id.to_string()).collect()
+    }
+
+    /// The URL of the webhook that a delivery is for. It is looked up for each attempt, so that retries follow a changed
+    /// URL, and fail for a deleted webhook.
+    ///
+    /// # Errors
+    /// Why it cannot be delivered.
+    pub fn url_of(&self, delivery: &Delivery) -> Result<WebhookUrl, String> {
+        let catalog = self.plane.catalog_of(delivery.project_id());
+        let id = WebhookId::try_new(&delivery.receiver).ok();
+        let webhook = id.and_then(|id| catalog.webhook(&id));
+        self.url(webhook.ok_or("it is no longer configured")?)
     }
 
     /// The URL of a webhook with its tokens.
@@ -58,30 +72,26 @@ impl CatalogReceivers {
         WebhookUrl::try_new(&url).map_err(|error| format!("its URL {error}"))
     }
 
-    fn signer(&self) -> Result<&Signer, String> {
-        if let Some(signer) = self.signer.get() {
-            return Ok(signer);
+    fn signer(&self, project: ProjectId) -> Result<Arc<Signer>, String> {
+        if let Some(signer) = lock(&self.signers).get(&project) {
+            return Ok(Arc::clone(signer));
         }
-        let catalog = self.plane.catalog();
+        let catalog = self.plane.catalog_of(project);
         let key = catalog.webhook_key().ok_or("the signing key is missing")?;
         let signer = Signer::open(self.plane.vault(), key);
         let signer =
             signer.map_err(|error| format!("the signing key cannot be decrypted: {error}"))?;
-        Ok(self.signer.get_or_init(|| signer))
+        let signer = Arc::new(signer);
+        lock(&self.signers).insert(project, Arc::clone(&signer));
+        Ok(signer)
     }
 }
 
 impl Receivers for CatalogReceivers {
     fn target(&self, delivery: &Delivery) -> Result<Target, String> {
-        let catalog = self.plane.catalog();
-        let id = WebhookId::try_new(&delivery.receiver).ok();
-        // Looked up for each attempt, so that retries follow a changed URL and fail for a deleted webhook.
-        let webhook = id
-            .and_then(|id| catalog.webhook(&id))
-            .ok_or("it is no longer configured")?;
         Ok(Target {
-            url: self.url(webhook)?,
-            headers: headers(self.signer()?, &delivery.body)
+            url: self.url_of(delivery)?,
+            headers: headers(&*self.signer(delivery.project_id())?, &delivery.body)
                 .ok_or("the request cannot be signed")?,
             chosen_by: ChosenBy::ApiClient,
             signer: None,

@@ -57,10 +57,13 @@ impl Callers {
         let person = provider
             .verify(token)
             .map_err(|refusal| refusal.to_string())?;
-        Ok(
-            Caller::of_person(&person.name, person.subject, person.role, person.expires)
-                .with_token(token),
+        Ok(Caller::of_person(
+            &person.name,
+            person.subject,
+            person.role_by_project,
+            person.expires,
         )
+        .with_token(token))
     }
 }
 

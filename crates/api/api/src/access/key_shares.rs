@@ -8,7 +8,9 @@ use std::sync::{Arc, Mutex};
 
 use tandem_api_base::Handles;
 use tandem_api_base::keys::{KeyUses, LimitsByKey};
+use tandem_control_plane::ControlPlane;
 use tandem_limits::TokenBucket;
+use tandem_model::{ApiKeyId, ProjectId};
 use tandem_tasks::lock;
 use tandem_tcp_io::Connection;
 use tokio::sync::Semaphore;
@@ -20,6 +22,9 @@ pub(super) struct KeyShares {
     limits: LimitsByKey,
     uses: KeyUses,
     shares: Mutex<HashMap<String, Share>>,
+    plane: ControlPlane,
+    /// Bounded by the number of projects.
+    requests_of_projects: Mutex<HashMap<ProjectId, TokenBucket>>,
 }
 
 /// The limit that refuses a request.
@@ -36,11 +41,30 @@ struct Share {
 }
 
 impl KeyShares {
+    /// Counts a request for the project of its key. The error is the project's limit of requests in a second.
+    pub(super) fn admit_to_project(&self, key: &str) -> Result<(), u32> {
+        let id = ApiKeyId::project_of(key);
+        let catalog = self.plane.catalog();
+        let Some(project) = catalog.projects().get(id) else {
+            return Ok(());
+        };
+        let per_second = project.spec.limits.requests_per_second;
+        let mut requests = lock(&self.requests_of_projects);
+        if exceeds(per_second, |rate, now| {
+            requests.entry(id).or_default().take(rate, now)
+        }) {
+            return Err(per_second);
+        }
+        Ok(())
+    }
+
     pub(super) fn new(handles: &Handles) -> Self {
         Self {
             limits: handles.key_limits.clone(),
             uses: handles.key_uses.clone(),
             shares: Mutex::default(),
+            plane: handles.plane.clone(),
+            requests_of_projects: Mutex::default(),
         }
     }
 

@@ -111,6 +111,9 @@ impl Limiter {
         self.keys
             .admit(key, connection)
             .map_err(|limit| reached("key", limit.field, limit.value))?;
+        self.keys
+            .admit_to_project(key)
+            .map_err(|limit| reached("project", "requests_per_second", limit))?;
         // From now on, the connections of strangers cannot evict this one.
         connection.verify();
         Ok(())

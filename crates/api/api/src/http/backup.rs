@@ -17,6 +17,7 @@ use http::StatusCode;
 use http::header::{CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_TYPE, HeaderName};
 use tandem_api_base::ApiError;
 use tandem_api_base::keys::KeyLease;
+use tandem_api_base::projects::check_default;
 use tandem_api_base::request::{access_token, actor, header};
 use tandem_catalog::{Actor, AuditedAction};
 use tandem_control_plane::Backup;
@@ -39,7 +40,8 @@ pub(crate) async fn backup(State(http): State<Http>, request: Request) -> Respon
         Ok(caller) => caller,
         Err(text) => return (StatusCode::UNAUTHORIZED, text).into_response(),
     };
-    if let Err(error) = http.commands.check_operator(&caller) {
+    if let Err(error) = check_default(&caller).and_then(|()| http.commands.check_operator(&caller))
+    {
         return error.into_response();
     }
     let actor = actor(&caller, request.extensions(), request.headers());

@@ -13,7 +13,7 @@ use futures::StreamExt as _;
 use http::StatusCode;
 use http::header::{HeaderName, HeaderValue};
 use tandem_api_admin::Step;
-use tandem_api_base::context::Context;
+use tandem_api_base::context::{Context, PROJECT};
 use tandem_api_base::request::{access_token, header, query};
 use tandem_api_base::{ApiError, Code};
 use tandem_wire::admin::WatchCallsResponse;
@@ -66,6 +66,9 @@ fn context(http: &Http, request: &Request) -> Result<Context, String> {
     let caller = http
         .callers
         .caller(authorization, &access_token(request.uri()))?;
+    let caller = caller
+        .in_project(header(request.headers(), PROJECT))
+        .map_err(|error| error.message)?;
     Ok(Context {
         caller,
         ..Context::default()

@@ -14,11 +14,13 @@ use http::header::{CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_TYPE};
 use http::request::Parts;
 use jsonwebtoken::get_current_timestamp;
 use tandem_api_base::auth::{Caller, Grant};
-use tandem_api_base::context::Context;
+use tandem_api_base::context::{Context, PROJECT};
+use tandem_api_base::projects::admit;
 use tandem_api_base::request::{access_token, actor, header};
 use tandem_api_base::{ApiError, Code};
 use tandem_api_livekit::EgressService;
 use tandem_catalog::{Actor, AuditedAction};
+use tandem_model::ProjectId;
 use tandem_recorder::RecordingId;
 use tandem_wire::livekit::ReadEgressRequest;
 
@@ -41,11 +43,16 @@ pub(super) async fn download(
 }
 
 /// Twilio's `RecordingUrl`, with an API key and its secret.
-pub(super) async fn download_for_twilio(http: Http, sid: &str, request: Parts) -> Response {
+pub(super) async fn download_for_twilio(
+    http: Http,
+    path: &str,
+    sid: &str,
+    request: Parts,
+) -> Response {
     let download = async {
         let caller = http
             .twilio
-            .caller(header(&request.headers, "authorization"))?;
+            .caller(header(&request.headers, "authorization"), path)?;
         // The audit entry names the recording as all other entries do.
         let id = RecordingId::parse(sid)
             .map(String::from)
@@ -65,6 +72,7 @@ async fn send(http: Http, id: String, requester: Requester) -> Result<Response, 
         action,
     } = requester;
     // The actor of a link is the key that it was issued to, so the link ends with that key.
+    admit(&http.plane, &caller)?;
     let lease = http
         .key_leases
         .lease(&actor.key, Grant::RoomRecord.least_role());
@@ -137,6 +145,9 @@ impl Requester {
         let caller = http
             .callers
             .caller(authorization, &access_token(&request.uri))?;
+        let caller = caller
+            .in_project(header(&request.headers, PROJECT))
+            .map_err(|error| error.message)?;
         Ok(Self::of_caller(caller, id, request))
     }
 
@@ -153,9 +164,10 @@ impl Requester {
             .egress
             .verify_link(id, signature, get_current_timestamp())
             .ok_or(INVALID_LINK)?;
-        let caller = Caller::of_recording_link();
+        let (project, issued_to) = ProjectId::split(&issued_to);
+        let caller = Caller::of_recording_link(project);
         let mut actor = actor(&caller, &request.extensions, &request.headers);
-        actor.key = match issued_to.as_str() {
+        actor.key = match issued_to {
             "" => UNNAMED_LINK.into(),
             name => name.into(),
         };

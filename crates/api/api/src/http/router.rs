@@ -161,7 +161,7 @@ async fn dispatch(State(http): State<Http>, request: Request) -> Response {
         if let Some(sid) =
             tandem_api_twilio::recording_file(path).filter(|_| request.method() == Method::GET)
         {
-            return recording::download_for_twilio(http, sid, request.into_parts().0).await;
+            return recording::download_for_twilio(http, path, sid, request.into_parts().0).await;
         }
         return http.twilio.serve(path, request, http.limits).await;
     }

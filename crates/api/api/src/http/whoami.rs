@@ -5,6 +5,7 @@ use axum::extract::State;
 use axum::response::{IntoResponse, Response};
 use http::{HeaderMap, StatusCode};
 use serde_json::json;
+use tandem_api_base::context::PROJECT;
 use tandem_api_base::request::header;
 
 use super::state::Http;
@@ -16,11 +17,18 @@ pub(super) async fn whoami(State(http): State<Http>, headers: HeaderMap) -> Resp
         Ok(_) => return (StatusCode::UNAUTHORIZED, "send a bearer token").into_response(),
         Err(text) => return (StatusCode::UNAUTHORIZED, text).into_response(),
     };
+    let caller = match caller.in_project(header(&headers, PROJECT)) {
+        Ok(caller) => caller,
+        Err(error) => return error.into_response(),
+    };
     Json(json!({
         "name": caller.person().unwrap_or(caller.key()),
         "is_person": caller.is_person(),
         "subject": caller.identity,
         "role": caller.role().name(),
+        "has_projects": !http.plane.catalog().projects().is_empty(),
+        "project": caller.project().to_string(),
+        "projects": Vec::from_iter(caller.projects().map(|project| project.to_string())),
         "expires_in": caller.time_left().map(|left| left.as_secs()),
     }))
     .into_response()

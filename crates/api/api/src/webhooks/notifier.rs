@@ -43,7 +43,6 @@ const RECOVERY_TIMEOUT: Duration = Duration::from_secs(5);
 pub(crate) struct NotifierOwner {
     pub(crate) events: EventQueue,
     pub(crate) webhooks: Webhooks,
-    has_urls: bool,
     webhooks_owner: WebhooksOwner,
     task: TaskGroup,
 }
@@ -66,12 +65,18 @@ impl NotifierOwner {
         let path = config.webhooks.journal.clone();
         let (webhooks, webhooks_owner) =
             opened.map_err(|source| ServeError::Journal { path, source })?;
-        let (events, inputs) = EventQueue::new();
-        let has_urls = subscribers.has_any(Format::LiveKit);
+        let (events, inputs) = EventQueue::new({
+            // Weak, because the plane's call log keeps this queue, and the subscribers keep the plane.
+            let subscribers = Arc::downgrade(&subscribers);
+            move |project| {
+                subscribers
+                    .upgrade()
+                    .is_some_and(|subscribers| subscribers.has_any(project, Format::LiveKit))
+            }
+        });
+        let has_urls = subscribers.has_urls();
         plane.calls().observe(Box::new(events.clone()), has_urls);
-        if has_urls {
-            backends.rooms.here().observe(Arc::new(events.clone()));
-        }
+        backends.rooms.here().observe(Arc::new(events.clone()));
         report_new_destinations(config, &backends.usage, events.clone());
         let notifier = Notifier {
             plane: plane.clone(),
@@ -85,15 +90,9 @@ impl NotifierOwner {
         Ok(Self {
             events,
             webhooks,
-            has_urls,
             webhooks_owner,
             task,
         })
-    }
-
-    /// The queue, if events in LiveKit's form have any receiver.
-    pub(crate) fn livekit_events(&self) -> Option<EventQueue> {
-        self.has_urls.then(|| self.events.clone())
     }
 
     /// Stores the waiting events and the ends of the remaining rooms, then delivers for at most `timeout`.
@@ -212,7 +211,7 @@ impl Notifier {
         call: &CallRecord,
     ) -> Option<Event> {
         let converted = match format {
-            _ if !self.subscribers.has_any(format) => None,
+            _ if !self.subscribers.has_any(call.id.project(), format) => None,
             Format::LiveKit => to_wire::call_event(event, call),
             Format::VideoSdk => tandem_api_videosdk::call_event(event, call, &self.plane),
         }?;
@@ -234,6 +233,12 @@ impl Notifier {
     fn report(&self, report: Report, at: Timestamp) {
         let encode = |event| serde_json::to_vec(&event).expect("an event is JSON").into();
         let subject = Subject {
+            project: report
+                .final_event
+                .as_ref()
+                .map(Event::project)
+                .unwrap_or_default()
+                .to_field(),
             id: report.subject,
             final_event: report.final_event.map(encode),
         };

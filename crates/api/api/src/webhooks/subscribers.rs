@@ -8,7 +8,7 @@ use tandem_api_base::events::event::{Event, Format};
 use tandem_api_videosdk::CatalogReceivers;
 use tandem_control_plane::ControlPlane;
 use tandem_http_client::ChosenBy;
-use tandem_model::WebhookUrl;
+use tandem_model::{ProjectId, WebhookEvent, WebhookUrl};
 use tandem_signing::SigningKeys;
 use tandem_webhooks::{Delivery, Receivers, Target};
 
@@ -42,36 +42,54 @@ impl Subscribers {
         }
     }
 
-    pub(super) fn has_any(&self, format: Format) -> bool {
+    /// Whether the node's configuration has receivers. They get the events of the default project.
+    pub(super) fn has_urls(&self) -> bool {
+        !self.url_by_name.is_empty()
+    }
+
+    pub(super) fn has_any(&self, project: ProjectId, format: Format) -> bool {
         match format {
-            Format::LiveKit => !self.url_by_name.is_empty(),
-            Format::VideoSdk => !self.catalog.is_empty(),
+            Format::LiveKit => {
+                (project.is_default() && self.has_urls())
+                    || !self.in_livekit_form(project).is_empty()
+            }
+            Format::VideoSdk => !self.catalog.is_empty(project),
         }
     }
 
-    /// The names of the receivers that want an event.
+    /// The names of the receivers that get an event.
     pub(super) fn receivers_of(&self, event: &Event) -> Vec<String> {
-        match event.format {
-            Format::LiveKit if self.events.contains(&&*event.name) => {
-                self.url_by_name.keys().cloned().collect()
-            }
-            Format::LiveKit => Vec::new(),
-            Format::VideoSdk => self.catalog.subscribed_to(&event.name),
+        let project = event.project();
+        if event.format == Format::VideoSdk {
+            return self.catalog.subscribed_to(project, &event.name);
         }
+        let mut receivers = self.in_livekit_form(project);
+        if project.is_default() && self.events.contains(&&*event.name) {
+            receivers.extend(self.url_by_name.keys().cloned());
+        }
+        receivers
+    }
+
+    fn in_livekit_form(&self, project: ProjectId) -> Vec<String> {
+        self.catalog
+            .subscribed_to(project, WebhookEvent::LiveKit.as_str())
     }
 }
 
 impl Receivers for Subscribers {
     fn target(&self, delivery: &Delivery) -> Result<Target, String> {
-        let Some(url) = self.url_by_name.get(&delivery.receiver) else {
+        if WebhookEvent::try_new(&delivery.event).is_ok() {
             return self.catalog.target(delivery);
+        }
+        let (url, chosen_by) = match self.url_by_name.get(&delivery.receiver) {
+            Some(url) => (url.clone(), ChosenBy::Operator),
+            None => (self.catalog.url_of(delivery)?, ChosenBy::ApiClient),
         };
-
         Ok(Target {
-            url: url.clone(),
+            url,
             headers: HeaderMap::from_iter([(CONTENT_TYPE, LIVEKIT_CONTENT_TYPE)]),
-            chosen_by: ChosenBy::Operator,
-            signer: Some(self.signers.signer(None)),
+            chosen_by,
+            signer: Some(self.signers.signer(delivery.project_id(), None)),
         })
     }
 }

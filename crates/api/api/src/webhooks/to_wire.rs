@@ -103,6 +103,7 @@ enum Owner<'a> {
     ApiKey(&'a str),
     AccountId(&'a str),
     TrunkId(&'a str),
+    ProjectId(String),
 }
 
 /// The event for a change in a room. An event that begins something comes with the final event to send if this node
@@ -209,6 +210,7 @@ pub(super) fn new_destination(owner: &QuotaOwner, name: &str, call: &CallId) -> 
         QuotaOwner::Key(key) => Owner::ApiKey(key),
         QuotaOwner::Account(id) => Owner::AccountId(id.as_str()),
         QuotaOwner::Trunk(id) => Owner::TrunkId(id.as_str()),
+        QuotaOwner::Project(id) => Owner::ProjectId(id.to_string()),
     };
     let destination = Destination {
         owner,

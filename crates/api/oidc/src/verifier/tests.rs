@@ -32,6 +32,7 @@ fn verifier(groups_claim: &str) -> Verifier {
         parameters: [].into(),
         name_claim: "email".to_owned(),
         groups_claim: groups_claim.to_owned(),
+        role_by_group_by_project: std::collections::BTreeMap::new(),
         role_by_group: roles.map(|(group, role)| (group.to_owned(), role)).into(),
         key_file: "unused".into(),
     };
@@ -72,7 +73,7 @@ fn verify(changes: &Value) -> Result<Person, Refusal> {
 fn highest_role_of_the_groups() {
     let person = verify(&json!({})).expect("valid");
 
-    assert_eq!(person.role, Role::Editor);
+    assert_eq!(person.role(), Role::Editor);
     assert_eq!(person.name, "erin@example.com");
 }
 
@@ -160,7 +161,7 @@ fn groups_at_a_path_or_url() {
         json!({"realm_access": {"roles": ["support"]}, "https://a.example/groups": ["support"]});
     for claim in ["realm_access.roles", "https://a.example/groups"] {
         let person = verifier(claim).verify(&signed(1, "one", &changes), None, at(NOW));
-        assert_eq!(person.expect(claim).role, Role::Viewer);
+        assert_eq!(person.expect(claim).role(), Role::Viewer);
     }
 }
 

@@ -44,6 +44,15 @@ pub enum InvalidEmergencyNumber {
 }
 
 impl EmergencyNumbers {
+    /// The first entry that is not a country.
+    #[must_use]
+    pub fn short_code(&self) -> Option<&str> {
+        self.0.iter().find_map(|entry| match entry {
+            Entry::ShortCode(code) => Some(&**code),
+            Entry::Country(_) => None,
+        })
+    }
+
     /// Parses the entries.
     ///
     /// # Errors

@@ -166,6 +166,9 @@ pub struct ListSipServerResponse {
     /// Empty on the last page.
     #[prost(string, tag = "2")]
     pub next_page_token: ::prost::alloc::string::String,
+    /// The SIP domain that selects the caller's project, for which the servers are outbound proxies. Empty in the default project.
+    #[prost(string, tag = "3")]
+    pub domain: ::prost::alloc::string::String,
 }
 /// An address that phones register at.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1589,6 +1592,185 @@ pub struct GetLeaderRevisionResponse {
     #[prost(uint64, tag = "1")]
     pub revision: u64,
 }
+/// A project. Its API keys reach only its own trunks, rules, rooms, calls and recordings.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Project {
+    /// Such as "p-k3x9".
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// "active", "suspended" or "closed".
+    #[prost(string, tag = "3")]
+    pub state: ::prost::alloc::string::String,
+    /// The SIP domain of its phones. Any domain whose first label is the id works too.
+    #[prost(string, tag = "4")]
+    pub domain: ::prost::alloc::string::String,
+    /// Numbers, prefixes ("+4930\*") and ranges ("+4930100..+4930149") that are reserved for it.
+    #[prost(string, repeated, tag = "5")]
+    pub numbers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The ids of the operator's outbound trunks that it may call over.
+    #[prost(string, repeated, tag = "6")]
+    pub carriers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The regions that its calls never leave. Empty for all.
+    #[prost(string, repeated, tag = "7")]
+    pub regions: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(message, optional, tag = "8")]
+    pub limits: ::core::option::Option<ProjectLimits>,
+    /// The API key that was created with it. Twilio's API uses this as the account's SID.
+    #[prost(string, tag = "9")]
+    pub first_key: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "10")]
+    pub created_at: ::core::option::Option<crate::well_known::Timestamp>,
+    #[prost(message, optional, tag = "11")]
+    pub updated_at: ::core::option::Option<crate::well_known::Timestamp>,
+}
+/// The limits of a project. 0 means no limit. In a request, an absent field keeps its value or its default.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ProjectLimits {
+    /// Calls of both directions that begin in a day (UTC), in the whole cluster. Default: 0.
+    #[prost(uint32, optional, tag = "1")]
+    pub calls_per_day: ::core::option::Option<u32>,
+    /// Default: 0.
+    #[prost(uint32, optional, tag = "2")]
+    pub minutes_per_day: ::core::option::Option<u32>,
+    /// Calls that ring or talk. Default: 0.
+    #[prost(uint32, optional, tag = "3")]
+    pub concurrent_calls: ::core::option::Option<u32>,
+    /// Default: 0.
+    #[prost(uint32, optional, tag = "4")]
+    pub calls_per_second: ::core::option::Option<u32>,
+    /// Requests of all its keys to each node. Default: 1,000.
+    #[prost(uint32, optional, tag = "5")]
+    pub requests_per_second: ::core::option::Option<u32>,
+    /// Open rooms, beyond which clients open no more. Default: 1,000.
+    #[prost(uint32, optional, tag = "6")]
+    pub rooms: ::core::option::Option<u32>,
+    /// Connected agent workers. Default: 100.
+    #[prost(uint32, optional, tag = "7")]
+    pub workers: ::core::option::Option<u32>,
+    /// Trunks, route sets, rules, country routes, webhooks and accounts. Default: 10,000.
+    #[prost(uint32, optional, tag = "8")]
+    pub objects: ::core::option::Option<u32>,
+}
+/// The settings that a request sets, as in Project. An absent field keeps its value or its default.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ProjectSettings {
+    /// At most 64 characters.
+    #[prost(string, optional, tag = "1")]
+    pub name: ::core::option::Option<::prost::alloc::string::String>,
+    /// "closed" is final: it revokes the project's keys, and deletes its objects.
+    #[prost(string, optional, tag = "2")]
+    pub state: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(string, optional, tag = "3")]
+    pub domain: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(message, optional, tag = "4")]
+    pub numbers: ::core::option::Option<ProjectValues>,
+    #[prost(message, optional, tag = "5")]
+    pub carriers: ::core::option::Option<ProjectValues>,
+    #[prost(message, optional, tag = "6")]
+    pub regions: ::core::option::Option<ProjectValues>,
+    #[prost(message, optional, tag = "7")]
+    pub limits: ::core::option::Option<ProjectLimits>,
+}
+/// A list that replaces the stored one.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ProjectValues {
+    #[prost(string, repeated, tag = "1")]
+    pub values: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CreateProjectRequest {
+    #[prost(message, optional, tag = "1")]
+    pub settings: ::core::option::Option<ProjectSettings>,
+    /// Gives the first key the form of Twilio's account SIDs.
+    #[prost(bool, tag = "2")]
+    pub twilio_form: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CreateProjectResponse {
+    #[prost(message, optional, tag = "1")]
+    pub project: ::core::option::Option<Project>,
+    /// The secret of project.first_key, which has the role editor.
+    #[prost(string, tag = "2")]
+    pub secret: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UpdateProjectRequest {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "2")]
+    pub settings: ::core::option::Option<ProjectSettings>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetProjectRequest {
+    /// Empty for the project of the request.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListProjectsRequest {
+    /// The most items in a page. 0 for as many as fit.
+    #[prost(uint32, tag = "1")]
+    pub limit: u32,
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListProjectsResponse {
+    /// By ascending id.
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<Project>,
+    /// Empty after the last page.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+    /// Whether projects may list only the numbers that are reserved for them.
+    #[prost(bool, tag = "3")]
+    pub reservations_required: bool,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RequireReservationsRequest {
+    #[prost(bool, tag = "1")]
+    pub required: bool,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RequireReservationsResponse {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetProjectUsageRequest {
+    /// Empty for the project of the request, which may be "default".
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// A month in UTC, such as "2026-11". Empty for the present one.
+    #[prost(string, tag = "2")]
+    pub month: ::prost::alloc::string::String,
+}
+/// The ended calls of a project that began in one month.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ProjectUsage {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub month: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "3")]
+    pub inbound: ::core::option::Option<DirectionUsage>,
+    #[prost(message, optional, tag = "4")]
+    pub outbound: ::core::option::Option<DirectionUsage>,
+    /// Why the figures may be too low. Bill only when this is empty.
+    #[prost(string, repeated, tag = "5")]
+    pub problems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DirectionUsage {
+    /// Answered calls.
+    #[prost(uint64, tag = "1")]
+    pub calls: u64,
+    /// The time between their answers and their ends.
+    #[prost(uint64, tag = "2")]
+    pub seconds: u64,
+    /// The same, rounded up to whole minutes for each call.
+    #[prost(uint64, tag = "3")]
+    pub minutes: u64,
+}
 /// One server that an outbound call has tried.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DialAttempt {
@@ -2705,7 +2887,7 @@ pub struct Change {
 pub struct ChangeEvent {
     #[prost(
         oneof = "change_event::Kind",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110, 160, 100, 101, 102"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110, 160, 170, 100, 101, 102"
     )]
     pub kind: ::core::option::Option<change_event::Kind>,
 }
@@ -2771,6 +2953,9 @@ pub mod change_event {
         /// The tokens of a participant were revoked, as in the history. It changes no setting.
         #[prost(message, tag = "160")]
         TokensRevoked(super::ObjectChange),
+        /// The operator has changed a project.
+        #[prost(message, tag = "170")]
+        Project(super::ObjectChange),
         #[prost(message, tag = "100")]
         KeyCreated(super::Key),
         #[prost(message, tag = "101")]
@@ -4292,6 +4477,147 @@ pub mod admin_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "RevokeKey"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Creates a project with its first API key, and returns the key's secret, which is never shown again.
+        pub async fn create_project(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CreateProjectRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CreateProjectResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/CreateProject",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "CreateProject"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Changes the settings of a project, or suspends, resumes or closes it.
+        pub async fn update_project(
+            &mut self,
+            request: impl tonic::IntoRequest<super::UpdateProjectRequest>,
+        ) -> std::result::Result<tonic::Response<super::Project>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/UpdateProject",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "UpdateProject"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns a project. The key of a project gets only its own.
+        pub async fn get_project(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetProjectRequest>,
+        ) -> std::result::Result<tonic::Response<super::Project>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/GetProject",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "GetProject"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lists the projects. The key of a project gets only its own.
+        pub async fn list_projects(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListProjectsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListProjectsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/ListProjects",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ListProjects"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Sets whether projects may list only the numbers that are reserved for them.
+        pub async fn require_reservations(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RequireReservationsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RequireReservationsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/RequireReservations",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "RequireReservations"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns the calls and minutes of a project in one month, for billing.
+        pub async fn get_project_usage(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetProjectUsageRequest>,
+        ) -> std::result::Result<tonic::Response<super::ProjectUsage>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/GetProjectUsage",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "GetProjectUsage"));
             self.inner.unary(req, path, codec).await
         }
         /// Lists the agent workers and jobs of all nodes.

@@ -4683,6 +4683,9 @@ pub struct Claims {
     /// Extends room_admin to every room.
     #[prost(bool, tag = "112")]
     pub all_rooms: bool,
+    /// The project that the request acts in. Empty for the default project.
+    #[prost(string, tag = "113")]
+    pub project: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CallResponse {
@@ -6318,7 +6321,7 @@ pub mod room_notice {
         Speech(super::Speech),
     }
 }
-/// Somebody has begun or ceased to speak in a room with an agent.
+/// A participant has begun or ceased to speak in a room with an agent.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Speech {
     /// Unspecified when the last agent has left.
@@ -6516,6 +6519,9 @@ pub struct ListRoomsRequest {
     /// Empty for all rooms.
     #[prost(string, repeated, tag = "1")]
     pub names: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Empty for the default project.
+    #[prost(string, tag = "2")]
+    pub project: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RoomList {
@@ -8919,7 +8925,7 @@ pub struct UsageReport {
     #[prost(message, repeated, tag = "2")]
     pub destinations: ::prost::alloc::vec::Vec<KnownDestination>,
 }
-/// The calls of one trunk, key or account at one node.
+/// The calls of one trunk, key, account or project at one node.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct UsageCount {
     #[prost(uint64, tag = "3")]
@@ -8939,7 +8945,7 @@ pub struct UsageCount {
     /// The calls that began in each tenth of the last second, latest first.
     #[prost(uint32, repeated, tag = "9")]
     pub recent: ::prost::alloc::vec::Vec<u32>,
-    #[prost(oneof = "usage_count::Owner", tags = "1, 2, 10")]
+    #[prost(oneof = "usage_count::Owner", tags = "1, 2, 10, 11")]
     pub owner: ::core::option::Option<usage_count::Owner>,
 }
 /// Nested message and enum types in `UsageCount`.
@@ -8952,6 +8958,8 @@ pub mod usage_count {
         Key(::prost::alloc::string::String),
         #[prost(string, tag = "10")]
         AccountId(::prost::alloc::string::String),
+        #[prost(string, tag = "11")]
+        ProjectId(::prost::alloc::string::String),
     }
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

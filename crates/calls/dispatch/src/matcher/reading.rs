@@ -90,6 +90,12 @@ impl Matcher {
         })
     }
 
+    /// Whether a trunk that admits the call lists its called number, in any of the trunks' formats.
+    pub(crate) fn names_called(&self, call: &Attempt<'_>) -> bool {
+        let trunk = self.trunk_of(&self.compared_numbers(call), call.source);
+        trunk.is_ok_and(|trunk| trunk.is_some_and(|trunk| !trunk.spec.numbers.is_empty()))
+    }
+
     /// Whether `requested`, the user of the Request-URI, routes the call further than the user of To does.
     fn prefers(&self, requested: &str, call: &Attempt<'_>) -> bool {
         // Nearly all calls end here, without a look-up.

@@ -4,7 +4,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Instant;
 
-use tandem_model::{Account, ReasonCode};
+use tandem_model::{Account, ProjectId, ReasonCode};
 use tandem_sip_proto::digest::{Credentials, challenge};
 use tandem_sip_proto::{Endpoint, HeaderName, Message, Reply, ServerTx};
 
@@ -20,6 +20,7 @@ impl Authenticator {
     /// here, with a new challenge.
     pub(crate) fn authenticate_account(
         &self,
+        project: ProjectId,
         request: IncomingRequest<'_>,
         edge: &mut Edge,
         endpoint: &mut Endpoint,
@@ -28,7 +29,7 @@ impl Authenticator {
         let source = request.flow.peer.ip();
         let mut is_stale = false;
         if let Some(credentials) = Self::account_credentials(request.message) {
-            let account = self.proven_account(&credentials, request.message, source);
+            let account = self.proven_account(project, &credentials, request.message, source);
             match self.judge_digest(
                 Principal::Account,
                 &credentials,
@@ -72,6 +73,7 @@ impl Authenticator {
 
     fn proven_account(
         &self,
+        project: ProjectId,
         credentials: &Credentials,
         request: &Message,
         source: IpAddr,
@@ -80,7 +82,7 @@ impl Authenticator {
             return None;
         }
         let plane = &self.services.plane;
-        let catalog = plane.catalog();
+        let catalog = plane.catalog_of(project);
         let user = std::str::from_utf8(credentials.username()).ok()?;
         // An unknown user is checked against another account, so that the time taken does not show which users exist.
         let account = catalog.accounts().by_user_or_decoy(user)?;
@@ -112,7 +114,13 @@ impl Authenticator {
         endpoint: &mut Endpoint,
         now: Instant,
     ) -> bool {
-        let Some(sender) = self.authenticate_account(request, edge, endpoint, now) else {
+        let project = self
+            .services
+            .plane
+            .catalog()
+            .projects()
+            .of_object(account.id.as_str());
+        let Some(sender) = self.authenticate_account(project, request, edge, endpoint, now) else {
             return false;
         };
         if sender.id != account.id {

@@ -117,6 +117,10 @@ pub(crate) fn owns_both(
     let Some(verdict) = &replaced.verdict else {
         return false;
     };
+    // Projects may share a provider, and with it an address.
+    if replaced.id.project() != referrer.id.project() {
+        return false;
+    }
     if verdict.account.is_some() || referrer.facts.account.is_some() {
         return verdict.account.as_ref() == referrer.facts.account_id();
     }
@@ -149,7 +153,9 @@ pub(super) fn credentials(call: CallProfile<'_>, services: &Services) -> Option<
 fn current_trunk(inbound: &Inbound, services: &Services) -> Option<Arc<InboundTrunk>> {
     let admitted_by = inbound.trunk.as_ref()?;
     let catalog = services.plane.catalog();
-    let current = catalog.inbound_trunk(&admitted_by.id);
+    let current = catalog
+        .containing(admitted_by.id.as_str())
+        .inbound_trunk(&admitted_by.id);
     Some(Arc::clone(current.unwrap_or(admitted_by)))
 }
 
@@ -165,7 +171,7 @@ pub(super) fn is_listed(call: CallProfile<'_>, source: IpAddr, services: &Servic
                 || options.is_some_and(|options| lists(&options.allowed_addresses))
         }
         Side::Outbound(_) => {
-            let matcher = services.plane.matcher();
+            let matcher = services.plane.matcher_of(call.id.project());
             // The numbers are swapped, to find the trunk that would admit a call from the callee back to us.
             let decision = matcher.evaluate(&Attempt {
                 called: &call.facts.caller,

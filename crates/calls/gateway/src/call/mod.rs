@@ -48,7 +48,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use tandem_call::Call;
-use tandem_model::{CallId, DispatchRule, InboundTrunk, ReasonCode};
+use tandem_model::{CallId, DispatchRule, InboundTrunk, ProjectId, ReasonCode};
 use tandem_rooms::{Cluster, Join};
 use tandem_sip_io::{CommandSender, Resolver};
 use tandem_sip_proto::{
@@ -387,8 +387,8 @@ impl<'a> CallContext<'a> {
     }
 
     /// The id of a new call of this thread.
-    fn new_call_id(&self) -> CallId {
-        self.node().new_call_id()
+    fn new_call_id(&self, project: ProjectId) -> CallId {
+        self.node().new_call_id(project)
     }
 
     /// Why this gateway takes no new call. After a 503 the peer tries another one, but not after a 403 or 404 (RFC 3263

@@ -1,6 +1,6 @@
 //! `LocalNode`: the settings and services in a `CallContext`, for code that needs no more of that context.
 
-use tandem_model::CallId;
+use tandem_model::{CallId, ProjectId};
 use tandem_rooms::Cluster;
 use tandem_sip_io::{CommandSender, Resolver};
 
@@ -31,9 +31,9 @@ impl<'a> LocalNode<'a> {
     }
 
     /// The id of a new call of this thread.
-    pub(super) fn new_call_id(self) -> CallId {
+    pub(super) fn new_call_id(self, project: ProjectId) -> CallId {
         // Ids are drawn until one maps to this thread, so that requests find the call without a shared table.
         self.command_sender
-            .draw_tag(|| CallId::from_random(rand::random()))
+            .draw_tag(|| CallId::from_random(rand::random()).in_project(project))
     }
 }

@@ -212,9 +212,11 @@ impl<'a> CallProfile<'a> {
     /// it has the credentials of its trunk from the start, or must not use any.
     pub(super) fn origin(&self) -> Option<CallSource> {
         match self.side {
-            Side::Inbound(inbound) => {
-                Some(CallSource::new(inbound.trunk.clone(), self.flow.peer.ip()))
-            }
+            Side::Inbound(inbound) => Some(CallSource::new(
+                self.id.project(),
+                inbound.trunk.clone(),
+                self.flow.peer.ip(),
+            )),
             Side::Outbound(_) => None,
         }
     }
@@ -231,7 +233,7 @@ impl<'a> CallProfile<'a> {
 
     /// The limits for this call, or for a transfer of it that `owner` requests.
     pub(super) fn toll_policy(&self, owner: &'a CallOwner, services: &Services) -> TollPolicy<'a> {
-        let catalog = services.plane.catalog();
+        let catalog = services.plane.catalog_of(self.id.project());
         match self.side {
             Side::Inbound(inbound) => TollPolicy::of_inbound(
                 inbound.trunk.as_deref(),

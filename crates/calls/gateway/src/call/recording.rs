@@ -47,7 +47,7 @@ pub(super) fn recorded_call(call: CallProfile<'_>, leg: Option<LegId>) -> Record
 
 /// Whether the rule or the trunk of a call requests a recording.
 fn is_requested(call: CallProfile<'_>, node: LocalNode<'_>) -> bool {
-    let catalog = node.services.plane.catalog();
+    let catalog = node.services.plane.catalog_of(call.id.project());
     let rule = match call.side {
         Side::Inbound(inbound) => Some(&inbound.rule),
         Side::Outbound(outbound) => outbound

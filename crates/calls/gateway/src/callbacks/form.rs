@@ -97,7 +97,7 @@ impl FormRequest {
         let Some(_permit) = callbacks
             .0
             .retries
-            .try_acquire(self.signer.requester().unwrap_or(server))
+            .try_acquire(&self.signer.pool_owner(server))
         else {
             return false;
         };

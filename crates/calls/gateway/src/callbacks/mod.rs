@@ -134,10 +134,7 @@ impl Callbacks {
         max_body: usize,
     ) -> Result<Response<Bytes>, CallbackError> {
         let server = request.uri().authority().map_or("", Authority::as_str);
-        let permit = self
-            .0
-            .requests
-            .try_acquire(signer.requester().unwrap_or(server));
+        let permit = self.0.requests.try_acquire(&signer.pool_owner(server));
         let _permit = permit.ok_or(CallbackError::Busy)?;
         let exchange = async {
             let mut request = signer.sign_request(request).await?;

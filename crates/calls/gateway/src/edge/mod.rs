@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 use tandem_control_plane::ControlPlane;
 use tandem_limits::{Rate, RecentMap, Source, TokenBucket};
-use tandem_model::{AllowedAddress, InboundTrunk, ReasonCode};
+use tandem_model::{AllowedAddress, InboundTrunk, ProjectId, ReasonCode};
 use tandem_sip_io::CommandSender;
 use tandem_sip_proto::Flow;
 
@@ -74,11 +74,14 @@ impl Edge {
     }
 
     pub(crate) fn is_listed(&self, peer: IpAddr) -> bool {
+        self.is_trusted(peer) || self.plane.cluster_routing().lists_source(peer)
+    }
+
+    fn is_trusted(&self, peer: IpAddr) -> bool {
         self.config
             .trusted_networks
             .iter()
             .any(|network| network.contains(peer))
-            || self.plane.matcher().lists_source(peer)
     }
 
     /// Makes a source known on all threads.
@@ -118,14 +121,18 @@ impl Edge {
     /// listed address or with the trunk's password learns such a reason, unless `has_detailed_refusals` is set.
     pub(crate) fn hides_reason(
         &self,
+        project: ProjectId,
         reason: ReasonCode,
         peer: IpAddr,
         trunk: Option<&InboundTrunk>,
     ) -> bool {
         let has_authenticated = reason != ReasonCode::AuthFailed
             && trunk.is_some_and(|trunk| trunk.spec.auth.password.is_some());
+        // A customer that lists its own address learns nothing about other projects.
+        let is_listed =
+            || self.is_trusted(peer) || self.plane.matcher_of(project).lists_source(peer);
         REVEALING.contains(&reason)
-            && !(self.config.has_detailed_refusals || has_authenticated || self.is_listed(peer))
+            && !(self.config.has_detailed_refusals || has_authenticated || is_listed())
     }
 
     /// Counts an attempt. Returns whether it belongs to a flood, which must not fill the log, the journal of webhooks or

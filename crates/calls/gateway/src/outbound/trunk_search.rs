@@ -115,7 +115,10 @@ impl TrunkSearch {
         let id = request.dial.trunk_id.as_ref();
         // A transfer may name another host than the trunk's.
         let id = id.filter(|_| request.dial.own.request_uri.is_none())?;
-        self.plane.catalog().outbound_trunk(id).cloned()
+        self.plane
+            .catalog_of(request.call.project())
+            .outbound_trunk(id)
+            .cloned()
     }
 
     /// Chooses trunks until one has an address. The loop ends, because each round removes one trunk from the untried

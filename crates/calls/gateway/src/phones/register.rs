@@ -14,6 +14,7 @@ use super::unstored::Registered;
 use crate::auth::Authenticator;
 use crate::auth::accounts::respond_once;
 use crate::edge::Edge;
+use crate::project;
 use crate::sip::request::IncomingRequest;
 
 type Headers = Vec<(&'static str, String)>;
@@ -45,7 +46,13 @@ impl Phones {
             // The account would be unknown, and its right password would count as a guess.
             return self.refuse_phone(tx, Refusal::UNAVAILABLE, endpoint, now);
         }
-        let Some(account) = auth.authenticate_account(incoming, edge, endpoint, now) else {
+        let Some(account) = auth.authenticate_account(
+            project::of_phone(request, &self.services.plane),
+            incoming,
+            edge,
+            endpoint,
+            now,
+        ) else {
             return instruments::phone_registration("challenged");
         };
         // The request may remove, replace or list bindings of other gateways.
@@ -139,11 +146,8 @@ impl Phones {
     /// The account whose user or number is in To. The domain is ignored: phones use any name or address of the cluster.
     pub(super) fn account_in_to(&self, request: &Message) -> Option<Arc<Account>> {
         let user = request.to().ok()?.uri().user_decoded();
-        self.services
-            .plane
-            .catalog()
-            .accounts()
-            .dialled(&user)
-            .cloned()
+        let plane = &self.services.plane;
+        let catalog = plane.catalog_of(project::of_phone(request, plane));
+        catalog.accounts().dialled(&user).cloned()
     }
 }

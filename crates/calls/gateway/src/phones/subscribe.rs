@@ -13,6 +13,7 @@ use super::lookups::{Lookups, NextStep};
 use crate::auth::Authenticator;
 use crate::edge::Edge;
 use crate::owner::Owner;
+use crate::project;
 use crate::sip::request::IncomingRequest;
 
 /// How often a thread with subscriptions looks for changes and expiries. This also limits the rate of NOTIFYs.
@@ -56,7 +57,13 @@ impl Phones {
                 .refresh(request, tx, flow, endpoint, now)
         } else if !self.services.plane.has_log() {
             Err(Refusal::UNAVAILABLE)
-        } else if let Some(account) = auth.authenticate_account(incoming, edge, endpoint, now) {
+        } else if let Some(account) = auth.authenticate_account(
+            project::of_phone(request, &self.services.plane),
+            incoming,
+            edge,
+            endpoint,
+            now,
+        ) {
             // The request waits for the state of the watched account from other nodes. Otherwise the first NOTIFY could
             // switch off a busy lamp that should be on.
             let next = NextStep::Subscribe(Arc::clone(&account));
@@ -164,6 +171,7 @@ impl Phones {
         let is_draining = self.is_draining;
         let catalog = plane.catalog();
         let presence = |subscription: &Subscription| {
+            let catalog = catalog.containing(subscription.subscriber.as_str());
             let subscriber = catalog.accounts().by_id(subscription.subscriber.as_str());
             if is_draining || !subscriber.is_some_and(|account| subscription.is_valid_for(account))
             {

@@ -282,7 +282,7 @@ fn room(state: Bytes) -> Option<Arc<SavedRoom>> {
 
 fn entry(participant: wire::SavedParticipant) -> Option<Entry> {
     Some(Entry {
-        room: RoomName::try_new(&participant.room).ok()?,
+        room: RoomName::from_qualified(&participant.room).ok()?,
         identity: participant.identity.into(),
         name: participant.name.into(),
         metadata: participant.metadata.into(),

@@ -138,7 +138,7 @@ pub(crate) fn ringing(call: RingingCall, tls_name: impl Fn(Flow) -> Option<Strin
     let message = wire::SavedCall {
         record: record(&call.record),
         participant: place.map(|(room, identity)| wire::SavedParticipant {
-            room: room.as_str().to_owned(),
+            room: room.qualified().into_owned(),
             identity: identity.to_owned(),
             ..wire::SavedParticipant::default()
         }),
@@ -237,7 +237,7 @@ fn participant(
     has_moved: bool,
 ) -> wire::SavedParticipant {
     wire::SavedParticipant {
-        room: entry.room.as_str().to_owned(),
+        room: entry.room.qualified().into_owned(),
         identity: entry.identity.into(),
         name: entry.name.into(),
         metadata: entry.metadata.into(),

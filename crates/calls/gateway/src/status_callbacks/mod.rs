@@ -37,7 +37,9 @@ impl StatusCallbacks {
         if self.last.replace(event) == Some(event) {
             return;
         }
-        let signer = callbacks.keys().signer(record.details.api_key.as_deref());
+        let signer = callbacks
+            .keys()
+            .signer(record.id.project(), record.details.api_key.as_deref());
         let Some(mut request) = form::request(event, policy, record, signer) else {
             return;
         };
@@ -54,7 +56,9 @@ impl StatusCallbacks {
         duration: Duration,
         callbacks: &Callbacks,
     ) {
-        let signer = callbacks.keys().signer(record.details.api_key.as_deref());
+        let signer = callbacks
+            .keys()
+            .signer(record.id.project(), record.details.api_key.as_deref());
         if let Some(request) = form::detection(policy, record, duration, signer) {
             self.queue.push(request, callbacks);
         }
@@ -84,7 +88,7 @@ pub(crate) fn report_loss(
 }
 
 fn policy_of_rule(record: &CallRecord, services: &Services) -> Option<VoicePolicy> {
-    let catalog = services.plane.catalog();
+    let catalog = services.plane.catalog_of(record.id.project());
     let rule = catalog.dispatch_rule(record.verdict.as_ref()?.rule.as_ref()?)?;
     services
         .plane

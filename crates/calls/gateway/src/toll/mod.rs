@@ -8,12 +8,13 @@
 //! the whole cluster, and must be awaited. The `admit_` functions count it without waiting, so a SIP thread can call
 //! them. An *attempt* is the try of one trunk of a route set.
 
+mod lent_carrier;
 pub(crate) mod policy;
 
 use tandem_call_log::DialAttempt;
 use tandem_control_plane::ControlPlane;
 use tandem_dispatch::residency;
-use tandem_model::{ACCOUNTS_TRUNK, CallId, InboundTrunk, ReasonCode};
+use tandem_model::{ACCOUNTS_TRUNK, CallId, InboundTrunk, Project, ProjectState, ReasonCode};
 use tandem_outbound::{OutboundRequest, TransferRequest};
 use tandem_sip_proto::locate::Destination;
 use tandem_telemetry::instruments;
@@ -42,7 +43,7 @@ pub(crate) async fn reserve_attempt(
     usage: &Usage,
     request: &OutboundRequest,
 ) -> Result<(), Denied> {
-    let policy = TollPolicy::of_request(request, &plane.catalog());
+    let policy = TollPolicy::of_request(request, &plane.catalog_of(request.call.project()));
     check_request(&policy, request)?;
     usage.reserve(&request.call, &policy.budgets()).await
 }
@@ -53,14 +54,15 @@ pub(crate) fn check_attempt(
     usage: &Usage,
     request: &OutboundRequest,
 ) -> Result<(), Denied> {
-    let policy = TollPolicy::of_request(request, &plane.catalog());
+    let policy = TollPolicy::of_request(request, &plane.catalog_of(request.call.project()));
     check_request(&policy, request)?;
     usage.check(&request.call, &policy.budgets())
 }
 
 /// Checks a call that goes on to another trunk of its route set, and counts it for that trunk.
 pub(crate) fn admit_attempt(services: &Services, request: &OutboundRequest) -> Result<(), Denied> {
-    let policy = TollPolicy::of_request(request, &services.plane.catalog());
+    let policy =
+        TollPolicy::of_request(request, &services.plane.catalog_of(request.call.project()));
     let destinations = check_request(&policy, request)?;
     let usage = &services.usage;
     usage.reroute(&request.call, &policy.budgets())?;
@@ -73,7 +75,7 @@ pub(crate) fn check_destination(
     plane: &ControlPlane,
     request: &OutboundRequest,
 ) -> Result<(), Denied> {
-    let policy = TollPolicy::of_request(request, &plane.catalog());
+    let policy = TollPolicy::of_request(request, &plane.catalog_of(request.call.project()));
     check_request(&policy, request)
         .map(drop)
         .inspect_err(|denied| record_refusal(plane, request, denied))
@@ -111,7 +113,7 @@ pub(crate) fn admit_outbound(
         return Ok(());
     }
     let plane = &services.plane;
-    let policy = TollPolicy::of_request(request, &plane.catalog());
+    let policy = TollPolicy::of_request(request, &plane.catalog_of(request.call.project()));
     let admitted = check_request(&policy, request).and_then(|destinations| {
         services.usage.admit(&request.call, &policy.budgets())?;
         note_destinations(services, &request.owner, &request.call, &destinations);
@@ -125,21 +127,36 @@ pub(crate) fn admit_inbound(
     services: &Services,
     call: &CallId,
     trunk: Option<&InboundTrunk>,
+    is_emergency: bool,
 ) -> Result<(), Refused> {
-    let budget = trunk.and_then(|trunk| Budget::of_trunk(&trunk.id, trunk.spec.options.as_deref()));
-    services
-        .usage
-        .admit(call, budget.as_slice())
-        .map_err(|denied| {
-            instruments::call_limited(denied.reason.code());
-            // Without Retry-After, with which a provider would pause its other trunks to this node too (RFC 3261 §21.5.4).
-            Refused::new(status_of(&denied), denied.reason)
-        })
+    let routing = services.plane.cluster_routing();
+    let project = routing
+        .root()
+        .projects()
+        .get(call.project())
+        .filter(|_| !is_emergency);
+    let of_trunk =
+        trunk.and_then(|trunk| Budget::of_trunk(&trunk.id, trunk.spec.options.as_deref()));
+    let budgets = Vec::from_iter(
+        of_trunk
+            .into_iter()
+            .chain(project.map(|project| Budget::of_project(project))),
+    );
+    let admitted = project
+        .map_or(Ok(()), |project| check_active(project))
+        .and_then(|()| services.usage.admit(call, &budgets));
+    admitted.map_err(|denied| {
+        instruments::call_limited(denied.reason.code());
+        // Without Retry-After, with which a provider would pause its other trunks to this node too (RFC 3261 §21.5.4).
+        Refused::new(status_of(&denied), denied.reason)
+    })
 }
 
 /// Whether a call may follow a redirection to this URI. A refusal becomes a notice in its record.
 pub(crate) fn may_redirect(services: &Services, request: &OutboundRequest, uri: &[u8]) -> bool {
-    let checked = TollPolicy::of_request(request, &services.plane.catalog()).check_address(uri);
+    let checked =
+        TollPolicy::of_request(request, &services.plane.catalog_of(request.call.project()))
+            .check_address(uri);
     note_outcome(services, &request.owner, &request.call, checked).is_ok()
 }
 
@@ -150,20 +167,34 @@ pub(crate) fn admit_transfer(
     policy: &TollPolicy<'_>,
     transfer: &TransferRequest,
 ) -> Result<(), Denied> {
-    let checked = policy.check_trunk().and_then(|()| {
-        let destination = policy.check_address(transfer.to.as_bytes())?;
-        let mut budgets = policy.budgets();
-        for budget in &mut budgets {
-            // The new call takes the place of the transferred one.
-            budget.quota.concurrent_calls = 0;
-        }
-        let usage = &services.usage;
-        let id = CallId::from_random(rand::random());
-        usage.admit(&id, &budgets)?;
-        usage.end(&id);
-        Ok(destination)
-    });
+    let checked = policy
+        .check_project()
+        .and_then(|()| policy.check_refer(transfer))
+        .and_then(|()| policy.check_trunk())
+        .and_then(|()| {
+            let destination = policy.check_address(transfer.to.as_bytes())?;
+            let mut budgets = policy.budgets();
+            for budget in &mut budgets {
+                // The new call takes the place of the transferred one.
+                budget.quota.concurrent_calls = 0;
+            }
+            let usage = &services.usage;
+            let id = CallId::from_random(rand::random());
+            usage.admit(&id, &budgets)?;
+            usage.end(&id);
+            Ok(destination)
+        });
     note_outcome(services, &transfer.owner, &transfer.call, checked)
+}
+
+fn check_active(project: &Project) -> Result<(), Denied> {
+    match project.spec.state {
+        ProjectState::Active => Ok(()),
+        state @ (ProjectState::Suspended | ProjectState::Closed) => Err(Denied {
+            reason: ReasonCode::ProjectSuspended,
+            text: format!("the project is {}", state.name()),
+        }),
+    }
 }
 
 fn note_outcome(
@@ -210,6 +241,7 @@ fn check_request(
 ) -> Result<Vec<String>, Denied> {
     let dial = &request.dial;
     let own = &request.dial.own;
+    policy.check_project()?;
     if dial.phones.is_some() {
         // Registered phones cost nothing, whatever their numbers.
         return policy
@@ -274,7 +306,8 @@ pub(crate) fn record_unplaced(
     let mut entry = record::unplaced(request);
     record::steps::add_attempts(&mut entry, attempts);
     // Until it begins, a call that continues another one only has the regions of that call.
-    let of_route = residency::of_outbound(&plane.catalog(), request.country());
+    let of_route =
+        residency::of_outbound(&plane.catalog_of(request.call.project()), request.country());
     match request.residency.intersection(&of_route) {
         Some(residency) => entry.details.residency = residency,
         None => record::anonymize(&mut entry),

@@ -6,11 +6,14 @@ use std::sync::Arc;
 use tandem_catalog::Catalog;
 use tandem_model::{
     Account, AllowedDestinations, ApiKey, CountryCode, DialledNumber, InboundTrunk, PhoneNumber,
-    ReasonCode, Role, TrunkId, TrunkOptions, UsageLimits, international, international_prefix,
+    Project, ReasonCode, Role, TrunkId, TrunkOptions, UsageLimits, international,
+    international_prefix,
 };
-use tandem_outbound::OutboundRequest;
+use tandem_outbound::{OutboundRequest, TransferRequest};
 use tandem_sip_proto::NameAddr;
 use tandem_usage::{Budget, CallOwner, Denied};
+
+use super::{check_active, lent_carrier};
 
 /// The limits of a trunk and an owner together.
 pub(crate) struct TollPolicy<'a> {
@@ -30,6 +33,12 @@ pub(crate) struct TollPolicy<'a> {
     pub(super) caller_country: Option<CountryCode>,
     /// An emergency call is exempt from all lists of destinations and all quotas.
     pub(super) is_emergency: bool,
+    /// `None` for the default project.
+    pub(super) project: Option<Arc<Project>>,
+    /// Why the call must not use its lent trunk.
+    pub(super) carrier_refusal: Option<Denied>,
+    /// Whether the operator has lent the trunk to the project.
+    pub(super) is_lent: bool,
 }
 
 impl<'a> TollPolicy<'a> {
@@ -51,6 +60,9 @@ impl<'a> TollPolicy<'a> {
             home: home.or(caller_country),
             caller_country,
             is_emergency: request.is_emergency,
+            project: catalog.project().cloned(),
+            carrier_refusal: lent_carrier::check(request, catalog).err(),
+            is_lent: dial.trunk_id.as_ref().is_some_and(|id| catalog.is_lent(id)),
         }
     }
 
@@ -63,7 +75,24 @@ impl<'a> TollPolicy<'a> {
             .into_iter()
             .chain(Budget::of_key(&self.owner.key, self.key_limits().quota))
             .chain(self.account.as_deref().map(Budget::of_account))
+            .chain(self.project.as_deref().map(Budget::of_project))
             .collect()
+    }
+
+    /// Checks that the project may place calls, and this one over its trunk. An emergency call passes a suspension.
+    pub(super) fn check_project(&self) -> Result<(), Denied> {
+        if let Some(project) = self.project.as_deref().filter(|_| !self.is_emergency) {
+            check_active(project)?;
+        }
+        self.carrier_refusal.clone().map_or(Ok(()), Err)
+    }
+
+    /// Checks that the carrier of a lent trunk gets nothing in a REFER that it must not get in an INVITE.
+    pub(super) fn check_refer(&self, transfer: &TransferRequest) -> Result<(), Denied> {
+        if !self.is_lent {
+            return Ok(());
+        }
+        lent_carrier::check_transfer(transfer)
     }
 
     /// Checks that the owner may use the trunk. A disabled or deleted account may use none.
@@ -182,6 +211,9 @@ impl<'a> TollPolicy<'a> {
             home: PhoneNumber::new(called).country(),
             caller_country: None,
             is_emergency: false,
+            project: catalog.project().cloned(),
+            carrier_refusal: None,
+            is_lent: false,
         }
     }
 

@@ -36,7 +36,7 @@ const LOOKUP_LIFETIME: Duration = Duration::from_secs(60);
 const FAILURE_LIFETIME: Duration = Duration::from_secs(5);
 /// Maximum number of concurrent look-ups.
 const MAX_LOOKUPS: usize = 16;
-/// Maximum number of trunks, in the order of their ids. Further ones are neither monitored nor registered.
+/// Maximum number of trunks, of each project in turn and in the order of their ids. Further ones are neither monitored nor registered.
 const MAX_TRUNKS: usize = 4096;
 
 /// The time between the OPTIONS to a silent trunk of a route set, unless it has a `health_interval`.
@@ -138,7 +138,12 @@ impl PlannerTask {
             let own = self.nodes.plane().node_id();
             let mut duties = self.outbound.lines().duties(&self.trunks);
             let tasks = |trunk: Arc<OutboundTrunk>| TrunkTasks {
-                probes: probes(&catalog, &trunk, &gateways, own),
+                probes: probes(
+                    catalog.containing(trunk.id.as_str()),
+                    &trunk,
+                    &gateways,
+                    own,
+                ),
                 duty: duties.remove(&trunk.id).unwrap_or(LineDuty::None),
                 trunk,
             };
@@ -162,18 +167,23 @@ impl PlannerTask {
                 options.health_interval.is_some() || options.registration.is_some()
             })
         };
-        let trunks = catalog.outbound_trunks();
-        let trunks = trunks.map(|trunk| with_probes(trunk, &self.silent));
-        let monitored = trunks.filter(needs_tasks);
-        // One more than the limit, to notice that it is exceeded.
-        self.trunks = monitored.take(MAX_TRUNKS + 1).collect();
-        if self.trunks.len() > MAX_TRUNKS {
+        let monitored = |own: &Catalog| {
+            let trunks = own
+                .outbound_trunks()
+                .map(|trunk| with_probes(trunk, &self.silent));
+            Vec::from_iter(trunks.filter(needs_tasks).take(MAX_TRUNKS + 1).enumerate())
+        };
+        let mut ranked = Vec::from_iter(catalog.of_each_project().flat_map(monitored));
+        if ranked.len() > MAX_TRUNKS {
             tracing::warn!(
                 MAX_TRUNKS,
                 "too many trunks need monitoring; the last ones are ignored"
             );
-            self.trunks.truncate(MAX_TRUNKS);
+            // So the project with the most trunks loses them.
+            ranked.sort_by_key(|(rank, _)| *rank);
+            ranked.truncate(MAX_TRUNKS);
         }
+        self.trunks = ranked.into_iter().map(|(_, trunk)| trunk).collect();
     }
 
     /// Looks up missing and expired addresses.

@@ -140,6 +140,7 @@ impl Lines {
     pub fn gateway_of(&self, trunk: &TrunkId) -> LineGateway {
         let catalog = self.nodes.plane().catalog();
         let Some(line) = catalog
+            .containing(trunk.as_str())
             .outbound_trunk(trunk)
             .filter(|one| one.spec.is_line())
         else {
@@ -171,6 +172,7 @@ impl Lines {
     pub(crate) fn is_down(&self, trunk: &TrunkId) -> bool {
         let catalog = self.nodes.plane().catalog();
         let is_line = catalog
+            .containing(trunk.as_str())
             .outbound_trunk(trunk)
             .is_some_and(|one| one.spec.is_line());
         is_line && self.gateway_of(trunk).holder().is_none()
@@ -262,7 +264,12 @@ impl Lines {
             *groups = LineGroups::of(catalog);
         }
         let key = groups.key(&line.id);
-        registrar_of(catalog, line.spec.destination_country, key, gateways)
+        registrar_of(
+            catalog.containing(line.id.as_str()),
+            line.spec.destination_country,
+            key,
+            gateways,
+        )
     }
 
     /// Wakes the watchers of the table if this node's report changes.

@@ -59,6 +59,7 @@ impl Coordinators {
 
 /// The gateway that would register the trunk, which is in the region of its calls.
 fn choose(catalog: &Catalog, trunk: &TrunkId, ready: &[GatewayView]) -> Option<NodeId> {
+    let catalog = catalog.containing(trunk.as_str());
     let stored = catalog.outbound_trunk(trunk);
     let country = stored.and_then(|stored| stored.spec.destination_country);
     let anywhere = || ready.iter().map(|gateway| gateway.node).min();

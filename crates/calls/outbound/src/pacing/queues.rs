@@ -167,7 +167,7 @@ impl Queues {
     /// Follows changes of the rate and of the coordinator, and drops the calls whose requesters have gone.
     fn update(&self, id: &TrunkId, trunk: &mut TrunkQueue, catalog: &Catalog) {
         if catalog.revision() > trunk.revision
-            && let Some(stored) = catalog.outbound_trunk(id)
+            && let Some(stored) = catalog.containing(id.as_str()).outbound_trunk(id)
         {
             let options = stored.spec.options.as_ref();
             let rate = options.map_or(0, |options| options.limits.quota.calls_per_second);

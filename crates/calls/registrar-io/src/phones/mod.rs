@@ -66,7 +66,11 @@ impl Directory for CatalogDirectory {
     }
 
     fn account(&self, id: &AccountId) -> Option<&Account> {
-        self.0.accounts().by_id(id.as_str()).map(Arc::as_ref)
+        self.0
+            .containing(id.as_str())
+            .accounts()
+            .by_id(id.as_str())
+            .map(Arc::as_ref)
     }
 }
 

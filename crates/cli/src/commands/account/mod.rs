@@ -351,7 +351,7 @@ fn settings(client: &Client, account: &Received<SipAccountInfo>) -> String {
     // A new password must be printed even if this request fails.
     let servers = client
         .call(&methods::LIST_SIP_SERVER, &ListSipServerRequest::default())
-        .map(|list| list.into_message().items)
+        .map(Received::into_message)
         .unwrap_or_default();
     phone_settings::render(account, &servers, &client.host().unwrap_or_default())
 }

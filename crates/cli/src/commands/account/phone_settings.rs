@@ -1,6 +1,6 @@
 //! The values that a person types into a phone.
 
-use tandem_wire::admin::{SipAccountInfo, SipServer};
+use tandem_wire::admin::{ListSipServerResponse, SipAccountInfo, SipServer};
 
 use crate::client::Received;
 use crate::output::table::plain;
@@ -8,7 +8,7 @@ use crate::output::table::plain;
 /// Renders the credentials of an account, and its `servers`. `api_host` stands in for a node that does not know its own name.
 pub(super) fn render(
     account: &Received<SipAccountInfo>,
-    servers: &[SipServer],
+    servers: &ListSipServerResponse,
     api_host: &str,
 ) -> String {
     let password = match account.password.as_str() {
@@ -20,18 +20,27 @@ pub(super) fn render(
         host => plain(host),
     };
     let user = plain(&account.user);
-    let domain = servers.first().map_or_else(|| api_host.to_owned(), host);
+    let (domain, label) = match servers.domain.as_str() {
+        "" => (
+            servers
+                .items
+                .first()
+                .map_or_else(|| api_host.to_owned(), host),
+            "Server",
+        ),
+        domain => (plain(domain), "Proxy"),
+    };
     let mut lines = vec![
         ("Address", format!("sip:{user}@{domain}")),
         ("Username", user),
         ("Password", password),
     ];
-    for server in servers {
+    for server in &servers.items {
         let address = format!("{}:{}", host(server), server.port);
         lines.push(match &*plain(&server.transport) {
             "WS" => ("WebSocket", format!("ws://{address}")),
             "WSS" => ("WebSocket", format!("wss://{address}")),
-            transport => ("Server", format!("{address} over {transport}")),
+            transport => (label, format!("{address} over {transport}")),
         });
     }
     let lines: Vec<_> = lines

@@ -100,17 +100,21 @@ fn create(args: CreateArgs, out: &mut dyn Write) -> Result<(), CliError> {
     // The text has nothing but these lines, so that a shell can read it.
     show(output, created.json(), out, |_| {
         let id = created.key.as_ref().map_or("", |key| &key.id);
-        let secret = &created.secret;
-        if args.twilio {
-            format!("export TWILIO_ACCOUNT_SID={id}\nexport TWILIO_AUTH_TOKEN={secret}\n")
-        } else {
-            format!("export LIVEKIT_API_KEY={id}\nexport LIVEKIT_API_SECRET={secret}\n")
-        }
+        exports(id, &created.secret, args.twilio)
     })?;
     if output.is_text() {
         Style::Dim.report("note", "store the secret now: it is never shown again");
     }
     Ok(())
+}
+
+/// The commands of a shell that give a key to LiveKit's or Twilio's clients.
+pub(super) fn exports(id: &str, secret: &str, is_for_twilio: bool) -> String {
+    if is_for_twilio {
+        format!("export TWILIO_ACCOUNT_SID={id}\nexport TWILIO_AUTH_TOKEN={secret}\n")
+    } else {
+        format!("export LIVEKIT_API_KEY={id}\nexport LIVEKIT_API_SECRET={secret}\n")
+    }
 }
 
 fn list(args: &ListArgs, out: &mut dyn Write) -> Result<(), CliError> {

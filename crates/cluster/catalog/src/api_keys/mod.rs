@@ -6,7 +6,8 @@ mod command;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use tandem_model::{ApiKey, ApiKeyId, ApiKeySpec};
+use imbl::OrdMap;
+use tandem_model::{ApiKey, ApiKeyId, ApiKeySpec, ProjectId};
 
 pub use command::{KeyCommand, KeyLimitsUpdate, KeyUpdate, OperatorKey, RunningCalls};
 
@@ -38,18 +39,24 @@ impl KeyEvent {
 
 /// All API keys at one revision. Cloning it is cheap.
 #[derive(Clone, Default, Debug)]
-pub struct ApiKeys(Arc<BTreeMap<ApiKeyId, Arc<ApiKey>>>);
+pub struct ApiKeys {
+    by_project: Arc<OrdMap<ProjectId, Arc<KeysById>>>,
+}
+
+type KeysById = BTreeMap<ApiKeyId, Arc<ApiKey>>;
 
 impl ApiKeys {
-    /// The most keys that are not revoked.
+    /// The most keys of the default project that are not revoked.
     pub const MAX: usize = 1_000;
-    /// The most revoked keys that are remembered, so that their users learn the cause. A forgotten key is just as invalid.
+    /// The same for each other project.
+    pub const MAX_OF_PROJECT: usize = 100;
+    /// The most revoked keys of a project that are remembered, so that their users learn the cause. A forgotten key is just as invalid.
     pub const MAX_REVOKED: usize = 1_000;
 
     /// The key with this id, in any state.
     #[must_use]
     pub fn get(&self, id: &str) -> Option<&Arc<ApiKey>> {
-        self.0.get(id)
+        self.by_project.get(&ApiKeyId::project_of(id))?.get(id)
     }
 
     /// Whether this key was revoked together with its calls and recordings.
@@ -58,34 +65,46 @@ impl ApiKeys {
         self.get(id).is_some_and(|key| key.ends_calls)
     }
 
-    /// The keys in all states, by ascending id.
-    pub fn iter(&self) -> impl Iterator<Item = &Arc<ApiKey>> + Clone {
-        self.0.values()
+    /// The keys of all projects in all states, by project and id.
+    pub fn iter(&self) -> impl Iterator<Item = &Arc<ApiKey>> {
+        self.by_project.values().flat_map(|keys| keys.values())
+    }
+
+    /// The keys of one project in all states, by ascending id.
+    pub fn of_project(&self, project: ProjectId) -> impl Iterator<Item = &Arc<ApiKey>> + Clone {
+        self.by_project
+            .get(&project)
+            .into_iter()
+            .flat_map(|keys| keys.values())
     }
 
     /// Whether `other` is a clone of these keys that no event has changed. This takes constant time.
     #[must_use]
     pub fn is_clone_of(&self, other: &Self) -> bool {
-        Arc::ptr_eq(&self.0, &other.0)
+        Arc::ptr_eq(&self.by_project, &other.by_project)
     }
 
     pub(crate) fn fold(&mut self, event: &KeyEvent) {
         let key = event.key();
-        Arc::make_mut(&mut self.0).insert(key.id.clone(), Arc::clone(key));
+        let keys = Arc::make_mut(&mut self.by_project)
+            .entry(key.id.project())
+            .or_default();
+        let keys = Arc::make_mut(keys);
+        keys.insert(key.id.clone(), Arc::clone(key));
         if key.is_revoked()
-            && let Some(oldest) = self.surplus_revoked()
+            && let Some(oldest) = surplus_revoked(keys)
         {
-            Arc::make_mut(&mut self.0).remove(&oldest);
+            keys.remove(&oldest);
         }
     }
+}
 
-    /// The key that was revoked first, if too many are remembered.
-    fn surplus_revoked(&self) -> Option<ApiKeyId> {
-        let revoked = self.iter().filter(|key| key.is_revoked());
-        if revoked.clone().count() <= Self::MAX_REVOKED {
-            return None;
-        }
-        let oldest = revoked.min_by_key(|key| key.stamps.updated_at)?;
-        Some(oldest.id.clone())
+/// The key that was revoked first, if too many are remembered.
+fn surplus_revoked(keys: &KeysById) -> Option<ApiKeyId> {
+    let revoked = keys.values().filter(|key| key.is_revoked());
+    if revoked.clone().count() <= ApiKeys::MAX_REVOKED {
+        return None;
     }
+    let oldest = revoked.min_by_key(|key| key.stamps.updated_at)?;
+    Some(oldest.id.clone())
 }

@@ -3,10 +3,12 @@
 //! A *sealed* secret is encrypted with the cluster's vault key. Its *owner* is the trunk, account, rule, webhook or key
 //! that contains it. A *PIN tag* is a keyed digest of a PIN, by which PINs are compared without decrypting them.
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use tandem_model::{
-    DispatchRuleId, DispatchRuleSpec, PinInput, PinTag, PolicyTest, Sealed, TrunkId, WebhookId,
+    DispatchRuleId, DispatchRuleSpec, PinInput, PinTag, PolicyTest, ProjectId, Sealed, TrunkId,
+    WebhookId,
 };
 
 use crate::vault::{SecretId, SecretKind, VaultEvent};
@@ -82,8 +84,29 @@ impl Event {
 }
 
 impl Catalog {
-    /// Every secret, with its kind and the id of its owner.
-    pub fn secrets(&self) -> impl Iterator<Item = (SecretKind, &str, &Sealed)> {
+    /// Every secret of every project, with its kind and the id of its owner.
+    pub fn secrets(&self) -> impl Iterator<Item = (SecretKind, Cow<'_, str>, &Sealed)> {
+        let of_objects = self.of_each_project().flat_map(Self::secrets_of_objects);
+        let api_keys = self
+            .api_keys()
+            .iter()
+            .filter_map(|key| Some((SecretKind::ApiSecret, key.id.as_str(), key.secret.as_ref()?)));
+        let signing_keys = self.of_each_project().filter_map(|catalog| {
+            let owner = catalog.project_id().to_field().into();
+            Some((
+                SecretKind::SigningKey,
+                owner,
+                &catalog.webhook_key()?.private,
+            ))
+        });
+        let borrowed = |(kind, owner, sealed)| (kind, Cow::Borrowed(owner), sealed);
+        of_objects
+            .map(borrowed)
+            .chain(signing_keys)
+            .chain(api_keys.map(borrowed))
+    }
+
+    fn secrets_of_objects(&self) -> impl Iterator<Item = (SecretKind, &str, &Sealed)> {
         let inbound = self.inbound_trunks().filter_map(|trunk| {
             let password = trunk.spec.auth.password.as_ref()?;
             Some((SecretKind::InboundPassword, trunk.id.as_str(), password))
@@ -118,20 +141,12 @@ impl Catalog {
             let url = webhook.spec.sealed_url.as_ref()?;
             Some((SecretKind::WebhookUrl, webhook.id.as_str(), url))
         });
-        let signing_key = self.webhook_key();
-        let signing_key = signing_key.map(|key| (SecretKind::SigningKey, "", &key.private));
-        let api_keys = self
-            .api_keys()
-            .iter()
-            .filter_map(|key| Some((SecretKind::ApiSecret, key.id.as_str(), key.secret.as_ref()?)));
         let passwords = inbound.chain(outbound).chain(accounts);
         passwords
             .chain(pins)
             .chain(egress)
             .chain(rule_urls)
             .chain(urls)
-            .chain(signing_key)
-            .chain(api_keys)
     }
 
     /// The ids of [`Self::secrets`].
@@ -145,6 +160,22 @@ impl Catalog {
     /// The owner of a secret, wrapped in an event that would store it unchanged. An event is used because it can hold
     /// every kind of owner.
     pub(crate) fn owner_of(&self, secret: &SecretId) -> Option<Event> {
+        self.objects_of(self.project_of(secret))
+            .own_owner_of(secret)
+    }
+
+    /// The project whose catalog stores a secret. The root catalog has all API keys.
+    fn project_of(&self, secret: &SecretId) -> ProjectId {
+        if secret.kind == SecretKind::SigningKey {
+            return ProjectId::from_field(&secret.owner).unwrap_or_default();
+        }
+        if secret.kind == SecretKind::ApiSecret {
+            return ProjectId::DEFAULT;
+        }
+        self.projects().of_object(&secret.owner)
+    }
+
+    fn own_owner_of(&self, secret: &SecretId) -> Option<Event> {
         let owner = &*secret.owner;
         Some(match secret.kind {
             SecretKind::InboundPassword => {
@@ -185,11 +216,7 @@ impl Catalog {
                 for (rule, tag) in rule_tags {
                     self.replace_rule_tag(rule, *tag);
                 }
-                let mut tests = self.policy_tests().to_vec();
-                for (tag, new) in test_tags_mut(&mut tests).zip(test_tags) {
-                    *tag = *new;
-                }
-                self.apply_events(&[Event::PolicyTestsSet(tests.into())]);
+                self.replace_test_tags(test_tags);
             }
             VaultEvent::SecretsResealed { secrets, .. } => {
                 for (id, sealed) in secrets {
@@ -199,12 +226,30 @@ impl Catalog {
         }
     }
 
+    /// The tags are in the order of the projects, and then of their tests.
+    fn replace_test_tags(&mut self, tags: &[PinTag]) {
+        let with_tests = self
+            .of_each_project()
+            .filter(|catalog| !catalog.policy_tests().is_empty());
+        let all: Vec<_> = with_tests
+            .map(|catalog| (catalog.project_id(), catalog.policy_tests().to_vec()))
+            .collect();
+        let mut tags = tags.iter();
+        for (project, mut tests) in all {
+            for (tag, new) in test_tags_mut(&mut tests).zip(&mut tags) {
+                *tag = *new;
+            }
+            self.fold_in(project, &Event::PolicyTestsSet(tests.into()));
+        }
+    }
+
     fn replace_rule_tag(&mut self, id: &DispatchRuleId, tag: PinTag) {
-        if let Some(mut rule) = self.dispatch_rule(id).cloned()
+        let project = self.projects().of_object(id.as_str());
+        if let Some(mut rule) = self.objects_of(project).dispatch_rule(id).cloned()
             && let Some(pin) = &mut Arc::make_mut(&mut rule).spec.pin
         {
             pin.tag = tag;
-            self.apply_events(&[Event::DispatchRuleUpdated(rule)]);
+            self.fold_in(project, &Event::DispatchRuleUpdated(rule));
         }
     }
 
@@ -213,7 +258,7 @@ impl Catalog {
             && let Some(secret) = owner.secret_mut(id.kind)
         {
             *secret = sealed.clone();
-            self.apply_events(&[owner]);
+            self.fold_in(self.project_of(id), &owner);
         }
     }
 }

@@ -5,7 +5,9 @@
 
 use std::sync::Arc;
 
-use tandem_model::{ApiKey, ApiKeyForm, ApiKeyId, ApiKeySpec, KeyState, Role, Sealed, Timestamp};
+use tandem_model::{
+    ApiKey, ApiKeyForm, ApiKeyId, ApiKeySpec, KeyState, ProjectId, Role, Sealed, Timestamp,
+};
 
 use super::{Facts, first_free};
 use crate::api_keys::RunningCalls;
@@ -23,19 +25,22 @@ pub(super) fn decide(
     facts: &Facts,
 ) -> Result<Vec<Event>, Refusal> {
     check_requester(keys, facts)?;
+    let project = facts.actor.project;
     let now = facts.recorded_at;
     let (event, operator_key) = match command {
         KeyCommand::Create(spec, secret, form) => {
             return Ok(vec![Event::ApiKey(create(
-                keys, spec, secret, *form, facts,
+                keys, project, spec, secret, *form, facts,
             )?)]);
         }
-        KeyCommand::Update(id, change, operator_key) => {
-            (update(stored(keys, id)?, change, now)?, operator_key)
-        }
-        KeyCommand::Revoke(id, calls, operator_key) => {
-            (revoke(stored(keys, id)?, *calls, now), operator_key)
-        }
+        KeyCommand::Update(id, change, operator_key) => (
+            update(stored(keys, project, id)?, change, now)?,
+            operator_key,
+        ),
+        KeyCommand::Revoke(id, calls, operator_key) => (
+            revoke(stored(keys, project, id)?, *calls, now),
+            operator_key,
+        ),
     };
     let Some(event) = event else {
         return Ok(Vec::new());
@@ -48,7 +53,7 @@ pub(super) fn decide(
 
 /// The requester's key may have lost its rights since its token was verified. Otherwise a thief could create a key with a
 /// request that overlaps the revocation, and keep access.
-fn check_requester(keys: &ApiKeys, facts: &Facts) -> Result<(), Refusal> {
+pub(super) fn check_requester(keys: &ApiKeys, facts: &Facts) -> Result<(), Refusal> {
     let Some(key) = keys.get(&facts.actor.key) else {
         return Ok(());
     };
@@ -62,8 +67,9 @@ fn check_requester(keys: &ApiKeys, facts: &Facts) -> Result<(), Refusal> {
     Err(refused("no-longer-admin", text))
 }
 
-fn create(
+pub(super) fn create(
     keys: &ApiKeys,
+    project: ProjectId,
     spec: &ApiKeySpec,
     secret: &Sealed,
     form: ApiKeyForm,
@@ -71,18 +77,25 @@ fn create(
 ) -> Result<KeyEvent, Refusal> {
     check_api_key(spec)?;
     check_key_expiry(spec.expires_at, facts.recorded_at)?;
-    if keys.iter().filter(|key| !key.is_revoked()).count() >= ApiKeys::MAX {
+    let max = if project.is_default() {
+        ApiKeys::MAX
+    } else {
+        ApiKeys::MAX_OF_PROJECT
+    };
+    if keys
+        .of_project(project)
+        .filter(|key| !key.is_revoked())
+        .count()
+        >= max
+    {
         let text = format!(
-            "there are {} API keys, which is the maximum: revoke one that is expired or unused",
-            ApiKeys::MAX
+            "there are {max} API keys, which is the maximum: revoke one that is expired or unused"
         );
         return Err(refused("too-many-keys", text));
     }
-    let is_free = |id: &ApiKeyId| keys.get(id.as_str()).is_none();
-    let id_of = match form {
-        ApiKeyForm::LiveKit => ApiKeyId::from_random,
-        ApiKeyForm::Twilio => ApiKeyId::for_twilio,
-    };
+    // The random digits of a default project's key in Twilio's form may spell the id of a project.
+    let is_free = |id: &ApiKeyId| keys.get(id.as_str()).is_none() && id.project() == project;
+    let id_of = |random| ApiKeyId::generate(form, project, random);
     Ok(KeyEvent::Created(Arc::new(ApiKey {
         id: first_free(facts.random, id_of, is_free),
         stamps: stamps(None, facts.recorded_at),
@@ -123,7 +136,7 @@ fn update(
     }))
 }
 
-fn revoke(stored: &ApiKey, calls: RunningCalls, now: Timestamp) -> Option<KeyEvent> {
+pub(super) fn revoke(stored: &ApiKey, calls: RunningCalls, now: Timestamp) -> Option<KeyEvent> {
     let ends_calls = stored.ends_calls || calls == RunningCalls::End;
     if stored.is_revoked() && ends_calls == stored.ends_calls {
         return None;
@@ -162,8 +175,9 @@ fn check_admin_remains(
 /// The latest expiry of any admin key; `None` if no key may manage keys. The `lost` keys do not count, because their
 /// secrets can no longer be decrypted.
 fn end_of_last_admin(keys: &ApiKeys, lost: &[ApiKeyId]) -> Option<Timestamp> {
+    // The operator can always give a project a new key.
     let admins = keys
-        .iter()
+        .of_project(ProjectId::DEFAULT)
         .filter(|key| is_admin(key) && !lost.contains(&key.id));
     admins.map(|key| key.spec.expires_at.unwrap_or(NEVER)).max()
 }
@@ -172,9 +186,15 @@ fn is_admin(key: &ApiKey) -> bool {
     key.spec.role == Role::Admin && !key.spec.limits.denies_changes && !key.is_revoked()
 }
 
-fn stored<'a>(keys: &'a ApiKeys, id: &ApiKeyId) -> Result<&'a Arc<ApiKey>, Refusal> {
+fn stored<'a>(
+    keys: &'a ApiKeys,
+    project: ProjectId,
+    id: &ApiKeyId,
+) -> Result<&'a Arc<ApiKey>, Refusal> {
     let text = "the log has no API key with this id: see `tandem key list`";
-    keys.get(id.as_str()).ok_or(Refusal::NotFound { text })
+    keys.get(id.as_str())
+        .filter(|_| id.project() == project)
+        .ok_or(Refusal::NotFound { text })
 }
 
 fn refused(reason: &'static str, text: String) -> Refusal {

@@ -41,11 +41,11 @@ fn rotate(catalog: &Catalog, rotation: &Rotation) -> Result<Vec<Event>, Refusal>
             ),
         });
     }
-    let rules = catalog.dispatch_rules();
+    let rules = catalog.of_each_project().flat_map(Catalog::dispatch_rules);
     let rule_tags = rules.filter_map(|rule| Some((rule.id.clone(), rule.spec.pin.as_ref()?.tag)));
     let test_tags = catalog
-        .policy_tests()
-        .iter()
+        .of_each_project()
+        .flat_map(|catalog| catalog.policy_tests().iter())
         .filter_map(|test| match test.pin {
             PinInput::Entered(tag) => Some(tag),
             PinInput::NotAsked | PinInput::Skipped => None,

@@ -31,7 +31,7 @@ pub(crate) use claims::{check_rule as check_rule_claims, check_trunk as check_tr
 pub(crate) use headers::check_rule as check_rule_headers;
 pub(crate) use media::check as check_media;
 pub use media::check_has_codec;
-pub(crate) use numbers::check as check_numbers;
+pub(crate) use numbers::{check as check_numbers, check_with_blocks as check_numbers_with_blocks};
 pub(crate) use policies::{
     check as check_policies, check_syntax as check_policy_syntax, fallback_trunks,
 };

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use tandem_catalog::{Actor, Envelope, Event, Origin};
 use tandem_model::{
-    CountryRoute, CountryRouteSpec, Destination, EventId, Region, Revision, RoutePolicy, Sealed,
-    Webhook, WebhookEvent, WebhookId, WebhookKey, WebhookSpec, WebhookUrl,
+    CountryRoute, CountryRouteSpec, Destination, EventId, ProjectId, Region, Revision, RoutePolicy,
+    Sealed, Webhook, WebhookEvent, WebhookId, WebhookKey, WebhookSpec, WebhookUrl,
 };
 
 use super::fields::{
@@ -19,7 +19,7 @@ use crate::generated::events::{self as wire, event};
 pub(super) fn envelope(envelope: wire::Envelope) -> Parsed<Envelope> {
     Ok(Envelope {
         event_id: EventId::try_new(envelope.event_id).map_err(|_| invalid("event_id"))?,
-        actor: actor(required(envelope.actor, "actor")?),
+        actor: actor(required(envelope.actor, "actor")?)?,
         recorded_at: timestamp(envelope.recorded_at_unix_nanos),
         comment: envelope.comment.into(),
         expected_revision: envelope.expected_revision.map(Revision),
@@ -27,16 +27,17 @@ pub(super) fn envelope(envelope: wire::Envelope) -> Parsed<Envelope> {
     })
 }
 
-fn actor(actor: wire::Actor) -> Actor {
+fn actor(actor: wire::Actor) -> Parsed<Actor> {
     let origin = actor
         .address
         .parse()
         .ok()
         .map(|address| Origin::new(address, &actor.identity, &actor.user_agent));
-    Actor {
+    Ok(Actor {
         key: actor.key.into(),
         origin,
-    }
+        project: required(ProjectId::from_field(&actor.project), "actor.project")?,
+    })
 }
 
 pub(super) fn event(event: wire::Event) -> Parsed<Event> {
@@ -73,6 +74,7 @@ pub(super) fn event(event: wire::Event) -> Parsed<Event> {
         Kind::AccountDeleted(id) => Event::AccountDeleted(account_id(&id)?),
         Kind::Joining(event) => Event::Joining(super::joining::from_wire(event)?),
         Kind::TokensRevoked(event) => Event::TokensRevoked(super::revocations::from_wire(event)),
+        Kind::Project(event) => Event::Project(super::projects::decode(event)?),
         Kind::Audited(entry) => Event::Audited(super::audit::from_wire(entry)?),
         Kind::Vault(event) => Event::Vault(super::vault::from_wire(event)?),
         Kind::ApiKey(event) => Event::ApiKey(super::api_keys::decode(event)?),

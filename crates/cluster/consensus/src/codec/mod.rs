@@ -8,6 +8,7 @@ mod joining;
 mod objects;
 mod outline;
 mod policy_tests;
+mod projects;
 mod revocations;
 mod to_wire;
 mod trust;

@@ -25,6 +25,7 @@ fn actor(actor: &Actor) -> wire::Actor {
     let origin = actor.origin.as_ref();
     wire::Actor {
         key: actor.key.to_string(),
+        project: actor.project.to_field(),
         address: origin
             .map(|origin| origin.address().to_string())
             .unwrap_or_default(),
@@ -62,6 +63,7 @@ pub(super) fn event(event: &Event) -> wire::Event {
         Event::WebhookDeleted(id) => Kind::WebhookDeleted(id.as_str().to_owned()),
         Event::Joining(event) => Kind::Joining(super::joining::to_wire(event)),
         Event::TokensRevoked(event) => Kind::TokensRevoked(super::revocations::to_wire(event)),
+        Event::Project(event) => Kind::Project(super::projects::encode(event)),
         Event::Audited(entry) => Kind::Audited(super::audit::to_wire(entry)),
         Event::ApiKey(event) => Kind::ApiKey(super::api_keys::encode(event)),
         Event::WebhookKeySet(key) => Kind::WebhookKeySet(webhook_key(key)),

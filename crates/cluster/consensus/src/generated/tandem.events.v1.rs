@@ -404,6 +404,61 @@ pub struct ApiKeySpec {
     #[prost(bool, tag = "10")]
     pub own_calls_only: bool,
 }
+/// A change that only the operator makes.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ProjectEvent {
+    #[prost(oneof = "project_event::Kind", tags = "1, 2")]
+    pub kind: ::core::option::Option<project_event::Kind>,
+}
+/// Nested message and enum types in `ProjectEvent`.
+pub mod project_event {
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Kind {
+        #[prost(message, tag = "1")]
+        Set(super::Project),
+        /// Whether projects may list only the numbers that are reserved for them.
+        #[prost(bool, tag = "2")]
+        ReservationsRequired(bool),
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Project {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "2")]
+    pub stamps: ::core::option::Option<Stamps>,
+    #[prost(string, tag = "3")]
+    pub first_key: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub name: ::prost::alloc::string::String,
+    /// "active", "suspended" or "closed".
+    #[prost(string, tag = "5")]
+    pub state: ::prost::alloc::string::String,
+    #[prost(string, tag = "6")]
+    pub domain: ::prost::alloc::string::String,
+    #[prost(string, repeated, tag = "7")]
+    pub numbers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(string, repeated, tag = "8")]
+    pub carriers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(string, repeated, tag = "9")]
+    pub regions: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(uint32, tag = "10")]
+    pub calls_per_day: u32,
+    #[prost(uint32, tag = "11")]
+    pub minutes_per_day: u32,
+    #[prost(uint32, tag = "12")]
+    pub concurrent_calls: u32,
+    #[prost(uint32, tag = "13")]
+    pub calls_per_second: u32,
+    #[prost(uint32, tag = "14")]
+    pub requests_per_second: u32,
+    #[prost(uint32, tag = "15")]
+    pub rooms: u32,
+    #[prost(uint32, tag = "16")]
+    pub workers: u32,
+    #[prost(uint32, tag = "17")]
+    pub objects: u32,
+}
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct VaultEvent {
     #[prost(oneof = "vault_event::Kind", tags = "1, 2")]
@@ -621,13 +676,16 @@ pub struct Actor {
     pub identity: ::prost::alloc::string::String,
     #[prost(string, tag = "4")]
     pub user_agent: ::prost::alloc::string::String,
+    /// The project in which the command was decided. Empty for the default project.
+    #[prost(string, tag = "5")]
+    pub project: ::prost::alloc::string::String,
 }
 /// A change of the catalog. Contains the whole object after the change.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Event {
     #[prost(
         oneof = "event::Kind",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110, 100, 160"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110, 100, 160, 170"
     )]
     pub kind: ::core::option::Option<event::Kind>,
 }
@@ -692,6 +750,8 @@ pub mod event {
         ApiKey(super::ApiKeyEvent),
         #[prost(message, tag = "160")]
         TokensRevoked(super::TokensRevoked),
+        #[prost(message, tag = "170")]
+        Project(super::ProjectEvent),
     }
 }
 /// The earlier tokens of one identity in one room no longer admit it.

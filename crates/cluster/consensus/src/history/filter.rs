@@ -2,6 +2,8 @@
 
 use std::ops::RangeInclusive;
 
+use tandem_model::ProjectId;
+
 use super::{ObjectKey, ObjectKind};
 
 /// Selects objects. The default selects all.
@@ -30,15 +32,18 @@ impl Filter {
     }
 
     /// The keys of the selected objects.
-    pub(super) fn keys(&self) -> impl Iterator<Item = RangeInclusive<ObjectKey>> {
+    pub(super) fn keys(
+        &self,
+        project: ProjectId,
+    ) -> impl Iterator<Item = RangeInclusive<ObjectKey>> {
         let kinds = ObjectKind::ALL.into_iter();
         let kinds = kinds.filter(|kind| self.selects_kinds(kind.bit()));
-        kinds.map(|kind| match &self.id {
+        kinds.map(move |kind| match &self.id {
             Some(id) => {
-                let key = ObjectKey::new(kind, id.as_bytes());
+                let key = ObjectKey::new(project, kind, id.as_bytes());
                 key..=key
             }
-            None => ObjectKey::all_of(kind),
+            None => ObjectKey::all_of(project, kind),
         })
     }
 }

@@ -5,23 +5,28 @@ use std::ops::RangeInclusive;
 
 use bytes::{Buf as _, BufMut as _};
 use sha2::{Digest as _, Sha256};
+use tandem_model::ProjectId;
 
 use super::ObjectKind;
 
-/// The position of an object in lists: by kind, then by id. The default is before all objects.
+/// The position of an object in lists: by project, kind and id. The default is before all objects.
 ///
-/// Keys have a fixed size. An id of more than 31 bytes is shortened to its beginning and 128 bits of its hash.
+/// Keys have a fixed size. An id of more than 27 bytes is shortened to its beginning and 128 bits of its hash.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct ObjectKey(u128, u128);
 
 impl ObjectKey {
     pub(super) const BYTES: usize = 32;
 
-    pub(super) fn new(kind: ObjectKind, id: &[u8]) -> Self {
+    /// The bytes before the id: the project and the kind.
+    const HEAD: usize = ProjectId::TAG_LEN + 1;
+
+    pub(super) fn new(project: ProjectId, kind: ObjectKind, id: &[u8]) -> Self {
         let mut key = [0; Self::BYTES];
-        key[0] = kind as u8;
-        let kept = id.len().min(Self::BYTES - 1);
-        key[1..=kept].copy_from_slice(&id[..kept]);
+        key[..ProjectId::TAG_LEN].copy_from_slice(&project.to_bytes());
+        key[ProjectId::TAG_LEN] = kind as u8;
+        let kept = id.len().min(Self::BYTES - Self::HEAD);
+        key[Self::HEAD..][..kept].copy_from_slice(&id[..kept]);
         // A final zero could not be distinguished from the padding.
         if kept < id.len() || id.ends_with(&[0]) {
             // UTF-8 does not have this byte, so that no short id gives the same key.
@@ -31,9 +36,9 @@ impl ObjectKey {
         Self::read(&mut &key[..])
     }
 
-    pub(super) fn all_of(kind: ObjectKind) -> RangeInclusive<Self> {
-        let first = Self::new(kind, b"");
-        first..=Self(first.0 | (u128::MAX >> 8), u128::MAX)
+    pub(super) fn all_of(project: ProjectId, kind: ObjectKind) -> RangeInclusive<Self> {
+        let first = Self::new(project, kind, b"");
+        first..=Self(first.0 | (u128::MAX >> (8 * Self::HEAD)), u128::MAX)
     }
 
     /// Reads the output of `Display`.

@@ -8,11 +8,11 @@ use std::collections::{BTreeSet, HashSet};
 use std::io;
 use std::sync::Arc;
 
-use tandem_catalog::{Catalog, Change, Envelope, Object};
-use tandem_model::{Revision, Timestamp};
+use tandem_catalog::{Actor, Catalog, Change, Envelope, Object};
+use tandem_model::{ProjectId, Revision, Timestamp};
 
 use super::last_versions::LastVersions;
-use super::rows::Version;
+use super::rows::{RevisionRow, Version};
 use super::segment::Segment;
 use super::table::corrupt;
 use super::{Filter, ObjectKey};
@@ -21,7 +21,7 @@ use crate::codec::{Outline, decode_object};
 
 type Result<T> = std::result::Result<T, JournalError>;
 
-/// All revisions up to the present one. Later writes do not change it.
+/// The revisions of one project up to the present one. Later writes do not change it.
 ///
 /// The methods block while they read the disk, and fail with [`JournalError`] if it fails or has corrupt data. Revisions
 /// in their arguments must not be after [`Self::revision`].
@@ -69,6 +69,19 @@ impl History {
         Self { segments, catalog }
     }
 
+    /// The history of another project than the default one. In it, the revisions of all others have no changes.
+    #[must_use]
+    pub fn of_project(self, project: ProjectId) -> Self {
+        Self {
+            catalog: Arc::new(self.catalog.of_project(project)),
+            ..self
+        }
+    }
+
+    fn project(&self) -> ProjectId {
+        self.catalog.project_id()
+    }
+
     /// The present revision.
     #[must_use]
     pub fn revision(&self) -> Revision {
@@ -97,15 +110,18 @@ impl History {
         let first = after.0.saturating_add(1);
         let last = until.0;
         if filter.id.is_none() {
+            let project = self.project().to_bytes();
+            let is_selected =
+                |row: &RevisionRow| row.project == project && filter.selects_kinds(row.kinds);
             let rows = self
                 .segments_of(first, last)
                 .flat_map(|segment| segment.revisions.range(|row| row.revision, first..=last))
-                .filter(|row| !matches!(row, Ok(row) if !filter.selects_kinds(row.kinds)));
+                .filter(|row| !matches!(row, Ok(row) if !is_selected(row)));
             return order.take(rows.map(|row| Ok(Revision(row?.revision))), limit);
         }
         // Objects of different kinds may have the same id.
         let mut found = BTreeSet::new();
-        for keys in filter.keys() {
+        for keys in filter.keys(self.project()) {
             let versions: io::Result<Vec<_>> =
                 order.take(self.versions_of(*keys.start(), first, last), limit);
             found.extend(versions?.iter().map(|version| Revision(version.revision)));
@@ -127,11 +143,16 @@ impl History {
             changes: Vec::new(),
             left_out: 0,
         };
+        if entry.envelope.actor.project != self.project() {
+            entry.envelope.actor = Actor::new("");
+            entry.envelope.comment = Box::default();
+            return Ok(entry);
+        }
         let mut seen = HashSet::new();
         for event in outline.events {
             match event.object {
                 Some((kind, id)) if filter.selects(kind, id) => {
-                    let key = ObjectKey::new(kind, id);
+                    let key = ObjectKey::new(self.project(), kind, id);
                     // Objects beyond the limit are still counted, for `left_out`.
                     if seen.insert(key) && seen.len() <= limit {
                         let before = self.object_at(key, revision.0 - 1)?;
@@ -205,7 +226,7 @@ impl History {
     ) -> io::Result<impl Iterator<Item = io::Result<Version>>> {
         let sources = self.segments_of(first, last).map(move |segment| {
             let ranges = filter
-                .keys()
+                .keys(self.project())
                 .map(move |keys| start.max(*keys.start())..=*keys.end());
             ranges
                 .flat_map(move |keys| segment.versions.range(|row| row.key, keys))

@@ -2,6 +2,7 @@
 //! `Version`. A change of their form needs a new `MAGIC` in `table.rs`.
 
 use bytes::{Buf as _, BufMut as _};
+use tandem_model::ProjectId;
 
 use super::ObjectKey;
 use super::table::Row;
@@ -14,6 +15,8 @@ pub(super) struct RevisionRow {
     pub(super) time: u64,
     /// The kinds of the changed objects, a bit for each.
     pub(super) kinds: u8,
+    /// The project of its actor, as [`ProjectId::to_bytes`] gives it.
+    pub(super) project: [u8; ProjectId::TAG_LEN],
     pub(super) envelope: Extent,
 }
 
@@ -67,13 +70,14 @@ impl Row for Extent {
 }
 
 impl Row for RevisionRow {
-    const BYTES: usize = 8 + 8 + 1 + Extent::BYTES;
+    const BYTES: usize = 8 + 8 + 1 + ProjectId::TAG_LEN + Extent::BYTES;
 
     fn read(bytes: &mut &[u8]) -> Self {
         Self {
             revision: bytes.get_u64(),
             time: bytes.get_u64(),
             kinds: bytes.get_u8(),
+            project: bytes.get_u32().to_be_bytes(),
             envelope: Extent::read(bytes),
         }
     }
@@ -82,6 +86,7 @@ impl Row for RevisionRow {
         bytes.put_u64(self.revision);
         bytes.put_u64(self.time);
         bytes.put_u8(self.kinds);
+        bytes.put_slice(&self.project);
         self.envelope.write(bytes);
     }
 }

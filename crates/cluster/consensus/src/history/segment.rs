@@ -89,6 +89,11 @@ impl Segment {
             let (_, envelope) = record.ok_or_else(broken)?;
             let offset = records.offset() - envelope.len() as u64;
             let outline = Outline::of(&envelope).map_err(JournalError::at(Revision(revision)))?;
+            let project = outline
+                .head()
+                .map_err(JournalError::at(Revision(revision)))?
+                .actor
+                .project;
             let mut kinds = 0;
             // Backwards, so that the last event of an object survives the removal of duplicates.
             for event in outline.events.into_iter().rev() {
@@ -97,7 +102,7 @@ impl Segment {
                 };
                 kinds |= kind.bit();
                 versions.push(Version {
-                    key: ObjectKey::new(kind, id),
+                    key: ObjectKey::new(project, kind, id),
                     revision,
                     is_deletion: event.is_deletion,
                     event: Extent::new(offset + event.bytes.start as u64, &envelope[event.bytes]),
@@ -108,6 +113,7 @@ impl Segment {
                 revision,
                 time: outline.recorded_at.max(earlier),
                 kinds,
+                project: project.to_bytes(),
                 envelope: Extent::new(offset, &envelope),
             });
         }

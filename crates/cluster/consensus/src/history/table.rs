@@ -4,7 +4,7 @@
 //! can contain its keys.
 //!
 //! ```text
-//! file  = "TNDMIDX1", number of rows (u32), a block with the first row of each page, a block for each page
+//! file  = "TNDMIDX2", number of rows (u32), a block with the first row of each page, a block for each page
 //! block = rows, their CRC-32; big-endian
 //! ```
 

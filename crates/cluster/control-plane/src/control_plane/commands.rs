@@ -112,7 +112,13 @@ impl ControlPlane {
                 };
                 let envelope = decide_sealed(&vault, catalog, &command, facts)?;
                 // Inside the decision, so that two changes that pass alone cannot break a test together.
-                policy_tests::check_change(&view.routing(), catalog, &envelope.events)?;
+                let project = envelope.actor.project;
+                let recent = view.routing().of_project(project);
+                policy_tests::check_change(
+                    &recent,
+                    &catalog.of_project(project),
+                    &envelope.events,
+                )?;
                 Ok(envelope)
             }
         };
@@ -123,7 +129,7 @@ impl ControlPlane {
         {
             // A leader with an older release would silently drop the settings that it does not know. So the command is
             // decided here as a trial, which records nothing, to see whether that leader can read the result.
-            let envelope = decide(&self.catalog()).ok();
+            let envelope = decide(&self.consensus().catalog()).ok();
             let too_new = envelope
                 .and_then(|envelope| self.consensus().check_readable(leader, &envelope).err());
             let not_leader = NotApplied::NotLeader {

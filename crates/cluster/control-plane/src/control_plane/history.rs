@@ -26,7 +26,8 @@ impl ControlPlane {
         E: From<JournalError> + Send + 'static,
     {
         let consensus = self.consensus().clone();
-        let read = spawn_blocking(move || query(&consensus.history()?)).await;
+        let project = self.project;
+        let read = spawn_blocking(move || query(&consensus.history()?.of_project(project))).await;
         read.map_err(|error| JournalError::Disk(io::Error::other(error)))?
     }
 
@@ -85,10 +86,10 @@ impl ControlPlane {
         read.unwrap_or_else(|error| Err(JournalError::Disk(io::Error::other(error))))
     }
 
-    /// Streams the recorded envelopes from a revision on, which may be in the future.
+    /// Streams the recorded envelopes of this handle's project from a revision on, which may be in the future.
     #[must_use]
     pub fn changes(&self, from: Revision) -> Changes {
-        Changes::new(self.consensus(), from)
+        Changes::new(self.consensus(), self.project, from)
     }
 
     /// Makes a backup of the log up to the applied revision. Secrets stay sealed.

@@ -19,8 +19,8 @@ use tandem_consensus::{
     Consensus, ConsensusConfig, ConsensusOwner, NoPeers, NodeId, OpenError, Profile, Retention,
     SchemaLevel, Start, Timing,
 };
-use tandem_dispatch::{Matcher, Routing};
-use tandem_model::Revision;
+use tandem_dispatch::{ClusterRouting, Matcher, Routing};
+use tandem_model::{ProjectId, Revision};
 use tandem_peers::Peers;
 use tokio::time::timeout;
 
@@ -31,9 +31,14 @@ use crate::{ClusterConfig, Config, Vault};
 pub use commands::{ExecuteError, Receipt, Request};
 
 /// A handle to the control plane. Clones share its state.
+///
+/// The handle of a node has the root catalog, and the calls of all projects. Code that serves a client gets the handle of
+/// that client's project, from [`Self::of_project`].
 #[derive(Clone)]
 pub struct ControlPlane {
     inner: Arc<Inner>,
+    project: ProjectId,
+    calls: CallLog,
 }
 
 struct Inner {
@@ -141,11 +146,33 @@ impl ControlPlane {
             calls,
             reported_levels: Mutex::default(),
         };
-        let plane = Self {
-            inner: Arc::new(inner),
-        };
+        let plane = Self::of_node(Arc::new(inner));
         plane.publish_members();
         Ok((plane, ControlPlaneOwner { consensus: owner }))
+    }
+
+    fn of_node(inner: Arc<Inner>) -> Self {
+        Self {
+            project: ProjectId::DEFAULT,
+            calls: inner.calls.clone(),
+            inner,
+        }
+    }
+
+    /// A handle whose catalog, matcher, history and calls are those of one project.
+    #[must_use]
+    pub fn of_project(&self, project: ProjectId) -> Self {
+        Self {
+            inner: Arc::clone(&self.inner),
+            project,
+            calls: self.calls.of_project(project),
+        }
+    }
+
+    /// The project of this handle.
+    #[must_use]
+    pub fn project(&self) -> ProjectId {
+        self.project
     }
 
     /// The id of this node, which never changes.
@@ -167,19 +194,44 @@ impl ControlPlane {
     /// The catalog of the last applied revision.
     #[must_use]
     pub fn catalog(&self) -> Arc<Catalog> {
-        self.inner.consensus.catalog()
+        self.catalog_of(self.project)
+    }
+
+    /// [`Self::catalog`] of any project, for code that serves the calls of all.
+    #[must_use]
+    pub fn catalog_of(&self, project: ProjectId) -> Arc<Catalog> {
+        let root = self.inner.consensus.catalog();
+        if project.is_default() {
+            return root;
+        }
+        Arc::new(root.of_project(project))
     }
 
     /// The matcher of the last applied revision. Hold the guard for one call, not longer.
     #[must_use]
     pub fn matcher(&self) -> Guard<Arc<Matcher>> {
-        self.inner.view.matcher()
+        self.matcher_of(self.project)
+    }
+
+    /// [`Self::matcher`] of any project, for code that serves the calls of all.
+    #[must_use]
+    pub fn matcher_of(&self, project: ProjectId) -> Guard<Arc<Matcher>> {
+        if project.is_default() {
+            return self.inner.view.matcher();
+        }
+        Guard::from_inner(self.cluster_routing().matcher_of(project))
+    }
+
+    /// The routing of all projects, which finds the project of a call. Hold the guard for one call, not longer.
+    #[must_use]
+    pub fn cluster_routing(&self) -> Guard<Arc<ClusterRouting>> {
+        self.inner.view.routing()
     }
 
     /// The catalog and the matcher of the last applied revision, for calls that are not live.
     #[must_use]
     pub fn routing(&self) -> Routing {
-        self.inner.view.routing()
+        self.cluster_routing().of_project(self.project)
     }
 
     /// The vault, which seals and opens secrets.
@@ -191,7 +243,7 @@ impl ControlPlane {
     /// The call records of this node.
     #[must_use]
     pub fn calls(&self) -> &CallLog {
-        &self.inner.calls
+        &self.calls
     }
 
     /// The last applied revision.

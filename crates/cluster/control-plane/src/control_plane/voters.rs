@@ -66,9 +66,7 @@ impl Voters {
     }
 
     fn plane(&self) -> Option<ControlPlane> {
-        Some(ControlPlane {
-            inner: self.0.upgrade()?,
-        })
+        self.0.upgrade().map(ControlPlane::of_node)
     }
 
     /// Asks all voters at once, so that a silent or far one delays nothing. Returns the first answer that `is_final`, or else

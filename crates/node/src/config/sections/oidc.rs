@@ -7,7 +7,7 @@ use std::time::Duration;
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize};
 use tandem_http_client::{HttpClient, Networks};
-use tandem_model::Role;
+use tandem_model::{ProjectId, Role};
 use tandem_oidc::{Issuer, Settings};
 use tandem_webhooks::CaError;
 
@@ -62,6 +62,8 @@ pub struct Oidc {
     ca: Option<PathBuf>,
     /// The groups of each role. A person has the highest role of their groups, and without one cannot sign in.
     roles: GroupsByRole,
+    /// The same for other projects, by their ids, as in `projects.p-k3x9.editor = ["ann-staff"]`.
+    projects: BTreeMap<String, GroupsByRole>,
     /// Further parameters of the provider's sign-in page, such as `prompt`. An empty value removes one.
     parameters: BTreeMap<String, String>,
 }
@@ -79,6 +81,7 @@ impl Default for Oidc {
             groups_claim: "groups".to_owned(),
             ca: None,
             roles: GroupsByRole::default(),
+            projects: BTreeMap::new(),
             parameters: BTreeMap::new(),
         }
     }
@@ -102,6 +105,24 @@ struct GroupsByRole {
     admin: Vec<String>,
 }
 
+impl GroupsByRole {
+    /// Returns the highest role of each group.
+    fn role_by_group(&self) -> BTreeMap<String, Role> {
+        // From the lowest role, so that a higher one replaces it.
+        let lists = [
+            (Role::Viewer, &self.viewer),
+            (Role::Application, &self.application),
+            (Role::Editor, &self.editor),
+            (Role::Admin, &self.admin),
+        ];
+        let mut role_by_group = BTreeMap::new();
+        for (role, groups) in lists {
+            role_by_group.extend(groups.iter().map(|group| (group.clone(), role)));
+        }
+        role_by_group
+    }
+}
+
 impl Oidc {
     /// Returns the settings of the provider.
     ///
@@ -119,7 +140,8 @@ impl Oidc {
             parameters: self.parameters.clone(),
             name_claim: self.name_claim.clone(),
             groups_claim: self.groups_claim.clone(),
-            role_by_group: self.role_by_group(),
+            role_by_group: self.roles.role_by_group(),
+            role_by_group_by_project: self.role_by_group_by_project()?,
             key_file: storage.dir.join("oidc-keys.json"),
         })
     }
@@ -133,20 +155,23 @@ impl Oidc {
         tandem_webhooks::http_client(Networks::public_and(Vec::new()), self.ca.as_deref())
     }
 
-    /// Returns the highest role of each group.
-    pub(crate) fn role_by_group(&self) -> BTreeMap<String, Role> {
-        // From the lowest role, so that a higher one replaces it.
-        let lists = [
-            (Role::Viewer, &self.roles.viewer),
-            (Role::Application, &self.roles.application),
-            (Role::Editor, &self.roles.editor),
-            (Role::Admin, &self.roles.admin),
-        ];
-        let mut role_by_group = BTreeMap::new();
-        for (role, groups) in lists {
-            role_by_group.extend(groups.iter().map(|group| (group.clone(), role)));
-        }
-        role_by_group
+    /// Whether any group has a role in any project.
+    pub(crate) fn has_groups(&self) -> bool {
+        let mut all = self.projects.values().chain([&self.roles]);
+        all.any(|groups| !groups.role_by_group().is_empty())
+    }
+
+    /// # Errors
+    /// The text for a name in `projects` that is no id.
+    pub(crate) fn role_by_group_by_project(
+        &self,
+    ) -> Result<BTreeMap<ProjectId, BTreeMap<String, Role>>, String> {
+        let read = |(id, groups): (&String, &GroupsByRole)| {
+            let project = ProjectId::parse(id).filter(|project| !project.is_default());
+            let project = project.ok_or_else(|| format!("oidc.projects has {id:?}: write an id from `tandem project list`, such as p-k3x9"))?;
+            Ok((project, groups.role_by_group()))
+        };
+        self.projects.iter().map(read).collect()
     }
 
     /// Returns the names in `parameters` that a node sets itself.

@@ -5,12 +5,12 @@ use tandem_sip_proto::{Message, Method};
 use tandem_test_kit::{SipSocket, response, until};
 
 /// A phone behind NAT, with the weakest digest: MD5 without `qop`.
-pub(super) struct Client {
+pub(crate) struct Client {
     socket: SipSocket,
     pub(super) node: SocketAddr,
     user: &'static str,
-    pub(super) password: &'static str,
-    pub(super) to: String,
+    pub(crate) password: &'static str,
+    pub(crate) to: String,
     cseq: u32,
 }
 
@@ -24,7 +24,7 @@ pub(super) fn text(message: &Message) -> String {
 }
 
 impl Client {
-    pub(super) fn new(node: SocketAddr, user: &'static str) -> Self {
+    pub(crate) fn new(node: SocketAddr, user: &'static str) -> Self {
         Self {
             socket: SipSocket::localhost(),
             node,
@@ -100,7 +100,7 @@ impl Client {
         self.exchange(&request)
     }
 
-    pub(super) fn register(&mut self) -> u16 {
+    pub(crate) fn register(&mut self) -> u16 {
         self.ask("REGISTER", "").status()
     }
 }

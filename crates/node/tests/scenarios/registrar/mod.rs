@@ -1,6 +1,6 @@
 //! Phones register and subscribe.
 
-mod client;
+pub(crate) mod client;
 mod reconnect;
 
 use std::io::Write as _;

@@ -203,7 +203,9 @@ impl<'a> Ended<'a> {
             reason: compact.reason,
             verdict: compact.verdict.clone(),
             // An absent room was stored as the empty text, which is not a valid name.
-            room: RoomName::try_new(room).ok(),
+            room: RoomName::try_new(room)
+                .ok()
+                .map(|room| room.in_project(CallId::project_of(id))),
             identity: (!identity.is_empty()).then(|| identity.into()),
             peer_reason: (!peer_reason.is_empty()).then(|| peer_reason.into()),
             codec: compact.codec,

@@ -7,6 +7,7 @@ use tandem_model::{ReasonCode, Timestamp};
 
 use self::compact::{CompactRecord, Ended};
 use self::texts::Texts;
+use crate::query::CallSummary;
 use crate::{CallPosition, CallQuery, CallRecord};
 
 /// Bytes reserved for the texts of a record, on average. Texts that do not fit are allocated on their own.
@@ -87,11 +88,14 @@ impl EndedCalls {
     }
 
     /// Erases the calls from or to a whole number without its leading `+`, and returns them.
-    pub(crate) fn erase(&mut self, number: &str) -> Vec<CallRecord> {
+    pub(crate) fn erase(
+        &mut self,
+        is_selected: impl Fn(&CallSummary<'_>) -> bool,
+    ) -> Vec<CallRecord> {
         let mut erased = Vec::new();
         for compact in self.calls.iter_mut().flatten() {
             let call = Ended::new(compact, &self.texts);
-            if !compact.is_erased() && call.summary().has_number(number) {
+            if !compact.is_erased() && is_selected(&call.summary()) {
                 erased.push(call.to_record());
                 compact.erase();
             }
@@ -99,9 +103,9 @@ impl EndedCalls {
         erased
     }
 
-    pub(crate) fn ids_with(&self, number: &str) -> Vec<String> {
+    pub(crate) fn ids_with(&self, is_selected: impl Fn(&CallSummary<'_>) -> bool) -> Vec<String> {
         self.latest()
-            .filter(|call| call.summary().has_number(number))
+            .filter(|call| is_selected(&call.summary()))
             .map(|call| call.id().to_owned())
             .collect()
     }
@@ -119,11 +123,15 @@ impl EndedCalls {
     /// The latest `limit` matching calls before a position, latest first.
     pub(crate) fn search(
         &self,
+        sees: impl Fn(&str) -> bool,
         query: &CallQuery<'_>,
         before: Option<CallPosition<'_>>,
         limit: usize,
     ) -> Vec<CallRecord> {
-        let calls = self.latest().map(|call| (call.summary(), call));
+        let calls = self
+            .latest()
+            .filter(|call| sees(call.id()))
+            .map(|call| (call.summary(), call));
         query
             .select(calls, before, limit)
             .into_iter()

@@ -8,7 +8,7 @@ use std::collections::HashMap;
 use std::hash::{BuildHasher, RandomState};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 
-use tandem_model::{CallId, ReasonCode, RoomName, Timestamp};
+use tandem_model::{CallId, ProjectId, ReasonCode, RoomName, Timestamp};
 use tandem_tasks::lock;
 
 use crate::ended::EndedCalls;
@@ -32,6 +32,8 @@ const SHARDS: usize = 16;
 #[derive(Clone)]
 pub struct CallLog {
     inner: Arc<Inner>,
+    /// The only project whose calls this handle finds and erases; `None` for all.
+    project: Option<ProjectId>,
 }
 
 struct Inner {
@@ -58,6 +60,7 @@ impl CallLog {
     #[must_use]
     pub fn new(ended: usize, refused: usize) -> Self {
         Self {
+            project: None,
             inner: Arc::new(Inner {
                 hasher: RandomState::new(),
                 live: std::array::from_fn(|_| Mutex::default()),
@@ -68,6 +71,20 @@ impl CallLog {
                 sink: OnceLock::new(),
             }),
         }
+    }
+
+    /// A handle for which the calls of other projects do not exist.
+    #[must_use]
+    pub fn of_project(&self, project: ProjectId) -> Self {
+        Self {
+            inner: Arc::clone(&self.inner),
+            project: Some(project),
+        }
+    }
+
+    fn sees(&self, id: &str) -> bool {
+        self.project
+            .is_none_or(|project| CallId::project_of(id) == project)
     }
 
     /// Adds the record of a new call.
@@ -243,6 +260,9 @@ impl CallLog {
     /// The record of a call, live or ended. Takes a linear search over the ended calls.
     #[must_use]
     pub fn get(&self, id: &CallId) -> Option<CallRecord> {
+        if !self.sees(id.as_str()) {
+            return None;
+        }
         if let Some(record) = self.shard(id).get(id) {
             return Some(CallRecord::clone(record));
         }
@@ -268,7 +288,7 @@ impl CallLog {
             let live = lock(shard);
             let found = live
                 .values()
-                .filter(|record| is_meant(record))
+                .filter(|record| self.sees(record.id.as_str()) && is_meant(record))
                 .max_by_key(|record| record.times.started);
             found.map(|record| CallRecord::clone(record))
         };
@@ -281,7 +301,9 @@ impl CallLog {
             .or_else(|| {
                 let ended = self.stores().filter_map(|store| {
                     let ended = lock(store);
-                    let found = ended.latest().find(|record| record.matches(key));
+                    let found = ended
+                        .latest()
+                        .find(|record| self.sees(record.id()) && record.matches(key));
                     found.map(|record| record.to_record())
                 });
                 ended.max_by_key(|record| record.times.started)
@@ -296,12 +318,16 @@ impl CallLog {
         if matches!(filter, CallFilter::Live | CallFilter::All) {
             for shard in &self.inner.live {
                 let live = lock(shard);
-                records.extend(live.values().map(|record| CallRecord::clone(record)));
+                let own = live.values().filter(|record| self.sees(record.id.as_str()));
+                records.extend(own.map(|record| CallRecord::clone(record)));
             }
         }
         if matches!(filter, CallFilter::Ended | CallFilter::All) {
             let ended = self.ended();
-            let latest = ended.latest().take(limit);
+            let latest = ended
+                .latest()
+                .filter(|record| self.sees(record.id()))
+                .take(limit);
             records.extend(latest.map(|record| record.to_record()));
             drop(ended);
             // Refused calls may also fill the places that the other calls leave free.
@@ -320,6 +346,7 @@ impl CallLog {
             records.extend(
                 lock(store)
                     .latest()
+                    .filter(|record| self.sees(record.id()))
                     .take(limit)
                     .map(|record| record.to_record()),
             );
@@ -332,7 +359,7 @@ impl CallLog {
     /// Whether this call is live on this node.
     #[must_use]
     pub fn has_live(&self, id: &CallId) -> bool {
-        self.shard(id).contains_key(id)
+        self.sees(id.as_str()) && self.shard(id).contains_key(id)
     }
 
     /// The number of live calls.

@@ -17,7 +17,9 @@ impl CallLog {
     #[must_use]
     pub fn erase(&self, number: &str) -> Vec<CallRecord> {
         self.stores()
-            .flat_map(|store| lock(store).erase(number))
+            .flat_map(|store| {
+                lock(store).erase(|call| self.sees(call.id) && call.has_number(number))
+            })
             .collect()
     }
 
@@ -25,7 +27,9 @@ impl CallLog {
     #[must_use]
     pub fn ended_with(&self, number: &str) -> Vec<String> {
         self.stores()
-            .flat_map(|store| lock(store).ids_with(number))
+            .flat_map(|store| {
+                lock(store).ids_with(|call| self.sees(call.id) && call.has_number(number))
+            })
             .collect()
     }
 
@@ -37,7 +41,7 @@ impl CallLog {
             calls.extend(
                 lock(shard)
                     .values()
-                    .filter(|call| call.has_party(number))
+                    .filter(|call| self.sees(call.id.as_str()) && call.has_party(number))
                     .map(|call| CallRecord::clone(call)),
             );
         }

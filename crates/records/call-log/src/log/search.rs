@@ -16,12 +16,17 @@ impl CallLog {
         let mut live = Vec::new();
         for shard in &self.inner.live {
             let shard = lock(shard);
-            let calls = shard.values().map(|call| (CallSummary::of(call), &**call));
+            let calls = shard
+                .values()
+                .filter(|call| self.sees(call.id.as_str()))
+                .map(|call| (CallSummary::of(call), &**call));
             // Selected before cloning, so that at most `limit` records are copied while the shard is locked.
             live.extend(query.select(calls, before, limit).into_iter().cloned());
         }
         // A call that ends meanwhile is in both lists, and its later record counts.
-        let ended = self.ended().search(query, before, limit);
+        let ended = self
+            .ended()
+            .search(|id| self.sees(id), query, before, limit);
         let calls = ended
             .iter()
             .chain(&live)
@@ -42,7 +47,7 @@ impl CallLog {
         limit: usize,
     ) -> Vec<CallRecord> {
         let found = [&self.inner.refused, &self.inner.flood]
-            .map(|store| lock(store).search(query, before, limit));
+            .map(|store| lock(store).search(|id| self.sees(id), query, before, limit));
         let calls = found
             .iter()
             .flatten()

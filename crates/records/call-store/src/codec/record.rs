@@ -103,7 +103,9 @@ pub(crate) fn decode(stored: &wire::StoredRecord) -> Option<CallRecord> {
         reason: ReasonCode::of_code(&stored.reason),
         peer_reason: optional(&stored.peer_reason),
         verdict: stored.verdict.as_ref().map(decode_verdict),
-        room: RoomName::try_new(&stored.room).ok(),
+        room: RoomName::try_new(&stored.room)
+            .ok()
+            .map(|room| room.in_project(CallId::project_of(&stored.call_id))),
         identity: optional(&stored.identity),
         codec: codec_name(&stored.codec),
         media_encryption: KEY_EXCHANGES

@@ -12,7 +12,7 @@ type Column = (&'static str, fn(&StoredCall) -> Value);
 
 /// docs/records.md describes each.
 #[rustfmt::skip]
-pub(super) const COLUMNS: [Column; 32] = [
+pub(super) const COLUMNS: [Column; 33] = [
     ("started_ns", |call| call.record.times.started.into()),
     ("call_id", |call| call.record.id.as_str().into()),
     ("sip_call_id", |call| Value::key(&call.record.sip_call_id)),
@@ -41,6 +41,7 @@ pub(super) const COLUMNS: [Column; 32] = [
     ("q850_cause", |call| call.record.q850_cause().map(u64::from).into()),
     ("mos", |call| call.record.mos().map(|mos| Value::Real(mos.into())).into()),
     ("attributes", |call| attributes(&call.record).into()),
+    ("project", |call| call.record.id.project().to_field().as_str().into()),
     ("node_id", |call| call.node_id.into()),
     ("region", |call| call.region.as_str().into()),
     ("origin", |call| call.origin.into()),

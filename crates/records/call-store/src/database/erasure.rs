@@ -3,6 +3,7 @@
 //! Each erased call leaves a *tombstone*, its key in the table `erased_calls`, so that a late copy cannot bring it
 //! back.
 
+use tandem_model::{CallId, ProjectId};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 
@@ -19,10 +20,12 @@ pub(super) fn number(entry: &wire::RecordEntry) -> Option<&str> {
 }
 
 /// The calls with a party of this whole number, which has no leading `+`.
+/// `number` is qualified by the project of the calls ([`ProjectId::qualify`]), here and below.
 pub(crate) fn keys_of_number(
     sql: &mut dyn Sql,
     number: &str,
 ) -> Result<Vec<wire::RecordKey>, StoreError> {
+    let (project, number) = ProjectId::split(number);
     let mut keys = Vec::new();
     for table in Table::ALL.map(Table::name) {
         // SQLite's indexes of numbers begin with the block (see `blocks.rs`), so the query must name the blocks.
@@ -51,6 +54,7 @@ pub(crate) fn keys_of_number(
                 .map(read_key),
         );
     }
+    keys.retain(|key| CallId::project_of(&key.call_id) == project);
     Ok(keys)
 }
 

@@ -13,7 +13,7 @@ use super::{Table, blocks};
 use crate::config::DAY;
 use crate::period::{HOUR, MINUTE, MINUTES_KEPT};
 use crate::sql::{Dialect, Sql};
-use crate::{Dimension, Retention, StoreError};
+use crate::{Retention, StoreError};
 
 /// The most rows that one step deletes, so that new records never wait long.
 const STEP_ROWS: u64 = 5_000;
@@ -175,8 +175,12 @@ fn start_after(
 
 fn delete_stats(sql: &mut dyn Sql, step: u64, before_nanos: u64) -> Result<(), StoreError> {
     let before = before_nanos / 1_000_000_000;
-    let lists =
-        Dimension::ALL.map(|dimension| vec![step.into(), dimension.name().into(), before.into()]);
+    let parameters =
+        |dimension: &String| vec![step.into(), dimension.as_str().into(), before.into()];
+    let lists: Vec<_> = super::stats::dimensions(sql, step)?
+        .iter()
+        .map(parameters)
+        .collect();
     let delete =
         "DELETE FROM stats WHERE step_seconds = $1 AND dimension = $2 AND start_seconds < $3";
     sql.execute_each(delete, &lists).map(drop)

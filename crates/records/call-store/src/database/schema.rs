@@ -4,19 +4,21 @@ use crate::StoreError;
 use crate::sql::{Dialect, Sql};
 
 /// A migration only adds tables, indexes and columns with a default, because older nodes go on using the database.
-const SQLITE: [&str; 5] = [
+const SQLITE: [&str; 6] = [
     include_str!("../../migrations/sqlite/1.sql"),
     include_str!("../../migrations/sqlite/2.sql"),
     include_str!("../../migrations/sqlite/3.sql"),
     include_str!("../../migrations/sqlite/4.sql"),
     include_str!("../../migrations/sqlite/5.sql"),
+    include_str!("../../migrations/sqlite/6.sql"),
 ];
-const POSTGRES: [&str; 5] = [
+const POSTGRES: [&str; 6] = [
     include_str!("../../migrations/postgres/1.sql"),
     include_str!("../../migrations/postgres/2.sql"),
     include_str!("../../migrations/postgres/3.sql"),
     include_str!("../../migrations/postgres/4.sql"),
     include_str!("../../migrations/postgres/5.sql"),
+    include_str!("../../migrations/postgres/6.sql"),
 ];
 
 /// The key of the advisory lock under which nodes migrate one at a time: "tandem" in ASCII.

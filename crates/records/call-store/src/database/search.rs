@@ -6,7 +6,7 @@
 use std::cmp::Reverse;
 
 use tandem_call_log::{CallPosition, CallQuery, CallState, Direction};
-use tandem_model::Timestamp;
+use tandem_model::{ProjectId, Timestamp};
 
 use super::{StoredCall, Table, blocks};
 use crate::StoreError;
@@ -95,6 +95,19 @@ impl Search {
             started_until: u64::MAX,
             limit: 1,
         }
+    }
+
+    /// Leaves out the calls of all other projects.
+    pub(crate) fn in_project(mut self, project: ProjectId) -> Self {
+        for filter in &mut self.filters {
+            filter.require("project = ?", [project.to_field().as_str().into()]);
+            if !project.is_default() {
+                // A partial index is used only if the statement repeats its condition.
+                filter.require("project <> ''", []);
+                filter.index.get_or_insert("project");
+            }
+        }
+        self
     }
 
     /// Leaves out the calls that ended earlier.

@@ -4,9 +4,10 @@
 //! such as `country`, with one of its values (`key`), a trunk and a direction. Each *origin*, the database of one node,
 //! has rows of its own. The *peak* is the most answered calls at once.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
+use tandem_model::ProjectId;
 use tandem_wire::internal as wire;
 
 use super::knowledge::Knowledge;
@@ -81,7 +82,7 @@ impl StatsChanges {
         unix_nanos: u64,
     ) {
         let group = Group {
-            dimension: &peak.dimension,
+            dimension: peak.dimension.as_str().into(),
             key: &peak.key,
             trunk: &peak.trunk_id,
             direction: &peak.direction,
@@ -93,7 +94,7 @@ impl StatsChanges {
     fn change(&mut self, group: Group<'_>, origin: u64, unix_nanos: u64) -> &mut Change {
         let key = Key {
             step: MINUTE,
-            dimension: group.dimension.to_owned(),
+            dimension: group.dimension.into_owned(),
             start: round_down(unix_nanos / NANOS, MINUTE),
             key: group.key.to_owned(),
             origin,
@@ -211,15 +212,16 @@ pub(crate) fn stats_of_origin(
         "SELECT {} FROM stats WHERE step_seconds = $1 AND dimension = $2 AND start_seconds >= $3 AND start_seconds < $4 AND origin = $5",
         all_columns()
     );
-    let lists = Dimension::ALL.map(|dimension| {
+    let parameters = |dimension: &String| {
         vec![
             step.into(),
-            dimension.name().into(),
+            dimension.as_str().into(),
             starts.start.into(),
             starts.end.into(),
             origin.into(),
         ]
-    });
+    };
+    let lists: Vec<_> = dimensions(sql, step)?.iter().map(parameters).collect();
     Ok(sql
         .query_each(&select, &lists)?
         .iter()
@@ -236,22 +238,52 @@ pub(super) fn next_start(
 ) -> Result<Option<u64>, StoreError> {
     let select = "SELECT start_seconds FROM stats WHERE step_seconds = $1 AND dimension = $2 AND start_seconds >= $3 \
         AND origin = $4 ORDER BY start_seconds LIMIT 1";
-    sql.number(
-        select,
-        &[
+    let parameters = |dimension: &String| {
+        vec![
             step.into(),
-            Dimension::All.name().into(),
+            dimension.as_str().into(),
             since.into(),
             origin.into(),
-        ],
-    )
+        ]
+    };
+    let lists: Vec<_> = totals(sql, step)?.iter().map(parameters).collect();
+    Ok(sql
+        .query_each(select, &lists)?
+        .iter()
+        .map(|row| row.number(0))
+        .min())
 }
 
 /// All origins that have statistics here.
 pub(crate) fn origins(sql: &mut dyn Sql) -> Result<Vec<u64>, StoreError> {
     let select = "SELECT DISTINCT origin FROM stats WHERE step_seconds = $1 AND dimension = $2";
-    let rows = sql.query(select, &[HOUR.into(), Dimension::All.name().into()])?;
-    Ok(rows.iter().map(|row| row.number(0)).collect())
+    let parameters = |dimension: &String| vec![HOUR.into(), dimension.as_str().into()];
+    let lists: Vec<_> = totals(sql, HOUR)?.iter().map(parameters).collect();
+    let origins: BTreeSet<_> = sql
+        .query_each(select, &lists)?
+        .iter()
+        .map(|row| row.number(0))
+        .collect();
+    Ok(origins.into_iter().collect())
+}
+
+/// The names of the dimensions of all projects that have rows. The statement skips through the index, where `DISTINCT`
+/// would read all of it.
+pub(super) fn dimensions(sql: &mut dyn Sql, step: u64) -> Result<Vec<String>, StoreError> {
+    let select = "WITH RECURSIVE found (name) AS (\
+            SELECT min(dimension) FROM stats WHERE step_seconds = $1 \
+            UNION ALL \
+            SELECT (SELECT min(dimension) FROM stats WHERE step_seconds = $1 AND dimension > name) FROM found WHERE name IS NOT NULL\
+        ) SELECT name FROM found WHERE name IS NOT NULL";
+    let rows = sql.query(select, &[step.into()])?;
+    Ok(rows.iter().map(|row| row.text(0).to_owned()).collect())
+}
+
+/// The columns of [`dimensions`] in which every call of a project counts.
+fn totals(sql: &mut dyn Sql, step: u64) -> Result<Vec<String>, StoreError> {
+    let mut names = dimensions(sql, step)?;
+    names.retain(|name| ProjectId::split(name).1 == Dimension::All.name());
+    Ok(names)
 }
 
 /// One row for each origin, group and step that has calls.

@@ -52,12 +52,21 @@ impl Distance {
 /// Events name rooms and numbers, and some precede the call that restricts their room. So a restriction that any call
 /// of this region could have applies to all events.
 pub(super) fn residency_of_events(catalog: &Catalog, region: Option<&Region>) -> Residency {
-    let routes = catalog.country_routes().map(|route| route.spec.residency());
-    let trunks = catalog.inbound_trunks().map(|trunk| trunk.residency());
-    let rules = catalog.dispatch_rules().map(|rule| rule.residency());
-    routes
-        .chain(trunks)
-        .chain(rules)
+    let restrictions = |own: &Catalog| {
+        let routes = own.country_routes().map(|route| route.spec.residency());
+        let trunks = own.inbound_trunks().map(|trunk| trunk.residency());
+        let rules = own.dispatch_rules().map(|rule| rule.residency());
+        Vec::from_iter(
+            routes
+                .chain(trunks)
+                .chain(rules)
+                .chain([own.residency()])
+                .filter(Residency::is_restricted),
+        )
+    };
+    catalog
+        .of_each_project()
+        .flat_map(restrictions)
         .filter(|residency| residency.allows(region))
         // They all allow `region`, so they always have an intersection.
         .fold(Residency::ANYWHERE, |common, residency| {

@@ -35,7 +35,7 @@ fn broken(what: &str) -> Status {
 }
 
 pub(crate) fn name(text: &str) -> Result<RoomName, Status> {
-    RoomName::try_new(text).map_err(|_| broken("the name of the room"))
+    RoomName::from_qualified(text).map_err(|_| broken("the name of the room"))
 }
 
 fn names(texts: &[String]) -> Result<Vec<RoomName>, Status> {

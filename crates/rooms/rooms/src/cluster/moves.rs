@@ -63,7 +63,7 @@ impl RoomMover {
     pub async fn move_all(&self) {
         if let Some(local) = &self.local {
             let mut moves = JoinSet::new();
-            for room in self.rooms.list_rooms(&[]) {
+            for room in self.rooms.find_rooms(|_| true) {
                 if moves.len() >= MAX_CONCURRENT_MOVES {
                     moves.join_next().await;
                 }
@@ -87,7 +87,7 @@ async fn move_room(local: Arc<LocalNode>, rooms: Rooms, name: RoomName) {
         return;
     };
     let question = wire::CanAdoptRequest {
-        room: name.to_string(),
+        room: name.qualified().into_owned(),
         residency: saved.residency.names(),
     };
     let view = local.view();

@@ -7,7 +7,7 @@
 use std::future::Future;
 use std::sync::Arc;
 
-use tandem_model::{RoomConfig, RoomName, Timestamp};
+use tandem_model::{ProjectId, RoomConfig, RoomName, Timestamp};
 use tandem_peers::PeerChannel;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::rooms_client::RoomsClient;
@@ -49,11 +49,11 @@ enum Holder<'a> {
 }
 
 impl Cluster {
-    /// The rooms of all nodes that answer, sorted by name. If `names` is not empty, only rooms with these names. Nodes that
+    /// A project's rooms at all nodes that answer, sorted by name. If `names` is not empty, only rooms with these names. Nodes that
     /// are known to be down are not asked.
-    pub async fn list_rooms(&self, names: &[&str]) -> Listing<RoomInfo> {
+    pub async fn list_rooms(&self, project: ProjectId, names: &[&str]) -> Listing<RoomInfo> {
         let mut listing = Listing {
-            items: self.rooms.list_rooms(names),
+            items: self.rooms.list_rooms(project, names),
             unreachable: Vec::new(),
         };
         let Some(local) = &self.local else {
@@ -69,7 +69,7 @@ impl Cluster {
             let local = Arc::clone(local);
             let node = node.clone();
             let names = names.iter().map(|name| (*name).to_owned()).collect();
-            let list = async move { (node.id, local.list_at(&node, names).await) };
+            let list = async move { (node.id, local.list_at(&node, project, names).await) };
             asking.spawn(list.in_current_span());
         }
         for (node, list) in asking.join_all().await {
@@ -255,7 +255,7 @@ impl Cluster {
             Holder::There(local, node) => (local, node),
         };
         let message = wire::LeaveBridgeRequest {
-            room: name.as_str().to_owned(),
+            room: name.qualified().into_owned(),
             bridge: bridge.to_owned(),
             call_id: call.to_owned(),
         };
@@ -291,8 +291,16 @@ impl Cluster {
 }
 
 impl LocalNode {
-    async fn list_at(&self, node: &RoomNode, names: Vec<String>) -> Result<Vec<RoomInfo>, Status> {
-        let message = wire::ListRoomsRequest { names };
+    async fn list_at(
+        &self,
+        node: &RoomNode,
+        project: ProjectId,
+        names: Vec<String>,
+    ) -> Result<Vec<RoomInfo>, Status> {
+        let message = wire::ListRoomsRequest {
+            names,
+            project: project.to_field(),
+        };
         let list = self.ask(node, message, |mut client, request| async move {
             client.list_rooms(request).await
         });
@@ -307,7 +315,7 @@ impl LocalNode {
         at: Timestamp,
     ) -> Result<RoomInfo, Status> {
         let message = wire::CreateRoomRequest {
-            room: name.as_str().to_owned(),
+            room: name.qualified().into_owned(),
             settings: Some(to_wire::settings(config)),
             at_unix_nanos: at.unix_nanos,
         };
@@ -336,7 +344,7 @@ impl LocalNode {
 
 fn query(name: &RoomName, identity: &str) -> wire::ParticipantQuery {
     wire::ParticipantQuery {
-        room: name.as_str().to_owned(),
+        room: name.qualified().into_owned(),
         identity: identity.to_owned(),
     }
 }

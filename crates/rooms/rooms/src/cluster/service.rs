@@ -8,7 +8,7 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use tandem_model::Timestamp;
+use tandem_model::{ProjectId, Timestamp};
 use tandem_peers::Sender;
 use tandem_telemetry::spans;
 use tandem_wire::internal as wire;
@@ -270,9 +270,11 @@ impl wire::rooms_server::Rooms for Service {
         &self,
         request: Request<wire::ListRoomsRequest>,
     ) -> Result<Response<wire::RoomList>, Status> {
-        let names = request.into_inner().names;
+        let wire::ListRoomsRequest { names, project } = request.into_inner();
+        let project =
+            ProjectId::from_field(&project).ok_or_else(|| Status::invalid_argument("project"))?;
         let names: Vec<&str> = names.iter().map(String::as_str).collect();
-        let rooms = self.rooms.list_rooms(&names);
+        let rooms = self.rooms.list_rooms(project, &names);
         Ok(Response::new(wire::RoomList {
             rooms: rooms.iter().map(to_wire::room).collect(),
         }))

@@ -61,7 +61,7 @@ pub(crate) fn settings(config: &RoomConfig) -> wire::RoomSettings {
 /// The request to join. The relay session, address and codec are left empty for `JoinTask` to fill in.
 pub(crate) fn enter(join: &Join) -> wire::EnterRequest {
     wire::EnterRequest {
-        room: join.room.as_str().to_owned(),
+        room: join.room.qualified().into_owned(),
         session: 0,
         relay_address: String::new(),
         codec: 0,
@@ -114,7 +114,7 @@ pub(super) fn removed_calls(calls: &ChangedCalls, own: u64) -> wire::RemovedCall
 
 pub(super) fn query(query: &Query) -> wire::FindRequest {
     wire::FindRequest {
-        room: query.room.as_str().to_owned(),
+        room: query.room.qualified().into_owned(),
         claims: query.claims,
         ignored: query.ignored.clone(),
     }
@@ -130,7 +130,7 @@ pub(super) fn answer(answer: Answer) -> wire::FindReply {
 
 pub(super) fn goal(goal: &Goal) -> wire::PlaceRoomRequest {
     wire::PlaceRoomRequest {
-        room: goal.room.as_str().to_owned(),
+        room: goal.room.qualified().into_owned(),
         residency: goal.residency.names(),
         is_generated: goal.purpose == Purpose::OpenGenerated,
         avoided: goal.avoided.clone(),
@@ -169,7 +169,7 @@ pub(super) fn receipt(receipt: &Receipt) -> wire::HeldReply {
 }
 
 fn name(room: &RoomName) -> String {
-    room.as_str().to_owned()
+    room.qualified().into_owned()
 }
 
 pub(crate) fn checkpoint(checkpoint: &Checkpoint) -> wire::Checkpoint {
@@ -250,7 +250,7 @@ pub(crate) fn moving_room(room: &MovingRoom) -> wire::AdoptRequest {
             key: request.key.to_string(),
         });
     wire::AdoptRequest {
-        room: room.name.to_string(),
+        room: room.name.qualified().into_owned(),
         state: Some(saved_room(&room.saved)),
         participants: room.participants.iter().map(participant).collect(),
         has_been_entered: room.has_been_entered,
@@ -297,7 +297,7 @@ pub(crate) fn departure(reason: Departure) -> u32 {
 pub(crate) fn room(info: &RoomInfo) -> wire::RoomInfo {
     wire::RoomInfo {
         sid: info.sid.as_str().to_owned(),
-        name: info.name.as_str().to_owned(),
+        name: info.name.qualified().into_owned(),
         empty_timeout_s: info.empty_timeout_s,
         departure_timeout_s: info.departure_timeout_s,
         max_participants: info.max_participants,

@@ -10,6 +10,13 @@ use crate::join::ParticipantHandle;
 use crate::observer::RoomObserver;
 
 impl Rooms {
+    pub(super) fn observer_of(&self, room: &RoomName) -> Option<&Arc<dyn RoomObserver>> {
+        self.shared
+            .observer
+            .get()
+            .filter(|observer| observer.observes(room))
+    }
+
     /// Sets the observer of rooms that begin from now on. Only the first call has an effect.
     pub fn observe(&self, observer: Arc<dyn RoomObserver>) {
         self.shared.observer.get_or_init(|| observer);
@@ -37,7 +44,7 @@ impl Rooms {
         at: Timestamp,
     ) -> RoomInfo {
         let info = self.create_room(name, config, at);
-        if let Some(observer) = self.shared.observer.get() {
+        if let Some(observer) = self.observer_of(name) {
             observer.flush().await;
         }
         info

@@ -98,12 +98,12 @@ fn room_ends_with_the_last_caller() {
     let (rooms, notes) = registry();
     let one = rooms.join(caller("r", "a", 1, &notes)).expect("joined");
     let two = rooms.join(caller("r", "b", 2, &notes)).expect("joined");
-    assert_eq!(rooms.list_rooms(&[])[0].participants, 2);
+    assert_eq!(rooms.list_rooms(ProjectId::DEFAULT, &[])[0].participants, 2);
     rooms.leave(&one.handle);
     rooms.leave(&one.handle);
     assert_eq!(rooms.list_participants(&name("r")).len(), 1);
     rooms.leave(&two.handle);
-    assert_eq!(rooms.list_rooms(&[]), []);
+    assert_eq!(rooms.list_rooms(ProjectId::DEFAULT, &[]), []);
     assert_eq!(rooms.counts(), (0, 0));
 }
 
@@ -191,12 +191,12 @@ fn created_room_enforces_limit_and_timeout() {
     let now = Instant::now();
     rooms.reap(now);
     assert_eq!(
-        rooms.list_rooms(&["r", "other"]).len(),
+        rooms.list_rooms(ProjectId::DEFAULT, &["r", "other"]).len(),
         1,
         "the room stays for 20 s"
     );
     rooms.reap(now + Duration::from_secs(21));
-    assert_eq!(rooms.list_rooms(&[]), []);
+    assert_eq!(rooms.list_rooms(ProjectId::DEFAULT, &[]), []);
 }
 
 #[test]

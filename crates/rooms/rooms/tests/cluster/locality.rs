@@ -107,7 +107,11 @@ fn lists_name_the_missing_nodes() {
     let mut nodes = nodes(&[11, 21, 31]);
     set_alive(&nodes, |id| id != 31);
     nodes[1].kill();
-    let mut listing = nodes[0].block_on(nodes[0].cluster.list_rooms(&[]));
+    let mut listing = nodes[0].block_on(
+        nodes[0]
+            .cluster
+            .list_rooms(tandem_model::ProjectId::DEFAULT, &[]),
+    );
     listing.unreachable.sort_unstable();
     assert_eq!(listing.unreachable, [21, 31]);
 }

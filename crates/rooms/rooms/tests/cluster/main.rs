@@ -235,7 +235,12 @@ fn every_node_answers_client_requests() {
     assert_eq!(tracks(near).len(), 1);
     assert_eq!(tracks(near), tracks(far));
     for node in &nodes {
-        let listed = node.block_on(node.cluster.list_rooms(&[])).items;
+        let listed = node
+            .block_on(
+                node.cluster
+                    .list_rooms(tandem_model::ProjectId::DEFAULT, &[]),
+            )
+            .items;
         assert_eq!(listed.len(), 1, "node {}", node.id);
         assert_eq!((listed[0].participants, listed[0].created_at), (1, at));
     }
@@ -316,5 +321,10 @@ fn single_node_needs_no_cluster() {
     let entering = alone.enter(join(&room("r"), "a", None, &sink), audio(Codec::Pcmu));
     assert!(matches!(entering, Entering::Now(Ok(_))));
     assert!(alone.service().is_none());
-    assert_eq!(node.block_on(alone.list_rooms(&[])).items.len(), 1);
+    assert_eq!(
+        node.block_on(alone.list_rooms(tandem_model::ProjectId::DEFAULT, &[]))
+            .items
+            .len(),
+        1
+    );
 }

@@ -24,8 +24,8 @@ use tandem_api_base::events::event::Report;
 use tandem_api_base::events::queue::EventQueue;
 use tandem_api_base::warnings::KnownWorkers;
 use tandem_membership::nodes::Nodes;
-use tandem_model::{AgentDispatch, JobId, Region, RoomName, WorkerId};
-use tandem_rooms::{JobsUpdate, Rooms};
+use tandem_model::{AgentDispatch, ApiKeyId, JobId, ProjectId, Region, RoomName, WorkerId};
+use tandem_rooms::{JobsUpdate, RoomObserver as _, Rooms};
 use tandem_tasks::CancellationToken;
 use tandem_tasks::lock;
 use tandem_telemetry::instruments;
@@ -51,7 +51,7 @@ pub struct Agents {
     rooms: Rooms,
     keys: Keys,
     /// `None` without receivers of webhooks.
-    events: Option<EventQueue>,
+    events: EventQueue,
     /// A URL that leads only to nodes of this region, if the operator has named one.
     region_url: Option<Arc<str>>,
     state: Arc<Mutex<State>>,
@@ -90,7 +90,7 @@ impl Agents {
         nodes: Arc<Nodes>,
         rooms: Rooms,
         keys: Keys,
-        events: Option<EventQueue>,
+        events: EventQueue,
         region_url: Option<&str>,
     ) -> Self {
         Self {
@@ -165,7 +165,13 @@ impl Agents {
         sender: mpsc::Sender<Bytes>,
     ) -> Option<RegisteredWorker> {
         let Registration { id, request, .. } = &registration;
+        let project = ApiKeyId::project_of(&registration.key);
+        let catalog = self.nodes.plane().catalog_of(project);
+        let limit = catalog
+            .project()
+            .map_or(0, |project| project.spec.limits.workers);
         let worker = Worker {
+            project,
             agent_name: request.agent_name.as_str().into(),
             deployment: request.deployment.as_str().into(),
             kind: match request.r#type() {
@@ -179,7 +185,14 @@ impl Agents {
         // The worker's node may have joined the cluster since the last survey.
         self.update_sites();
         self.change(|state, now| {
-            let has_place = state.senders.len() < MAX_WORKERS && !state.senders.contains_key(id);
+            let own = state
+                .dispatcher
+                .workers()
+                .filter(|(_, other)| other.project == project)
+                .count();
+            let has_share = limit == 0 || own < limit as usize;
+            let has_place =
+                has_share && state.senders.len() < MAX_WORKERS && !state.senders.contains_key(id);
             has_place.then(|| {
                 state.senders.insert(id.clone(), sender);
                 state.keys.insert(id.clone(), registration.key.clone());
@@ -208,9 +221,9 @@ impl Agents {
     }
 
     /// Builds the report only if webhooks have a receiver.
-    fn report(&self, report: impl FnOnce() -> Report) {
-        if let Some(events) = &self.events {
-            events.send(report());
+    fn report(&self, room: &RoomName, report: impl FnOnce() -> Report) {
+        if self.events.observes(room) {
+            self.events.send(report());
         }
     }
 
@@ -248,18 +261,18 @@ impl Agents {
                         state = ?job.state,
                         "a job has a new phase"
                     );
-                    self.report(|| webhooks::report(&job));
+                    self.report(&job.room.name, || webhooks::report(&job));
                 }
                 Output::Dialled(room, dispatch) => self.rooms.mark_dialled(&room, &dispatch),
                 Output::Keep(room, job) => self.rooms.keep_job(&room, *job),
                 Output::Forget(room, job) => self.rooms.forget_job(&room, &job),
                 Output::Adopted(job) => {
                     tracing::debug!(job = %job.id, room = %job.room.sid, "a job has come with its room");
-                    self.report(|| webhooks::adopted(&job));
+                    self.report(&job.room.name, || webhooks::adopted(&job));
                 }
                 Output::Released(job) => {
                     tracing::debug!(%job, "a job has left with its room");
-                    self.report(|| webhooks::released(&job));
+                    self.events.send(webhooks::released(&job));
                 }
                 Output::Report(id, fault) => {
                     let job = state.dispatcher.job(id.as_str());
@@ -393,24 +406,26 @@ impl Agents {
 }
 
 impl KnownWorkers for Agents {
-    fn has_worker(&self, agent_name: &str, deployment: &str) -> bool {
+    fn has_worker(&self, project: ProjectId, agent_name: &str, deployment: &str) -> bool {
         self.read(|dispatcher| {
             dispatcher.workers().any(|(_, worker)| {
-                &*worker.agent_name == agent_name && &*worker.deployment == deployment
+                worker.project == project
+                    && &*worker.agent_name == agent_name
+                    && &*worker.deployment == deployment
             })
         })
     }
 
-    fn free_regions(&self, agent: Option<&AgentDispatch>) -> BTreeSet<Region> {
+    fn free_regions(&self, project: ProjectId, agent: Option<&AgentDispatch>) -> BTreeSet<Region> {
         let serves = |worker: &Worker| {
             agent.is_none_or(|agent| {
                 worker.agent_name == agent.agent_name && worker.deployment == agent.deployment
             })
         };
         self.read(|dispatcher| {
-            let free = dispatcher
-                .workers()
-                .filter(|(_, worker)| serves(worker) && !worker.status.is_full);
+            let free = dispatcher.workers().filter(|(_, worker)| {
+                worker.project == project && serves(worker) && !worker.status.is_full
+            });
             free.filter_map(|(id, _)| dispatcher.region_of(id).cloned())
                 .collect()
         })

@@ -14,7 +14,7 @@ use serde_json::{Map, Value};
 use tandem_api_base::messages::from_wire::Reader;
 use tandem_api_base::messages::limits::{check_own_attributes, check_participant};
 use tandem_control_plane::Vault;
-use tandem_model::{Attributes, RoomConfig, RoomName};
+use tandem_model::{ApiKeyId, Attributes, RoomConfig, RoomName};
 use tandem_rooms::{ParticipantKind, Permissions, Publishing, TrackSource};
 use tandem_wire::livekit::RoomConfiguration;
 use tandem_wire::{Bounded as _, livekit_rtc as wire};
@@ -134,7 +134,7 @@ impl JoinClaims {
             .map_err(|error| (StatusCode::BAD_REQUEST, format!("room: {error}")))?;
         let attributes = self.attributes.iter();
         Ok(Joiner {
-            room,
+            room: room.in_project(ApiKeyId::project_of(issuer(&all))),
             identity: identity.into(),
             name: self.name.as_str().into(),
             metadata: self.metadata.as_str().into(),

@@ -37,7 +37,9 @@ use tandem_api_base::auth::Keys;
 use tandem_api_base::call_scope::CallScope;
 use tandem_api_base::key_lookup::KeyLookup;
 use tandem_api_base::keys::{KeyLease, KeyLeases};
+use tandem_api_base::projects::check_active;
 use tandem_api_base::revoked_tokens::is_revoked;
+use tandem_api_base::rooms::check_room_limit;
 use tandem_control_plane::ControlPlane;
 use tandem_model::{ReasonCode, Residency, Role, RoomName};
 use tandem_rooms::{
@@ -204,6 +206,8 @@ impl Signal {
             let text = "this token has been revoked: ask for a new one";
             return Err((StatusCode::UNAUTHORIZED, text.to_owned()));
         }
+        check_active(&self.plane, joiner.room.project())
+            .map_err(|error| (error.code.status(), error.message))?;
         let now = Instant::now();
         let allowance = self.budgets.admit(&joiner.room, &joiner.identity, now).map_err(|wait| {
             // Rounded up, so that a client which waits this long is admitted.
@@ -268,8 +272,19 @@ impl Signal {
                 joiner: Box::new(admitted.joiner),
             });
         }
+        self.check_room_limit(&admitted.joiner.room)?;
         let session = self.join(admitted, client, entry_node, media_node)?;
         Ok(Accepted::Joined(Box::new(session)))
+    }
+
+    /// Only this node's rooms count, because a join must not wait for other regions.
+    fn check_room_limit(&self, room: &RoomName) -> Result<(), Refusal> {
+        let rooms = self.rooms.here();
+        if room.project().is_default() || rooms.has(room) {
+            return Ok(());
+        }
+        check_room_limit(&self.plane, room, rooms.count_rooms(room.project()))
+            .map_err(|error| (error.code.status(), error.message))
     }
 
     /// Refuses a client at a node outside the regions of a call in its room. The room checks that too, but not for a client

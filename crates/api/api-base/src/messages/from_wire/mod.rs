@@ -15,12 +15,13 @@ use tandem_rooms::{Permissions, Publishing, TrackSource};
 use tandem_settings::{
     FieldError, OwnFields as _, parse_or_none, pin_of, read_address, read_encryption,
     read_inbound_trunk, read_map, read_media, read_outbound_trunk, read_region,
-    read_ringing_status, read_room_config, read_room_name, read_rule, read_rule_kind,
-    read_transport, read_trunk_id,
+    read_ringing_status, read_room_config, read_rule, read_rule_kind, read_transport,
+    read_trunk_id,
 };
 use tandem_wire::livekit as wire;
 
 use crate::ApiError;
+use crate::context::Context;
 
 /// Converts parts of requests, and *seals* their secrets: it encrypts them with the cluster's vault key.
 pub struct Reader<'a>(pub &'a Vault);
@@ -231,9 +232,13 @@ pub fn permissions(permission: &wire::ParticipantPermission) -> Permissions {
 }
 
 /// The names of a participant's room and of another one.
-pub fn two_rooms(from: &str, to: &str) -> Result<(RoomName, RoomName), ApiError> {
-    let room = read_room_name("room", from)?;
-    let destination = read_room_name("destination_room", to)?;
+pub fn two_rooms(
+    context: &Context,
+    from: &str,
+    to: &str,
+) -> Result<(RoomName, RoomName), ApiError> {
+    let room = context.room_name("room", from)?;
+    let destination = context.room_name("destination_room", to)?;
     if room == destination {
         let text = "destination_room is the participant's current room: name another room";
         return Err(ApiError::invalid(text).with("field", "destination_room"));

@@ -12,11 +12,12 @@ use tandem_api_base::auth::Caller;
 use tandem_api_base::context::Context;
 use tandem_api_base::{ApiError, Code};
 use tandem_call_log::CallRecord;
+use tandem_model::ProjectId;
 use tandem_wire::internal::{FindRecordingsRequest, RecordedCall};
 use tandem_wire::livekit::DeleteEgressRequest;
 
 use super::found::{Entry, Owner};
-use super::{SEARCH_TIMEOUT, recorded_call};
+use super::{Found, SEARCH_TIMEOUT, recorded_call};
 use crate::EgressService;
 
 /// The longest wait for the recordings of one call. It allows for one round trip to another continent.
@@ -30,6 +31,7 @@ const MAX_DELETIONS: usize = 8;
 #[derive(Clone)]
 pub struct CallRecordings {
     egress: EgressService,
+    project: ProjectId,
 }
 
 /// The result of an erasure.
@@ -46,8 +48,8 @@ pub struct ErasedRecordings {
 impl CallRecordings {
     /// Uses the recorder and the index of this service.
     #[must_use]
-    pub fn new(egress: EgressService) -> Self {
-        Self { egress }
+    pub fn new(egress: EgressService, project: ProjectId) -> Self {
+        Self { egress, project }
     }
 
     /// The ids of the recordings that have a call, the oldest first. Those of a slow or failing node may be missing.
@@ -56,7 +58,7 @@ impl CallRecordings {
             return Vec::new();
         };
         let request = request(&[call]);
-        let found = self.egress.index.find(&request, LOOKUP_TIMEOUT).await;
+        let found = self.find(&request, LOOKUP_TIMEOUT).await;
         let available = found.entries.into_iter().rev().filter(Entry::is_available);
         available.map(|entry| entry.recording.id.into()).collect()
     }
@@ -70,7 +72,7 @@ impl CallRecordings {
         // The search by call and the search by number may both find a recording whose deletion fails. It is tried once.
         let mut tried = BTreeSet::new();
         for request in requests {
-            let found = self.egress.index.find(&request, SEARCH_TIMEOUT).await;
+            let found = self.find(&request, SEARCH_TIMEOUT).await;
             erased.problems.extend(found.problems);
             erased.missing_nodes = erased.missing_nodes.max(found.missing_nodes);
             let mut deletions = Vec::new();
@@ -91,6 +93,15 @@ impl CallRecordings {
             }
         }
         erased
+    }
+
+    /// Rooms and numbers repeat between projects.
+    async fn find(&self, request: &FindRecordingsRequest, limit: Duration) -> Found {
+        let mut found = self.egress.index.find(request, limit).await;
+        found
+            .entries
+            .retain(|entry| entry.recording.project() == self.project);
+        found
     }
 
     fn request_for_number(&self, number: &str) -> FindRecordingsRequest {
@@ -126,7 +137,7 @@ impl CallRecordings {
     async fn delete_at_owner(&self, entry: &Entry) -> Result<(), ApiError> {
         let context = Context {
             // This caller has the grant for recordings and no other. The operator's token need not have it.
-            caller: Caller::of_recording_link(),
+            caller: Caller::of_recording_link(self.project),
             ..Context::default()
         };
         let request = DeleteEgressRequest {

@@ -47,7 +47,10 @@ impl Orphans {
         }
         let found = self.index.page(filter.room, filter.before).await;
         let orphans = found.entries.into_iter().filter(Entry::is_orphan);
-        orphans.map(|entry| entry.recording).collect()
+        let recordings = orphans.map(|entry| entry.recording);
+        recordings
+            .filter(|recording| recording.project() == filter.project)
+            .collect()
     }
 
     /// Finds an orphan after the request for its recording has failed with `error`.
@@ -69,7 +72,10 @@ impl Orphans {
         };
         let found = self.index.find(&request, SEARCH_TIMEOUT).await;
         let orphan = found.entries.into_iter().find(Entry::is_orphan);
-        orphan.map(|entry| entry.recording).ok_or(error)
+        orphan
+            .map(|entry| entry.recording)
+            .filter(|recording| recording.project() == context.project())
+            .ok_or(error)
     }
 
     pub(in crate::egress) async fn read(

@@ -105,7 +105,7 @@ fn signed_in(session: Session, signed_in_at: Timestamp, age: &SessionAge<'_>) ->
         })
     };
     let person = session.person;
-    let role = person.role.name();
+    let role = person.role().name();
     tracing::debug!(subject = person.subject, role, "a person has signed in");
     json!({
         "token": session.token, "refresh_token": session.refresh_token.map(seal), "expires_in": session.expires_in,

@@ -108,7 +108,7 @@ pub(super) fn restore(
         .verdict
         .as_ref()
         .and_then(|verdict| verdict.account.as_ref());
-    let catalog = cx.services.plane.catalog();
+    let catalog = cx.services.plane.catalog_of(record.id.project());
     facts.account = account.and_then(|id| catalog.accounts().by_id(id.as_str()).cloned());
     let is_account_deleted = account.is_some() && facts.account.is_none();
     let login = request.as_ref().filter(|_| has_login);
@@ -213,7 +213,7 @@ pub(super) fn restore(
 fn has_passed_pin(saved: &SavedCall, cx: &CallContext<'_>) -> bool {
     let verdict = saved.record.verdict.as_ref();
     let rule = verdict.and_then(|verdict| verdict.rule.as_ref());
-    let catalog = cx.services.plane.catalog();
+    let catalog = cx.services.plane.catalog_of(saved.record.id.project());
     saved.has_passed_pin && rule.is_some_and(|id| catalog.dispatch_rule(id).is_some())
 }
 
@@ -231,7 +231,7 @@ fn restore_side(saved: &SavedCall, flow: Flow, cx: &CallContext<'_>) -> Option<S
             Outbound::resumed(request, dialog.with_host_name(host), cx.resolver.cloned()?);
         return Some(Side::Outbound(Box::new(outbound)));
     }
-    let catalog = cx.services.plane.catalog();
+    let catalog = cx.services.plane.catalog_of(saved.record.id.project());
     let verdict = saved.record.verdict.as_ref()?;
     let trunk = verdict
         .trunk

@@ -27,7 +27,7 @@ use tandem_dispatch::{
     header_rules,
 };
 use tandem_model::{
-    CallId, DispatchRule, InboundTrunk, ReasonCode, Residency, RoutingPolicy, TrunkId,
+    CallId, DispatchRule, InboundTrunk, ProjectId, ReasonCode, Residency, RoutingPolicy, TrunkId,
 };
 use tandem_registrar_io::phones::DialogState;
 use tandem_sip_proto::{Dialog, Flow, Message, Reliable, Reply, ServerTx, is_emergency_urn};
@@ -51,7 +51,7 @@ use crate::sip::request::{IncomingRequest, Refused};
 use crate::sip::{evidence, headers};
 use crate::slot::Slot;
 use crate::stats::count_attempt;
-use crate::{record, toll};
+use crate::{project, record, toll};
 
 /// The status that strangers get in place of any refusal that would show which numbers and users exist.
 const UNIFORM_STATUS: u16 = 403;
@@ -115,7 +115,8 @@ pub(crate) fn handle_invite(invite: IncomingRequest<'_>, cx: &mut CallContext<'_
 impl<'a> Intake<'a> {
     /// Gives an INVITE the id of its call or of its refusal.
     pub(crate) fn new(invite: IncomingRequest<'a>, cx: &CallContext<'_>) -> Self {
-        let id = cx.new_call_id();
+        let facts = Facts::of_invite(invite.message);
+        let id = cx.new_call_id(project::of_invite(invite, &facts, &cx.services.plane));
         tracing::debug!(
             call = %id,
             transport = invite.flow.transport.as_str(),
@@ -126,7 +127,7 @@ impl<'a> Intake<'a> {
             invite: invite.message,
             flow: invite.flow,
             id,
-            facts: Facts::of_invite(invite.message),
+            facts,
             began: cx.now,
             spans: CallSpans::none(),
         }
@@ -142,13 +143,17 @@ impl<'a> Intake<'a> {
 }
 
 impl Intake<'_> {
+    fn project(&self) -> ProjectId {
+        self.id.project()
+    }
+
     /// Asks the matcher. `authenticated` is the trunk whose password the INVITE has proved.
     fn decide(&self, authenticated: Option<&TrunkId>, services: &Services) -> Decision {
         let begun = Instant::now();
         let matching = spans::matching(self.spans.call());
         let decision = services
             .plane
-            .matcher()
+            .matcher_of(self.project())
             .evaluate(&self.attempt(authenticated))
             .cloned();
         instruments::call_decided(decision.verdict.code(), begun.elapsed());
@@ -279,7 +284,12 @@ impl Intake<'_> {
             .emergency_ports()
             .admit(in_emergency, cx.services)
             .map_err(|_| try_later(ReasonCode::NoPort, cx.config))?;
-        toll::admit_inbound(cx.services, &self.id, trunk.map(|trunk| &**trunk))?;
+        toll::admit_inbound(
+            cx.services,
+            &self.id,
+            trunk.map(|trunk| &**trunk),
+            in_emergency.is_some(),
+        )?;
         // Last, so that a refused INVITE takes no port.
         let (bind, announced) = cx.config.media_ips(self.flow);
         let reservation = cx
@@ -408,7 +418,10 @@ impl Intake<'_> {
 
     /// The regions of the call, if it can stay within them here. Otherwise refuses the call.
     fn check_regions(&self, decision: &Decision, cx: &mut CallContext<'_>) -> Option<Residency> {
-        match cx.location().admit_inbound(decision, &self.facts) {
+        match cx
+            .location()
+            .admit_inbound(self.project(), decision, &self.facts)
+        {
             Ok(residency) => Some(residency),
             Err(breach) => {
                 let trunk = decision.trunk.as_ref().map(|trunk| trunk.id.as_str());
@@ -429,13 +442,16 @@ impl Intake<'_> {
     fn protect(&self, entry: &mut CallRecord, decision: Option<&Decision>, cx: &CallContext<'_>) {
         let Some(decision) = decision else {
             // A gateway that is full or draining refuses before it knows the trunk.
-            let matcher = cx.services.plane.matcher();
+            let matcher = cx.services.plane.matcher_of(self.project());
             let decision = matcher.evaluate(&self.attempt(None)).cloned();
             return self.protect(entry, Some(&decision), cx);
         };
         let rule = record::rule_of(decision);
         entry.details.is_number_hidden |= rule.is_some_and(|rule| rule.spec.hide_phone_number);
-        match cx.location().of_records(decision, &self.facts) {
+        match cx
+            .location()
+            .of_records(self.project(), decision, &self.facts)
+        {
             Some(residency) => entry.details.residency = residency,
             None => {
                 record::anonymize(entry);
@@ -491,6 +507,9 @@ impl Intake<'_> {
         self.spans.ended(status, reason, None);
         instruments::call_refused(reason.code(), status);
         let mut entry = record::record(&self.id, self.invite, &self.facts, self.flow, decision);
+        cx.services
+            .capture
+            .refuse(self.invite.call_id().unwrap_or_default(), self.project());
         self.protect(&mut entry, decision, cx);
         let notice = record::repair(&self.id, self.invite);
         let now = tandem_telemetry::now();
@@ -526,7 +545,7 @@ impl Intake<'_> {
         if self.facts.account.is_none()
             && cx
                 .edge
-                .hides_reason(refused.reason, self.flow.peer.ip(), trunk)
+                .hides_reason(self.project(), refused.reason, self.flow.peer.ip(), trunk)
         {
             cx.endpoint
                 .refuse_uniformly(self.tx, UNIFORM_STATUS, cx.now);

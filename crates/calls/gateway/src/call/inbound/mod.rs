@@ -129,7 +129,11 @@ impl LiveCall {
         self.facts.route_answer.clear();
         // PINs are compared by their tags, which depend on the vault key. Tag and matcher must be of one revision,
         // because a rotation of that key changes all tags.
-        let routing = cx.services.plane.routing();
+        let routing = cx
+            .services
+            .plane
+            .cluster_routing()
+            .of_project(self.id.project());
         let pin = pin.map_or(PinInput::Skipped, |pin| {
             PinInput::Entered(cx.services.plane.vault().pin_tag_in(routing.catalog(), pin))
         });
@@ -154,7 +158,10 @@ impl LiveCall {
         });
         if matches!(decision.verdict, Verdict::Enter(_) | Verdict::AskPin(_)) {
             // The rule of this PIN may have other regions than the rule that has asked for it.
-            match cx.location().admit_inbound(&decision, &self.facts) {
+            match cx
+                .location()
+                .admit_inbound(self.id.project(), &decision, &self.facts)
+            {
                 Ok(residency) => {
                     cx.services.plane.calls().update(&self.id, |record| {
                         record.details.residency = residency.clone();

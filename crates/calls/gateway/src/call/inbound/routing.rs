@@ -15,6 +15,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use tandem_call::{Input, PinCheck, RouteOutcome};
+use tandem_catalog::Catalog;
 use tandem_model::{CallId, DispatchRule, Pin, ReasonCode, RoutingPolicy};
 
 use self::ask::ask;
@@ -125,6 +126,7 @@ pub(crate) fn handle_response(
     response: RouteResponse,
     cx: &mut CallContext<'_>,
 ) {
+    let project = call.id.project();
     let is_closing = call.closing.is_some();
     let Some(inbound) = inbound_of(call).filter(|_| !is_closing) else {
         return;
@@ -133,7 +135,11 @@ pub(crate) fn handle_response(
         return;
     };
     let duration = cx.now - since;
-    let answer = match follow(response, &mut inbound.rule, cx.services) {
+    let answer = match follow(
+        response,
+        &mut inbound.rule,
+        &cx.services.plane.catalog_of(project),
+    ) {
         Ok((answer, body)) => {
             report::answered(&call.id, &answer, duration, cx.services);
             call.facts.route_answer = body;
@@ -153,7 +159,7 @@ pub(crate) fn handle_response(
 fn follow(
     response: RouteResponse,
     rule: &mut Arc<DispatchRule>,
-    services: &Services,
+    catalog: &Catalog,
 ) -> Result<(Answer, Bytes), Failure> {
     let response = response.0?;
     if !response.status().is_success() {
@@ -161,7 +167,7 @@ fn follow(
     }
     let answer = Answer::parse(response.body())?;
     let changed = derive::with_answer(rule, &answer)?;
-    derive::check_target(&changed, &answer, &services.plane.catalog())?;
+    derive::check_target(&changed, &answer, catalog)?;
     *rule = changed;
     // Copied, because the body would keep the read buffer of its connection for the whole call.
     Ok((answer, Bytes::copy_from_slice(response.body())))

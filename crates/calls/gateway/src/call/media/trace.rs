@@ -17,7 +17,9 @@ use crate::services::Services;
 
 /// Starts the trace of a call with its negotiated media.
 pub(in crate::call) fn begun(call: CallProfile<'_>, media: &CallMedia, services: &Services) {
-    services.capture.begin(call.side.sip_call_id());
+    services
+        .capture
+        .begin(call.side.sip_call_id(), call.id.project());
     if services.capture.has_homer() && matches!(call.side, Side::Outbound(_)) {
         let first = call.correlation_id();
         services

@@ -44,7 +44,7 @@ impl Outbound {
         {
             return false;
         }
-        let catalog = services.plane.catalog();
+        let catalog = services.plane.catalog_of(self.request.call.project());
         let router = services.outbound.router();
         let target = target_of(response)
             .filter(|target| forwarded(&self.request, target, &catalog, router).is_some());

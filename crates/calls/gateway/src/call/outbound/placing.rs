@@ -207,7 +207,11 @@ pub(super) fn invite(
     let host = cx.config.host_name(trunk.options.as_deref(), flow);
     let tag = cx.services.tags().of(request.call.as_str());
     let own_host = host.or_ip(flow.advertised.ip());
-    let parties = invitation::parties(request, &cx.services.plane.catalog(), &own_host);
+    let parties = invitation::parties(
+        request,
+        &cx.services.plane.catalog_of(request.call.project()),
+        &own_host,
+    );
     let mut invitation =
         invitation::invitation(request, host, parties, call_id, tag, offers.first, session);
     if is_at_trunk(request) {

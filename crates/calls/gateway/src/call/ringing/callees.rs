@@ -49,7 +49,7 @@ impl<'a> Callees<'a> {
         Some(Self {
             node,
             call,
-            catalog: node.services.plane.catalog(),
+            catalog: node.services.plane.catalog_of(call.id.project()),
             identity: record.identity?,
             codec: record.codec,
             room: record.room?,
@@ -182,6 +182,16 @@ impl Callees<'_> {
         request.is_emergency = true;
         // The emergency service finds the caller's address by this number, and calls it back, so it is never withheld.
         request.dial.show_number_of(account);
+        let dial = &mut request.dial;
+        // A lent carrier would refuse a number that is not reserved, and this call must go out.
+        if dial
+            .trunk_id
+            .as_ref()
+            .is_some_and(|id| self.catalog.is_lent(id))
+            && !self.catalog.has_reserved(&dial.from_number)
+        {
+            dial.from_number = dial.trunk.numbers.first()?.clone();
+        }
         request.dial.origin = CallOrigin {
             evidence: self
                 .call
@@ -229,7 +239,7 @@ impl Callees<'_> {
             dtmf: "".into(),
             phones: None,
         };
-        let id = self.node.new_call_id();
+        let id = self.node.new_call_id(self.call.id.project());
         let mut request = request_into_room(
             self.call,
             id,

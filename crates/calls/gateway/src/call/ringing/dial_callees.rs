@@ -109,6 +109,7 @@ impl Callees<'_> {
         };
         self.catalog
             .outbound_trunks()
+            .chain(self.catalog.lent_trunks())
             .find(|trunk| plain(&trunk.spec.address) == plain(server) && is_allowed(&trunk.id))
             .map(|trunk| trunk.id.clone())
     }
@@ -130,7 +131,12 @@ impl Callees<'_> {
             .iter()
             .flat_map(|route| &route.untried)
             .filter_map(|id| self.catalog.outbound_trunk(id));
-        dial.trunk.numbers.contains(number)
+        let is_lent = dial
+            .trunk_id
+            .as_ref()
+            .is_some_and(|id| self.catalog.is_lent(id));
+        (is_lent && self.catalog.has_reserved(number))
+            || dial.trunk.numbers.contains(number)
             || others.any(|trunk| trunk.spec.numbers.contains(number))
     }
 

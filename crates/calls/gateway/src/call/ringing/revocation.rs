@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use tandem_catalog::Catalog;
 use tandem_dispatch::BuiltInRule;
-use tandem_model::{AccountId, ReasonCode, Revision};
+use tandem_model::{AccountId, ProjectState, ReasonCode, Revision};
 
 use crate::call::options::CallProfile;
 use crate::call::{CallContext, Side};
@@ -56,11 +56,18 @@ fn reason_to_end(call: CallProfile<'_>, catalog: &Catalog) -> Option<ReasonCode>
         Side::Inbound(_) => None,
         Side::Outbound(outbound) => outbound.request().owner.account.as_ref(),
     };
+    let project = catalog.projects().get(call.id.project());
+    if project.is_some_and(|project| project.spec.state == ProjectState::Closed) {
+        return Some(ReasonCode::ProjectSuspended);
+    }
     if catalog.api_keys().ends_calls_of(call.api_key()) {
         return Some(ReasonCode::KeyEnded);
     }
     let is_blocked = |id: &AccountId| {
-        let account = catalog.accounts().by_id(id.as_str());
+        let account = catalog
+            .containing(id.as_str())
+            .accounts()
+            .by_id(id.as_str());
         account.is_none_or(|account| account.spec.options().is_disabled)
     };
     call.facts

@@ -52,7 +52,7 @@ fn account_at(call: CallProfile<'_>, uri: Uri<'_>, node: LocalNode<'_>) -> Optio
             uri.is_tel() || host == ACCOUNTS_TRUNK || host.eq_ignore_ascii_case(&name)
         }
     };
-    let catalog = node.services.plane.catalog();
+    let catalog = node.services.plane.catalog_of(call.id.project());
     catalog
         .accounts()
         .dialled(&uri.user_decoded())
@@ -233,7 +233,9 @@ fn transfer_callee(
     let account = account_at(call, uri, node).filter(|_| uri.headers().is_empty())?;
     let name = format!("call_{}", IdSuffix::from_random(rand::random()).as_str());
     let mut callees = Callees::of(call, node)?;
-    callees.room = RoomName::try_new(&name).ok()?;
+    callees.room = RoomName::try_new(&name)
+        .ok()?
+        .in_project(callees.room.project());
     callees.bridge = Some(name.into());
     callees.timeout = Some(request.timeout);
     let mut callee = callees.account(&account);

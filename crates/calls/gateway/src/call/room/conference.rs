@@ -71,7 +71,7 @@ fn room_name(
             .map_or("", |options| &options.api_key),
         Side::Inbound(_) | Side::Outbound(_) => key,
     };
-    let catalog = cx.services.plane.catalog();
+    let catalog = cx.services.plane.catalog_of(call.id.project());
     let is_limited = cx.config.own_calls_keys.contains(key)
         || catalog
             .api_keys()
@@ -80,5 +80,6 @@ fn room_name(
     let scope = Some(format!("{key}/"))
         .filter(|_| is_limited)
         .unwrap_or_default();
-    RoomName::try_new(&[CONFERENCE_ROOM_PREFIX, &scope, name].concat()).ok()
+    let room = RoomName::try_new(&[CONFERENCE_ROOM_PREFIX, &scope, name].concat()).ok()?;
+    Some(room.in_project(call.id.project()))
 }

@@ -97,6 +97,8 @@ impl LiveCall {
         entry
             .attributes
             .extend(std::mem::take(&mut self.facts.from_headers));
+        // Rules and callbacks give bare names.
+        entry.room = entry.room.in_project(self.id.project());
         let is_announced = node.config.recording_announcement.is_some() && !is_resumed;
         self.announcement = Announcement::new(&mut entry.attributes, is_announced);
         self.hold.enter(&entry.attributes, is_resumed);

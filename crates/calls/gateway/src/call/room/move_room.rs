@@ -40,6 +40,7 @@ pub(crate) fn on_request(
 
 /// Moves a call to the fallback room of its rule. Returns whether it has moved.
 pub(crate) fn to_fallback(call: &mut LiveCall, room: RoomName, cx: &mut CallContext<'_>) -> bool {
+    let room = room.in_project(call.id.project());
     let current = cx
         .services
         .plane
@@ -104,6 +105,10 @@ fn change_room(
     role: Option<ConferenceRole>,
     cx: &mut CallContext<'_>,
 ) -> Result<(), MoveError> {
+    let request = MoveRequest {
+        room: request.room.in_project(call.id.project()),
+        ..request
+    };
     let sink = sink(call.slot, cx.command_sender);
     let mut attributes = match &call.participant {
         RoomParticipant::Absent => return Err(MoveError::NotEstablished),

@@ -145,13 +145,14 @@ fn play(
     cx: &CallContext<'_>,
 ) {
     let key = call.script.owner(call.profile()).key;
+    let owner = match &call.side {
+        Side::Inbound(inbound) if key.is_empty() => inbound.rule.id.as_str(),
+        Side::Inbound(_) | Side::Outbound(_) => &key,
+    };
     let listener = Listener {
         call: call.id.clone(),
         slot: call.slot,
-        owner: match &call.side {
-            Side::Inbound(inbound) if key.is_empty() => inbound.rule.id.as_str().into(),
-            Side::Inbound(_) | Side::Outbound(_) => key,
-        },
+        owner: call.id.project().pool_owner(owner).into(),
     };
     let prompter = &mut call.script.running().prompter;
     prompter.play(prompt, is_repeat, listener.clone(), &call.media, cx.node());

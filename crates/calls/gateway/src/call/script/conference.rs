@@ -59,7 +59,9 @@ impl ConferenceReporter {
             field("SequenceNumber", report.sequence),
             field("Timestamp", rfc2822(tandem_telemetry::now())),
         ];
-        if let Some(Ok(call)) = report.call.map(CallId::try_new) {
+        if let Some(Ok(call)) = report.call.map(CallId::try_new)
+            && call.project() == application.call.project()
+        {
             application.call = call;
         }
         self.queue.push(

@@ -237,7 +237,7 @@ impl CallScript {
             signer: services
                 .callbacks
                 .keys()
-                .signer(Some(&self.owner(call).key)),
+                .signer(call.id.project(), Some(&self.owner(call).key)),
             cookies: cookies.unwrap_or_default(),
             callbacks: services.callbacks.clone(),
         }

@@ -91,7 +91,10 @@ impl CallStreams {
             name: request.spec.name.clone(),
             // Another API key may have added the stream.
             application: Application {
-                signer: application.callbacks.keys().signer(request.requester()),
+                signer: application
+                    .callbacks
+                    .keys()
+                    .signer(request.room.project(), request.requester()),
                 ..application
             },
             queue: CallbackQueue::default(),

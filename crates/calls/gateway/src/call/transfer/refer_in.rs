@@ -12,7 +12,9 @@ use tandem_call::{Input, Referral, ReferralStep};
 use tandem_call_log::TransferStep;
 use tandem_catalog::Catalog;
 use tandem_dispatch::route_sets::first_trunk;
-use tandem_model::{BRIDGE_ATTRIBUTE, BranchRole, CallId, CallOrigin, PhoneNumber, ReasonCode};
+use tandem_model::{
+    BRIDGE_ATTRIBUTE, BranchRole, CallId, CallOrigin, PhoneNumber, ReasonCode, TrunkId,
+};
 use tandem_outbound::{Dial, NamedTrunk, OutboundRequest, OwnAddresses};
 use tandem_sip_io::{LookupError, Resolver};
 use tandem_sip_proto::locate::Destination;
@@ -168,7 +170,7 @@ pub(super) fn referred_request(
     node: LocalNode<'_>,
 ) -> Result<(ReferRequest, OutboundRequest, Resolver), Refused> {
     let refused = || Refused::new(603, ReasonCode::ReferRefused);
-    let catalog = node.services.plane.catalog();
+    let catalog = node.services.plane.catalog_of(call.id.project());
     let trunk = call
         .options()
         .and_then(|options| options.refer_trunk.as_ref());
@@ -192,7 +194,15 @@ pub(super) fn referred_request(
         tracing::debug!(call = %call.id, "a REFER names the call of somebody else");
         return Err(Refused::new(403, ReasonCode::ForeignRequest));
     }
+    // The header fields of Refer-To are added to the INVITE after its other checks.
+    let check_carrier = |trunk: Option<&TrunkId>| {
+        if trunk.is_some_and(|id| catalog.is_lent(id)) && !refer_request.to.headers.is_empty() {
+            return Err(Refused::new(403, ReasonCode::CarrierRestricted));
+        }
+        Ok(())
+    };
     if let Some(request) = ringing::transfer::referred_by_phone(call, &refer_request, own, node) {
+        check_carrier(request.dial.trunk_id.as_ref())?;
         return Ok((refer_request, request, resolver));
     }
     // An account's transfers stay within its own trunk and destinations.
@@ -205,6 +215,7 @@ pub(super) fn referred_request(
         .services
         .trunk_for(&catalog, trunk, &number)
         .ok_or(Refused::new(603, ReasonCode::NoGateway))?;
+    check_carrier(Some(&trunk.trunk.id))?;
     let room = node
         .services
         .plane
@@ -219,7 +230,7 @@ pub(super) fn referred_request(
         .ok_or(Refused::new(400, ReasonCode::BadRequest))?;
     let mut request = request_into_room(
         call,
-        node.new_call_id(),
+        node.new_call_id(call.id.project()),
         dial,
         room,
         hides_number

@@ -316,7 +316,9 @@ fn dismiss_peer(call: &mut LiveCall, cx: &mut CallContext<'_>) {
 
 /// Updates trace, record, attributes and media of a call that has a new peer.
 fn peer_changed(call: &mut LiveCall, stream: Option<AudioStream>, services: &Services) {
-    services.capture.begin(call.side.sip_call_id());
+    services
+        .capture
+        .begin(call.side.sip_call_id(), call.id.project());
     let sip_call_id = headers::text(call.side.sip_call_id());
     let flow = call.peer.flow();
     services.plane.calls().update(&call.id, |record| {

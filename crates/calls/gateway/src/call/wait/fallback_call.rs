@@ -107,7 +107,7 @@ fn request(
     trunk: &TrunkId,
     node: LocalNode<'_>,
 ) -> Option<OutboundRequest> {
-    let catalog = node.services.plane.catalog();
+    let catalog = node.services.plane.catalog_of(call.id.project());
     let named = node.services.trunk_for(&catalog, trunk, number)?;
     let dial = Dial {
         trunk_id: Some(named.trunk.id.clone()),
@@ -124,7 +124,7 @@ fn request(
     let record = node.services.plane.calls().get(call.id)?;
     let mut request = request_into_room(
         call,
-        node.new_call_id(),
+        node.new_call_id(call.id.project()),
         dial,
         record.room?,
         call.hides_number()

@@ -63,6 +63,7 @@ pub(super) fn kind_of(command: &Command) -> &'static str {
         Command::ReplaceAccount(..) => "replace-account",
         Command::UpdateAccount(..) => "update-account",
         Command::DeleteAccount(..) => "delete-account",
+        Command::Project(..) => "change project",
         Command::RevokeTokens(..) => "revoke tokens",
         Command::Audit(..) => "audit",
         Command::Vault(..) => "vault",

@@ -19,7 +19,7 @@ use crate::sip::request::Refused;
 impl Intake<'_> {
     /// Whether an INVITE must bring the credentials of an account. `decision` is the one without them.
     pub(super) fn needs_account(&self, decision: &Decision, cx: &CallContext<'_>) -> bool {
-        let matcher = cx.services.plane.matcher();
+        let matcher = cx.services.plane.matcher_of(self.project());
         if matcher.accounts().is_empty() {
             return false;
         }
@@ -60,7 +60,7 @@ impl Intake<'_> {
 
     /// Whether the account in From, which is not proved yet, would make an emergency call with this INVITE.
     pub(super) fn may_be_emergency(&self, cx: &CallContext<'_>) -> bool {
-        let catalog = cx.services.plane.catalog();
+        let catalog = cx.services.plane.catalog_of(self.project());
         let named = catalog.accounts().dialled(&self.facts.caller);
         named.is_some_and(|account| {
             let dialled = self.dialled_by(account, cx.services);
@@ -71,7 +71,7 @@ impl Intake<'_> {
     /// Lets an INVITE wait for the bindings of the account in From, because its source may be a phone that has registered
     /// at another gateway. Returns whether it waits.
     pub(super) fn awaits_bindings(&self, cx: &mut CallContext<'_>) -> bool {
-        let catalog = cx.services.plane.catalog();
+        let catalog = cx.services.plane.catalog_of(self.project());
         let named = catalog.accounts().dialled(&self.written_caller());
         named.is_some_and(|account| {
             cx.lookups
@@ -81,10 +81,13 @@ impl Intake<'_> {
 
     /// Challenges the INVITE, or decides it again for its account.
     pub(super) fn admit_account(mut self, decision: &Decision, cx: &mut CallContext<'_>) {
-        let Some(account) =
-            cx.auth
-                .authenticate_account(self.request(), cx.edge, cx.endpoint, cx.now)
-        else {
+        let Some(account) = cx.auth.authenticate_account(
+            self.project(),
+            self.request(),
+            cx.edge,
+            cx.endpoint,
+            cx.now,
+        ) else {
             tracing::debug!(call = %self.id, "an INVITE is challenged for an account");
             return self.remember_challenged(decision, cx);
         };
@@ -109,7 +112,7 @@ impl Intake<'_> {
         let is_phone = cx
             .services
             .plane
-            .matcher()
+            .matcher_of(self.project())
             .accounts()
             .dialled(&self.written_caller())
             .is_some();

@@ -20,7 +20,7 @@ impl Intake<'_> {
         let uri = Uri::parse(self.invite.request_uri());
         let requested = uri.map(|uri| uri.user_decoded()).unwrap_or_default();
         let written = self.attempt(None);
-        let matcher = services.plane.matcher();
+        let matcher = services.plane.matcher_of(self.project());
         let field = |name: &str| self.invite.header_by_text(name.as_bytes());
         let in_header = matcher.called_in_header(&written, field);
         let read = match &in_header {
@@ -52,11 +52,18 @@ impl Intake<'_> {
     pub(super) fn dialled_by(&self, account: &Account, services: &Services) -> Cow<'_, str> {
         let uri = Uri::parse(self.invite.request_uri());
         let requested = uri.map(|uri| uri.user_decoded()).unwrap_or_default();
-        if emergency::number(&services.plane.catalog(), account, &requested).is_some() {
+        if emergency::number(
+            &services.plane.catalog_of(self.project()),
+            account,
+            &requested,
+        )
+        .is_some()
+        {
             return requested;
         }
         if evidence::service_urn(self.invite).is_some() {
-            let number = emergency::general_number(&services.plane.catalog(), account);
+            let number =
+                emergency::general_number(&services.plane.catalog_of(self.project()), account);
             return number.to_owned().into();
         }
         user(self.invite.to())

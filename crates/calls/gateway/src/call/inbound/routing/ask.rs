@@ -27,7 +27,7 @@ pub(super) fn ask(
     let callbacks = &node.services.callbacks;
     let identity = first_entry(call, node).map(|entry| entry.identity);
     let facts = facts(call, inbound, identity.as_deref(), node.services);
-    let signer = callbacks.keys().signer(None);
+    let signer = callbacks.keys().signer(call.id.project(), None);
     let request = request::unsigned(url, &facts, tandem_telemetry::now())?;
     tracing::debug!(call = %call.id, ?timeout, "the routing callback is asked");
     let slot = call.slot.number();

@@ -1,0 +1,67 @@
+//! Reads the requests for projects.
+
+use chrono::{Datelike as _, NaiveDate};
+use tandem_api_base::ApiError;
+use tandem_catalog::ProjectUpdate;
+use tandem_model::{PhoneNumber, ProjectState, TrunkId};
+use tandem_settings::read_residency;
+use tandem_wire::admin as wire;
+
+pub(super) fn update(settings: wire::ProjectSettings) -> Result<ProjectUpdate, ApiError> {
+    let limits = settings.limits.unwrap_or_default();
+    let numbers = |list: wire::ProjectValues| {
+        list.values
+            .iter()
+            .map(|number| PhoneNumber::new(number))
+            .collect()
+    };
+    Ok(ProjectUpdate {
+        name: settings.name.map(Into::into),
+        state: settings.state.as_deref().map(state).transpose()?,
+        domain: settings.domain.map(Into::into),
+        numbers: settings.numbers.map(numbers),
+        carriers: settings.carriers.as_ref().map(carriers).transpose()?,
+        residency: settings
+            .regions
+            .map(|list| read_residency(&list.values))
+            .transpose()?,
+        calls_per_day: limits.calls_per_day,
+        minutes_per_day: limits.minutes_per_day,
+        concurrent_calls: limits.concurrent_calls,
+        calls_per_second: limits.calls_per_second,
+        requests_per_second: limits.requests_per_second,
+        rooms: limits.rooms,
+        workers: limits.workers,
+        objects: limits.objects,
+    })
+}
+
+fn state(name: &str) -> Result<ProjectState, ApiError> {
+    ProjectState::of_name(name).ok_or_else(|| {
+        ApiError::invalid(format!(
+            "state is {name:.40?}: write active, suspended or closed"
+        ))
+        .with("field", "state")
+    })
+}
+
+fn carriers(list: &wire::ProjectValues) -> Result<Vec<TrunkId>, ApiError> {
+    let ids: Result<_, _> = list.values.iter().map(TrunkId::try_new).collect();
+    ids.map_err(|error| ApiError::invalid(format!("carriers: {error}")).with("field", "carriers"))
+}
+
+/// The first day of the month that a text names, or of the present one for an empty text.
+pub(super) fn month(text: &str, today: NaiveDate) -> Result<NaiveDate, ApiError> {
+    let first = match text {
+        "" => today.with_day(1),
+        text => format!("{text}-01").parse().ok(),
+    };
+    first
+        .filter(|first| (1970..=9999).contains(&first.year()))
+        .ok_or_else(|| {
+            ApiError::invalid(format!(
+                "month is {text:.40?}: write a year and a month, such as 2026-11"
+            ))
+            .with("field", "month")
+        })
+}

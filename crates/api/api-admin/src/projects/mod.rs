@@ -1,0 +1,336 @@
+//! The methods with which the operator manages projects, and with which a project reads its own limits and usage.
+
+mod from_wire;
+pub(crate) mod to_wire;
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use chrono::{DateTime, Months, NaiveDate, NaiveTime};
+use tandem_api_base::auth::Grant;
+use tandem_api_base::commands::Commands;
+use tandem_api_base::context::Context;
+use tandem_api_base::paging::{PageSize, Paging};
+use tandem_api_base::projects::check_default;
+use tandem_api_base::rooms::check_own_rooms;
+use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
+use tandem_call_log::Direction;
+use tandem_call_store::{CallStore, Dimension, Period, RecordPeers, Stats};
+use tandem_catalog::{Command, Event, ProjectCommand, ProjectEvent};
+use tandem_control_plane::{ControlPlane, Receipt, StoredKeys};
+use tandem_model::{ApiKeyForm, Project, ProjectId, Role, Timestamp};
+use tandem_outbox::Outboxes;
+use tandem_rooms::Cluster;
+use tandem_wire::admin as wire;
+use tandem_wire::internal::StatsRequest;
+
+const MONTH_FORMAT: &str = "%Y-%m";
+const NANOS_PER_SECOND: u64 = 1_000_000_000;
+
+/// Serves the methods for projects, also for Twilio's subaccounts.
+pub struct ProjectService {
+    plane: ControlPlane,
+    commands: Commands,
+    rooms: Cluster,
+    records: RecordPeers,
+    outboxes: Arc<Outboxes>,
+}
+
+impl ProjectService {
+    /// `store` has this node's statistics.
+    #[must_use]
+    pub fn new(handles: &Handles, store: CallStore) -> Self {
+        Self {
+            plane: handles.plane.clone(),
+            commands: handles.commands.clone(),
+            rooms: handles.rooms.clone(),
+            records: RecordPeers::new(store, Arc::clone(&handles.membership.nodes)),
+            outboxes: Arc::clone(&handles.outboxes),
+        }
+    }
+
+    /// Creates a project with its first key.
+    ///
+    /// # Errors
+    /// `already_exists` for the repeat of a recorded request, because a secret is shown only once.
+    pub async fn create_project(
+        &self,
+        context: &Context,
+        request: wire::CreateProjectRequest,
+    ) -> Outcome<wire::CreateProjectResponse> {
+        self.check_operator(context)?;
+        // An external server has one namespace of rooms.
+        check_own_rooms(&self.rooms)?;
+        let form = if request.twilio_form {
+            ApiKeyForm::Twilio
+        } else {
+            ApiKeyForm::LiveKit
+        };
+        let settings = from_wire::update(request.settings.unwrap_or_default())?;
+        let drawn = StoredKeys::new_secret();
+        let sealed = self.plane.vault().seal_api_secret(&drawn, Role::Editor);
+        let receipt = self
+            .execute(
+                context,
+                ProjectCommand::Create(Box::new(settings), sealed, form),
+            )
+            .await?;
+        let project = recorded(&receipt).ok_or_else(ApiError::unknown_project)?;
+        let keys = self.plane.stored_keys();
+        let key = keys
+            .get(project.first_key.as_str())
+            .and_then(|key| keys.open(&key));
+        // A retry between nodes is recorded once too, and gets the secret of its first attempt.
+        let key = key.filter(|key| !context.has_idempotency_key || key.secret() == drawn);
+        let message = wire::CreateProjectResponse {
+            secret: key
+                .ok_or_else(|| secret_not_shown(project.id))?
+                .secret()
+                .to_owned(),
+            project: Some(to_wire::project(project)),
+        };
+        Ok(Answer::at(receipt.revision, message))
+    }
+
+    /// Changes a project's settings or its state.
+    ///
+    /// # Errors
+    /// `permission_denied` unless the operator asks, so that no project raises its own limits.
+    pub async fn update_project(
+        &self,
+        context: &Context,
+        request: wire::UpdateProjectRequest,
+    ) -> Outcome<wire::Project> {
+        self.check_operator(context)?;
+        let id = ProjectId::parse(&request.id).ok_or_else(ApiError::unknown_project)?;
+        let update = from_wire::update(request.settings.unwrap_or_default())?;
+        let receipt = self
+            .execute(context, ProjectCommand::Update(id, Box::new(update)))
+            .await?;
+        let project = recorded(&receipt).cloned().or_else(|| self.visible(id));
+        Ok(Answer::at(
+            receipt.revision,
+            to_wire::project(&*project.ok_or_else(ApiError::unknown_project)?),
+        ))
+    }
+
+    pub(crate) async fn require_reservations(
+        &self,
+        context: &Context,
+        request: wire::RequireReservationsRequest,
+    ) -> Outcome<wire::RequireReservationsResponse> {
+        self.check_operator(context)?;
+        let receipt = self
+            .execute(
+                context,
+                ProjectCommand::RequireReservations(request.required),
+            )
+            .await?;
+        Ok(Answer::at(
+            receipt.revision,
+            wire::RequireReservationsResponse {},
+        ))
+    }
+
+    /// Returns a project.
+    ///
+    /// # Errors
+    /// `not_found` also for another project than that of the request, unless that is the default one.
+    pub async fn get_project(
+        &self,
+        context: &Context,
+        request: wire::GetProjectRequest,
+    ) -> Outcome<wire::Project> {
+        context.caller.check(Grant::SipRead)?;
+        let project = self
+            .visible(self.id_of(&request.id)?)
+            .ok_or_else(ApiError::unknown_project)?;
+        Ok(Answer::at(
+            self.plane.revision(),
+            to_wire::project(&project),
+        ))
+    }
+
+    /// Lists all projects in the default one, and only the own one in any other.
+    ///
+    /// # Errors
+    /// `invalid_argument` for an unknown page token.
+    pub async fn list_projects(
+        &self,
+        context: &Context,
+        request: wire::ListProjectsRequest,
+    ) -> Outcome<wire::ListProjectsResponse> {
+        context.caller.check(Grant::SipRead)?;
+        let paging = Paging::read(
+            context,
+            PageSize::WHOLE.of(request.limit),
+            &request.page_token,
+        )?;
+        let catalog = self.plane.catalog();
+        let projects = catalog
+            .project()
+            .into_iter()
+            .chain(catalog.projects().iter());
+        let page = paging.select(
+            projects.map(|project| to_wire::project(project)),
+            |project| project.id.clone(),
+        );
+        let message = wire::ListProjectsResponse {
+            items: page.items,
+            next_page_token: page.next_token,
+            reservations_required: self
+                .plane
+                .catalog_of(ProjectId::DEFAULT)
+                .projects()
+                .requires_reservations(),
+        };
+        Ok(Answer::at(catalog.revision(), message))
+    }
+
+    pub(crate) async fn get_project_usage(
+        &self,
+        context: &Context,
+        request: wire::GetProjectUsageRequest,
+    ) -> Outcome<wire::ProjectUsage> {
+        let first = from_wire::month(&request.month, today())?;
+        let usage = self
+            .usage(context, &request.id, first..first + Months::new(1))
+            .await?;
+        Ok(wire::ProjectUsage {
+            month: first.format(MONTH_FORMAT).to_string(),
+            ..usage
+        }
+        .into())
+    }
+
+    /// The ended calls of a project that began on these days, in UTC. An empty `id` names the project of the request.
+    ///
+    /// # Errors
+    /// As [`Self::get_project`], and `invalid_argument` for an empty range.
+    pub async fn usage(
+        &self,
+        context: &Context,
+        id: &str,
+        days: Range<NaiveDate>,
+    ) -> Result<wire::ProjectUsage, ApiError> {
+        context.caller.check(Grant::SipRead)?;
+        let id = self.id_of(id)?;
+        if id != self.plane.project() && self.visible(id).is_none() {
+            return Err(ApiError::unknown_project());
+        }
+        let now = tandem_telemetry::now().unix_nanos / NANOS_PER_SECOND;
+        let period = Period::new(unix_seconds(days.start)..unix_seconds(days.end), 0, now);
+        let period = period.map_err(|error| ApiError::invalid(error.to_string()))?;
+        let mut usage = wire::ProjectUsage {
+            id: id.to_string(),
+            problems: self.outboxes.lost_records(Timestamp {
+                unix_nanos: period.since.saturating_mul(NANOS_PER_SECOND),
+            }),
+            ..wire::ProjectUsage::default()
+        };
+        usage.inbound = Some(
+            self.sum(id, period, Direction::Inbound, &mut usage.problems)
+                .await,
+        );
+        usage.outbound = Some(
+            self.sum(id, period, Direction::Outbound, &mut usage.problems)
+                .await,
+        );
+        usage.problems.sort();
+        usage.problems.dedup();
+        Ok(usage)
+    }
+
+    async fn sum(
+        &self,
+        project: ProjectId,
+        period: Period,
+        direction: Direction,
+        problems: &mut Vec<String>,
+    ) -> wire::DirectionUsage {
+        let request = StatsRequest {
+            dimension: Dimension::All.name_in(project).into_owned(),
+            since_unix_seconds: period.since,
+            until_unix_seconds: period.until,
+            direction: direction.name().to_owned(),
+            ..StatsRequest::default()
+        };
+        let found = self.records.stats(&request).await;
+        problems.extend(found.problems);
+        problems.extend(
+            found
+                .missing_nodes
+                .iter()
+                .map(|node| format!("node {node} has not answered")),
+        );
+        let mut stats = Stats::default();
+        for row in &found.rows {
+            stats.add(row);
+        }
+        let sums = stats.sums();
+        wire::DirectionUsage {
+            calls: sums.answered(),
+            seconds: sums.duration().as_secs(),
+            minutes: sums.billed_minutes(),
+        }
+    }
+
+    fn check_operator(&self, context: &Context) -> Result<(), ApiError> {
+        check_default(&context.caller)?;
+        self.commands.check_operator(&context.caller)
+    }
+
+    async fn execute(
+        &self,
+        context: &Context,
+        command: ProjectCommand,
+    ) -> Result<Receipt, ApiError> {
+        self.commands
+            .execute(context, Command::Project(command))
+            .await
+    }
+
+    fn id_of(&self, text: &str) -> Result<ProjectId, ApiError> {
+        if text.is_empty() {
+            return Ok(self.plane.project());
+        }
+        ProjectId::parse(text).ok_or_else(ApiError::unknown_project)
+    }
+
+    fn visible(&self, id: ProjectId) -> Option<Arc<Project>> {
+        let catalog = self.plane.catalog();
+        let own = catalog.project().filter(|own| own.id == id);
+        own.or(catalog.projects().get(id)).cloned()
+    }
+}
+
+fn recorded(receipt: &Receipt) -> Option<&Arc<Project>> {
+    let Event::Project(ProjectEvent::Set(project)) = receipt.envelope.events.first()? else {
+        return None;
+    };
+    Some(project)
+}
+
+fn secret_not_shown(id: ProjectId) -> ApiError {
+    let text = format!(
+        "an earlier attempt of this request has created the project {id}, whose secret is not shown again: if you lack it, \
+         run `tandem --project {id} key create`"
+    );
+    ApiError::new(Code::AlreadyExists, text).with("project", id.to_string())
+}
+
+/// The date in UTC.
+#[must_use]
+pub fn today() -> NaiveDate {
+    let nanos = i64::try_from(tandem_telemetry::now().unix_nanos).unwrap_or(i64::MAX);
+    DateTime::from_timestamp_nanos(nanos).date_naive()
+}
+
+/// The beginning of a day; 0 before 1970.
+fn unix_seconds(day: NaiveDate) -> u64 {
+    day.and_time(NaiveTime::MIN)
+        .and_utc()
+        .timestamp()
+        .try_into()
+        .unwrap_or(0)
+}

@@ -1,0 +1,75 @@
+//! Shows projects and their changes.
+
+use serde_json::Value;
+use tandem_api_base::messages::to_wire::timestamp;
+use tandem_catalog::ProjectEvent;
+use tandem_model::Project;
+use tandem_wire::admin as wire;
+
+pub(super) fn project(project: &Project) -> wire::Project {
+    let spec = &project.spec;
+    let limits = spec.limits;
+    wire::Project {
+        id: project.id.to_string(),
+        name: spec.name.to_string(),
+        state: spec.state.name().to_owned(),
+        domain: spec.domain.to_string(),
+        numbers: spec
+            .numbers
+            .iter()
+            .map(|number| number.as_str().to_owned())
+            .collect(),
+        carriers: spec.carriers.iter().map(ToString::to_string).collect(),
+        regions: spec.residency.names(),
+        limits: Some(wire::ProjectLimits {
+            calls_per_day: Some(limits.quota.calls_per_day),
+            minutes_per_day: Some(limits.quota.minutes_per_day),
+            concurrent_calls: Some(limits.quota.concurrent_calls),
+            calls_per_second: Some(limits.quota.calls_per_second),
+            requests_per_second: Some(limits.requests_per_second),
+            rooms: Some(limits.rooms),
+            workers: Some(limits.workers),
+            objects: Some(limits.objects),
+        }),
+        first_key: project.first_key.to_string(),
+        created_at: Some(timestamp(project.stamps.created_at)),
+        updated_at: Some(timestamp(project.stamps.updated_at)),
+    }
+}
+
+/// The entry of the history. It has all settings after the change, because the event does not have the former ones.
+pub(crate) fn change(event: &ProjectEvent) -> wire::ObjectChange {
+    match event {
+        ProjectEvent::Set(changed) => {
+            let is_new = changed.stamps.created_at == changed.stamps.updated_at;
+            let shown = serde_json::to_value(project(changed)).unwrap_or_default();
+            let settings = [
+                "state", "domain", "numbers", "carriers", "regions", "limits",
+            ];
+            wire::ObjectChange {
+                action: if is_new { "create" } else { "update" }.to_owned(),
+                kind: "project".to_owned(),
+                id: changed.id.to_string(),
+                name: changed.spec.name.to_string(),
+                fields: settings
+                    .into_iter()
+                    .filter_map(|path| Some(field(path, shown.get(path)?)))
+                    .collect(),
+            }
+        }
+        ProjectEvent::ReservationsRequired(is_required) => wire::ObjectChange {
+            action: "update".to_owned(),
+            kind: "projects".to_owned(),
+            fields: vec![field("reservations_required", &Value::Bool(*is_required))],
+            ..wire::ObjectChange::default()
+        },
+    }
+}
+
+fn field(path: &str, after: &Value) -> wire::FieldChange {
+    wire::FieldChange {
+        path: path.to_owned(),
+        before: String::new(),
+        after: after.to_string(),
+    }
+}

@@ -1,0 +1,74 @@
+//! The rules for a project's calls over a trunk of the operator, who answers to the carrier for what these calls show.
+
+use tandem_catalog::Catalog;
+use tandem_model::ReasonCode;
+use tandem_outbound::{OutboundRequest, TransferRequest};
+use tandem_usage::Denied;
+
+/// The header fields that a call may add besides those with `X-`. None of them names the caller, or changes the route.
+const ALLOWED_HEADERS: [&str; 4] = ["Privacy", "Referred-By", "Replaces", "User-to-User"];
+
+/// Checks that a call over a lent trunk shows a reserved number, and goes where the operator has set. Other calls pass.
+pub(super) fn check(request: &OutboundRequest, catalog: &Catalog) -> Result<(), Denied> {
+    let dial = &request.dial;
+    let id = dial.trunk_id.as_ref().filter(|id| catalog.is_lent(id));
+    let Some(lent) = id.and_then(|id| catalog.outbound_trunk(id)) else {
+        return Ok(());
+    };
+    if !catalog.has_reserved(&dial.from_number) {
+        return Err(denied(
+            "the caller's number is not reserved for this project",
+        ));
+    }
+    let own = &dial.own;
+    let has_own_address = own.request_uri.is_some() || own.to.is_some() || own.from.is_some();
+    if has_own_address
+        || dial.trunk.address != lent.spec.address
+        || dial.trunk.from_host != lent.spec.from_host
+    {
+        return Err(denied("a call cannot choose its own addresses"));
+    }
+    let of_carrier = &lent.spec.headers.literal;
+    let mut added = dial
+        .trunk
+        .headers
+        .literal
+        .iter()
+        .filter(|(name, value)| of_carrier.get(*name) != Some(value));
+    match added.find(|(name, _)| of_carrier.contains_key(*name) || !is_allowed(name)) {
+        Some((name, _)) => Err(denied_header(name)),
+        None => Ok(()),
+    }
+}
+
+/// Checks that a transfer names only its target. The headers of a URI would go into the carrier's INVITE (RFC 3261 §19.1.5).
+pub(super) fn check_transfer(transfer: &TransferRequest) -> Result<(), Denied> {
+    if transfer.to.contains('?') {
+        return Err(denied("the target of a transfer cannot have headers"));
+    }
+    match transfer.headers.iter().find(|(name, _)| !is_allowed(name)) {
+        Some((name, _)) => Err(denied_header(name)),
+        None => Ok(()),
+    }
+}
+
+fn is_allowed(header: &str) -> bool {
+    let is_extension = header
+        .get(..2)
+        .is_some_and(|start| start.eq_ignore_ascii_case("X-"));
+    is_extension
+        || ALLOWED_HEADERS
+            .iter()
+            .any(|allowed| allowed.eq_ignore_ascii_case(header))
+}
+
+fn denied_header(name: &str) -> Denied {
+    denied(&format!("a call cannot set the header {name}"))
+}
+
+fn denied(rule: &str) -> Denied {
+    Denied {
+        reason: ReasonCode::CarrierRestricted,
+        text: format!("on a lent carrier, {rule}"),
+    }
+}

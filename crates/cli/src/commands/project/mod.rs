@@ -1,0 +1,270 @@
+//! Projects.
+
+mod settings;
+mod table;
+
+use std::collections::BTreeSet;
+use std::io::Write;
+
+use clap::{Args, Subcommand};
+use serde_json::{Value, json};
+use tandem_wire::admin::{
+    CreateProjectRequest, GetProjectRequest, GetProjectUsageRequest, ListProjectsRequest,
+    ProjectSettings, ProjectUsage, RequireReservationsRequest, UpdateProjectRequest,
+};
+
+use super::key;
+use crate::CliError;
+use crate::args::WriteArgs;
+use crate::client::methods;
+use crate::output::show;
+use crate::output::table::record;
+use crate::style::Style;
+use crate::view::View;
+use settings::Settings;
+use table::{COLUMNS, USAGE, WIDE};
+
+/// Commands for projects.
+#[derive(Debug, Subcommand)]
+pub enum ProjectCommand {
+    /// Create a project, and print its first API key, an editor's
+    Create(Box<CreateArgs>),
+    /// List the projects
+    List(View),
+    /// Show a project's reserved numbers, carriers and limits
+    Get(GetArgs),
+    /// Change a project's name, domain, reserved numbers, carriers, regions or limits
+    Update(Box<UpdateArgs>),
+    /// Refuse a project's new calls and requests; live calls go on
+    Suspend(StateArgs),
+    /// End a suspension
+    Resume(StateArgs),
+    /// End a project's calls, revoke its keys, and delete its trunks, rules and accounts, for ever
+    Close(CloseArgs),
+    /// Show the answered calls and minutes of each project in a month
+    Usage(UsageArgs),
+    /// Let projects list only the numbers that are reserved for them
+    RequireReservations(ReservationArgs),
+}
+
+/// A new project.
+#[derive(Debug, Args)]
+pub struct CreateArgs {
+    /// A label for people
+    name: String,
+    /// Give the first key the form of Twilio's account SIDs
+    #[arg(long)]
+    twilio: bool,
+    #[command(flatten)]
+    settings: Settings,
+    #[command(flatten)]
+    write: WriteArgs,
+}
+
+/// The project to show.
+#[derive(Debug, Args)]
+pub struct GetArgs {
+    /// Id of the project [default: that of the API key]
+    id: Option<String>,
+    #[command(flatten)]
+    view: View,
+}
+
+/// A change of a project.
+#[derive(Debug, Args)]
+pub struct UpdateArgs {
+    /// Id of the project
+    id: String,
+    /// A label for people
+    #[arg(long)]
+    name: Option<String>,
+    #[command(flatten)]
+    settings: Settings,
+    #[command(flatten)]
+    write: WriteArgs,
+}
+
+/// The project whose state changes.
+#[derive(Debug, Args)]
+pub struct StateArgs {
+    /// Id of the project
+    id: String,
+    #[command(flatten)]
+    write: WriteArgs,
+}
+
+/// The project to close.
+#[derive(Debug, Args)]
+pub struct CloseArgs {
+    /// Confirm that this cannot be undone
+    #[arg(long, required = true)]
+    yes: bool,
+    #[command(flatten)]
+    state: StateArgs,
+}
+
+/// The usage to show.
+#[derive(Debug, Args)]
+pub struct UsageArgs {
+    /// Id of one project, or "default" [default: all that the API key sees]
+    id: Option<String>,
+    /// A month in UTC [default: the present one]
+    #[arg(long, value_name = "YYYY-MM")]
+    month: Option<String>,
+    #[command(flatten)]
+    view: View,
+}
+
+/// Whether reservations are required.
+#[derive(Debug, Args)]
+pub struct ReservationArgs {
+    /// Give each number to the first project that lists it again
+    #[arg(long)]
+    off: bool,
+    #[command(flatten)]
+    write: WriteArgs,
+}
+
+pub(crate) fn run(command: ProjectCommand, out: &mut dyn Write) -> Result<(), CliError> {
+    match command {
+        ProjectCommand::Create(args) => create(*args, out),
+        ProjectCommand::List(view) => list(&view, out),
+        ProjectCommand::Get(args) => get(args, out),
+        ProjectCommand::Update(args) => update(
+            args.id,
+            args.settings.into_wire(args.name),
+            &args.write,
+            out,
+        ),
+        ProjectCommand::Suspend(args) => set_state(args, "suspended", out),
+        ProjectCommand::Resume(args) => set_state(args, "active", out),
+        ProjectCommand::Close(args) => set_state(args.state, "closed", out),
+        ProjectCommand::Usage(args) => usage(&args, out),
+        ProjectCommand::RequireReservations(args) => require_reservations(&args, out),
+    }
+}
+
+fn create(args: CreateArgs, out: &mut dyn Write) -> Result<(), CliError> {
+    let request = CreateProjectRequest {
+        settings: Some(args.settings.into_wire(Some(args.name))),
+        twilio_form: args.twilio,
+    };
+    let created = args
+        .write
+        .client()?
+        .call(&methods::CREATE_PROJECT, &request)?;
+    let project = created.project.clone().unwrap_or_default();
+    let output = &args.write.common.output;
+    show(output, created.json(), out, |_| {
+        key::exports(&project.first_key, &created.secret, args.twilio)
+    })?;
+    if output.is_text() {
+        Style::Dim.report(
+            "note",
+            format!(
+                "created {}; store the secret now: it is never shown again",
+                project.id
+            ),
+        );
+    }
+    Ok(())
+}
+
+fn list(view: &View, out: &mut dyn Write) -> Result<(), CliError> {
+    view.show(
+        &methods::LIST_PROJECTS,
+        &ListProjectsRequest::default(),
+        out,
+        |output, list| output.table(COLUMNS, WIDE, &list.items),
+    )
+}
+
+fn get(args: GetArgs, out: &mut dyn Write) -> Result<(), CliError> {
+    let request = GetProjectRequest {
+        id: args.id.unwrap_or_default(),
+    };
+    args.view
+        .show(&methods::GET_PROJECT, &request, out, |_, project| {
+            record(project.json())
+        })
+}
+
+fn set_state(args: StateArgs, state: &str, out: &mut dyn Write) -> Result<(), CliError> {
+    let settings = ProjectSettings {
+        state: Some(state.to_owned()),
+        ..ProjectSettings::default()
+    };
+    update(args.id, settings, &args.write, out)
+}
+
+fn update(
+    id: String,
+    settings: ProjectSettings,
+    write: &WriteArgs,
+    out: &mut dyn Write,
+) -> Result<(), CliError> {
+    let request = UpdateProjectRequest {
+        id,
+        settings: Some(settings),
+    };
+    let project = write.client()?.call(&methods::UPDATE_PROJECT, &request)?;
+    show(&write.common.output, project.json(), out, |_| {
+        record(project.json())
+    })
+}
+
+fn usage(args: &UsageArgs, out: &mut dyn Write) -> Result<(), CliError> {
+    args.view.show_with(
+        || fetch_usage(args),
+        out,
+        |output, list| {
+            let items: Vec<ProjectUsage> =
+                serde_json::from_value(list["items"].clone()).unwrap_or_default();
+            output.table(USAGE, &[], &items)
+        },
+    )
+}
+
+fn fetch_usage(args: &UsageArgs) -> Result<Value, CliError> {
+    let client = args.view.client()?;
+    let ids = match &args.id {
+        Some(id) => vec![id.clone()],
+        None => {
+            let list = client.call(&methods::LIST_PROJECTS, &ListProjectsRequest::default())?;
+            list.items
+                .iter()
+                .map(|project| project.id.clone())
+                .collect()
+        }
+    };
+    let mut items = Vec::new();
+    let mut problems = BTreeSet::new();
+    for id in ids {
+        let request = GetProjectUsageRequest {
+            id,
+            month: args.month.clone().unwrap_or_default(),
+        };
+        let usage = client.call(&methods::GET_PROJECT_USAGE, &request)?;
+        problems.extend(usage.problems.iter().cloned());
+        items.push(usage.json().clone());
+    }
+    Ok(json!({"items": items, "problems": problems}))
+}
+
+fn require_reservations(args: &ReservationArgs, out: &mut dyn Write) -> Result<(), CliError> {
+    let request = RequireReservationsRequest {
+        required: !args.off,
+    };
+    let answer = args
+        .write
+        .client()?
+        .call(&methods::REQUIRE_RESERVATIONS, &request)?;
+    let text = if args.off {
+        "a number belongs to the first project that lists it\n"
+    } else {
+        "projects can list only reserved numbers\n"
+    };
+    show(&args.write.common.output, answer.json(), out, |_| {
+        text.to_owned()
+    })
+}

@@ -1,0 +1,76 @@
+//! The options that set a project's fields.
+
+use clap::Args;
+use tandem_wire::admin::{ProjectLimits, ProjectSettings, ProjectValues};
+
+const LIMITS: &str = "Limits (0 for none)";
+
+/// An absent option keeps the field, and a list replaces the stored one.
+#[derive(Debug, Args)]
+pub(super) struct Settings {
+    /// SIP domain of its phones, such as ann.sip.example.com
+    #[arg(long)]
+    domain: Option<String>,
+    /// Reserved numbers, prefixes (+4930*) and ranges (+4930100..+4930149); "" for none
+    #[arg(long, value_delimiter = ',')]
+    numbers: Option<Vec<String>>,
+    /// Ids of your outbound trunks that it may call over; "" for none
+    #[arg(long, value_delimiter = ',', value_name = "TRUNKS")]
+    carriers: Option<Vec<String>>,
+    /// Regions that its calls never leave; "" for all
+    #[arg(long, value_delimiter = ',')]
+    regions: Option<Vec<String>>,
+    /// Most calls that ring or talk, of both directions
+    #[arg(long, value_name = "N", help_heading = LIMITS)]
+    concurrent_calls: Option<u32>,
+    /// Most calls that begin in a second
+    #[arg(long, value_name = "N", help_heading = LIMITS)]
+    calls_per_second: Option<u32>,
+    /// Most calls in a day (UTC)
+    #[arg(long, value_name = "N", help_heading = LIMITS)]
+    calls_per_day: Option<u32>,
+    /// Most minutes in a day (UTC)
+    #[arg(long, value_name = "N", help_heading = LIMITS)]
+    minutes_per_day: Option<u32>,
+    /// Most requests in a second to each node [new projects: 1000]
+    #[arg(long, value_name = "N", help_heading = LIMITS)]
+    requests_per_second: Option<u32>,
+    /// Most rooms that clients open [new projects: 1000]
+    #[arg(long, value_name = "N", help_heading = LIMITS)]
+    rooms: Option<u32>,
+    /// Most agent workers [new projects: 100]
+    #[arg(long, value_name = "N", help_heading = LIMITS)]
+    workers: Option<u32>,
+    /// Most trunks, rules, accounts and other objects [new projects: 10000]
+    #[arg(long, value_name = "N", help_heading = LIMITS)]
+    objects: Option<u32>,
+}
+
+impl Settings {
+    pub(super) fn into_wire(self, name: Option<String>) -> ProjectSettings {
+        let limits = ProjectLimits {
+            concurrent_calls: self.concurrent_calls,
+            calls_per_second: self.calls_per_second,
+            calls_per_day: self.calls_per_day,
+            minutes_per_day: self.minutes_per_day,
+            requests_per_second: self.requests_per_second,
+            rooms: self.rooms,
+            workers: self.workers,
+            objects: self.objects,
+        };
+        ProjectSettings {
+            name,
+            state: None,
+            domain: self.domain,
+            numbers: self.numbers.map(list),
+            carriers: self.carriers.map(list),
+            regions: self.regions.map(list),
+            limits: Some(limits),
+        }
+    }
+}
+
+fn list(mut values: Vec<String>) -> ProjectValues {
+    values.retain(|value| !value.is_empty());
+    ProjectValues { values }
+}

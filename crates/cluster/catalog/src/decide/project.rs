@@ -1,0 +1,337 @@
+//! Decides the operator's commands for projects, and checks that the change of one project takes nothing from another.
+
+use std::collections::HashSet;
+use std::sync::Arc;
+
+use tandem_model::{
+    ApiKeyForm, ApiKeySpec, PhoneNumber, Project, ProjectId, ProjectSpec, ProjectState, Role,
+    Sealed,
+};
+
+use super::{api_key, first_free};
+use crate::number_owners::NumberOwners;
+use crate::object::stamps;
+use crate::validate::check_numbers_with_blocks;
+use crate::{
+    Catalog, Event, Facts, ObjectId, ProjectCommand, ProjectEvent, ProjectUpdate, Projects,
+    Refusal, RunningCalls,
+};
+
+/// The longest name, in characters, as at Twilio.
+const MAX_NAME_LEN: usize = 64;
+/// The longest domain, in bytes (RFC 1035 §2.3.4).
+const MAX_DOMAIN_LEN: usize = 253;
+
+pub(super) fn decide(
+    root: &Catalog,
+    command: &ProjectCommand,
+    facts: &Facts,
+) -> Result<Vec<Event>, Refusal> {
+    api_key::check_requester(root.api_keys(), facts)?;
+    match command {
+        ProjectCommand::Create(settings, secret, form) => {
+            create(root, settings, secret, *form, facts)
+        }
+        ProjectCommand::Update(id, change) => update(root, *id, change, facts),
+        ProjectCommand::RequireReservations(is_required) => {
+            let is_change = *is_required != root.projects().requires_reservations();
+            let event = Event::Project(ProjectEvent::ReservationsRequired(*is_required));
+            Ok(Vec::from_iter(is_change.then_some(event)))
+        }
+    }
+}
+
+fn create(
+    root: &Catalog,
+    settings: &ProjectUpdate,
+    secret: &Sealed,
+    form: ApiKeyForm,
+    facts: &Facts,
+) -> Result<Vec<Event>, Refusal> {
+    let projects = root.projects();
+    if projects.len() >= Projects::MAX {
+        let text = format!(
+            "there are {} projects, which is the maximum: use another cluster",
+            Projects::MAX
+        );
+        return Err(Refusal::invalid("project", text));
+    }
+    let id = first_free(facts.random, ProjectId::from_random, |id| {
+        projects.get(*id).is_none()
+    });
+    let spec = settings.applied_to(&ProjectSpec::default());
+    check_spec(root, id, &spec, &ProjectSpec::default())?;
+    let first = ApiKeySpec::new(Role::Editor, "first key");
+    let key = api_key::create(root.api_keys(), id, &first, secret, form, facts)?;
+    let project = Project {
+        id,
+        stamps: stamps(None, facts.recorded_at),
+        first_key: key.key().id.clone(),
+        spec,
+    };
+    Ok(vec![
+        Event::Project(ProjectEvent::Set(Arc::new(project))),
+        Event::ApiKey(key),
+    ])
+}
+
+fn update(
+    root: &Catalog,
+    id: ProjectId,
+    change: &ProjectUpdate,
+    facts: &Facts,
+) -> Result<Vec<Event>, Refusal> {
+    let text = "there is no project with this id: see `tandem project list`";
+    let stored = root.projects().get(id).ok_or(Refusal::NotFound { text })?;
+    let spec = change.applied_to(&stored.spec);
+    if spec == stored.spec {
+        return Ok(Vec::new());
+    }
+    check_open(stored)?;
+    check_spec(root, id, &spec, &stored.spec)?;
+    let is_closed = spec.state == ProjectState::Closed;
+    let project = Project {
+        stamps: stamps(Some(stored.stamps), facts.recorded_at),
+        spec,
+        ..Project::clone(stored)
+    };
+    let revocations = root
+        .api_keys()
+        .of_project(id)
+        .filter(|_| is_closed)
+        .filter_map(|key| api_key::revoke(key, RunningCalls::End, facts.recorded_at));
+    let mut events = vec![Event::Project(ProjectEvent::Set(Arc::new(project)))];
+    events.extend(revocations.map(Event::ApiKey));
+    Ok(events)
+}
+
+fn check_open(project: &Project) -> Result<(), Refusal> {
+    if project.spec.state != ProjectState::Closed {
+        return Ok(());
+    }
+    let text = format!(
+        "the project {} is closed for ever: create a new one",
+        project.id
+    );
+    Err(Refusal::invalid("project", text))
+}
+
+fn check_spec(
+    root: &Catalog,
+    id: ProjectId,
+    spec: &ProjectSpec,
+    before: &ProjectSpec,
+) -> Result<(), Refusal> {
+    if spec.name.chars().count() > MAX_NAME_LEN || spec.name.contains(char::is_control) {
+        let text = format!(
+            "name is {:.80?}: write at most {MAX_NAME_LEN} printable characters",
+            spec.name
+        );
+        return Err(Refusal::invalid("name", text));
+    }
+    check_domain(root.projects(), id, &spec.domain)?;
+    let is_unknown = |id| !before.carriers.contains(id) && root.outbound_trunk(id).is_none();
+    if let Some(unknown) = spec.carriers.iter().find(|id| is_unknown(id)) {
+        let text = format!(
+            "carriers has {unknown}, which is not an outbound trunk of the default project: see `tandem trunk list`"
+        );
+        return Err(Refusal::invalid("carriers", text));
+    }
+    check_numbers_with_blocks("numbers", &spec.numbers)?;
+    check_numbers_are_free(
+        root,
+        id,
+        &Vec::from_iter(&spec.numbers),
+        Requester::Operator,
+    )
+}
+
+fn check_domain(projects: &Projects, id: ProjectId, domain: &str) -> Result<(), Refusal> {
+    let is_valid = |byte: u8| byte.is_ascii_alphanumeric() || b"-.".contains(&byte);
+    if domain.len() > MAX_DOMAIN_LEN || !domain.bytes().all(is_valid) {
+        let text = format!(
+            "domain is {domain:.80?}: write a host name without a port, such as ann.sip.example.com"
+        );
+        return Err(Refusal::invalid("domain", text));
+    }
+    match projects.of_domain(domain).filter(|other| *other != id) {
+        Some(other) => Err(Refusal::Conflict {
+            other: other.to_string(),
+            text: format!(
+                "domain is {domain}, which belongs to the project {other}: choose another one"
+            ),
+        }),
+        None => Ok(()),
+    }
+}
+
+/// Checks the events that a command has led to in the catalog `own`, against the other projects of `root`.
+pub(super) fn check_events(root: &Catalog, own: &Catalog, events: &[Event]) -> Result<(), Refusal> {
+    if let Some(project) = own.project() {
+        check_within_project(project, own, events)?;
+    }
+    if root.projects().is_empty() {
+        return Ok(());
+    }
+    for event in events {
+        check_id(root, own, event)?;
+    }
+    let added = added_numbers(own, events);
+    if own.project().is_none() {
+        return check_numbers_are_free(root, ProjectId::DEFAULT, &added, Requester::Operator);
+    }
+    // Before the next check, so that the answer does not show which numbers are in use.
+    if root.projects().requires_reservations()
+        && let Some(number) = added.iter().find(|number| !own.has_reserved(number))
+    {
+        return Err(unavailable(number));
+    }
+    check_numbers_are_free(root, own.project_id(), &added, Requester::Project)
+}
+
+fn check_within_project(project: &Project, own: &Catalog, events: &[Event]) -> Result<(), Refusal> {
+    let is_own = |event: &Event| {
+        !event.is_of_cluster()
+            || matches!(
+                event,
+                Event::ApiKey(_) | Event::Audited(_) | Event::TokensRevoked(_)
+            )
+    };
+    if !events.iter().all(is_own) {
+        return Err(Refusal::invalid(
+            "project",
+            "this changes the whole cluster: ask the operator",
+        ));
+    }
+    // The operator can still download and erase the calls of a closed project.
+    if !matches!(events, [Event::Audited(_)]) {
+        check_open(project)?;
+    }
+    // An emergency call passes every limit, so a project must not declare any number to be one.
+    let mut accounts = events.iter().filter_map(Event::account);
+    if let Some(code) =
+        accounts.find_map(|account| account.spec.options().emergency_numbers.short_code())
+    {
+        let text = format!(
+            "emergency_numbers has {code:?}, but a project can list only countries: write one, such as \"US\""
+        );
+        return Err(Refusal::invalid("emergency_numbers", text));
+    }
+    let limit = project.spec.limits.objects as usize;
+    let count = own.assuming(events).object_count();
+    if limit > 0 && count > limit && count > own.object_count() {
+        let text = format!(
+            "the project would have {count} objects, and its limit is {limit}: delete some, or ask the operator"
+        );
+        return Err(Refusal::invalid("objects", text));
+    }
+    Ok(())
+}
+
+/// Drafts and rollbacks choose their ids, and a lent trunk can be named like an own one.
+fn check_id(root: &Catalog, own: &Catalog, event: &Event) -> Result<(), Refusal> {
+    let Some(id) = event.object_id().filter(ObjectId::is_unique_in_cluster) else {
+        return Ok(());
+    };
+    if root
+        .project_of_id(id.as_str())
+        .is_none_or(|owner| owner == own.project_id())
+    {
+        return Ok(());
+    }
+    let text = if let ObjectId::OutboundTrunk(id) = &id
+        && own.is_lent(id)
+    {
+        format!("{id} is a lent carrier: only the operator can change it")
+    } else {
+        format!(
+            "the id {} is not available: leave it out, and the object gets a new one",
+            id.as_str()
+        )
+    };
+    Err(Refusal::invalid("id", text))
+}
+
+/// The called numbers that inbound trunks have not listed before.
+fn added_numbers<'a>(own: &Catalog, events: &'a [Event]) -> Vec<&'a PhoneNumber> {
+    let mut added = Vec::new();
+    for trunk in events.iter().filter_map(Event::inbound_trunk) {
+        let stored = own
+            .inbound_trunk(&trunk.id)
+            .into_iter()
+            .flat_map(|stored| &stored.spec.numbers);
+        let before: HashSet<_> = stored.map(PhoneNumber::as_str).collect();
+        added.extend(
+            trunk
+                .spec
+                .numbers
+                .iter()
+                .filter(|number| !before.contains(number.as_str())),
+        );
+    }
+    added
+}
+
+/// Only the operator learns which project has a number.
+#[derive(Clone, Copy)]
+enum Requester {
+    Operator,
+    Project,
+}
+
+fn check_numbers_are_free(
+    root: &Catalog,
+    project: ProjectId,
+    numbers: &[&PhoneNumber],
+    requester: Requester,
+) -> Result<(), Refusal> {
+    let owners = root.projects().numbers();
+    let taken = numbers
+        .iter()
+        .find_map(|number| Some((*number, owners.rival(project, number)?)));
+    let taken = taken.or_else(|| {
+        Some((
+            listed_by_default(root, project, numbers)?,
+            ProjectId::DEFAULT,
+        ))
+    });
+    match (taken, requester) {
+        (None, _) => Ok(()),
+        (Some((number, _)), Requester::Project) => Err(unavailable(number)),
+        (Some((number, other)), Requester::Operator) => Err(Refusal::Conflict {
+            other: other.to_string(),
+            text: format!(
+                "numbers has {:?}, which overlaps a number of the project {other}: remove it there first",
+                number.as_str()
+            ),
+        }),
+    }
+}
+
+/// The first of `numbers` that overlaps a trunk of the default project. Its numbers are not in the index, so that a cluster
+/// without projects pays nothing for that.
+fn listed_by_default<'a>(
+    root: &Catalog,
+    project: ProjectId,
+    numbers: &[&'a PhoneNumber],
+) -> Option<&'a PhoneNumber> {
+    if project.is_default() || numbers.is_empty() {
+        return None;
+    }
+    let wanted = NumberOwners::of(project, numbers.iter().copied());
+    let mut listed = root.inbound_trunks().flat_map(|trunk| &trunk.spec.numbers);
+    let overlapping = listed.find(|entry| wanted.rival(ProjectId::DEFAULT, entry).is_some())?;
+    let overlapping = NumberOwners::of(ProjectId::DEFAULT, [overlapping]);
+    numbers
+        .iter()
+        .copied()
+        .find(|number| overlapping.rival(project, number).is_some())
+}
+
+fn unavailable(number: &PhoneNumber) -> Refusal {
+    let text = format!(
+        "numbers has {:?}, which is not available to this project: ask the operator to reserve it",
+        number.as_str()
+    );
+    Refusal::invalid("trunk.numbers", text)
+}
