@@ -75,8 +75,14 @@ export function PhoneSettings({user}: {user: string}) {
   return (
     <Card title="Settings for the phone">
       <Loaded query={query}>
-        {({items}) => (
-          <Facts facts={{Address: `sip:${user}@${hostOf(items[0])}`, Username: user, Server: items.map(serverLine)}} />
+        {({items, domain}) => (
+          <Facts
+            facts={{
+              Address: `sip:${user}@${domain || hostOf(items[0])}`,
+              Username: user,
+              [domain ? "Proxy" : "Server"]: items.map(serverLine),
+            }}
+          />
         )}
       </Loaded>
     </Card>

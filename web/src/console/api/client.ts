@@ -3,7 +3,7 @@ import {signal} from "@preact/signals";
 import {ApiError, twirp, type RequestOptions} from "../../shared/twirp";
 import type {AdminResponses} from "./messages";
 import {currentToken} from "./provider";
-import {EXPIRED, claims, describeRefusal, holder, reloadHolder, token, tokenProblem} from "./session";
+import {EXPIRED, claims, describeRefusal, holder, projectHeaders, reloadHolder, token, tokenProblem} from "./session";
 
 /** A Date header has whole seconds and takes time to arrive, so smaller differences between clocks are ignored. */
 const CLOCK_TOLERANCE_MS = 5000;
@@ -37,7 +37,10 @@ export async function request<T>(method: string, body: object, options: RequestO
     const hasExpired = clockOffsetMs !== undefined && (claims.value.exp ?? 0) * 1000 < now();
     // A node accepts the token of an API key a little longer, but not that of a person.
     if (hasExpired && !holder.value.is_person) throw new ApiError("invalid_token", EXPIRED);
-    const response = await twirp<T>(usedToken, method, body, {headers, ...options});
+    const response = await twirp<T>(usedToken, method, body, {
+      ...options,
+      headers: {...(options.headers ?? headers), ...projectHeaders},
+    });
     const offset = Date.parse(response.headers.get("Date") ?? "") - Date.now();
     clockOffsetMs = Math.abs(offset) > CLOCK_TOLERANCE_MS ? offset : 0;
     isDisconnected.value = false;

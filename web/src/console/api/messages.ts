@@ -490,6 +490,30 @@ export interface CreatedKey {
   secret: string;
 }
 
+export interface Project {
+  id: string;
+  name: string;
+  state: "active" | "suspended" | "closed";
+  domain: string;
+  numbers: string[];
+  carriers: string[];
+  regions: string[];
+  limits: Record<string, number>;
+  first_key: string;
+}
+
+export interface CreatedProject {
+  project: Project;
+  secret: string;
+}
+
+export interface ProjectUsage {
+  month: string;
+  inbound: {calls: Uint64; minutes: Uint64};
+  outbound: {calls: Uint64; minutes: Uint64};
+  problems: string[];
+}
+
 export interface AdminResponses {
   Apply: Plan;
   ClusterStatus: ClusterStatus;
@@ -497,6 +521,10 @@ export interface AdminResponses {
   ListJoinTokens: {items: JoinToken[]};
   RevokeJoinToken: JoinToken;
   CreateKey: CreatedKey;
+  CreateProject: CreatedProject;
+  UpdateProject: Project;
+  ListProjects: {items: Project[]; next_page_token: string; reservations_required: boolean};
+  GetProjectUsage: ProjectUsage;
   Diff: {changes: ObjectChange[]; next_page_token: string; from_revision: Uint64; to_revision: Uint64};
   Drain: ClusterStatus;
   Explain: Explanation;
@@ -511,9 +539,9 @@ export interface AdminResponses {
   ListAgents: {workers: AgentWorker[]; jobs: Job[]} & Gaps;
   GetVaultStatus: VaultStatus;
   ListCalls: {calls: Call[]; next_page_token: string} & Gaps;
-  ListHistory: {entries: HistoryEntry[]; next_page_token: string};
+  ListHistory: {entries: HistoryEntry[]; next_page_token: string; revision: Uint64};
   ListSIPPresence: {items: Presence[]; next_page?: {after_id: string}};
-  ListSIPServer: {items: SipServer[]};
+  ListSIPServer: {items: SipServer[]; domain: string};
   ListTrunkHealth: {items: TrunkHealth[]; unreachable_nodes: number};
   Diagnose: {findings: {subject: string; text: string}[]};
   ListUsage: {items: Usage[]};

@@ -1,7 +1,7 @@
 // The sign-in of people at the identity provider, and the renewal of their tokens. The node talks to the provider.
 import {signal} from "@preact/signals";
 import {ApiError, NODE_URL, exchange} from "../../shared/twirp";
-import {forget, holder, keep, token, type Role} from "./session";
+import {forget, holder, keep, reloadHolder, selectedProject, token, type Role} from "./session";
 
 const ATTEMPT_KEY = "tandem.attempt";
 const RENEWAL_KEY = "tandem.renewal";
@@ -50,7 +50,9 @@ function accept({token, refresh_token: refreshToken, expires_in, name, role}: Is
   const lifetime = expires_in * 1000 - MARGIN_MS;
   const times = {dueAt: Date.now() + lifetime * RENEW_AFTER, expiresAt: Date.now() + lifetime};
   if (refreshToken) store(RENEWAL_KEY, {token, refreshToken, ...times} satisfies Renewal);
-  keep(token, {name, role, is_person: true});
+  // The answer has the role in the person's first project, and none of their projects.
+  keep(token, {...holder.value, name, role: selectedProject ? holder.value.role : role, is_person: true});
+  void reloadHolder();
 }
 
 function currentRenewal() {

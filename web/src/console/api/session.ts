@@ -5,6 +5,8 @@ import {ApiError, exchange} from "../../shared/twirp";
 
 const TOKEN_KEY = "tandem.token";
 const HOLDER_KEY = "tandem.holder";
+const PROJECT_KEY = "tandem.project";
+export const DEFAULT_PROJECT = "default";
 export const EXPIRED = "The token has expired.";
 
 /** Each role includes those before it. */
@@ -16,11 +18,24 @@ export interface Holder {
   name: string;
   role: Role;
   is_person: boolean;
+  /** The project that requests act in. */
+  project: string;
+  /** The projects in which a person has a role. */
+  projects: string[];
+  /** Whether the cluster has any project besides the default one. */
+  has_projects: boolean;
 }
 
 /** A person has every grant that their role allows. */
 const PERSON_GRANTS: Claims = {sip: {admin: true}, video: {roomList: true, roomRecord: true}};
-const NOBODY: Holder = {name: "", role: "viewer", is_person: false};
+const NOBODY: Holder = {
+  name: "",
+  role: "viewer",
+  is_person: false,
+  project: DEFAULT_PROJECT,
+  projects: [],
+  has_projects: false,
+};
 
 export const token = signal(sessionStorage.getItem(TOKEN_KEY) ?? "");
 export const holder = signal<Holder>(JSON.parse(sessionStorage.getItem(HOLDER_KEY) ?? "null") ?? NOBODY);
@@ -31,10 +46,11 @@ export const may = computed(() => permissions(claims.value, holder.value));
 
 export const includes = (role: Role, required: Role) => ROLES.indexOf(role) >= ROLES.indexOf(required);
 
-function permissions(claimed: Claims, {role, is_person}: Holder) {
+function permissions(claimed: Claims, {role, is_person, project}: Holder) {
   const {sip, video} = is_person ? PERSON_GRANTS : claimed;
   return {
     read: Boolean(sip?.admin || sip?.read),
+    readCluster: Boolean(sip?.admin || sip?.read) && project === DEFAULT_PROJECT,
     hangUp: Boolean(sip?.admin) && includes(role, "application"),
     write: Boolean(sip?.admin) && includes(role, "editor"),
     operate: Boolean(sip?.admin) && includes(role, "admin"),
@@ -50,9 +66,23 @@ export function describeRefusal({message}: ApiError) {
   return `The node refuses the token: ${message}.`;
 }
 
-async function holderOf(candidate: string) {
-  const {message} = await exchange<Holder>("/v1/whoami", {headers: {Authorization: `Bearer ${candidate}`}});
-  return {name: message.name, role: message.role, is_person: message.is_person};
+/** The project that the user has switched to; empty for the token's own. */
+export const selectedProject = sessionStorage.getItem(PROJECT_KEY) ?? "";
+export const projectHeaders: Record<string, string> = selectedProject ? {"Tandem-Project": selectedProject} : {};
+
+async function holderOf(candidate: string, selection = projectHeaders): Promise<Holder> {
+  const headers = {Authorization: `Bearer ${candidate}`, ...selection};
+  const {name, role, is_person, project, projects, has_projects} = (await exchange<Holder>("/v1/whoami", {headers}))
+    .message;
+  return {name, role, is_person, project, projects, has_projects};
+}
+
+/** Loads the page again, so that no data of the former project stays. An empty id returns to the token's own project. */
+export async function switchProject(id: string) {
+  keep(token.value, await holderOf(token.value, id ? {"Tandem-Project": id} : {}));
+  sessionStorage.setItem(PROJECT_KEY, id);
+  location.hash = "";
+  location.reload();
 }
 
 /** Keeps a token for this tab. */

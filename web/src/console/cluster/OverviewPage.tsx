@@ -2,6 +2,7 @@ import {Alert, Card, Empty} from "../../shared/components";
 import {admin} from "../api/client";
 import type {Call, CallStats, HistoryEntry, Member} from "../api/messages";
 import {useQuery} from "../api/query";
+import {may} from "../api/session";
 import {CallTable, hasFailed} from "../calls/CallTable";
 import {useLatestCalls} from "../calls/latest";
 import {PeriodPicker} from "../statistics/period";
@@ -158,13 +159,15 @@ export function OverviewPage() {
               {({calls}) => <CallTable calls={calls.slice(0, SHOWN_CALLS)} empty="No calls yet." />}
             </Loaded>
           </Card>
-          <Card title="Nodes" aside={<a href={link("cluster")}>Details</a>} flush>
-            <Loaded query={{data: cluster.value}}>
-              {({members}) => (
-                <Table label="Nodes" columns={NODE_COLUMNS} rows={members} empty="This node belongs to no cluster." />
-              )}
-            </Loaded>
-          </Card>
+          {may.value.readCluster && (
+            <Card title="Nodes" aside={<a href={link("cluster")}>Details</a>} flush>
+              <Loaded query={{data: cluster.value}}>
+                {({members}) => (
+                  <Table label="Nodes" columns={NODE_COLUMNS} rows={members} empty="This node belongs to no cluster." />
+                )}
+              </Loaded>
+            </Card>
+          )}
         </div>
         <div class="vstack gap-3">
           <Card
@@ -173,7 +176,7 @@ export function OverviewPage() {
           >
             <Loaded query={query}>{({calls}) => <Reasons failed={calls.filter(hasFailed)} />}</Loaded>
           </Card>
-          <Findings />
+          {may.value.readCluster && <Findings />}
           <LatestChanges />
         </div>
       </div>

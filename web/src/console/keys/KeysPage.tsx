@@ -16,7 +16,7 @@ import {creationOf, settingsOf, updateOf, type Settings} from "./settings";
 const SCOPES = {"": "Current", all: "With revoked"};
 const TONES: Record<Key["state"], Tone> = {active: "success", expired: "warning", revoked: "secondary"};
 
-const commented = (comment: string) => ({headers: {"Tandem-Comment": encodeURIComponent(comment)}});
+export const commented = (comment: string) => ({headers: {"Tandem-Comment": encodeURIComponent(comment)}});
 
 function EditDialog({apiKey, onClose}: {apiKey: Key; onClose(): void}) {
   // The list is polled, and the changes are those from the state that the form began with.
@@ -93,11 +93,11 @@ const COLUMNS: Column<Key>[] = [
 ];
 
 /** Only its button closes it, so that a stray Escape does not lose the secret. */
-function SecretDialog({created: {key, secret}, onClose}: {created: CreatedKey; onClose(): void}) {
+export function SecretDialog({id, secret, onClose}: {id: string; secret: string; onClose(): void}) {
   return (
-    <Dialog title={`Created ${key.id}`}>
+    <Dialog title={`Created ${id}`}>
       <Alert tone="warning">Store the secret now. It is never shown again.</Alert>
-      <pre class="body">{`LIVEKIT_API_KEY=${key.id}\nLIVEKIT_API_SECRET=${secret}`}</pre>
+      <pre class="body">{`LIVEKIT_API_KEY=${id}\nLIVEKIT_API_SECRET=${secret}`}</pre>
       <div class="actions justify-content-end">
         <Button look="primary" onClick={onClose}>
           I have stored it
@@ -121,7 +121,7 @@ function CreateButton() {
       <DialogButton look="primary" icon={Plus} dialog={dialog}>
         New key
       </DialogButton>
-      {created && <SecretDialog created={created} onClose={() => setCreated(undefined)} />}
+      {created && <SecretDialog id={created.key.id} secret={created.secret} onClose={() => setCreated(undefined)} />}
     </>
   );
 }

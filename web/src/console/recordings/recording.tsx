@@ -6,6 +6,7 @@ import {NODE_URL} from "../../shared/twirp";
 import {request} from "../api/client";
 import type {Recording} from "../api/messages";
 import {currentToken} from "../api/provider";
+import {projectHeaders} from "../api/session";
 import {useAction} from "../api/query";
 import {Failure} from "../ui/feedback";
 import {duration, megabytes, millisecondsOf} from "../ui/format";
@@ -36,7 +37,7 @@ export const lengthAndSize = ({file}: Recording) =>
 /** A node serves no ranges, so a player can only seek in a file that the page has loaded whole. */
 async function loadAudio(id: string) {
   const response = await fetch(`${NODE_URL}/v1/recordings/${encodeURIComponent(id)}`, {
-    headers: {Authorization: `Bearer ${await currentToken()}`},
+    headers: {Authorization: `Bearer ${await currentToken()}`, ...projectHeaders},
     signal: AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS),
   });
   if (response.ok) return response.blob();

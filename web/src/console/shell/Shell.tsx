@@ -9,11 +9,12 @@ import {signOut} from "../api/provider";
 import {isPaused} from "../api/query";
 import {holder, may, tokenProblem} from "../api/session";
 import {ClusterAlerts, cluster} from "../cluster/status";
+import {ProjectPicker, RevisionFollower} from "../projects/picker";
 import {Dialog} from "../ui/dialogs";
 import {Failure, Toast} from "../ui/feedback";
 import {focusTitle} from "../ui/layout";
 import {link, route} from "./location";
-import {MENU, isAllowed, resolve} from "./pages";
+import {MENU, isInMenu, resolve} from "./pages";
 import {SignInForm} from "./SignIn";
 
 /** A token may have fewer grants than its role allows. */
@@ -24,7 +25,7 @@ function access() {
 
 function Sidebar({current}: {current?: string}) {
   const [isOpen, setOpen] = useState(false);
-  const groups = Object.entries(MENU).filter(([, sections]) => sections.some(isAllowed));
+  const groups = Object.entries(MENU).filter(([, sections]) => sections.some(isInMenu));
   return (
     <nav class="sidebar" aria-label="Pages">
       <button class="visually-hidden-focusable btn btn-plain" onClick={focusTitle}>
@@ -42,7 +43,7 @@ function Sidebar({current}: {current?: string}) {
         {groups.map(([group, sections]) => (
           <Fragment key={group}>
             <small class="px-2 pt-4 pb-1">{group}</small>
-            {sections.filter(isAllowed).map(({path, title, icon: Icon}) => (
+            {sections.filter(isInMenu).map(({path, title, icon: Icon}) => (
               <a
                 class="nav-link"
                 href={link(path)}
@@ -85,6 +86,7 @@ function StatusBar() {
         {status &&
           [status.cluster, `node ${status.node_id}`, `revision ${status.revision}`].filter(Boolean).join(" · ")}
       </small>
+      <ProjectPicker />
       <Button
         icon={isPaused.value ? Play : Pause}
         label={isPaused.value ? "Resume updates" : "Pause updates"}
@@ -124,7 +126,7 @@ export function Shell() {
       <StatusBar />
       <main class="vstack gap-3">
         {isDisconnected.value && <ConnectionAlert />}
-        {may.value.read && <ClusterAlerts />}
+        {may.value.readCluster ? <ClusterAlerts /> : may.value.read && <RevisionFollower />}
         <ErrorBoundary key={route.value.path}>{page}</ErrorBoundary>
         <Toast />
       </main>

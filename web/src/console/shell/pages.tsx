@@ -2,6 +2,7 @@
 import {
   Activity,
   Bot,
+  Boxes,
   Cable,
   CassetteTape,
   FlaskConical,
@@ -37,6 +38,7 @@ import {TrunksPage} from "../statistics/TrunksPage";
 import {DiffPage, HistoryPage} from "../history/HistoryPage";
 import {KeysPage} from "../keys/KeysPage";
 import {RecordingsPage} from "../recordings/RecordingsPage";
+import {ProjectsPage} from "../projects/ProjectsPage";
 import {RoomPage} from "../rooms/RoomPage";
 import {RoomsPage} from "../rooms/RoomsPage";
 import {Page} from "../ui/layout";
@@ -46,6 +48,7 @@ import {WebhooksPage} from "../webhooks/WebhooksPage";
 /** The grant and the lowest role behind each permission that a page can need. */
 const NEEDS = {
   read: {grant: "sip.read", role: "viewer"},
+  readCluster: {grant: "sip.read in the default project", role: "viewer"},
   listRooms: {grant: "video.roomList", role: "viewer"},
   listen: {grant: "video.roomRecord", role: "application"},
   write: {grant: "sip.admin", role: "editor"},
@@ -58,6 +61,8 @@ interface Section {
   icon: LucideIcon;
   /** "read" by default. */
   needs?: keyof typeof NEEDS;
+  /** Whether the menu shows it; always by default. */
+  isListed?(): boolean;
   /** Receives the further segments of the path. */
   page(rest: string[]): ComponentChild;
 }
@@ -114,8 +119,15 @@ export const MENU: Record<string, Section[]> = {
     },
   ],
   System: [
-    {path: "cluster", title: "Cluster", icon: Server, page: () => <ClusterPage />},
+    {path: "cluster", title: "Cluster", icon: Server, needs: "readCluster", page: () => <ClusterPage />},
     {path: "keys", title: "API keys", icon: KeyRound, needs: "operate", page: () => <KeysPage />},
+    {
+      path: "projects",
+      title: "Projects",
+      icon: Boxes,
+      isListed: () => holder.value.has_projects,
+      page: () => <ProjectsPage />,
+    },
     {path: "webhooks", title: "Webhooks", icon: Webhook, page: () => <WebhooksPage />},
     {path: "usage", title: "Usage", icon: Gauge, page: () => <UsagePage />},
   ],
@@ -137,7 +149,8 @@ function forbidden(permission: keyof typeof NEEDS) {
   return notice("No permission", text);
 }
 
-export const isAllowed = ({needs = "read"}: Section) => may.value[needs];
+const isAllowed = ({needs = "read"}: Section) => may.value[needs];
+export const isInMenu = (section: Section) => isAllowed(section) && (section.isListed?.() ?? true);
 
 /** The empty path stands for the first page that the token may see. */
 export function resolve(path: string) {

@@ -15,7 +15,7 @@ import {SearchedTable} from "../ui/SearchedTable";
 /** The share of a limit from which its bar warns. */
 const NEAR_LIMIT = 0.8;
 const SHOWN_DESTINATIONS = 6;
-const KINDS: Record<string, string> = {trunk: "Trunk", key: "API key", account: "Account"};
+const KINDS: Record<string, string> = {project: "Project", trunk: "Trunk", key: "API key", account: "Account"};
 const GROUPS = {trunk: "Trunk", rule: "Rule", country: "Country", region: "Region"};
 
 function toneOf(share: number): Tone {
