@@ -441,6 +441,29 @@ async function faults() {
   await see("Accepts changes");
 }
 
+async function projects() {
+  assert.equal(await page.getByText(/project/i).count(), 0);
+  await open("projects");
+  await button("New project").click();
+  await field("Name").fill("Dental practice");
+  await inspect("project-editor");
+  await pressUntil(button("Create", dialog), "Store the secret now.");
+  await button("I have stored it").click();
+  await see("Dental practice");
+  await inspect("projects");
+
+  await button(/^Enter p-/).click();
+  await see(/^Leave p-/);
+  await see("No calls yet.");
+  await inspect("project-overview");
+  await open("cluster");
+  await see("in the default project");
+  await button(/^Leave p-/).click();
+  await follow("Projects");
+  await see("Dental practice");
+  await follow("Cluster");
+}
+
 async function tokens() {
   await button("Sign out").click();
   await signInWithToken({video: {roomList: true}});
@@ -510,6 +533,7 @@ const parts = [
   recordedCall,
   drain,
   faults,
+  projects,
   tokens,
   lostNode,
 ];

@@ -49,6 +49,7 @@ fn every_page_on_a_cluster_with_calls() {
         "agentRule",
         "botRule",
         "recordedCall",
+        "projects",
         "tokens",
     ];
     for line in parts {

@@ -142,7 +142,8 @@ const notice = (title: string, text: string) => (
 );
 
 function forbidden(permission: keyof typeof NEEDS) {
-  const {grant, role} = NEEDS[permission];
+  // Only a token that can read lacks the cluster because of its project.
+  const {grant, role} = NEEDS[permission === "readCluster" && !may.value.read ? "read" : permission];
   const text = includes(holder.value.role, role)
     ? `This page needs the grant ${grant}. Sign in with another token.`
     : `This page needs the role ${role}, and yours is ${holder.value.role}. Ask an admin for it.`;
