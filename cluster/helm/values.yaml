@@ -27,8 +27,6 @@ join: ""
 joinTokenSecret: ""
 # The same in all regions; by default the name of the release.
 clusterName: ""
-# Only for volumes from before there were join tokens: the id of the first pod. Keep the value that you had.
-firstNodeId: 1
 # Other nodes reach a pod with a volume at POD.nodeDomain. By default it is a name that only this Kubernetes cluster knows.
 nodeDomain: ""
 # For the headless Service of the pods, such as the annotation with which ExternalDNS publishes nodeDomain.

@@ -20,16 +20,6 @@ if [ -f "data/$region/member.toml" ]; then
     exec "$tandem" serve --config "$config"
 fi
 
-# A node from before there were join tokens keeps its id, its certificate and its vault key.
-if [ -f vault.key ] && [ -d "data/$region/log" ]; then
-    {
-        awk -v id="${ip##*.}" '1; /^\[node\]/ { print "id = " id } /^\[cluster\]/ { print "name = \"local\"" }' "$config"
-        printf '[cluster.tls]\nca = "certs/ca.pem"\ncert = "certs/%s.pem"\nkey = "certs/%s.key"\n' "$region" "$region"
-        printf '[secrets]\nkey_file = "vault.key"\n'
-    } >"$region.toml"
-    exec "$tandem" serve --config "$region.toml"
-fi
-
 # If any node has a log, the cluster exists, and this node must not found a second one. Its own log is from a
 # founding that was cut short.
 if [ -d "data/$region/log" ] || ! ls -d data/*/log >/dev/null 2>&1; then

@@ -12,7 +12,7 @@ import jsonschema
 import kubernetes_validate
 import values_schema
 import yaml
-from container import IMAGE, REPOSITORY, TIMEOUT_SECONDS, Container, Mount, new_directory, until
+from container import REPOSITORY, TIMEOUT_SECONDS, new_directory, until
 from kit.rtp import udp_socket
 from kit.sip import Phone
 from release import CHART, GATEWAY, Network, Release, of_kind, render
@@ -92,15 +92,6 @@ def addresses(pod):
     return {member["address"]: member["is_voter"] for member in pod.members()}
 
 
-def former_secret():
-    """A Secret as the chart created it before there were join tokens."""
-    directory = new_directory(IMAGE["USER"])
-    script = "tandem cluster cert ca --dir . && tandem cluster cert node node --dir ."
-    assert Container(["sh", "-c", script], {}, [Mount(directory, IMAGE["WORKDIR"])]).wait() == 0
-    files = {name: (directory / name).read_text() for name in ["ca.pem", "node.pem", "node.key"]}
-    return files | {"vault.key": "ab" * 32, "api-key": "admin", "api-secret": "s" * 48}
-
-
 def certificate_secret():
     """A Secret with a new self-signed certificate for the pods of SECURE."""
     directory = new_directory()
@@ -175,7 +166,6 @@ class Manifests(unittest.TestCase):
         refused = {
             "voters is 0": {"voters": 0},
             "voters is 5": JOINING | {"voters": 5},
-            "firstNodeId is 0": {"firstNodeId": 0},
             'join is "eu"': JOINING | {"join": "eu"},
             "join is empty": JOINING | {"join": ""},
             "joinTokenSecret is empty": JOINING | {"joinTokenSecret": ""},
@@ -278,28 +268,6 @@ class Pods(unittest.TestCase):
         self.assertIn("lobby", first.exec("tandem rule list"))
         until("the vote of the first pod", lambda: addresses(first) == before)
         self.assertEqual([int(member["node_id"]) for member in first.members()], [2, 3, 4])
-
-    def test_volume_from_before_join_tokens(self):
-        values = {"replicas": 1, "voters": 1, "existingSecret": "former", "firstNodeId": 7}
-        release = Release(self, self.network, "one", values, {"former": former_secret()})
-        # The directory of a log makes the pod use the former settings, with which it then waits for `cluster init`.
-        (release.claim("one-0") / "data/log").mkdir(parents=True)
-        subprocess.run(["chown", "-R", IMAGE["USER"], release.claim("one-0") / "data"], check=True)
-        release.install().wait_for("startupProbe")
-        release.pods["one-0"].exec("tandem cluster init")
-        release.pods["one-0"].exec("tandem rule create --direct lobby --pin 1234")
-        gateways = values | {"gateways": {"max": 1}}
-        release.upgrade(gateways)
-        gateway = release.add_gateway()
-        release.pods[gateway].wait_for_log("authority rotate")
-
-        release.pods["one-0"].exec("tandem cluster authority rotate")
-
-        release.wait_for_pod(gateway)
-        release.upgrade(gateways)
-        release.pods["one-0"].exec("tandem rule create --direct desk --numbers +1700")
-        until("the rule", lambda: "desk" in release.pods[gateway].exec("tandem rule list"))
-        self.assertEqual([int(member["node_id"]) for member in release.pods[gateway].members()], [7, 8])
 
     def test_ingress_hides_the_metrics(self):
         values = PUBLISHED | {"replicas": 1, "voters": 1}

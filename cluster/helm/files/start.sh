@@ -93,13 +93,6 @@ if [ $# -gt 0 ]; then
     echo "the public address is $PUBLIC_IP"
 fi
 
-# A node from before there were join tokens keeps its id, its certificate and its vault key.
-if [ -d "$DATA/log" ] && [ ! -f "$DATA/node-secret" ]; then
-    export NODE_ID=$((FIRST_NODE_ID + ordinal))
-    configure former.toml
-    exec tandem serve --config "$CONFIG"
-fi
-
 configure node.toml
 if [ -f "$GIVEN_TOKEN" ]; then
     exec tandem serve --config "$CONFIG" --join "$JOIN_URL" --token-file "$GIVEN_TOKEN"

@@ -52,7 +52,6 @@ spec:
         {{- if $secret }}
         - {name: LIVEKIT_API_KEY, valueFrom: {secretKeyRef: {name: {{ $secret }}, key: api-key}}}
         - {name: LIVEKIT_API_SECRET, valueFrom: {secretKeyRef: {name: {{ $secret }}, key: api-secret}}}
-        - {name: TANDEM_VAULT_KEY, valueFrom: {secretKeyRef: {name: {{ $secret }}, key: vault.key, optional: true}}}
         {{- end }}
         - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
         - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
@@ -67,7 +66,6 @@ spec:
         - {name: JOIN_URL, value: {{ quote .Values.join }}}
         {{- if .hasClaim }}
         - {name: CLUSTER_NAME, value: {{ include "tandem.clusterName" . | quote }}}
-        - {name: FIRST_NODE_ID, value: {{ int .Values.firstNodeId | quote }}}
         - {name: VOTERS, value: {{ quote .Values.voters }}}
         {{- end }}
         {{- range concat (.Values.env | default list) (.Values.extraEnv | default list) }}
@@ -86,9 +84,6 @@ spec:
         - {name: data, mountPath: /var/lib/tandem}
         - {name: tmp, mountPath: /tmp}
         - {name: config, mountPath: /etc/tandem/config, readOnly: true}
-        {{- if $secret }}
-        - {name: secret, mountPath: /etc/tandem/secret, readOnly: true}
-        {{- end }}
         {{- if .Values.joinTokenSecret }}
         - {name: join, mountPath: /etc/tandem/join, readOnly: true}
         {{- end }}
@@ -105,9 +100,6 @@ spec:
     {{- end }}
     - {name: tmp, emptyDir: {medium: Memory}}
     - {name: config, configMap: {name: {{ .Release.Name }}}}
-    {{- if $secret }}
-    - {name: secret, secret: {secretName: {{ $secret }}, defaultMode: 0440}}
-    {{- end }}
     {{- with .Values.joinTokenSecret }}
     - {name: join, secret: {secretName: {{ . }}, defaultMode: 0440, items: [{key: token, path: token}]}}
     {{- end }}

@@ -20,10 +20,6 @@
   {{- fail (printf "voters is %v: set it to 1, 3 or 5" .Values.voters) }}
 {{- end }}
 
-{{- if lt (int .Values.firstNodeId) 1 }}
-  {{- fail (printf "firstNodeId is %v: set it to 1 or more" .Values.firstNodeId) }}
-{{- end }}
-
 {{- with .Values.gateways }}
   {{- if and .max (or (lt (int .min) 1) (gt (int .min) (int .max))) }}
     {{- fail (printf "gateways.min is %v: set it to 1 to gateways.max, which is %v" .min .max) }}

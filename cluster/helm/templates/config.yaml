@@ -1,5 +1,4 @@
 {{- $config := include "tandem.config" . | fromYaml }}
-{{- $former := mergeOverwrite (tpl (.Files.Get "files/former.yaml") . | fromYaml) (deepCopy $config) }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -8,8 +7,6 @@ data:
   {{- (.Files.Glob "files/*.sh").AsConfig | nindent 2 }}
   node.toml: |
     {{- include "tandem.tomlFile" $config | trim | nindent 4 }}
-  former.toml: |
-    {{- include "tandem.tomlFile" $former | trim | nindent 4 }}
   domain: {{ .Values.nodeDomain | default (include "tandem.domain" .) | quote }}
   pods: |
     {{- range until (int .Values.replicas) }}

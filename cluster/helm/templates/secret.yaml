@@ -3,7 +3,7 @@ apiVersion: v1
 kind: Secret
 metadata:
   name: {{ .Release.Name }}
-  # The volumes outlive the release. Those from before there were join tokens need the vault.key of this Secret.
+  # The volumes outlive the release, and so does the key that their clients use.
   annotations: {helm.sh/resource-policy: keep}
 data:
   {{- with lookup "v1" "Secret" .Release.Namespace .Release.Name }}
