@@ -44,6 +44,7 @@ mod storage;
 mod store;
 mod submit;
 mod tie_break;
+mod timers;
 mod transfer;
 mod types;
 

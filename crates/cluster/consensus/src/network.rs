@@ -23,6 +23,7 @@ use openraft::raft::{
 use openraft::{OptionalSend, RaftNetworkFactory, RaftNetworkV2};
 use prost::Message as _;
 use tandem_tasks::lock;
+use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use crate::heartbeat::LearnerHeartbeats;
@@ -116,6 +117,7 @@ impl Network {
             member: member.clone(),
             purpose,
             learner_heartbeats: LearnerHeartbeats::default(),
+            voter_heartbeats: None,
         }
     }
 }
@@ -144,6 +146,8 @@ pub(crate) struct Connection {
     member: Member,
     purpose: Purpose,
     learner_heartbeats: LearnerHeartbeats,
+    /// `None` unless the last heartbeat has succeeded.
+    voter_heartbeats: Option<HeartbeatStream>,
 }
 
 type AppendAnswers<'s> = BoxStream<'s, AppendAnswer>;
@@ -158,9 +162,7 @@ impl RaftNetworkV2<TypeConfig> for Connection {
     ) -> Result<AppendEntriesResponse<TypeConfig>, RPCError<TypeConfig>> {
         let one = Box::pin(stream::iter([rpc]));
         let mut answers = self.stream_append(one, option).await?;
-        let answer = answers.next().await;
-        let ended = || rpc_error(&PeerError::Failed("no answer".to_owned()));
-        Ok(answer.ok_or_else(ended)??.into())
+        Ok(next_answer(&mut answers).await?.into())
     }
 
     fn stream_append<'s, S>(
@@ -172,7 +174,7 @@ impl RaftNetworkV2<TypeConfig> for Connection {
         S: Stream<Item = AppendEntriesRequest<TypeConfig>> + OptionalSend + Unpin + 'static,
     {
         Box::pin(async move {
-            // Each heartbeat gets its own stream, so that it can be timed for a voter and skipped for a learner.
+            // Heartbeats are taken one by one, so that they can be timed for a voter and skipped for a learner.
             if self.purpose == Purpose::Heartbeat {
                 let Some(request) = input.next().await else {
                     return Ok(stream::empty().boxed());
@@ -180,6 +182,13 @@ impl RaftNetworkV2<TypeConfig> for Connection {
                 let answer = self.heartbeat(request).await;
                 return Ok(stream::iter([answer]).boxed());
             }
+            // If a request has no entries although the leader has committed later ones, the entries that the peer needs are
+            // purged. openraft would repeat that request for as long as the stream lasts, so the stream ends after it.
+            let input = input.scan(false, |is_over, request| {
+                let is_stuck =
+                    request.entries.is_empty() && request.prev_log_id < request.leader_commit;
+                std::future::ready((!std::mem::replace(is_over, is_stuck)).then_some(request))
+            });
             let opened = append(
                 self.peer(self.purpose),
                 Arc::clone(&self.network.pace),
@@ -285,25 +294,33 @@ impl Connection {
     }
 
     async fn heartbeat(&mut self, request: AppendEntriesRequest<TypeConfig>) -> AppendAnswer {
-        let previous = request.prev_log_id;
         let pace = Arc::clone(&self.network.pace);
+        // Taken, so that the stream ends if openraft drops this heartbeat. Its late answer must not count for the next one.
+        let open = self.voter_heartbeats.take();
         let peer = self.heartbeat_peer();
-        let sent = async move {
-            let mut answers = append(peer, pace, stream::iter([request])).await?;
-            let ended = || Err(rpc_error(&PeerError::Failed("no answer".to_owned())));
-            answers.next().await.unwrap_or_else(ended)
-        };
         if !self.is_voter() {
-            return self.learner_heartbeats.send(previous, sent);
+            return self
+                .learner_heartbeats
+                .send(request.prev_log_id, async move {
+                    next_answer(&mut append(peer, pace, stream::iter([request])).await?).await
+                });
         }
         let mut measurement = Measurement {
             pace: &self.network.pace,
             round_trip: None,
         };
         let sent_at = Instant::now();
-        let answer = sent.await;
-        measurement.round_trip = answer.is_ok().then(|| sent_at.elapsed());
-        answer
+        let mut stream = match open.filter(|open| open.generation == peer.generation()) {
+            Some(stream) => {
+                stream.send(request);
+                stream
+            }
+            None => HeartbeatStream::open(peer, pace, request).await?,
+        };
+        let answer = stream.answer().await?;
+        measurement.round_trip = Some(sent_at.elapsed());
+        self.voter_heartbeats = answer.is_ok().then_some(stream);
+        Ok(answer)
     }
 
     /// Sends the part of the snapshot that the peer lacks.
@@ -345,6 +362,48 @@ impl Connection {
     }
 }
 
+/// An open stream for the heartbeats to a voter. A new one for each heartbeat would cost both nodes several times as much.
+struct HeartbeatStream {
+    /// See [`Peer::generation`].
+    generation: u64,
+    requests: mpsc::Sender<AppendEntriesRequest<TypeConfig>>,
+    /// The mutex is never locked: openraft requires `Sync` of a connection.
+    answers: tokio::sync::Mutex<AppendAnswers<'static>>,
+}
+
+impl HeartbeatStream {
+    /// The first request leaves with the opening, so that it needs only one round trip.
+    async fn open(
+        peer: Arc<dyn Peer>,
+        pace: Arc<Pace>,
+        first: AppendEntriesRequest<TypeConfig>,
+    ) -> Result<Self, RPCError<TypeConfig>> {
+        let generation = peer.generation();
+        let (requests, mut later) = mpsc::channel(1);
+        let later = stream::poll_fn(move |context| later.poll_recv(context));
+        let answers = append(peer, pace, stream::iter([first]).chain(later)).await?;
+        Ok(Self {
+            generation,
+            requests,
+            answers: answers.into(),
+        })
+    }
+
+    fn send(&self, request: AppendEntriesRequest<TypeConfig>) {
+        // This fails only if the stream has broken, and then its answers say why.
+        let _ = self.requests.try_send(request);
+    }
+
+    async fn answer(&mut self) -> AppendAnswer {
+        next_answer(self.answers.get_mut()).await
+    }
+}
+
+async fn next_answer(answers: &mut AppendAnswers<'_>) -> AppendAnswer {
+    let ended = || Err(rpc_error(&PeerError::Failed("no answer".to_owned())));
+    answers.next().await.unwrap_or_else(ended)
+}
+
 /// Reports a heartbeat to the pace, also if openraft drops it for being late.
 struct Measurement<'a> {
     pace: &'a Pace,
@@ -365,12 +424,6 @@ async fn append(
 ) -> Result<AppendAnswers<'static>, RPCError<TypeConfig>> {
     let pending = PendingRequests::default();
     let sent = pending.clone();
-    // If a request has no entries although the leader has committed later ones, the entries that the peer needs are
-    // purged. openraft would repeat that request for as long as the stream lasts, so the stream ends after it.
-    let requests = requests.scan(false, |is_over, request| {
-        let is_stuck = request.entries.is_empty() && request.prev_log_id < request.leader_commit;
-        std::future::ready((!std::mem::replace(is_over, is_stuck)).then_some(request))
-    });
     let requests = requests.map(move |request| {
         let request = raft_codec::append_to_wire(&request, &pace);
         sent.add(request.encoded_len() as u64);

@@ -12,7 +12,6 @@ use std::time::Duration;
 use openraft::async_runtime::watch::WatchReceiver;
 use openraft::{Config, ReadPolicy, SnapshotPolicy};
 use tokio::sync::watch;
-use tokio::time::sleep;
 
 use crate::config::{ConsensusConfig, OpenError, Retention, Start, Timing};
 use crate::context::NodeContext;
@@ -22,7 +21,7 @@ use crate::hashes::JournalHashes;
 use crate::member::Member;
 use crate::network::Network;
 use crate::own_state::OwnState;
-use crate::pace::{Pace, SLOW_FACTOR};
+use crate::pace::Pace;
 use crate::peers::Transport;
 use crate::runtime::Scope;
 use crate::schema::MemberLevels;
@@ -152,6 +151,8 @@ fn raft_config(timing: &Timing, retention: &Retention) -> Result<Arc<Config>, Op
         purge_batch_size: retention.kept,
         // A gateway may come back with an older copy of its directory, and must get the entries again.
         allow_log_reversion: Some(true),
+        // `timers.rs` sends them.
+        enable_heartbeat: false,
         enable_pre_vote: Some(true),
         // A leader without a quorum must pause its heartbeats. Otherwise the followers that it still reaches refuse to
         // vote, and the others may never form a majority. The pause covers a lease, an election timeout and the vote.
@@ -184,7 +185,6 @@ pub(crate) async fn abstain_while_full(context: Arc<NodeContext>) {
     for is_full in [true, false].into_iter().cycle() {
         context.space.until_full_is(is_full).await;
         context.raft.runtime_config().elect(!is_full);
-        context.raft.runtime_config().heartbeat(!is_full);
     }
 }
 
@@ -199,20 +199,6 @@ pub(crate) async fn follow_regions(context: Arc<NodeContext>) {
         context.pace.set_spans_regions(regions.len() > 1);
         if metrics.changed().await.is_err() {
             return;
-        }
-    }
-}
-
-/// Sends the first heartbeats of the fast pace. openraft has timed its next one by the slow pace, and the lease would lapse
-/// before it. Runs until it is aborted.
-pub(crate) async fn bridge_speed_up(context: Arc<NodeContext>) {
-    loop {
-        context.pace.sped_up().await;
-        // This many fast intervals outlast one slow interval.
-        for _ in 0..=SLOW_FACTOR {
-            // If Raft has stopped, no heartbeat is needed.
-            let _ = context.raft.trigger().heartbeat().await;
-            sleep(context.timing.heartbeat).await;
         }
     }
 }

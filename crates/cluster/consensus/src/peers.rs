@@ -69,6 +69,11 @@ pub type Reply<T> = BoxFuture<'static, Result<T, PeerError>>;
 
 /// The requests that a node serves for other nodes.
 pub trait Peer: Send + Sync + 'static {
+    /// Differs from that of an earlier handle for the same member if the connection has been replaced on purpose.
+    fn generation(&self) -> u64 {
+        0
+    }
+
     /// Appends entries. Sends one reply for each request, in order.
     fn append(
         &self,

@@ -39,6 +39,13 @@ impl Channels {
         self.trust.as_ref()
     }
 
+    /// Changes when [`Self::channel`] begins to return a connection with newer certificates. A stream that must not break
+    /// should then be opened again, because the other node will soon refuse the former ones.
+    #[must_use]
+    pub fn generation(&self, address: &str, purpose: Purpose) -> u64 {
+        lock(&self.pool).generation_in_use(address, purpose)
+    }
+
     /// The connection to an address, `host:port`. Ask for it anew for each request, because a channel that is kept also
     /// keeps its connection open. Must be called within the runtime.
     ///

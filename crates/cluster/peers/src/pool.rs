@@ -109,6 +109,12 @@ impl Pool {
         Ok(slot.hand_over(channel))
     }
 
+    /// The generation of the channel that was last returned. An outgoing one counts as of the previous generation.
+    pub(crate) fn generation_in_use(&self, address: &str, purpose: Purpose) -> u64 {
+        let slot = self.slots.get(&(address.to_owned(), purpose));
+        self.generation - u64::from(slot.is_some_and(|slot| slot.outgoing.is_some()))
+    }
+
     pub(crate) fn is_open(&self, address: &str, purpose: Purpose) -> bool {
         let slot = self.slots.get(&(address.to_owned(), purpose));
         slot.is_some_and(|slot| slot.open.is_some())

@@ -33,7 +33,7 @@ use crate::history::{History, Index};
 use crate::journal_error::{JournalError, decode, missing};
 use crate::lead::{self, Lead};
 use crate::members::Members;
-use crate::open::{Opening, Started, abstain_while_full, bridge_speed_up, follow_regions};
+use crate::open::{Opening, Started, abstain_while_full, follow_regions};
 use crate::peers::Transport;
 use crate::schema::SchemaLevel;
 use crate::service::Service;
@@ -41,6 +41,7 @@ use crate::state_machine::{Observer, Published, Raft};
 use crate::status::Status;
 use crate::store::{DiskSpace, SimulatedDisk, WriterHandle, run_blocking_inline};
 use crate::submit::{NotApplied, Proposal, Recorded, SubmitError, Unknown, proposal};
+use crate::timers::drive_timers;
 use crate::types::NodeId;
 use crate::{backfill, codec};
 
@@ -158,12 +159,12 @@ impl Consensus {
             tokio::spawn(Arc::clone(&consensus.index).maintain(journal())),
             tokio::spawn(Arc::clone(&context.levels).store_changes()),
             tokio::spawn(abstain_while_full(Arc::clone(&context))),
+            tokio::spawn(drive_timers(Arc::clone(&context))),
             tokio::spawn(watermark.keep_synced()),
         ];
         // These tasks concern other members, which a cluster of one does not have.
         if start == Start::Member {
             tasks.extend([
-                tokio::spawn(bridge_speed_up(Arc::clone(&context))),
                 tokio::spawn(follow_regions(Arc::clone(&context))),
                 tokio::spawn(Arc::clone(&context.hashes).follow(journal())),
                 tokio::spawn(Supervisor::new(consensus.clone()).run()),

@@ -20,11 +20,17 @@ impl Transport for Channels {
             cluster: Arc::clone(&hello.cluster),
             node: hello.from,
         };
+        // Read first, so that an old connection never gets the generation of its successor.
+        let generation = self.generation(&member.address, purpose);
         let client = self
             .channel(&member.address, purpose, &sender)
             .map(client)
             .map_err(|status| PeerError::Unreachable(status.message().to_owned()));
-        Arc::new(RemotePeer { client, hello })
+        Arc::new(RemotePeer {
+            client,
+            hello,
+            generation,
+        })
     }
 }
 
@@ -40,6 +46,7 @@ fn client(channel: PeerChannel) -> Client {
 struct RemotePeer {
     client: Result<Client, PeerError>,
     hello: Hello,
+    generation: u64,
 }
 
 impl RemotePeer {
@@ -79,6 +86,10 @@ fn replies<T: Send + 'static>(stream: tonic::Streaming<T>) -> Replies<T> {
 }
 
 impl Peer for RemotePeer {
+    fn generation(&self) -> u64 {
+        self.generation
+    }
+
     fn append(
         &self,
         requests: BoxStream<'static, wire::AppendRequest>,

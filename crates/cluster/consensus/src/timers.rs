@@ -1,0 +1,56 @@
+//! Runs openraft's ticks only while an election may be due.
+//!
+//! openraft looks at its timers five times in each heartbeat interval, and publishes its metrics each time. A leader
+//! needs that only to send heartbeats, and a follower only once its leader has fallen silent.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use openraft::async_runtime::watch::WatchReceiver;
+use tokio::time::sleep;
+
+use crate::context::NodeContext;
+
+/// Runs until it is aborted, or Raft stops.
+pub(crate) async fn drive_timers(context: Arc<NodeContext>) {
+    let mut server = context.raft.server_metrics();
+    loop {
+        let is_leader = server.borrow_and_update().state.is_leader();
+        let pause = if is_leader {
+            lead(&context).await
+        } else {
+            follow(&context)
+        };
+        tokio::select! {
+            () = sleep(pause) => {}
+            // At the fast pace, the lease would lapse before the end of a slow pause.
+            () = context.pace.sped_up() => {}
+            changed = server.changed() => if changed.is_err() {
+                return;
+            },
+        }
+    }
+}
+
+/// Sends a heartbeat, and returns the time until the next.
+async fn lead(context: &NodeContext) -> Duration {
+    context.raft.runtime_config().tick(false);
+    // A leader with a full disk lets the others elect a new one.
+    if !context.space.is_full() {
+        // If Raft has stopped, no heartbeat is needed.
+        let _ = context.raft.trigger().heartbeat().await;
+    }
+    context.pace.stretch(context.timing.heartbeat)
+}
+
+/// Lets Raft tick unless the leader's lease holds, and returns the time until that must be decided again.
+fn follow(context: &NodeContext) -> Duration {
+    // Not stretched, because the pace may become fast at any time. An election begins `election_min` later at the earliest.
+    let lease = context.timing.election_max;
+    let silence = context
+        .freshness
+        .silence()
+        .filter(|silence| *silence < lease);
+    context.raft.runtime_config().tick(silence.is_none());
+    lease.saturating_sub(silence.unwrap_or_default())
+}
