@@ -6,7 +6,7 @@ use std::sync::Arc;
 use tandem_membership::nodes::{HEARTBEAT_INTERVAL, NodeState, Nodes};
 use tandem_model::Region;
 use tandem_rooms::{Cluster, RoomNode, RoomNodeState};
-use tokio::time::sleep;
+use tandem_tasks::coarse_sleep;
 
 /// Runs the failure detector and passes its verdicts to the rooms, until aborted.
 pub(crate) async fn poll_nodes(nodes: Arc<Nodes>, rooms: Cluster) {
@@ -25,7 +25,7 @@ async fn update_room_nodes(nodes: &Nodes, rooms: &Cluster) {
         tokio::select! {
             Ok(()) = liveness.changed() => {}
             // Members and their draining flags can change while liveness stays the same, so they are polled.
-            () = sleep(HEARTBEAT_INTERVAL) => {}
+            () = coarse_sleep(HEARTBEAT_INTERVAL) => {}
         }
     }
 }

@@ -14,6 +14,7 @@ use tandem_rooms::Rooms;
 use tandem_rtp_io::{DropReason, Media};
 use tandem_sip_io::Snapshot;
 use tandem_sip_trace::Capture;
+use tandem_tasks::coarse_interval;
 use tandem_telemetry::instruments::{self, MetricsPage};
 use tandem_turn::{Refusal, Turn};
 use tokio::runtime::Handle;
@@ -59,7 +60,7 @@ async fn each_second(parts: NodeParts, sip: impl Fn() -> Snapshot + Send + Sync)
         turn,
         ..
     } = parts;
-    let mut ticks = tokio::time::interval(PERIOD);
+    let mut ticks = coarse_interval(PERIOD);
     let mut cpu = CpuMeter::new();
     loop {
         ticks.tick().await;

@@ -36,7 +36,7 @@ use tandem_rooms::RoomMover;
 use tandem_sip_io::SipIo;
 use tandem_sip_proto::OwnPort;
 use tandem_streams::Streams;
-use tandem_tasks::TaskGroup;
+use tandem_tasks::{TaskGroup, coarse_interval};
 use tandem_telemetry::{LogConfig, LogFormat, TraceExport, instruments};
 
 use self::certificates::Certificates;
@@ -329,7 +329,7 @@ impl Node {
 
     /// Waits until a SIP, media or WebRTC thread has ended, and returns its name.
     async fn lost_thread(&self) -> &'static str {
-        let mut ticks = tokio::time::interval(PERIOD);
+        let mut ticks = coarse_interval(PERIOD);
         loop {
             ticks.tick().await;
             if !self.media.is_running() {

@@ -1,15 +1,16 @@
 //! Runs the background tasks of a node, so that each has a name and an owner, and ends at shutdown.
 //!
-//! Read [`TaskGroup`] first. [`Backoff`] spaces retries, and [`lock`] takes a mutex. The SIP and media threads are not
-//! tasks,
-//! and have owners of their own.
+//! Read [`TaskGroup`] first. [`Backoff`] spaces retries, [`coarse_sleep`] paces periodic checks, and [`lock`] takes a
+//! mutex. The SIP and media threads are not tasks, and have owners of their own.
 
 mod backoff;
+mod coarse;
 mod group;
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 pub use backoff::Backoff;
+pub use coarse::{coarse_deadline, coarse_interval, coarse_sleep};
 pub use group::{Spawner, TaskGroup};
 pub use tokio_util::sync::CancellationToken;
 

@@ -12,7 +12,7 @@ use tandem_failover::{
     Decision, LostCall, Orphan, Outgoing, Output, Report, Request, Survey, Topic,
 };
 use tandem_membership::nodes::CloseWatch;
-use tandem_tasks::CancellationToken;
+use tandem_tasks::{CancellationToken, coarse_deadline};
 use tandem_telemetry::instruments;
 use tokio::task::{JoinError, JoinSet};
 use tokio::time::{sleep, sleep_until};
@@ -79,8 +79,7 @@ impl Driver {
             {
                 return;
             }
-            // Changes that come meanwhile share a batch.
-            sleep(BATCH_PAUSE).await;
+            let batch_ends_at = Instant::now() + BATCH_PAUSE;
             tokio::select! {
                 Some(reply) = self.requests.join_next() => self.handle_reply(reply),
                 () = self.replication.copies().changed() => {}
@@ -88,6 +87,8 @@ impl Driver {
                 Ok(()) = liveness.changed() => self.reads_members_at = Instant::now(),
                 () = stopping.cancelled(), if gives_up_at.is_none() => gives_up_at = Some(Instant::now() + FLUSH_TIMEOUT),
             }
+            // Changes that come meanwhile share a batch.
+            sleep_until(batch_ends_at.into()).await;
             // Under load another branch is always ready too, and may have won.
             if liveness.has_changed().unwrap_or(false) {
                 liveness.mark_unchanged();
@@ -104,7 +105,7 @@ impl Driver {
         while self.resuming.try_join_next().is_some() {}
         let now = Instant::now();
         if now >= self.reads_members_at {
-            self.reads_members_at = now + MEMBERS_INTERVAL;
+            self.reads_members_at = coarse_deadline(MEMBERS_INTERVAL).into_std();
             let members = members(self.replication.nodes());
             self.replication.copies().protocol().set_members(members);
         }

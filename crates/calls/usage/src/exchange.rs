@@ -12,11 +12,11 @@ use tandem_consensus::NodeId;
 use tandem_membership::nodes::{HEARTBEAT_EXPIRY, Nodes};
 use tandem_model::{CallId, Quota, ReasonCode};
 use tandem_peers::upgrade;
-use tandem_tasks::Spawner;
+use tandem_tasks::{Spawner, coarse_interval, coarse_sleep};
 use tandem_wire::internal::UsageReport;
 use tandem_wire::internal::usage_client::UsageClient;
 use tandem_wire::internal::usage_server::{self, UsageServer};
-use tokio::time::{MissedTickBehavior, interval, sleep};
+use tokio::time::sleep;
 use tonic::{Request, Response, Status};
 
 use crate::informed::{Informed, Processes};
@@ -39,8 +39,7 @@ const RETRY_PAUSE: Duration = Duration::from_millis(50);
 /// Sends nothing while no count changes and all nodes have the last report.
 async fn send_changes(usage: Arc<Usage>) {
     let mut informed = Informed::default();
-    let mut catch_ups = interval(CATCH_UP_INTERVAL);
-    catch_ups.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut catch_ups = coarse_interval(CATCH_UP_INTERVAL);
     loop {
         tokio::select! {
             () = usage.changed.notified() => {
@@ -60,7 +59,7 @@ async fn send_changes(usage: Arc<Usage>) {
 
 async fn count_minutes(usage: Arc<Usage>, cut_off: impl Fn(&CallId, ReasonCode)) {
     loop {
-        sleep(TICK).await;
+        coarse_sleep(TICK).await;
         for call in usage.count_talk_time() {
             tracing::debug!(%call, "minutes of call are used up");
             cut_off(&call, ReasonCode::MinutesPerDay);

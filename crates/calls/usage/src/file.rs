@@ -8,11 +8,11 @@ use std::time::Duration;
 
 use prost::Message as _;
 use tandem_membership::nodes::Nodes;
-use tandem_tasks::CancellationToken;
+use tandem_tasks::{CancellationToken, coarse_sleep};
 use tandem_wire::internal::UsageReport;
 use tokio::sync::{Notify, watch};
 use tokio::task::spawn_blocking;
-use tokio::time::{sleep, timeout};
+use tokio::time::timeout;
 
 use crate::ledger::Ledger;
 use crate::{Usage, from_wire, now_ms, to_wire};
@@ -78,7 +78,7 @@ impl Usage {
         let mut is_last = false;
         while !is_last {
             tokio::select! {
-                () = sleep(SAVE_INTERVAL) => {}
+                () = coarse_sleep(SAVE_INTERVAL) => {}
                 () = self.file.hurried.notified() => {}
                 () = stopping.cancelled() => is_last = true,
             }

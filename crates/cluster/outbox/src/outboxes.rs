@@ -15,11 +15,11 @@ use prost::Message as _;
 use tandem_membership::nodes::{Admission, Incarnation, Nodes};
 use tandem_model::Timestamp;
 use tandem_peers::NodeId;
-use tandem_tasks::{Spawner, lock};
+use tandem_tasks::{Spawner, coarse_sleep, lock};
 use tandem_wire::internal::outboxes_client::OutboxesClient;
 use tandem_wire::internal::{HandOverRequest, ReplicaReport, ReplicaReports};
 use tokio::task::spawn_blocking;
-use tokio::time::{sleep, timeout};
+use tokio::time::timeout;
 
 use crate::reports::Reports;
 use crate::{Availability, Candidates, Outbox};
@@ -267,7 +267,7 @@ impl Outboxes {
         let mut saved = lock(&self.reports).clone();
         loop {
             // First, so that the outboxes are added before the first report.
-            sleep(REPORT_INTERVAL).await;
+            coarse_sleep(REPORT_INTERVAL).await;
             self.resume_after_failed_removal();
             let reports = self.inform_voters(&mut delivered).await;
             // A full disk is reported by the log, and the write is tried again.

@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 use tandem_limits::{CallCounts, Headroom};
 use tandem_membership::nodes::Nodes;
 use tandem_rtp_io::Media;
+use tandem_tasks::coarse_sleep;
 
 use self::threads::AudioThreads;
 use crate::periodic::PERIOD;
@@ -52,7 +53,7 @@ impl Admission {
                 capacity.set_expects_agents(counts.has_mostly_agents());
             }
             let is_idle = counts.calls == 0;
-            tokio::time::sleep(if is_idle { PERIOD } else { INTERVAL }).await;
+            coarse_sleep(if is_idle { PERIOD } else { INTERVAL }).await;
         }
     }
 

@@ -10,10 +10,10 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_http_client::HttpClient;
-use tandem_tasks::CancellationToken;
+use tandem_tasks::{CancellationToken, coarse_interval};
 use tandem_telemetry::instruments::{self, WebhookOutcome};
 use tokio::task::JoinSet;
-use tokio::time::{interval, sleep_until};
+use tokio::time::sleep_until;
 
 use crate::attempt::{Attempt, Failure};
 use crate::outbox::Displaced;
@@ -61,7 +61,7 @@ impl Dispatcher {
     pub(crate) async fn run(mut self, stopping: CancellationToken) {
         // The writer releases sequence numbers after it has tried to store them. Later deliveries must wait.
         let mut released = self.shared.released.subscribe();
-        let mut reports = interval(REPORT_INTERVAL);
+        let mut reports = coarse_interval(REPORT_INTERVAL);
         let mut is_stopping = false;
         loop {
             let last = *released.borrow_and_update();

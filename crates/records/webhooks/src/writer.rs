@@ -9,10 +9,9 @@ use std::time::Duration;
 
 use prost::Message as _;
 use tandem_disk::{Durability, Journal, OnDamage};
-use tandem_tasks::CancellationToken;
+use tandem_tasks::{CancellationToken, coarse_interval};
 use tandem_telemetry::instruments;
 use tokio::task::{JoinSet, spawn_blocking};
-use tokio::time::{MissedTickBehavior, interval};
 
 use crate::outbox::Outbox;
 use crate::record::{Batch, Record};
@@ -64,8 +63,7 @@ impl Writer {
 
     /// Runs until `stopping` is cancelled, and then writes the last changes.
     pub(crate) async fn run(mut self, stopping: CancellationToken) {
-        let mut ticks = interval(SYNC_INTERVAL);
-        ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let mut ticks = coarse_interval(SYNC_INTERVAL);
         // Syncs run beside the writes, because events that waited for an `fsync` would be lost with the process.
         let mut syncs = JoinSet::new();
         loop {

@@ -20,6 +20,7 @@ use tandem_outbound::lines::LineDuty;
 use tandem_sip_io::{CommandSender, LookupError, LookupResult, Resolver};
 use tandem_sip_proto::Flow;
 use tandem_sip_proto::locate::Destination;
+use tandem_tasks::coarse_interval;
 use tokio::sync::{oneshot, watch};
 use tokio::task::JoinHandle;
 
@@ -125,8 +126,7 @@ struct TrunkTasks {
 
 impl PlannerTask {
     async fn run(mut self) {
-        let mut ticks = tokio::time::interval(CHECK_INTERVAL);
-        ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        let mut ticks = coarse_interval(CHECK_INTERVAL);
         loop {
             ticks.tick().await;
             let catalog = self.nodes.plane().catalog();

@@ -12,10 +12,11 @@ use futures::stream::FuturesUnordered;
 use tandem_consensus::NodeId;
 use tandem_membership::nodes::{HEARTBEAT_EXPIRY, HEARTBEAT_INTERVAL, Incarnation};
 use tandem_peers::{Sender, upgrade};
+use tandem_tasks::coarse_interval;
 use tandem_wire::internal::LineReport;
 use tandem_wire::internal::lines_client::LinesClient;
 use tandem_wire::internal::lines_server::{self, LinesServer};
-use tokio::time::{MissedTickBehavior, interval, sleep};
+use tokio::time::sleep;
 use tonic::{Request, Response, Status};
 
 use super::{Lines, wire};
@@ -29,8 +30,7 @@ type Delivery = (Incarnation, u64);
 /// Runs until it is aborted. Sends nothing while no line exists, or all members have the last report.
 pub(super) async fn inform_members(lines: Arc<Lines>) {
     let mut changes = lines.table.subscribe();
-    let mut ticks = interval(HEARTBEAT_INTERVAL);
-    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut ticks = coarse_interval(HEARTBEAT_INTERVAL);
     let mut delivered: BTreeMap<NodeId, Delivery> = BTreeMap::new();
     // One request at a time for each member, so that a silent one delays no other.
     let mut asked = BTreeSet::new();

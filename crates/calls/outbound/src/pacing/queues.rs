@@ -11,13 +11,13 @@ use tandem_catalog::Catalog;
 use tandem_membership::nodes::{HEARTBEAT_INTERVAL, Nodes};
 use tandem_model::{CallId, Revision, TrunkId};
 use tandem_peers::{Sender, upgrade};
-use tandem_tasks::lock;
+use tandem_tasks::{coarse_sleep, lock};
 use tandem_wire::internal::pacing_server::{Pacing, PacingServer};
 use tandem_wire::internal::{
     EndTurnReply, EndTurnRequest, TakeTurnReply, TakeTurnRequest, TurnOutcome,
 };
 use tokio::sync::{Notify, oneshot, watch};
-use tokio::time::{sleep, sleep_until};
+use tokio::time::sleep_until;
 use tonic::{Request, Response, Status};
 
 use super::coordinators::Coordinators;
@@ -105,7 +105,7 @@ impl Queues {
             if self.coordinators.send_if_modified(update) {
                 self.changed.notify_one();
             }
-            sleep(HEARTBEAT_INTERVAL).await;
+            coarse_sleep(HEARTBEAT_INTERVAL).await;
         }
     }
 

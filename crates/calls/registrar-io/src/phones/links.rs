@@ -10,11 +10,12 @@ use std::time::Duration;
 use tandem_consensus::NodeId;
 use tandem_membership::nodes::NodeState;
 use tandem_registrar::{Batch, Member, MemberState, SHARDS};
+use tandem_tasks::coarse_interval;
 use tandem_telemetry::{instruments, now};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::phones_client::PhonesClient;
 use tokio::task::{JoinSet, yield_now};
-use tokio::time::{MissedTickBehavior, interval, sleep};
+use tokio::time::sleep;
 use tonic::Status;
 
 use super::{PhoneRegistry, from_wire, to_wire};
@@ -70,8 +71,7 @@ impl PhoneRegistry {
     }
 
     async fn sweep(&self) {
-        let mut ticks = interval(TICK);
-        ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let mut ticks = coarse_interval(TICK);
         let mut shards = (0..SHARDS).cycle();
         let mut liveness = self.nodes.watch_liveness();
         loop {
@@ -118,7 +118,7 @@ impl PhoneRegistry {
                     });
                 }
             }
-            sleep(ROUND_PAUSE).await;
+            let pause = sleep(ROUND_PAUSE);
             tokio::select! {
                 Some(Ok(node)) = tasks.join_next() => {
                     busy.remove(&node);
@@ -126,6 +126,7 @@ impl PhoneRegistry {
                 Ok(()) = changed.changed() => {}
                 () = self.asked.notified() => {}
             }
+            pause.await;
         }
     }
 

@@ -7,8 +7,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use tandem_consensus::{CONTACT_TIMEOUT, Leader, MembershipError, NodeId, Role};
+use tandem_tasks::coarse_deadline;
 use tandem_trust::{Anchors, MemberList, Trust};
-use tokio::time::timeout;
+use tokio::time::timeout_at;
 
 use super::ControlPlane;
 
@@ -65,7 +66,7 @@ impl ControlPlane {
             let changed = self.consensus().members_changed();
             self.publish_members();
             // Both outcomes lead to the next round.
-            let _ = timeout(CONTACT_INTERVAL, changed).await;
+            let _ = timeout_at(coarse_deadline(CONTACT_INTERVAL), changed).await;
         }
     }
 

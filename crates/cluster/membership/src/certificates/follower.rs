@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use futures::{StreamExt as _, stream};
 use tandem_control_plane::ControlPlane;
+use tandem_tasks::coarse_sleep;
 use tandem_telemetry::instruments;
 use tandem_trust::Trust;
 use tokio::time::sleep;
@@ -36,7 +37,7 @@ pub(super) async fn follow_authorities(plane: ControlPlane, trust: Trust) {
         }
         tokio::select! {
             () = plane.authorities_after(epoch) => {}
-            () = sleep(TICK) => {}
+            () = coarse_sleep(TICK) => {}
         }
     }
 }

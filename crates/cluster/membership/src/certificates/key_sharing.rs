@@ -8,10 +8,10 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use tandem_control_plane::{ControlPlane, NodeId};
+use tandem_tasks::coarse_sleep;
 use tandem_trust::{AuthorityKey, Trust};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::certificates_service_client::CertificatesServiceClient;
-use tokio::time::sleep;
 
 use super::TICK;
 use crate::nodes::{HEARTBEAT_EXPIRY, Nodes};
@@ -23,7 +23,7 @@ const SEND_TIMEOUT: Duration = Duration::from_secs(5);
 pub(super) async fn run(nodes: Arc<Nodes>, trust: Trust) {
     let plane = nodes.plane();
     loop {
-        sleep(TICK).await;
+        coarse_sleep(TICK).await;
         let authorities = Arc::clone(plane.catalog().trust().authorities());
         let newest = authorities.newest();
         let Some(key) = newest.and_then(|newest| trust.authority_key(newest.id)) else {

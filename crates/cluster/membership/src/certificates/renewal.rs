@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use tandem_control_plane::Leader;
-use tandem_tasks::lock;
+use tandem_tasks::{coarse_sleep, lock};
 use tandem_trust::{Issued, PublicKey, Trust, WrongClock, connect_to_voter, now};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::certificates_service_client::CertificatesServiceClient;
@@ -118,7 +118,7 @@ impl Renewal {
                 TICK
             };
             self.report(outcome);
-            sleep(pause).await;
+            coarse_sleep(pause).await;
         }
     }
 

@@ -11,8 +11,8 @@ use std::time::{Duration, Instant};
 
 use tandem_catalog::trust::{Authorities, Authority, Fingerprint, Pin, Rotation, TrustCommand};
 use tandem_control_plane::{Leader, MemberStatus, NodeId};
+use tandem_tasks::coarse_sleep;
 use tandem_trust::{AuthorityKey, Trust};
-use tokio::time::sleep;
 
 use super::signer::{IssueError, Signer};
 use super::{TICK, on_disk};
@@ -56,7 +56,7 @@ impl Rotator {
             if is_leader && let Err(error) = self.advance(&authorities).await {
                 tracing::debug!(%error, "a step of the authority's rotation is not made yet");
             }
-            sleep(TICK).await;
+            coarse_sleep(TICK).await;
         }
     }
 

@@ -11,8 +11,8 @@ use tandem_model::{CountryCode, Region, Revision};
 
 use super::{CertificateReport, Incarnation};
 
-/// The time between two heartbeats of a member in a cluster of up to nine members, where all probe each other. In a
-/// larger one, each node probes only a few others, and less often.
+/// The time between two heartbeats of a member in a cluster of up to nine members, where all probe each other. A near
+/// member without news leaves every second one out. In a larger cluster, each node probes a few others, less often.
 pub const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(250);
 /// The time after a node's last heartbeat until the node gets no more calls.
 pub const HEARTBEAT_EXPIRY: Duration = Duration::from_secs(3);
@@ -70,6 +70,20 @@ pub struct DiskUsage {
 }
 
 impl Heartbeat {
+    /// Whether it differs from an earlier one in more than the measurements that always drift.
+    pub(super) fn has_news_since(&self, earlier: &Self) -> bool {
+        let without_drift = Self {
+            load: Load {
+                cpu_permille: earlier.load.cpu_permille,
+                ..self.load
+            },
+            uptime: earlier.uptime,
+            disk: earlier.disk,
+            ..self.clone()
+        };
+        without_drift != *earlier
+    }
+
     /// Whether the node accepts calls, given that `since` has passed since it was last known to run.
     #[must_use]
     pub fn state(&self, since: Duration) -> GatewayState {
@@ -109,6 +123,16 @@ pub(super) mod tests {
             disk: None,
             certificate: None,
         }
+    }
+
+    #[test]
+    fn drift_is_no_news() {
+        let mut later = heartbeat();
+        later.uptime += HEARTBEAT_INTERVAL;
+        later.load.cpu_permille += 1;
+        assert!(!later.has_news_since(&heartbeat()));
+        later.load.calls += 1;
+        assert!(later.has_news_since(&heartbeat()));
     }
 
     #[test]

@@ -8,10 +8,11 @@ use futures::{StreamExt as _, stream};
 use tandem_consensus::{NodeId, Role, Status};
 use tandem_control_plane::ControlPlane;
 use tandem_peers::{Link, Purpose};
+use tandem_tasks::{coarse_interval, coarse_sleep};
 use tandem_telemetry::now;
 use tandem_wire::internal::nodes_client::NodesClient;
 use tokio::net::TcpStream;
-use tokio::time::{MissedTickBehavior, interval, sleep, timeout};
+use tokio::time::timeout;
 use tokio_stream::StreamMap;
 
 use super::close_watch::CloseWatches;
@@ -73,13 +74,12 @@ impl<'a> Prober<'a> {
             self.members.follow(&status);
             far_voters.check(&status, self.members.links());
             self.close_idle_connections(&status);
-            sleep(HEARTBEAT_INTERVAL).await;
+            coarse_sleep(HEARTBEAT_INTERVAL).await;
         }
     }
 
     async fn probe(&self, close_watches: &CloseWatches, own: impl Fn() -> Heartbeat) {
-        let mut ticks = interval(TICK);
-        ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let mut ticks = coarse_interval(TICK);
         let mut closely = close_watches.subscribe();
         closely.mark_changed();
         let mut open = StreamMap::new();

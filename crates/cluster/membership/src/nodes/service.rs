@@ -5,14 +5,14 @@ use std::sync::{Arc, Weak};
 use std::time::Instant;
 
 use tandem_peers::{Sender, upgrade};
+use tandem_tasks::{coarse_deadline, coarse_sleep};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::nodes_server::{self, NodesServer};
-use tokio::sync::watch;
-use tokio::time::timeout;
+use tokio::time::timeout_at;
 use tonic::{Request, Response, Status};
 
 use super::report::Cursor;
-use super::{Nodes, from_wire, to_wire};
+use super::{HEARTBEAT_INTERVAL, Nodes, from_wire, to_wire};
 
 /// Serves `tandem.internal.v1.Nodes`. The handle is weak, so that open connections do not keep the control plane alive.
 pub struct NodesService {
@@ -37,14 +37,16 @@ impl nodes_server::Nodes for NodesService {
         let sender = Sender::of(&request)?;
         let arrived_at = Instant::now();
         let request = from_wire::request(sender.node, request.get_ref());
-        // The handle is not kept meanwhile, so that a held request does not delay the shutdown.
-        let urgent = {
-            let nodes = upgrade(&self.nodes)?;
-            nodes.members.detector().handle_request(&request);
-            nodes.members.watch_urgent_gossip()
-        };
-        // Urgent gossip and the end of the hold both lead to the answer.
-        let _ = timeout(request.hold, urgent_gossip(urgent, request.gossip_after)).await;
+        upgrade(&self.nodes)?
+            .members
+            .detector()
+            .handle_request(&request);
+        // News and the end of the hold both lead to the answer.
+        let _ = timeout_at(
+            coarse_deadline(request.hold),
+            self.news(request.gossip_after),
+        )
+        .await;
         let nodes = upgrade(&self.nodes)?;
         let own = nodes.heartbeat();
         let answer = nodes
@@ -55,9 +57,22 @@ impl nodes_server::Nodes for NodesService {
     }
 }
 
-/// Resolves when there is an urgent report after the cursor, or the node has shut down.
-async fn urgent_gossip(mut urgent: watch::Receiver<Cursor>, cursor: Option<Cursor>) {
-    let is_wanted = |place: &Cursor| cursor.is_some_and(|cursor| cursor.lacks(*place));
-    // The caller notices the shutdown itself.
-    let _ = urgent.wait_for(is_wanted).await;
+impl NodesService {
+    /// Resolves when there is an urgent report after the cursor or, for a sender that reads no gossip, when this node's
+    /// heartbeat has changed. The handle is not kept meanwhile, so that a held request does not delay the shutdown.
+    async fn news(&self, gossip_after: Option<Cursor>) -> Result<(), Status> {
+        if let Some(cursor) = gossip_after {
+            let mut urgent = upgrade(&self.nodes)?.members.watch_urgent_gossip();
+            // The caller notices a shutdown itself.
+            let _ = urgent.wait_for(|place| cursor.lacks(*place)).await;
+            return Ok(());
+        }
+        let earlier = upgrade(&self.nodes)?.heartbeat();
+        loop {
+            coarse_sleep(HEARTBEAT_INTERVAL).await;
+            if upgrade(&self.nodes)?.heartbeat().has_news_since(&earlier) {
+                return Ok(());
+            }
+        }
+    }
 }

@@ -11,10 +11,9 @@ use std::time::{Duration, Instant};
 use futures::future::BoxFuture;
 use tandem_membership::nodes::Incarnation;
 use tandem_outbox::{Availability, Candidates, Content, Outbox};
-use tandem_tasks::{Backoff, lock};
+use tandem_tasks::{Backoff, coarse_sleep, lock};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
-use tokio::time::sleep;
 
 use super::ledger::{Extent, Location, Mark, Shard};
 use super::replicator::{Replicator, replica_for};
@@ -70,7 +69,7 @@ impl Repair {
     pub(super) async fn run(self: Arc<Self>) {
         let mut backoff = RETRIES;
         loop {
-            sleep(CHECK_INTERVAL).await;
+            coarse_sleep(CHECK_INTERVAL).await;
             if let Err(error) = self.round(false).await {
                 tracing::warn!(%error, "some call records have no second copy yet");
                 backoff.wait().await;

@@ -10,7 +10,7 @@ use futures::future::BoxFuture;
 use tandem_membership::nodes::Nodes;
 use tandem_model::{Residency, Revision};
 use tandem_outbox::{Availability, Candidate, Candidates, Content, Outbox};
-use tandem_tasks::lock;
+use tandem_tasks::{coarse_sleep, lock};
 use tandem_telemetry::instruments;
 use tokio::time::sleep;
 
@@ -87,7 +87,7 @@ impl Replicas {
     /// Runs until it is aborted.
     pub(super) async fn keep_adopting(self: Arc<Self>) {
         loop {
-            sleep(CHECK_INTERVAL).await;
+            coarse_sleep(CHECK_INTERVAL).await;
             self.note_removals();
             self.adopt_orphans().await;
         }

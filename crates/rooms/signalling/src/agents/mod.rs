@@ -26,8 +26,8 @@ use tandem_api_base::warnings::KnownWorkers;
 use tandem_membership::nodes::Nodes;
 use tandem_model::{AgentDispatch, ApiKeyId, JobId, ProjectId, Region, RoomName, WorkerId};
 use tandem_rooms::{JobsUpdate, RoomObserver as _, Rooms};
-use tandem_tasks::CancellationToken;
 use tandem_tasks::lock;
+use tandem_tasks::{CancellationToken, coarse_interval};
 use tandem_telemetry::instruments;
 use tandem_wire::livekit::{JobStatus, JobType};
 use tandem_wire::livekit_rtc as wire;
@@ -105,8 +105,8 @@ impl Agents {
 
     /// Follows the rooms of this node until `stopping` is cancelled.
     pub async fn run(self, stopping: CancellationToken) {
-        let mut ticks = tokio::time::interval(TICK);
-        let mut surveys = tokio::time::interval(SITES_INTERVAL);
+        let mut ticks = coarse_interval(TICK);
+        let mut surveys = coarse_interval(SITES_INTERVAL);
         loop {
             tokio::select! {
                 names = self.rooms.changed().take() => for name in names {

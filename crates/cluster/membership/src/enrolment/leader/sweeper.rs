@@ -10,7 +10,8 @@ use std::time::Duration;
 use tandem_catalog::joining::{Enrolment, JoinCommand, JoinStage, Joining};
 use tandem_consensus::{MemberStatus, NodeId, Status};
 use tandem_control_plane::{ControlPlane, Leader};
-use tokio::time::{Instant, sleep};
+use tandem_tasks::coarse_sleep;
+use tokio::time::Instant;
 
 use super::absences::Absences;
 use super::admission::Admission;
@@ -56,7 +57,7 @@ impl Sweeper {
     pub async fn run(mut self) {
         loop {
             let begun = Instant::now();
-            sleep(INTERVAL).await;
+            coarse_sleep(INTERVAL).await;
             if self.is_in_charge().await {
                 self.round(begun.elapsed()).await;
             } else {

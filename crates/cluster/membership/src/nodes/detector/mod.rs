@@ -41,6 +41,8 @@ const MAX_STEP: Duration = Duration::from_millis(100);
 const INTRODUCTION_TIMEOUT: Duration = Duration::from_secs(3);
 /// With more members away than this, the pauses between retries grow, so that their traffic does not.
 const MAX_AWAY_AT_FULL_RATE: usize = 8;
+/// The longest round trip to a member that counts as near.
+const NEAR_ROUND_TRIP: Duration = Duration::from_millis(10);
 
 /// One node's view of the other members.
 #[derive(Debug)]
@@ -170,7 +172,7 @@ impl Detector {
         let former = std::mem::replace(&mut self.watched.closely, nodes);
         for node in &self.watched.closely - &former {
             self.check(node);
-            // A neighbour's slow request would delay the first verdict.
+            // A slow request would delay the first verdict.
             let probe = self.probes.get_mut(&node);
             if let Some(probe) = probe.filter(|probe| probe.is_held_longer(Pace::SMALL.hold)) {
                 probe.restart();
@@ -194,6 +196,13 @@ impl Detector {
             probe.advance_pause(step.min(MAX_STEP));
             if step <= MAX_STEP {
                 probe.advance_wait(step);
+            }
+        }
+        if self.member_list.is_small() {
+            for (node, peer) in &mut self.peers {
+                peer.is_near = links
+                    .estimate(*node)
+                    .is_some_and(|time| time <= NEAR_ROUND_TRIP);
             }
         }
         for (node, since) in self.overdue(links) {
@@ -320,6 +329,8 @@ impl Detector {
             Pace::CLOSE
         } else if is_close {
             Pace::CLOSE_AND_FAR
+        } else if self.member_list.is_small() && peer.is_some_and(|peer| peer.is_near) {
+            Pace::SMALL_AND_NEAR
         } else if self.member_list.is_small() {
             Pace::SMALL
         } else if self.is_watched(node) {

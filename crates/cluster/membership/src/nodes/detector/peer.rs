@@ -9,6 +9,8 @@ use crate::nodes::{Incarnation, Liveness, NodeState};
 /// The verdict on another member, and its last heartbeat.
 #[derive(Default, Debug)]
 pub(super) struct Peer {
+    /// Whether its round trip is that of one data centre. Only kept in a small cluster.
+    pub(super) is_near: bool,
     liveness: Option<Liveness>,
     report: Option<Arc<Report>>,
     /// When the member was last known to run. A report that others pass on does not count while it is away from here.

@@ -46,11 +46,18 @@ impl Pace {
         hold: Self::CLOSE.hold,
         ..Self::SMALL
     };
-    /// For every member of a small cluster.
+    /// For a member of a small cluster.
     pub(super) const SMALL: Self = Self {
         hold: HEARTBEAT_INTERVAL,
         grace: Duration::from_millis(750),
         max_retry: HEARTBEAT_INTERVAL,
+    };
+    /// The same for a member that is near, and so needs no more grace than [`Self::CLOSE`]. Its silence is noticed as soon,
+    /// with half of the requests. A member with news still answers after [`HEARTBEAT_INTERVAL`].
+    pub(super) const SMALL_AND_NEAR: Self = Self {
+        hold: Duration::from_millis(500),
+        grace: Duration::from_millis(500),
+        ..Self::SMALL
     };
     /// For a neighbour in a large cluster. With the longest round trip the hold stays below a second, after which HTTP/2
     /// would add a ping.
