@@ -25,7 +25,7 @@ pub enum RecordChange {
 /// Receives the records that are to be stored.
 pub trait RecordSink: Send + Sync {
     /// Called on a SIP thread while the record is locked, so it must not block.
-    fn record_changed(&self, change: RecordChange, record: &CallRecord);
+    fn record_changed(&self, change: RecordChange, record: Box<CallRecord>);
 }
 
 /// The fields whose change makes a live call be stored again. Copying them allocates nothing.

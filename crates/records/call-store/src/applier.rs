@@ -14,7 +14,7 @@ use tokio::sync::watch;
 
 use crate::database::{self, Sweep};
 use crate::local::LocalFile;
-use crate::outbox::{OutboxFile, is_for_all_databases};
+use crate::outbox::{OutboxFile, Rows, is_for_all_databases};
 use crate::progress::{Progress, Storage};
 use crate::sql::{Server, Sql};
 use crate::{Retention, StoreError};
@@ -185,15 +185,15 @@ impl Applier {
             return Ok(false);
         }
         // Not passed on as damage, which would make this thread repair the database.
-        let rows = self.outbox.read(state.position(place), head);
+        let rows = self.outbox.read(state.position(place), head, Rows::All);
         let rows =
             rows.map_err(|error| StoreError::Other(format!("records/outbox.db: {error}")))?;
         let last = rows.last().map_or(head, |row| row.sequence);
-        let entries: Vec<_> = rows
-            .into_iter()
-            .flat_map(|row| row.entries)
-            .filter(|entry| self.target.takes(entry))
-            .collect();
+        let mut entries = Vec::with_capacity(rows.iter().map(|row| row.entries.len()).sum());
+        for mut row in rows {
+            entries.append(&mut row.entries);
+        }
+        entries.retain(|entry| self.target.takes(entry));
         if !entries.is_empty() {
             database::apply(sql, &entries)?;
         }

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use tandem_wire::internal as wire;
 
-use crate::outbox::{OutboxFile, Pending, is_for_all_databases};
+use crate::outbox::{OutboxFile, Pending, Rows, is_for_all_databases};
 use crate::progress::{State, Storage};
 use crate::{CallStore, StoreError};
 
@@ -60,10 +60,10 @@ impl Copies {
             progress.wait(POSTGRES_GRACE, is_settled).await;
         }
         let positions = progress.state().positions;
-        let rows = self.read(positions.copied, head).await?;
+        let rows = self.read(positions.copied, head, Rows::Own).await?;
         let last_row = rows.last().map_or(head, |row| row.sequence);
         let mut entries = Vec::new();
-        for row in rows.into_iter().filter(|row| !row.is_copy) {
+        for row in rows {
             let is_in_postgres = row.sequence <= positions.postgres;
             entries.extend(
                 row.entries
@@ -82,7 +82,7 @@ impl Copies {
     ) -> Result<Option<Vec<wire::RecordEntry>>, StoreError> {
         let positions = self.store.progress.state().positions;
         let rows = self
-            .read(positions.postgres.max(*after), positions.head)
+            .read(positions.postgres.max(*after), positions.head, Rows::All)
             .await?;
         let Some(last) = rows.last() else {
             return Ok(None);
@@ -96,9 +96,14 @@ impl Copies {
         ))
     }
 
-    async fn read(&self, position: u64, head: u64) -> Result<Vec<Pending>, StoreError> {
+    async fn read(
+        &self,
+        position: u64,
+        head: u64,
+        wanted: Rows,
+    ) -> Result<Vec<Pending>, StoreError> {
         let outbox = self.outbox.clone();
-        let rows = tokio::task::spawn_blocking(move || outbox.read(position, head)).await;
+        let rows = tokio::task::spawn_blocking(move || outbox.read(position, head, wanted)).await;
         rows.map_err(|error| StoreError::Other(error.to_string()))?
     }
 

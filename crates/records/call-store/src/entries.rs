@@ -12,6 +12,7 @@
 use std::collections::HashSet;
 use std::time::{Duration, Instant};
 
+use ahash::RandomState;
 use tandem_call_log::{CallRecord, RecordChange};
 use tandem_model::{CallId, Region, Residency, Timestamp};
 use tandem_sip_trace::Capture;
@@ -93,13 +94,18 @@ impl Entries {
     ) -> Vec<wire::RecordEntry> {
         let now = tandem_telemetry::now();
         self.peaks.set_minute(now.unix_nanos / 60_000_000_000);
-        let mut entries = Vec::new();
-        let mut opened = HashSet::new();
+        // An entry is large, so growing the list would copy much.
+        let mut entries = Vec::with_capacity(changes.len());
+        let ended = changes
+            .iter()
+            .filter(|(change, _)| *change == RecordChange::Ended);
+        instruments::records("written", ended.count() as u64);
+        let mut opened = HashSet::default();
         for (change, record) in changes {
             entries.extend(self.withdrawal(&record, now));
             if change == RecordChange::Opened {
                 opened.insert(record.id.clone());
-                self.peaks.open(*record);
+                self.peaks.open(record);
                 continue;
             }
             let stored = self.close(change, &record, circumstances);
@@ -135,7 +141,6 @@ impl Entries {
         let was_open = self.peaks.close(&record.id);
         match change {
             RecordChange::Ended | RecordChange::Amended => {
-                instruments::records("written", (change == RecordChange::Ended).into());
                 Some(Change::Ended(codec::record::encode(record)))
             }
             RecordChange::Refused | RecordChange::Flooded if !circumstances.is_backlogged => {
@@ -162,7 +167,7 @@ impl Entries {
     /// The `Opened` entries of these calls. A call that has ended meanwhile needs none.
     fn open_calls(
         &self,
-        ids: &HashSet<CallId>,
+        ids: &HashSet<CallId, RandomState>,
         now: Timestamp,
     ) -> impl Iterator<Item = wire::RecordEntry> {
         ids.iter()

@@ -35,13 +35,13 @@ impl Intake {
 }
 
 impl RecordSink for Intake {
-    fn record_changed(&self, change: RecordChange, record: &CallRecord) {
+    fn record_changed(&self, change: RecordChange, record: Box<CallRecord>) {
         let mut queue = self.queue();
         if queue.changes.len() >= MAX_QUEUED {
             return instruments::records("dropped", 1);
         }
-        if let Some(change) = queue.admit(change, record) {
-            queue.changes.push((change, Box::new(record.clone())));
+        if let Some(change) = queue.admit(change, &record) {
+            queue.changes.push((change, record));
         }
     }
 }

@@ -45,10 +45,16 @@ impl Positions {
 #[derive(Clone, PartialEq, Default, Debug)]
 pub(crate) struct Pending {
     pub(crate) sequence: u64,
-    /// Whether they have come from another node, and so need no further copy.
-    pub(crate) is_copy: bool,
     /// In the order in which they must be applied.
     pub(crate) entries: Vec<wire::RecordEntry>,
+}
+
+/// The rows that a reader needs. The others read as empty.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Rows {
+    All,
+    /// Not those from other nodes, which need no further copy.
+    Own,
 }
 
 /// Whether an entry concerns every database, wherever its writer's records are: a heartbeat, which has no change, or a
@@ -104,17 +110,23 @@ impl OutboxFile {
     /// The next rows after `position`, up to `head`. The last one tells the new position.
     ///
     /// A row that is missing or damaged reads as empty, because it must not stop the later ones.
-    pub(crate) fn read(&self, position: u64, head: u64) -> Result<Vec<Pending>, StoreError> {
+    pub(crate) fn read(
+        &self,
+        position: u64,
+        head: u64,
+        wanted: Rows,
+    ) -> Result<Vec<Pending>, StoreError> {
         let mut sqlite = Sqlite::for_reading(&self.path, None)?;
         let mut rows = Vec::new();
         let mut bytes = 0;
         for sequence in position + 1..=head {
-            let select = "SELECT is_copy, entries FROM outbox WHERE sequence = $1";
-            let found = match sqlite.query(select, &[sequence.into()]) {
+            let select = "SELECT iif(is_copy AND $2, x'', entries) FROM outbox WHERE sequence = $1";
+            let found = match sqlite.query(select, &[sequence.into(), (wanted == Rows::Own).into()])
+            {
                 Err(StoreError::Damaged) => Vec::new(),
                 found => found?,
             };
-            let octets = found.first().map(|row| row.blob(1));
+            let octets = found.first().map(|row| row.blob(0));
             bytes += octets.as_ref().map_or(0, bytes::Bytes::len);
             let message = octets.and_then(|octets| wire::CopyRecordsRequest::decode(octets).ok());
             if message.is_none() {
@@ -125,7 +137,6 @@ impl OutboxFile {
             }
             rows.push(Pending {
                 sequence,
-                is_copy: found.first().is_some_and(|row| row.number(0) != 0),
                 entries: message.unwrap_or_default().entries,
             });
             if bytes >= READ_BYTES {

@@ -3,8 +3,10 @@
 //! A *peak* is the most answered calls at once within a minute, in one *group* of the statistics, such as one trunk and
 //! direction. It is counted while the calls are live, because it cannot be summed from their records.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::HashMap;
 
+use ahash::RandomState;
+use slotmap::{DefaultKey, SlotMap};
 use tandem_call_log::CallRecord;
 use tandem_model::CallId;
 use tandem_wire::internal as wire;
@@ -14,10 +16,16 @@ use crate::stats::{Dimension, Group};
 /// The answered calls of this process, and their peaks in the current minute.
 pub(crate) struct Peaks {
     region: String,
-    calls: HashMap<CallId, CallRecord>,
-    /// By dimension, key, trunk and direction.
-    groups: BTreeMap<[String; 4], Count>,
+    calls: HashMap<CallId, OpenCall, RandomState>,
+    slot_by_group: HashMap<Group<'static>, DefaultKey, RandomState>,
+    counts: SlotMap<DefaultKey, Count>,
     minute: u64,
+}
+
+struct OpenCall {
+    record: Box<CallRecord>,
+    /// The counts that include the call.
+    slots: Vec<DefaultKey>,
 }
 
 #[derive(Default)]
@@ -31,40 +39,49 @@ impl Peaks {
     pub(crate) fn new(region: String) -> Self {
         Self {
             region,
-            calls: HashMap::new(),
-            groups: BTreeMap::new(),
+            calls: HashMap::default(),
+            slot_by_group: HashMap::default(),
+            counts: SlotMap::new(),
             minute: 0,
         }
     }
 
     /// Counts a call, in place of its earlier record.
-    pub(crate) fn open(&mut self, record: CallRecord) {
+    pub(crate) fn open(&mut self, record: Box<CallRecord>) {
         self.close(&record.id);
-        for group in self.groups_of(&record) {
-            let count = self.groups.entry(group).or_default();
+        let mut slots = Vec::with_capacity(Dimension::ALL.len());
+        // A live call has no reason yet.
+        for dimension in Dimension::ALL
+            .into_iter()
+            .filter(|one| *one != Dimension::Reason)
+        {
+            let slot = self.slot_of(dimension, &record);
+            let count = &mut self.counts[slot];
             count.now += 1;
             count.peak = count.peak.max(count.now);
+            slots.push(slot);
         }
-        self.calls.insert(record.id.clone(), record);
+        self.calls
+            .insert(record.id.clone(), OpenCall { record, slots });
     }
 
     /// Removes a call, and returns whether it was there.
     pub(crate) fn close(&mut self, id: &CallId) -> bool {
-        let Some(record) = self.calls.remove(id) else {
+        let Some(call) = self.calls.remove(id) else {
             return false;
         };
-        for group in self.groups_of(&record) {
-            self.groups.entry(group).and_modify(|count| count.now -= 1);
+        for slot in call.slots {
+            self.counts[slot].now -= 1;
         }
         true
     }
 
     pub(crate) fn call(&self, id: &CallId) -> Option<&CallRecord> {
-        self.calls.get(id)
+        Some(&self.calls.get(id)?.record)
     }
 
     pub(crate) fn calls(&self) -> impl ExactSizeIterator<Item = &CallRecord> {
-        self.calls.values()
+        self.calls.values().map(|call| &*call.record)
     }
 
     /// If the minute has changed, resets each peak to the calls that go on.
@@ -72,8 +89,10 @@ impl Peaks {
         if std::mem::replace(&mut self.minute, minute) == minute {
             return;
         }
-        self.groups.retain(|_, count| count.now > 0);
-        for count in self.groups.values_mut() {
+        self.counts.retain(|_, count| count.now > 0);
+        self.slot_by_group
+            .retain(|_, slot| self.counts.contains_key(*slot));
+        for count in self.counts.values_mut() {
             count.peak = count.now;
             count.reported = 0;
         }
@@ -81,34 +100,35 @@ impl Peaks {
 
     /// The peaks that have risen since they were last taken.
     pub(crate) fn take_risen(&mut self) -> Vec<wire::StoredPeak> {
-        let risen = self
-            .groups
-            .iter_mut()
-            .filter(|(_, count)| count.peak > count.reported);
-        let report = |(group, count): (&[String; 4], &mut Count)| {
-            count.reported = count.peak;
-            let [dimension, key, trunk_id, direction] = group.clone();
-            wire::StoredPeak {
-                dimension,
-                key,
-                trunk_id,
-                direction,
-                calls: count.peak,
+        let mut risen = Vec::new();
+        for (group, slot) in &self.slot_by_group {
+            let count = &mut self.counts[*slot];
+            if count.peak > count.reported {
+                count.reported = count.peak;
+                risen.push(stored_peak(group.clone(), count.peak));
             }
-        };
-        risen.map(report).collect()
+        }
+        risen
     }
 
-    fn groups_of(&self, record: &CallRecord) -> Vec<[String; 4]> {
-        // A live call has no reason yet.
-        let dimensions = Dimension::ALL
-            .into_iter()
-            .filter(|one| *one != Dimension::Reason);
-        dimensions
-            .map(|dimension| Group::of(dimension, record, &self.region))
-            .map(|group| {
-                [&*group.dimension, group.key, group.trunk, group.direction].map(str::to_owned)
-            })
-            .collect()
+    /// The texts of a group are copied only for its first call.
+    fn slot_of(&mut self, dimension: Dimension, record: &CallRecord) -> DefaultKey {
+        let group = Group::of(dimension, record, &self.region);
+        if let Some(slot) = self.slot_by_group.get(&group) {
+            return *slot;
+        }
+        let slot = self.counts.insert(Count::default());
+        self.slot_by_group.insert(group.into_owned(), slot);
+        slot
+    }
+}
+
+fn stored_peak(group: Group<'_>, calls: u32) -> wire::StoredPeak {
+    wire::StoredPeak {
+        dimension: group.dimension.into_owned(),
+        key: group.key.unwrap_or_default().into_owned(),
+        trunk_id: group.trunk.unwrap_or_default().into_owned(),
+        direction: group.direction.into_owned(),
+        calls,
     }
 }

@@ -86,13 +86,13 @@ impl Dimension {
 }
 
 /// The calls that are counted together. Groups are split by trunk and direction, so that a query can ask for one.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Group<'a> {
     /// From [`Dimension::name_in`].
     pub(crate) dimension: Cow<'a, str>,
-    pub(crate) key: &'a str,
-    pub(crate) trunk: &'a str,
-    pub(crate) direction: &'a str,
+    pub(crate) key: Option<Cow<'a, str>>,
+    pub(crate) trunk: Option<Cow<'a, str>>,
+    pub(crate) direction: Cow<'a, str>,
 }
 
 impl<'a> Group<'a> {
@@ -102,9 +102,22 @@ impl<'a> Group<'a> {
         let trunk = record.trunk().filter(|_| dimension != Dimension::All);
         Self {
             dimension: dimension.name_in(record.id.project()),
-            key: dimension.key(record, region).unwrap_or_default(),
-            trunk: trunk.map_or("", TrunkId::as_str),
-            direction: record.direction.name(),
+            key: dimension
+                .key(record, region)
+                .filter(|key| !key.is_empty())
+                .map(Cow::from),
+            trunk: trunk.map(TrunkId::as_str).map(Cow::from),
+            direction: record.direction.name().into(),
+        }
+    }
+
+    pub(crate) fn into_owned(self) -> Group<'static> {
+        let owned = |text: Cow<'_, str>| Cow::Owned(text.into_owned());
+        Group {
+            dimension: owned(self.dimension),
+            key: self.key.map(owned),
+            trunk: self.trunk.map(owned),
+            direction: owned(self.direction),
         }
     }
 }

@@ -23,6 +23,8 @@ pub(crate) struct WaitingTraces {
     retention: Retention,
     /// Those of normal calls and those of failed ones, oldest first.
     queues: [VecDeque<Waiting>; 2],
+    /// Traces that could not be stored, and are not yet in the metrics.
+    missed: u64,
 }
 
 /// A trace to store, and the regions that may have it.
@@ -45,6 +47,7 @@ impl WaitingTraces {
             capture,
             retention,
             queues: Default::default(),
+            missed: 0,
         }
     }
 
@@ -61,7 +64,8 @@ impl WaitingTraces {
                 .read_call(record.id.project(), record.sip_call_ids())
         };
         let Some(trace) = has_room.then(read).flatten() else {
-            return instruments::records("without-trace", 1);
+            self.missed += 1;
+            return;
         };
         queue.push_back(Waiting {
             due: Instant::now() + TRACE_DELAY,
@@ -73,6 +77,9 @@ impl WaitingTraces {
 
     /// The traces whose delay is over, or all of them.
     pub(crate) fn take_due(&mut self, takes_all: bool) -> Vec<DueTrace> {
+        if self.missed > 0 {
+            instruments::records("without-trace", std::mem::take(&mut self.missed));
+        }
         let now = Instant::now();
         let mut traces = Vec::new();
         for queue in &mut self.queues {
@@ -87,8 +94,11 @@ impl WaitingTraces {
 impl Waiting {
     fn complete(self, capture: &Capture) -> DueTrace {
         // A late message of a dropped trace begins a new one, which has only that message.
-        let longer = capture
-            .read_call(self.record.id.project(), self.record.sip_call_ids())
+        let ids = || self.record.sip_call_ids();
+        let entries: usize = ids().map(|id| capture.count_entries(id.as_bytes())).sum();
+        let longer = (entries > self.entries)
+            .then(|| capture.read_call(self.record.id.project(), ids()))
+            .flatten()
             .filter(|trace| count_entries(trace) > self.entries);
         DueTrace {
             trace: wire::StoredTrace {

@@ -139,8 +139,8 @@ impl Writer {
             is_backlogged: self.progress.state().is_backlogged || !self.unsaved.is_empty(),
             takes_all_traces,
         };
-        let mut entries = std::mem::take(&mut self.unsaved);
-        entries.extend(self.entries.make(self.intake.take(), circumstances));
+        let mut entries = self.entries.make(self.intake.take(), circumstances);
+        entries.splice(..0, std::mem::take(&mut self.unsaved));
         if self.write(&entries, false).is_ok() {
             return;
         }

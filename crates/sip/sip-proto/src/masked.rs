@@ -42,22 +42,26 @@ pub fn masked(message: &[u8]) -> Vec<u8> {
 
 /// The length of the header, including the empty line.
 fn head_length(message: &[u8]) -> usize {
-    let mut length = 0;
-    for line in message.split_inclusive(|octet| *octet == b'\n') {
-        length += line.len();
-        if matches!(line, b"\r\n" | b"\n") {
-            break;
-        }
-    }
-    length
+    line_ends(message)
+        .find(|end| {
+            matches!(
+                message[..end - 1],
+                [] | [b'\r'] | [.., b'\n'] | [.., b'\n', b'\r']
+            )
+        })
+        .unwrap_or(message.len())
 }
 
 /// The length of the first field, including folded lines.
 fn field_length(text: &[u8]) -> usize {
-    let mut lines = text.split_inclusive(|octet| *octet == b'\n');
-    let first = lines.next().map_or(0, <[u8]>::len);
-    let more = lines.take_while(|line| matches!(line.first(), Some(b' ' | b'\t')));
-    first + more.map(<[u8]>::len).sum::<usize>()
+    line_ends(text)
+        .find(|end| !matches!(text.get(*end), Some(b' ' | b'\t')))
+        .unwrap_or(text.len())
+}
+
+/// The position after each line feed.
+fn line_ends(text: &[u8]) -> impl Iterator<Item = usize> {
+    memchr::memchr_iter(b'\n', text).map(|at| at + 1)
 }
 
 fn lines(text: &mut [u8]) -> impl Iterator<Item = &mut [u8]> {

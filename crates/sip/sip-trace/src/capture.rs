@@ -224,6 +224,14 @@ impl Capture {
         Some(joined)
     }
 
+    /// How many messages and media events a `Call-ID` has had, including those that were left out. Copies nothing.
+    #[must_use]
+    pub fn count_entries(&self, sip_call_id: &[u8]) -> usize {
+        self.store().get(sip_call_id).map_or(0, |(trace, _)| {
+            trace.messages().len() + trace.facts().len() + trace.left_out as usize
+        })
+    }
+
     /// The current usage and statistics.
     #[must_use]
     pub fn counters(&self) -> Counters {

@@ -5,7 +5,8 @@ mod texts;
 
 use tandem_model::{ReasonCode, Timestamp};
 
-use self::compact::{CompactRecord, Ended};
+pub(crate) use self::compact::CompactRecord;
+use self::compact::Ended;
 use self::texts::Texts;
 use crate::query::CallSummary;
 use crate::{CallPosition, CallQuery, CallRecord};

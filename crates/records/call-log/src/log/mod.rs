@@ -5,13 +5,13 @@ mod search;
 
 use std::cmp::Reverse;
 use std::collections::HashMap;
-use std::hash::{BuildHasher, RandomState};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 
+use ahash::RandomState;
 use tandem_model::{CallId, ProjectId, ReasonCode, RoomName, Timestamp};
 use tandem_tasks::lock;
 
-use crate::ended::EndedCalls;
+use crate::ended::{CompactRecord, EndedCalls};
 use crate::events::{EventSender, RecordSnapshot};
 use crate::sink::OpenState;
 use crate::{
@@ -36,9 +36,11 @@ pub struct CallLog {
     project: Option<ProjectId>,
 }
 
+type LiveCalls = HashMap<CallId, Box<CallRecord>, RandomState>;
+
 struct Inner {
     hasher: RandomState,
-    live: [Mutex<HashMap<CallId, Box<CallRecord>>>; SHARDS],
+    live: [Mutex<LiveCalls>; SHARDS],
     ended: Mutex<EndedCalls>,
     /// Calls that were refused at once. Anybody can cause these, so they must not displace the others.
     refused: Mutex<EndedCalls>,
@@ -100,7 +102,7 @@ impl CallLog {
     pub fn resume(&self, record: CallRecord) {
         let mut live = self.shard(&record.id);
         if record.times.answered.is_some() {
-            self.store(RecordChange::Opened, &record);
+            self.store(RecordChange::Opened, Box::new(record.clone()));
         }
         live.insert(record.id.clone(), Box::new(record));
     }
@@ -109,7 +111,7 @@ impl CallLog {
     pub fn hand_over(&self, id: &CallId) {
         if let Some(record) = self.shard(id).remove(id) {
             self.inner.events.send(CallEvent::HandedOver, &record);
-            self.store(RecordChange::HandedOver, &record);
+            self.store(RecordChange::HandedOver, record);
         }
     }
 
@@ -118,7 +120,7 @@ impl CallLog {
         let _ = self.inner.sink.set(sink);
     }
 
-    fn store(&self, change: RecordChange, record: &CallRecord) {
+    fn store(&self, change: RecordChange, record: Box<CallRecord>) {
         if let Some(sink) = self.inner.sink.get() {
             sink.record_changed(change, record);
         }
@@ -164,7 +166,7 @@ impl CallLog {
             let stored = OpenState::of(record);
             change(record);
             if record.times.answered.is_some() && OpenState::of(record) != stored {
-                self.store(RecordChange::Opened, record);
+                self.store(RecordChange::Opened, record.clone());
             }
             if let Some(event) = before.and_then(|before| before.event_since(record)) {
                 events.send(event, record);
@@ -180,11 +182,24 @@ impl CallLog {
             return;
         };
         self.finish(&mut record, ended, change);
-        self.store(RecordChange::Ended, &record);
-        let forgotten = self.ended().push(&record);
+        let forgotten = self.keep(&self.inner.ended, RecordChange::Ended, record);
         drop(live);
         // Dropped here, so that memory is freed outside the locks.
-        drop((record, forgotten));
+        drop(forgotten);
+    }
+
+    /// Adds a complete record to a ring and to the database. Returns the record that it displaces.
+    fn keep(
+        &self,
+        ring: &Mutex<EndedCalls>,
+        change: RecordChange,
+        record: Box<CallRecord>,
+    ) -> Option<CompactRecord> {
+        // Held until the record is queued, so that an erasure which finds it in the ring also finds it there.
+        let mut ring = lock(ring);
+        let forgotten = ring.push(&record);
+        self.store(change, record);
+        forgotten
     }
 
     /// Records a call that was refused before it had a dialog. Such records are kept apart from ended calls.
@@ -196,9 +211,7 @@ impl CallLog {
     ) {
         self.inner.events.send(CallEvent::Began, &record);
         self.finish(&mut record, ended, change);
-        self.store(RecordChange::Refused, &record);
-        let forgotten = self.refused().push(&record);
-        drop((record, forgotten));
+        self.keep(&self.inner.refused, RecordChange::Refused, Box::new(record));
     }
 
     /// Like [`Self::refuse`], but without events, so that a flood does not fill the journal of webhooks.
@@ -211,8 +224,7 @@ impl CallLog {
         record.state = CallState::Ended;
         record.times.ended = Some(ended);
         change(&mut record);
-        self.store(RecordChange::Flooded, &record);
-        lock(&self.inner.flood).push(&record);
+        self.keep(&self.inner.flood, RecordChange::Flooded, Box::new(record));
     }
 
     /// Like [`Self::end`], for a call that was never confirmed. The record counts among the refused calls.
@@ -226,8 +238,7 @@ impl CallLog {
             return;
         };
         self.finish(&mut record, ended, change);
-        self.store(RecordChange::Flooded, &record);
-        lock(&self.inner.flood).push(&record);
+        self.keep(&self.inner.flood, RecordChange::Flooded, record);
     }
 
     fn finish(
@@ -245,7 +256,7 @@ impl CallLog {
     /// Adds an irregularity to an ended call.
     pub fn notice_after_end(&self, id: &CallId, reason: ReasonCode) {
         if let Some(record) = self.ended().notice(id.as_str(), reason) {
-            self.store(RecordChange::Amended, &record);
+            self.store(RecordChange::Amended, Box::new(record));
         }
     }
 
@@ -253,7 +264,7 @@ impl CallLog {
     /// exists.
     pub fn heard_after_end(&self, id: &CallId, packets: u64) -> Option<Box<str>> {
         let record = self.ended().heard_after_end(id.as_str(), packets)?;
-        self.store(RecordChange::Amended, &record);
+        self.store(RecordChange::Amended, Box::new(record.clone()));
         Some(record.sip_call_id)
     }
 
@@ -284,7 +295,7 @@ impl CallLog {
                 room,
             )
         };
-        let latest = |shard: &Mutex<HashMap<CallId, Box<CallRecord>>>| {
+        let latest = |shard: &Mutex<LiveCalls>| {
             let live = lock(shard);
             let found = live
                 .values()
@@ -368,7 +379,7 @@ impl CallLog {
         self.inner.live.iter().map(|shard| lock(shard).len()).sum()
     }
 
-    fn shard(&self, id: &CallId) -> MutexGuard<'_, HashMap<CallId, Box<CallRecord>>> {
+    fn shard(&self, id: &CallId) -> MutexGuard<'_, LiveCalls> {
         let hash = self.inner.hasher.hash_one(id);
         // Each shard's map has a hasher of its own, so choosing the shard by these bits does not skew its buckets.
         lock(&self.inner.live[hash as usize % SHARDS])
@@ -376,10 +387,6 @@ impl CallLog {
 
     fn ended(&self) -> MutexGuard<'_, EndedCalls> {
         lock(&self.inner.ended)
-    }
-
-    fn refused(&self) -> MutexGuard<'_, EndedCalls> {
-        lock(&self.inner.refused)
     }
 
     fn stores(&self) -> impl Iterator<Item = &Mutex<EndedCalls>> {

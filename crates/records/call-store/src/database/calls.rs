@@ -6,6 +6,8 @@
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
+use bytes::Bytes;
+use prost::Message as _;
 use tandem_model::{CallId, Timestamp};
 use tandem_wire::internal as wire;
 
@@ -20,10 +22,27 @@ use crate::{StoreError, codec};
 pub(super) struct NewCalls {
     table: Table,
     /// Sorted, so that two nodes which write the same calls lock them in the same order.
-    calls: BTreeMap<(Timestamp, CallId), StoredCall>,
+    calls: BTreeMap<(Timestamp, CallId), NewCall>,
     /// The calls that came as the replacement of a lost copy. They are not added to the statistics, because their
     /// origin's rows of statistics arrive after them and already count them.
     uncounted: BTreeSet<CallId>,
+}
+
+struct NewCall {
+    /// Boxed, because the map moves its values.
+    call: Box<StoredCall>,
+    /// The column `record`.
+    encoded: Bytes,
+}
+
+impl NewCall {
+    fn key(&self) -> wire::RecordKey {
+        codec::record::key(&self.call.record)
+    }
+
+    fn knowledge(&self) -> Knowledge {
+        Knowledge::of(&self.call.record)
+    }
 }
 
 impl NewCalls {
@@ -58,6 +77,10 @@ impl NewCalls {
             region: writer.region.clone(),
             origin: writer.origin,
         };
+        let call = NewCall {
+            call: Box::new(call),
+            encoded: stored.encode_to_vec().into(),
+        };
         match self.calls.entry(key) {
             Entry::Vacant(place) => drop(place.insert(call)),
             Entry::Occupied(mut earlier) if replaces(&call, earlier.get()) => {
@@ -74,23 +97,20 @@ impl NewCalls {
         sql: &mut dyn Sql,
         stats: &mut StatsChanges,
     ) -> Result<(), StoreError> {
-        let key = |call: &StoredCall| codec::record::key(&call.record);
         let keys: Vec<_> = self
             .calls
             .values()
-            .map(|call| key_values(&key(call)))
+            .map(|call| key_values(&call.key()))
             .collect();
         let erased = erasure::erased(sql, &keys)?;
         let new = self
             .calls
             .values()
-            .filter(|call| erased.is_empty() || !erased.contains(&key(call)));
-        let mut known = self.insert(sql, new.collect(), |call| {
-            if !self.uncounted.contains(&call.record.id) {
-                stats.add_call(self.table, call);
-            }
-        })?;
-        known.retain(|call| Knowledge::of(&call.record) > Knowledge::Outline);
+            .filter(|call| erased.is_empty() || !erased.contains(&call.key()));
+        let mut counted = Vec::new();
+        let mut known = self.insert(sql, new.collect(), &mut counted)?;
+        counted.retain(|call| !self.uncounted.contains(&call.record.id));
+        known.retain(|call| call.knowledge() > Knowledge::Outline);
         for knowledge in [Knowledge::Lost, Knowledge::Inferred, Knowledge::Whole] {
             let delete = format!(
                 "DELETE FROM {} WHERE started_ns = $1 AND call_id = $2 AND {} RETURNING {}",
@@ -98,33 +118,34 @@ impl NewCalls {
                 knowledge.replaced_rows(),
                 StoredCall::COLUMNS,
             );
-            let later = known
-                .iter()
-                .filter(|call| Knowledge::of(&call.record) == knowledge);
-            let keys: Vec<_> = later.map(|call| key_values(&key(call))).collect();
+            let later = known.iter().filter(|call| call.knowledge() == knowledge);
+            let keys: Vec<_> = later.map(|call| key_values(&call.key())).collect();
             let replaced = sql.query_each(&delete, &keys)?;
             for earlier in replaced.iter().filter_map(StoredCall::read) {
                 stats.remove_call(self.table, &earlier);
             }
         }
-        self.insert(sql, known, |call| stats.add_call(self.table, call))?;
+        self.insert(sql, known, &mut counted)?;
+        stats.add_calls(self.table, counted.into_iter());
         Ok(())
     }
 
-    /// Inserts the calls that have no row yet, and returns the others.
+    /// Inserts the calls that have no row yet, adds them to `inserted`, and returns the others.
     fn insert<'a>(
         &self,
         sql: &mut dyn Sql,
-        calls: Vec<&'a StoredCall>,
-        mut on_inserted: impl FnMut(&StoredCall),
-    ) -> Result<Vec<&'a StoredCall>, StoreError> {
+        calls: Vec<&'a NewCall>,
+        inserted: &mut Vec<&'a StoredCall>,
+    ) -> Result<Vec<&'a NewCall>, StoreError> {
         if calls.is_empty() {
             return Ok(calls);
         }
         let mut names: Vec<&str> = COLUMNS.iter().map(|(name, _)| *name).collect();
+        names.push("record");
         let mut block = None;
         if sql.dialect() == Dialect::Sqlite {
             names.push("block");
+            let calls: Vec<_> = calls.iter().map(|new| &*new.call).collect();
             block = Some(blocks::reserve(sql, self.table, &calls)?);
         }
         let insert = format!(
@@ -133,16 +154,19 @@ impl NewCalls {
             names.join(", "),
             placeholders(names.len()),
         );
-        let values = |call: &&StoredCall| {
-            let values = COLUMNS.iter().map(|(_, value)| value(call));
-            values.chain(block.map(Value::from)).collect()
+        let values = |new: &&NewCall| {
+            let values = COLUMNS.iter().map(|(_, value)| value(&new.call));
+            values
+                .chain([Value::Blob(new.encoded.clone())])
+                .chain(block.map(Value::from))
+                .collect()
         };
-        let inserted = sql.execute_each(&insert, &calls.iter().map(values).collect::<Vec<_>>())?;
+        let counts = sql.execute_each(&insert, &calls.iter().map(values).collect::<Vec<_>>())?;
         let mut known = Vec::new();
-        for (call, rows) in calls.into_iter().zip(inserted) {
+        for (new, rows) in calls.into_iter().zip(counts) {
             match rows {
-                0 => known.push(call),
-                _ => on_inserted(call),
+                0 => known.push(new),
+                _ => inserted.push(&new.call),
             }
         }
         Ok(known)
@@ -150,8 +174,8 @@ impl NewCalls {
 }
 
 /// The rule of [`Knowledge::replaced_rows`], for two records of one call in the same batch.
-fn replaces(later: &StoredCall, earlier: &StoredCall) -> bool {
-    let knowledge = Knowledge::of(&later.record);
-    let former = Knowledge::of(&earlier.record);
+fn replaces(later: &NewCall, earlier: &NewCall) -> bool {
+    let knowledge = later.knowledge();
+    let former = earlier.knowledge();
     knowledge > former || (knowledge == former && knowledge > Knowledge::Lost)
 }

@@ -1,18 +1,16 @@
 //! The columns of a record. They are for searches and for people: Tandem reads a record back from the column `record`.
 
-use prost::Message as _;
 use tandem_call_log::CallRecord;
 use tandem_model::{AccountId, CountryCode, DispatchRuleId, ReasonCode, RoomName, TrunkId};
 
 use super::StoredCall;
-use crate::codec;
 use crate::sql::Value;
 
 type Column = (&'static str, fn(&StoredCall) -> Value);
 
 /// docs/records.md describes each.
 #[rustfmt::skip]
-pub(super) const COLUMNS: [Column; 33] = [
+pub(super) const COLUMNS: [Column; 32] = [
     ("started_ns", |call| call.record.times.started.into()),
     ("call_id", |call| call.record.id.as_str().into()),
     ("sip_call_id", |call| Value::key(&call.record.sip_call_id)),
@@ -45,7 +43,6 @@ pub(super) const COLUMNS: [Column; 33] = [
     ("node_id", |call| call.node_id.into()),
     ("region", |call| call.region.as_str().into()),
     ("origin", |call| call.origin.into()),
-    ("record", |call| Value::Blob(codec::record::encode(&call.record).encode_to_vec().into())),
 ];
 
 fn rule(record: &CallRecord) -> Option<&str> {

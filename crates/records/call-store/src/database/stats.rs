@@ -4,9 +4,10 @@
 //! such as `country`, with one of its values (`key`), a trunk and a direction. Each *origin*, the database of one node,
 //! has rows of its own. The *peak* is the most answered calls at once.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::ops::Range;
 
+use ahash::RandomState;
 use tandem_model::ProjectId;
 use tandem_wire::internal as wire;
 
@@ -49,29 +50,36 @@ struct Change {
 pub(super) struct StatsChanges(BTreeMap<Key, Change>);
 
 impl StatsChanges {
-    pub(super) fn add_call(&mut self, table: Table, call: &StoredCall) {
-        self.add(table, call, Sums::of(&call.record));
+    pub(super) fn add_calls<'a>(
+        &mut self,
+        table: Table,
+        calls: impl Iterator<Item = &'a StoredCall>,
+    ) {
+        self.add(table, calls.map(|call| (call, Sums::of(&call.record))));
     }
 
     pub(super) fn remove_call(&mut self, table: Table, call: &StoredCall) {
-        self.add(table, call, Sums::of(&call.record).negated());
+        self.add(table, [(call, Sums::of(&call.record).negated())]);
     }
 
-    fn add(&mut self, table: Table, call: &StoredCall, sums: Sums) {
-        let record = &call.record;
-        // A network scan must not lower the ASR.
-        if table == Table::Refused && record.is_of_stranger() {
-            return;
+    fn add<'a>(&mut self, table: Table, calls: impl IntoIterator<Item = (&'a StoredCall, Sums)>) {
+        // Summed under borrowed keys first, because the calls of a batch share few groups.
+        let mut totals = HashMap::<_, Sums, RandomState>::default();
+        for (call, sums) in calls
+            .into_iter()
+            .filter(|(call, _)| is_counted(table, call))
+        {
+            let minute = round_down(call.record.times.started.unix_nanos, MINUTE * NANOS);
+            for dimension in Dimension::ALL {
+                let group = Group::of(dimension, &call.record, &call.region);
+                totals
+                    .entry((group, call.origin, minute))
+                    .or_default()
+                    .add(sums.values());
+            }
         }
-        // An outline is the record of a lost call without its parties. A node within the call's regions writes a fuller
-        // record, with the trunk, and that one is counted.
-        if Knowledge::of(record) == Knowledge::Outline {
-            return;
-        }
-        for dimension in Dimension::ALL {
-            let group = Group::of(dimension, record, &call.region);
-            let change = self.change(group, call.origin, record.times.started.unix_nanos);
-            change.sums.add(sums.values());
+        for ((group, origin, minute), sums) in totals {
+            self.change(group, origin, minute).sums.add(sums.values());
         }
     }
 
@@ -83,9 +91,9 @@ impl StatsChanges {
     ) {
         let group = Group {
             dimension: peak.dimension.as_str().into(),
-            key: &peak.key,
-            trunk: &peak.trunk_id,
-            direction: &peak.direction,
+            key: Some(peak.key.as_str().into()),
+            trunk: Some(peak.trunk_id.as_str().into()),
+            direction: peak.direction.as_str().into(),
         };
         let change = self.change(group, writer.origin, unix_nanos);
         change.peak = change.peak.max(peak.calls);
@@ -96,10 +104,10 @@ impl StatsChanges {
             step: MINUTE,
             dimension: group.dimension.into_owned(),
             start: round_down(unix_nanos / NANOS, MINUTE),
-            key: group.key.to_owned(),
+            key: group.key.unwrap_or_default().into_owned(),
             origin,
-            trunk: group.trunk.to_owned(),
-            direction: group.direction.to_owned(),
+            trunk: group.trunk.unwrap_or_default().into_owned(),
+            direction: group.direction.into_owned(),
         };
         self.0.entry(key).or_default()
     }
@@ -121,6 +129,14 @@ impl StatsChanges {
         let upsert = format!("{}, {}", upsert_with_peak(), additions.join(", "));
         sql.execute_each(&upsert, &rows).map(drop)
     }
+}
+
+fn is_counted(table: Table, call: &StoredCall) -> bool {
+    // A network scan must not lower the ASR.
+    let is_scan = table == Table::Refused && call.record.is_of_stranger();
+    // An outline is the record of a lost call without its parties. A node within the call's regions writes a fuller
+    // record, with the trunk, and that one is counted.
+    !is_scan && Knowledge::of(&call.record) != Knowledge::Outline
 }
 
 fn values((key, change): (&Key, &Change)) -> Vec<Value> {

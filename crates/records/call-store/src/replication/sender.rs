@@ -189,6 +189,9 @@ struct Request {
 impl Request {
     /// Returns whether the node has stored it.
     async fn send(&self, replicator: &Replicator) -> bool {
+        if self.hints.is_empty() {
+            return replicator.copy(self.node, &self.entries).await.is_ok();
+        }
         let all = [&self.hints[..], &self.entries].concat();
         replicator.copy(self.node, &all).await.is_ok()
     }
