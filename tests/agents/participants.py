@@ -9,6 +9,7 @@ import numpy as np
 from livekit import api, rtc
 
 from kit.rtp import RATE
+from kit.wait import async_until
 from phone import AMPLITUDE, BLOCK_SAMPLES, FILTERS, MIN_HEARD_AMPLITUDE, WORDS, until
 
 TESTS = []
@@ -32,9 +33,10 @@ class Client:
         self.room.on("participant_disconnected", self.departed.append)
 
     @classmethod
-    async def join(cls, call, identity="agent", options=None):
+    async def join(cls, call, identity="agent", options=None, kind="standard"):
         client = cls()
-        token = api.AccessToken("devkey", "secret").with_identity(identity).with_grants(api.VideoGrants(room_join=True, room=call.room))
+        token = api.AccessToken("devkey", "secret").with_identity(identity).with_kind(kind)
+        token = token.with_grants(api.VideoGrants(room_join=True, room=call.room))
         await client.room.connect(call.world.node.url.replace("http", "ws"), token.to_jwt(), options or rtc.RoomOptions())
         call.world.clients.append(client)
         return client
@@ -60,6 +62,14 @@ class Client:
         samples = AMPLITUDE * np.sin(2 * np.pi * WORDS[word]["hertz"] * np.arange(RATE) / RATE)
         await self.source.capture_frame(rtc.AudioFrame(samples.astype(np.int16).tobytes(), RATE, 1, RATE))
         await self.source.wait_for_playout()
+
+    async def await_playback_rate(self, hertz):
+        """Waits until the SDK encodes its track for this `maxplaybackrate`, or without one."""
+        async def is_followed():
+            codecs = [one.codec.codec for one in await self.track.get_stats() if one.HasField("codec")]
+            return [dict(pair.split("=") for pair in codec.sdp_fmtp_line.split(";")).get("maxplaybackrate") for codec in codecs] == [hertz]
+
+        await async_until(f"the playback rate is {hertz}", is_followed)
 
     async def phone(self):
         """Waits for the participant of the call."""
@@ -251,6 +261,21 @@ async def caller_that_only_sends_is_heard(world):
     await call.phone.change_direction("sendrecv")
     await greeting
     await until("the phone listens", lambda: "sip.sendOnly" not in caller.attributes)
+
+
+@test
+async def bandwidth_of_an_agent_follows_its_listeners(world):
+    call, person = await answered_caller(world)
+    agent = await Client.join(call, "bot", kind="agent")
+    await agent.publish()
+    await agent.await_playback_rate(None)
+    await person.room.disconnect()
+    await agent.await_playback_rate("8000")
+    supervisor = await Client.join(call, "supervisor")
+    await agent.await_playback_rate(None)
+    await until("the supervisor has both tracks", lambda: len(supervisor.listeners) == 2)
+    await agent.say("hello")
+    await until("the supervisor hears the agent", lambda: "hello" in supervisor.words)
 
 
 @test

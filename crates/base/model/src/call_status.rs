@@ -4,6 +4,9 @@ use crate::{Attributes, Hold};
 /// the room hears the peer.
 pub const SEND_ONLY_ATTRIBUTE: &str = "sip.sendOnly";
 
+/// The sample rate of the call's codec in Hz, such as `8000` for G.711. The gateway sets it once the codec is known.
+pub const SAMPLE_RATE_ATTRIBUTE: &str = "sip.sampleRate";
+
 /// Whether the audio of its room reaches the phone with these attributes now.
 #[must_use]
 pub fn is_listening(phone: &Attributes) -> bool {

@@ -56,7 +56,7 @@ pub use account::{Account, AccountOptions, AccountSpec};
 pub use address::{AllowedAddress, InvalidAddress};
 pub use api_key::{ApiKey, ApiKeySpec, KeyLimits, KeyState};
 pub use asserted::AssertedAttribute;
-pub use call_status::{CallStatus, SEND_ONLY_ATTRIBUTE, is_listening};
+pub use call_status::{CallStatus, SAMPLE_RATE_ATTRIBUTE, SEND_ONLY_ATTRIBUTE, is_listening};
 pub use callback_url::CallbackUrl;
 pub use conference::{
     CONFERENCE_ATTRIBUTE, CONFERENCE_EVENTS_ATTRIBUTE, CONFERENCE_ROOM_PREFIX,
@@ -88,7 +88,7 @@ pub use parties::{MIN_SEARCHED_LEN, PartyNumbers};
 pub use pattern::{CallerPattern, InvalidPattern, matches_pattern};
 pub use place::{CountryCode, InvalidPlace, Region};
 pub use policy::{
-    ACCOUNTS_TRUNK, AnsweredBy, BranchRole, Fallback, HttpMethod, InvalidAttribute,
+    ACCOUNTS_TRUNK, AgentPolicy, AnsweredBy, BranchRole, Fallback, HttpMethod, InvalidAttribute,
     MachineDetection, MachinePolicy, RingPolicy, RingStrategy, RoutingPolicy, StatusEvent,
     StreamFormat, StreamSides, StreamSpec, VoicePolicy, WaitPolicy, WeightedAgent,
     is_private_attribute,

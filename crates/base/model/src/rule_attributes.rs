@@ -3,8 +3,8 @@ use std::fmt;
 use std::ops::Deref;
 
 use crate::{
-    Attributes, InvalidAttribute, RingPolicy, RoutingPolicy, Sealed, StreamSpec, UrlAttribute,
-    VoicePolicy, WaitPolicy,
+    AgentPolicy, Attributes, InvalidAttribute, RingPolicy, RoutingPolicy, Sealed, StreamSpec,
+    UrlAttribute, VoicePolicy, WaitPolicy,
 };
 
 /// The attributes of a dispatch rule, with the policies that they set.
@@ -26,6 +26,7 @@ pub type SealedUrls = BTreeMap<UrlAttribute, Sealed>;
 
 #[derive(Clone, PartialEq, Eq, Default)]
 struct Policies {
+    agent: Option<Result<AgentPolicy, InvalidAttribute>>,
     wait: Option<Result<WaitPolicy, InvalidAttribute>>,
     ring: Option<Result<RingPolicy, InvalidAttribute>>,
     routing: Option<Result<RoutingPolicy, InvalidAttribute>>,
@@ -73,6 +74,7 @@ impl RuleAttributes {
         let Some(policies) = &self.policies else {
             return Ok(());
         };
+        well_formed(policies.agent.as_ref())?;
         well_formed(policies.wait.as_ref())?;
         well_formed(policies.ring.as_ref())?;
         well_formed(policies.routing.as_ref())?;
@@ -124,6 +126,7 @@ impl From<Attributes> for RuleAttributes {
         let routing = RoutingPolicy::of(&attributes).transpose();
         let forwarding = || routing.as_ref()?.as_ref().ok()?.ring_policy().map(Ok);
         let policies = Policies {
+            agent: AgentPolicy::of(&attributes).transpose(),
             wait: WaitPolicy::of(&attributes).transpose(),
             ring: RingPolicy::of(&attributes).transpose().or_else(forwarding),
             routing,
@@ -172,6 +175,16 @@ mod tests {
         assert_eq!(attributes.check(), Ok(()));
         assert_eq!(attributes.wait_policy(), None);
         assert_eq!(attributes.ring_policy(), None);
+    }
+
+    #[test]
+    fn bandwidth_of_agents_is_checked() {
+        let check = |name, value| attributes(&[(name, value)]).check().is_ok();
+
+        assert!(check("tandem.agent.bandwidth", "full"));
+        assert!(check("tandem.agent.bandwidth", "caller"));
+        assert!(!check("tandem.agent.bandwidth", "48000"));
+        assert!(!check("tandem.agent.bandwith", "full"));
     }
 
     #[test]

@@ -34,12 +34,13 @@ fn generated_code_is_current() {
 }
 
 /// Settings in attributes, as beginnings of `name=value`. A release that does not know one would store and ignore it.
-const ATTRIBUTE_SETTINGS: [&str; 5] = [
+const ATTRIBUTE_SETTINGS: [&str; 6] = [
     "tandem.ring.",
     "tandem.wait.fallback=account:",
     "tandem.route.",
     "tandem.stream.",
     "tandem.voice.",
+    "tandem.agent.",
 ];
 
 /// The ledger decides which changes must wait for an upgrade: see `src/schema`.

@@ -33,7 +33,16 @@ pub struct Description {
 pub(crate) struct AnswerOptions {
     /// Whether header extensions may have numbers above 14 (RFC 8285 §6).
     pub(crate) allows_mixed_extensions: bool,
-    pub(crate) requests_dtx: bool,
+    pub(crate) opus: OpusOptions,
+}
+
+/// The requests of an answer to the client's Opus encoder (RFC 7587 §6.1). The default has none.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub struct OpusOptions {
+    /// `usedtx`: whether the client sends hardly any packets during silence.
+    pub uses_dtx: bool,
+    /// `maxplaybackrate`, in Hz: the client leaves out the frequencies above half of it.
+    pub max_playback_rate: Option<u32>,
 }
 
 /// A description cannot be used.
@@ -91,7 +100,7 @@ impl Description {
             sections,
             options: AnswerOptions {
                 allows_mixed_extensions: session.has("a=extmap-allow-mixed"),
-                requests_dtx: false,
+                opus: OpusOptions::default(),
             },
         })
     }
@@ -115,18 +124,17 @@ impl Description {
         )
     }
 
-    /// Sets whether the answer asks the client to send hardly any audio packets during silence (`usedtx`, RFC 7587 §6.1).
-    /// Off by default.
+    /// Sets the options of the answer to this offer.
     #[must_use]
-    pub fn with_dtx(mut self, requests_dtx: bool) -> Self {
-        self.options.requests_dtx = requests_dtx;
+    pub fn with_opus(mut self, opus: OpusOptions) -> Self {
+        self.options.opus = opus;
         self
     }
 
-    /// See [`Self::with_dtx`].
+    /// See [`Self::with_opus`].
     #[must_use]
-    pub fn requests_dtx(&self) -> bool {
-        self.options.requests_dtx
+    pub fn opus(&self) -> OpusOptions {
+        self.options.opus
     }
 
     /// The text that was read, for the node that has the connection.

@@ -94,6 +94,7 @@ impl Engine {
         for id in self.peers.ids() {
             self.close(id, Instant::now());
         }
+        self.port.flush();
     }
 
     fn take_commands(&mut self, now: Instant) {

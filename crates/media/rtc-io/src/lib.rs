@@ -50,7 +50,7 @@ mod transport;
 pub use budget::Budget;
 pub use channels::Channel;
 pub use command::{COMMAND_BOUND, Offerer};
-pub use description::{Description, DescriptionError, MAX_DESCRIPTION_LEN};
+pub use description::{Description, DescriptionError, MAX_DESCRIPTION_LEN, OpusOptions};
 pub use media::MediaKind;
 pub use peer_command::{PeerCommand, TrackHeader};
 pub use peer_event::{Answer, Offer, OfferedTrack, PeerEvent, PeerEvents};

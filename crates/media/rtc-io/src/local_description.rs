@@ -181,11 +181,16 @@ fn write_codec(f: &mut Formatter<'_>, media: &Media, options: AnswerOptions) -> 
     if media.has_reduced_rtcp {
         f.write_str("a=rtcp-rsize\r\n")?;
     }
-    if !codec.parameters.is_empty() {
+    if media.kind == MediaKind::Audio {
         // In all sections alike, because bundled sections must agree on their payload types (RFC 9143 §9.1.1).
-        let has_dtx = options.requests_dtx && media.kind == MediaKind::Audio;
-        let dtx = if has_dtx { ";usedtx=1" } else { "" };
-        write!(f, "a=fmtp:{format} {}{dtx}\r\n", codec.parameters)?;
+        write!(f, "a=fmtp:{format} {}", codec.parameters)?;
+        if options.opus.uses_dtx {
+            f.write_str(";usedtx=1")?;
+        }
+        if let Some(hertz) = options.opus.max_playback_rate {
+            write!(f, ";maxplaybackrate={hertz}")?;
+        }
+        f.write_str("\r\n")?;
     }
     for codec in media.phone_codecs.iter() {
         let number = codec.payload_type();

@@ -186,7 +186,7 @@ impl Peers {
         std::mem::take(&mut self.received)
     }
 
-    /// Lets a connection write RTP, which leaves at once and needs no flush.
+    /// Lets a connection write RTP, which goes straight to the port.
     pub(crate) fn send_media(
         &mut self,
         id: PeerId,
@@ -237,6 +237,7 @@ impl Peers {
                 entry.ufrag.clone_from(ufrag);
             }
         }
+        port.flush();
     }
 
     /// Closes a connection. Returns the tracks that it has published or received.

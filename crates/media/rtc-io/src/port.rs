@@ -70,7 +70,15 @@ impl Port {
         }
     }
 
-    /// Sends a datagram. If the kernel does not take it, it is lost like one on the way.
+    /// Sends the datagrams that have waited for a common system call.
+    pub(crate) fn flush(&mut self) {
+        match self {
+            Self::Own(sockets) => sockets.flush(),
+            Self::Shared(port) => port.flush(),
+        }
+    }
+
+    /// Sends a datagram, with the next [`Self::flush`] at the latest. If the kernel does not take it, it is lost.
     pub(crate) fn send(&mut self, datagram: &[u8], route: Route) {
         match self {
             Self::Own(sockets) => sockets.send(datagram, route),

@@ -119,6 +119,13 @@ impl Rtc {
         }
     }
 
+    /// Whether a room with that key would be on the thread of this handle's room.
+    #[must_use]
+    pub fn shares_thread(&self, other: RoomKey) -> bool {
+        let threads = self.node.threads.len() as u64;
+        other.0 % threads == self.room.0 % threads
+    }
+
     /// The key of this handle's room.
     #[must_use]
     pub fn room_key(&self) -> RoomKey {

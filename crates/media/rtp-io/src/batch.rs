@@ -11,10 +11,10 @@ use nix::sys::socket::{
 };
 use tandem_tasks::lock;
 
-use crate::rtp_socket::{MAX_PACKET_LEN, RtpSocket};
+use crate::rtp_socket::RtpSocket;
 
 /// Packets in a batch at most.
-pub(crate) const BATCH: usize = 128;
+pub const BATCH: usize = 128;
 
 /// The unsent packets of a media thread. Each of its calls has a clone; the lock is never contended.
 #[derive(Clone, Default)]
@@ -56,19 +56,65 @@ impl SendBatch {
 }
 
 impl Unsent {
-    /// Packets that the kernel refuses are lost; a peer that is gone times out.
     fn send(&mut self) {
         for (socket, run) in self.runs.drain(..) {
-            match &self.packets[run] {
-                [(part, to)] => drop(socket.udp.send_to(&self.octets[part.clone()], to)),
-                packets if socket.address.is_ipv4() => {
-                    send_many::<SockaddrIn>(&socket.udp, &self.octets, packets)
-                }
-                packets => send_many::<SockaddrIn6>(&socket.udp, &self.octets, packets),
-            }
+            send(
+                &socket.udp,
+                socket.address.is_ipv4(),
+                &self.octets,
+                &self.packets[run],
+            );
         }
         self.octets.clear();
         self.packets.clear();
+    }
+}
+
+/// A socket that sends its packets in batches.
+pub struct BatchSender {
+    socket: UdpSocket,
+    octets: Vec<u8>,
+    /// Each packet's part of `octets`, and its destination.
+    packets: Vec<(Range<usize>, SocketAddr)>,
+}
+
+impl BatchSender {
+    /// The socket must not block.
+    #[must_use]
+    pub fn new(socket: UdpSocket) -> Self {
+        Self {
+            socket,
+            octets: Vec::new(),
+            packets: Vec::new(),
+        }
+    }
+
+    /// Adds a packet for an address of the socket's family, and sends the batch if it is full.
+    pub fn push(&mut self, packet: &[u8], to: SocketAddr) {
+        let start = self.octets.len();
+        self.octets.extend_from_slice(packet);
+        self.packets.push((start..self.octets.len(), to));
+        if self.packets.len() == BATCH {
+            self.flush();
+        }
+    }
+
+    /// Sends the waiting packets. Those that the kernel refuses are lost.
+    pub fn flush(&mut self) {
+        let is_ipv4 = self.packets.first().is_some_and(|(_, to)| to.is_ipv4());
+        send(&self.socket, is_ipv4, &self.octets, &self.packets);
+        self.octets.clear();
+        self.packets.clear();
+    }
+}
+
+/// Packets that the kernel refuses are lost; a peer that is gone times out.
+fn send(socket: &UdpSocket, is_ipv4: bool, octets: &[u8], packets: &[(Range<usize>, SocketAddr)]) {
+    match packets {
+        [] => {}
+        [(part, to)] => drop(socket.send_to(&octets[part.clone()], to)),
+        _ if is_ipv4 => send_many::<SockaddrIn>(socket, octets, packets),
+        _ => send_many::<SockaddrIn6>(socket, octets, packets),
     }
 }
 
@@ -97,17 +143,17 @@ fn send_many<A: Address>(
     }
 }
 
-/// Packets from one socket. The buffers are allocated on first use.
+/// Packets from one socket, cut to `MAX_LEN` octets. The buffers are allocated on first use.
 #[derive(Default)]
-pub(crate) struct ReceiveBatch {
-    buffers: Vec<[u8; MAX_PACKET_LEN]>,
+pub struct ReceiveBatch<const MAX_LEN: usize> {
+    buffers: Vec<[u8; MAX_LEN]>,
     /// The length and source of each packet.
     received: Vec<(usize, Option<SocketAddr>)>,
 }
 
-impl ReceiveBatch {
+impl<const MAX_LEN: usize> ReceiveBatch<MAX_LEN> {
     /// Replaces the packets by up to [`BATCH`] new ones. Returns their number.
-    pub(crate) fn receive(&mut self, socket: &UdpSocket, is_ipv4: bool) -> usize {
+    pub fn receive(&mut self, socket: &UdpSocket, is_ipv4: bool) -> usize {
         if is_ipv4 {
             self.receive_from::<SockaddrIn>(socket)
         } else {
@@ -116,7 +162,7 @@ impl ReceiveBatch {
     }
 
     fn receive_from<A: Address>(&mut self, socket: &UdpSocket) -> usize {
-        self.buffers.resize(BATCH, [0; MAX_PACKET_LEN]);
+        self.buffers.resize(BATCH, [0; MAX_LEN]);
         let mut slices: Vec<_> = self
             .buffers
             .iter_mut()
@@ -137,7 +183,8 @@ impl ReceiveBatch {
         self.received.len()
     }
 
-    pub(crate) fn packets(&mut self) -> impl Iterator<Item = (&mut [u8], SocketAddr)> {
+    /// The packets of the last [`Self::receive`], each with its source.
+    pub fn packets(&mut self) -> impl Iterator<Item = (&mut [u8], SocketAddr)> {
         let packets = self.buffers.iter_mut().zip(&self.received);
         packets.filter_map(|(buffer, &(length, source))| Some((buffer.get_mut(..length)?, source?)))
     }

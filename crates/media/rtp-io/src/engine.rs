@@ -40,6 +40,7 @@ use crate::ports::{KEEP_TIME, Ports};
 use crate::priority::raise_priority;
 use crate::queue::{Receiver, Sender};
 use crate::relay::RelayEnd;
+use crate::rtp_socket::MAX_PACKET_LEN;
 use crate::shared_port::SharedPort;
 use crate::speech::MixSpeech;
 use crate::stats::StatsDelta;
@@ -70,7 +71,7 @@ pub(crate) struct Engine {
     table: PortTable,
     /// The shared ports that this shard reads.
     shared_ports: Vec<Arc<SharedPort>>,
-    received: ReceiveBatch,
+    received: ReceiveBatch<MAX_PACKET_LEN>,
     unsent: SendBatch,
     /// Legs whose tracks, streams or taps may have got audio since the last flush, as indexes into `legs`.
     fed_sinks: Vec<usize>,

@@ -55,6 +55,7 @@ mod voice_clock;
 mod voice_sink;
 mod webrtc;
 
+pub use batch::{BATCH, BatchSender, ReceiveBatch};
 pub use config::{LegConfig, MediaConfig};
 pub use counters::Counters;
 pub use dropped::{DropReason, Dropped};

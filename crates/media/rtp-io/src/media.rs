@@ -298,6 +298,14 @@ impl Media {
         MixId(number * shards + key % shards)
     }
 
+    /// A key for [`Self::mix_id`] with which this leg need not change its thread. `None` if the thread of `other_key` has
+    /// far fewer legs.
+    #[must_use]
+    pub fn key_near(&self, leg: LegId, other_key: u64) -> Option<u64> {
+        let shard = self.shared.router.shard_unless_busier(leg, other_key)?;
+        Some(shard as u64)
+    }
+
     /// Removes a leg from its mix.
     pub fn leave(&self, leg: LegId) {
         self.send_lazily(leg, Command::Leave(leg));

@@ -8,6 +8,9 @@ use crate::command::Command;
 use crate::id::{LegId, MixId};
 use crate::queue::Sender;
 
+/// A shard keeps the mix of one of its legs unless it has this many legs more than the shard that would get it otherwise.
+const MAX_IMBALANCE: usize = 8;
+
 /// Sends commands to the shard (media thread) that has the leg (the audio of one call).
 ///
 /// All legs of a mix (a room) are on one shard, which follows from the id of the mix. When a leg joins a mix on another
@@ -24,14 +27,20 @@ pub(crate) struct Router {
 struct Legs {
     /// Open legs only. Commands for other legs are dropped.
     shard_by_leg: HashMap<LegId, usize, RandomState>,
+    /// The number of these on each shard.
+    counts: Vec<usize>,
     has_stopped: bool,
 }
 
 impl Router {
     pub(crate) fn new(shards: Vec<Sender<Command>>) -> Self {
+        let legs = Legs {
+            counts: vec![0; shards.len()],
+            ..Legs::default()
+        };
         Self {
             shards,
-            legs: Mutex::default(),
+            legs: Mutex::new(legs),
         }
     }
 
@@ -49,6 +58,7 @@ impl Router {
         };
         let shard = polling.unwrap_or_else(|| self.shard_by(leg.0));
         legs.shard_by_leg.insert(leg, shard);
+        legs.counts[shard] += 1;
         self.send(shard, command);
     }
 
@@ -91,6 +101,13 @@ impl Router {
         }
     }
 
+    /// The shard of a leg, unless it is busier than that of `key`.
+    pub(crate) fn shard_unless_busier(&self, leg: LegId, key: u64) -> Option<usize> {
+        let legs = self.locked();
+        let shard = *legs.shard_by_leg.get(&leg)?;
+        (legs.counts[shard] < legs.counts[self.shard_by(key)] + MAX_IMBALANCE).then_some(shard)
+    }
+
     /// Adds a leg to a mix, and moves it to the shard of the mix if necessary.
     pub(crate) fn join(&self, leg: LegId, mix: MixId) {
         let mut legs = self.locked();
@@ -100,6 +117,8 @@ impl Router {
         let to = self.shard_by(mix.0);
         let from = std::mem::replace(shard, to);
         if from != to {
+            legs.counts[from] -= 1;
+            legs.counts[to] += 1;
             self.send(to, Command::Await(leg));
             self.send(from, Command::Move(leg, to));
         }
@@ -110,6 +129,7 @@ impl Router {
     pub(crate) fn close(&self, leg: LegId) {
         let mut legs = self.locked();
         if let Some(shard) = legs.shard_by_leg.remove(&leg) {
+            legs.counts[shard] -= 1;
             self.send(shard, Command::Close(leg));
         }
     }
@@ -175,6 +195,20 @@ mod tests {
         router.close(leg);
         assert_eq!(from_fn(|| inbox.try_recv()).count(), 0);
         assert!(router.locked().shard_by_leg.is_empty());
+    }
+
+    #[test]
+    fn busier_shard_keeps_no_mix() {
+        let (sender, _inbox) = bounded(64).expect("a queue");
+        let router = Router::new(vec![sender; 2]);
+        let on_first_shard = (0..).step_by(2).map(LegId);
+        for leg in on_first_shard.take(MAX_IMBALANCE + 2) {
+            router.open(leg, Command::Start(leg));
+        }
+        router.join(LegId(2), MixId(1));
+        assert_eq!(router.shard_unless_busier(LegId(0), 1), None);
+        router.close(LegId(4));
+        assert_eq!(router.shard_unless_busier(LegId(0), 1), Some(0));
     }
 
     #[test]

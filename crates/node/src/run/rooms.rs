@@ -218,6 +218,7 @@ fn open_rooms(config: &Config, media: &Media, webrtc: Option<&WebRtc>) -> Rooms 
     let defaults = RoomDefaults {
         empty_timeout: config.rooms.empty_timeout,
         departure_timeout: config.rooms.departure_timeout,
+        recording_rate: config.recordings.sample_rate.hertz(),
     };
     let media = media.clone();
     let bridge: Arc<dyn Bridge> = match webrtc.map(|webrtc| webrtc.rtc.clone()) {

@@ -21,7 +21,9 @@ impl SampleRate {
             .find(|rate| i64::from(rate.0) == hertz)
     }
 
-    pub(crate) fn hertz(self) -> u32 {
+    /// The samples in a second.
+    #[must_use]
+    pub fn hertz(self) -> u32 {
         self.0.into()
     }
 

@@ -10,6 +10,7 @@
 
 mod arrivals;
 mod audience;
+mod call_features;
 mod departure;
 mod dispatch;
 mod halt;
@@ -18,6 +19,7 @@ mod job;
 mod lifecycle;
 mod output;
 mod participant;
+mod playback_rate;
 mod profile;
 mod room;
 mod saved;
@@ -33,6 +35,7 @@ pub use info::{ParticipantInfo, RoomInfo};
 pub use job::{Assignment, JobKind, JobProgress, JobRecord};
 pub use lifecycle::{EndReason, Lifecycle, LifecycleEvent};
 pub use output::{MediaPath, Notification, Output};
+pub use playback_rate::PlaybackRate;
 pub use profile::{ClientFeatures, ParticipantKind, Permissions, Profile, Publishing, Reception};
 pub use room::{
     BRIDGE_TIMEOUT, JoinError, MAX_TRACKS, PublishError, Room, Subject, SubscribeError,

@@ -8,12 +8,12 @@
 use std::time::{Duration, Instant};
 
 use tandem_model::{
-    ACCEPTED_ATTRIBUTE, BRIDGE_ATTRIBUTE, BRIDGE_WAIT_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE,
-    CallStatus, ConferenceRole, ConferenceState, ConferenceStatus, EARLY_MEDIA_ATTRIBUTE, Hold,
-    OUTLASTS_BRIDGE_ATTRIBUTE, OtherParty, ParticipantSid, RECORDING_ATTRIBUTE, REFERRER_ATTRIBUTE,
-    TrackId, VoiceRole, is_listening,
+    BRIDGE_WAIT_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, CallStatus, ConferenceRole, ConferenceState,
+    ConferenceStatus, Hold, OUTLASTS_BRIDGE_ATTRIBUTE, OtherParty, ParticipantSid,
+    REFERRER_ATTRIBUTE, TrackId, VoiceRole, is_listening,
 };
 
+use crate::call_features::CallFeatures;
 use crate::output::Outputs;
 use crate::track::Track;
 use crate::{
@@ -24,6 +24,7 @@ use crate::{
 /// One participation, from joining to leaving.
 pub(crate) struct Participant {
     profile: Profile,
+    features: CallFeatures,
     tracks: Vec<Track>,
     audience: Audience,
     version: u32,
@@ -49,6 +50,7 @@ impl Participant {
     pub(crate) fn new(profile: Profile, needs_attendant: bool, is_heard: bool) -> Self {
         Self {
             needs_attendant,
+            features: CallFeatures::of(&profile.attributes),
             profile,
             tracks: Vec::new(),
             audience: Audience::All,
@@ -160,11 +162,14 @@ impl Participant {
         }
     }
 
-    /// The id of the participant's bridge. Only calls form bridges. Clients may set their own attributes, and must not
-    /// end calls that way.
+    /// `None` unless this is a call. Clients may set their own attributes, and must not end or hold calls that way.
+    fn call_features(&self) -> Option<&CallFeatures> {
+        (self.profile.kind == ParticipantKind::Sip).then_some(&self.features)
+    }
+
+    /// The id of the participant's bridge.
     pub(crate) fn bridge(&self) -> Option<&str> {
-        let profile = Some(&self.profile).filter(|profile| profile.kind == ParticipantKind::Sip)?;
-        profile.attributes.get(BRIDGE_ATTRIBUTE).map(|id| &**id)
+        self.call_features()?.bridge.as_deref()
     }
 
     /// The `sip.callID` of the other party of this call's bridge.
@@ -180,7 +185,9 @@ impl Participant {
 
     /// Only calls hold conferences. Clients may set their own attributes.
     pub(crate) fn conference_role(&self) -> Option<ConferenceRole> {
-        ConferenceRole::of(&self.profile.attributes).filter(|_| self.call_id().is_some())
+        self.features
+            .conference_role
+            .filter(|_| self.call_id().is_some())
     }
 
     pub(crate) fn conference_status(&self) -> Option<ConferenceStatus> {
@@ -197,7 +204,7 @@ impl Participant {
 
     /// The bridge of a callee that has passed its screening.
     pub(crate) fn accepted_bridge(&self) -> Option<&str> {
-        self.attribute(ACCEPTED_ATTRIBUTE).and(self.bridge())
+        self.bridge().filter(|_| self.features.is_accepted)
     }
 
     pub(crate) fn restrictions(&self) -> Restrictions {
@@ -262,12 +269,8 @@ impl Participant {
         infos.any(|info| info.kind == TrackKind::Audio && info.features.encryption != 0)
     }
 
-    /// Only calls are held. Clients may set any attribute on themselves.
     fn hold(&self) -> Option<Hold> {
-        if self.profile.kind != ParticipantKind::Sip {
-            return None;
-        }
-        Hold::of(&self.profile.attributes)
+        self.call_features()?.hold
     }
 
     pub(crate) fn is_held_by_peer(&self) -> bool {
@@ -276,8 +279,7 @@ impl Participant {
 
     /// The bridge of the caller that this ringing call sends early media to.
     pub(crate) fn early_media_for(&self) -> Option<&str> {
-        self.attribute(EARLY_MEDIA_ATTRIBUTE)
-            .filter(|_| self.profile.kind == ParticipantKind::Sip)
+        self.call_features()?.early_media_for.as_deref()
     }
 
     pub(crate) fn is_answered_call(&self) -> bool {
@@ -290,7 +292,7 @@ impl Participant {
     }
 
     pub(crate) fn requests_recording(&self) -> bool {
-        self.attribute(RECORDING_ATTRIBUTE) == Some("true")
+        self.features.requests_recording
     }
 
     fn attribute(&self, name: &str) -> Option<&str> {
@@ -367,6 +369,7 @@ impl Participant {
                 attributes.insert((*name).into(), (*value).into());
             }
         }
+        self.features = CallFeatures::of(attributes);
     }
 
     /// Empty texts change nothing.

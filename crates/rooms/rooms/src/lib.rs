@@ -42,15 +42,16 @@ pub use rpc::{RpcError, RpcRequest};
 pub use sink::{Data, Key, NotEntered, ParticipantSink, RoomEvent, RoomUpdate, Sender};
 pub use tandem_room::{
     Audience, ClientFeatures, Departure, Dispatch, EndReason, Halt, JoinError, Lifecycle,
-    LifecycleEvent, MAX_TRACKS, ParticipantInfo, ParticipantKind, Permissions, PublishError,
-    Publishing, RemovalReason, Restrictions, RoomInfo, RoomSnapshot, SavedParticipant, SavedRoom,
-    Subject, SubscribeError, TooManyDispatches, TrackFeatures, TrackInfo, TrackKind,
-    TrackPermission, TrackSource, UnknownParticipant, UnknownTrack,
+    LifecycleEvent, MAX_TRACKS, ParticipantInfo, ParticipantKind, Permissions, PlaybackRate,
+    PublishError, Publishing, RemovalReason, Restrictions, RoomInfo, RoomSnapshot,
+    SavedParticipant, SavedRoom, Subject, SubscribeError, TooManyDispatches, TrackFeatures,
+    TrackInfo, TrackKind, TrackPermission, TrackSource, UnknownParticipant, UnknownTrack,
 };
 pub use tandem_rtc_io::{
-    Answer, Budget, Channel, Description, MediaKind, Offer, OfferedTrack, Offerer, PROBE_TIMEOUT,
-    PeerCommand, PeerEvent, PeerEvents, PeerId, Quality, ReceiverReport, RelayedEvent, RoomKey,
-    Rtc, RtcConfig, RtcOwner, Speaker, TrackHeader, Uplink, start as start_rtc,
+    Answer, Budget, Channel, Description, MediaKind, Offer, OfferedTrack, Offerer, OpusOptions,
+    PROBE_TIMEOUT, PeerCommand, PeerEvent, PeerEvents, PeerId, Quality, ReceiverReport,
+    RelayedEvent, RoomKey, Rtc, RtcConfig, RtcOwner, Speaker, TrackHeader, Uplink,
+    start as start_rtc,
 };
 pub use tandem_rtp_io::{NoSession, Relay, RelayKeys, RelaySession};
 

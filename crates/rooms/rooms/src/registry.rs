@@ -23,9 +23,10 @@ use tandem_model::{
     Attributes, JobId, ProjectId, Residency, RoomConfig, RoomName, RoomSid, Timestamp, TrackId,
 };
 use tandem_room::{
-    Audience, Departure, JoinError, ParticipantInfo, Permissions, PublishError, Room, RoomInfo,
-    SubscribeError, Timeouts, TrackInfo, UnknownParticipant, UnknownTrack,
+    Audience, Departure, JoinError, ParticipantInfo, Permissions, PlaybackRate, PublishError, Room,
+    RoomInfo, SubscribeError, Timeouts, TrackInfo, UnknownParticipant, UnknownTrack,
 };
+use tandem_rtp_io::LegId;
 use tandem_tasks::lock;
 
 use crate::hosted_room::HostedRoom;
@@ -66,13 +67,15 @@ struct Shard {
     moved_jobs: HashMap<RoomName, Vec<JobId>, RandomState>,
 }
 
-/// Default settings of rooms that an API client creates.
+/// Default settings of rooms.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct RoomDefaults {
     /// How long a room waits for its first participant. Default: 5 minutes.
     pub empty_timeout: Duration,
     /// How long a room stays after the last participant has left. Default: 20 seconds.
     pub departure_timeout: Duration,
+    /// The sample rate of recordings in Hz. Default: 16,000.
+    pub recording_rate: u32,
 }
 
 impl Default for RoomDefaults {
@@ -80,6 +83,7 @@ impl Default for RoomDefaults {
         Self {
             empty_timeout: Duration::from_secs(300),
             departure_timeout: Duration::from_secs(20),
+            recording_rate: 16_000,
         }
     }
 }
@@ -157,7 +161,7 @@ impl Rooms {
             Some(_) => self.client_timeouts(),
             None => self.call_timeouts(),
         };
-        self.new_room(&join.room, config, &join.attributes, timeouts, join.at)
+        self.new_room(&join.room, config, Some(join), timeouts, join.at)
     }
 
     /// Leaves a room. Does nothing if the participant was already removed.
@@ -303,6 +307,16 @@ room.show_to(&handle.participant, &moved)
         })?
     }
 
+    /// [`Room::playback_rate`] for the audio of this participant.
+    #[must_use]
+    pub fn playback_rate(&self, handle: &ParticipantHandle) -> Option<PlaybackRate> {
+        let recording_rate = self.shared.defaults.recording_rate;
+        self.change_of(handle, |room| {
+            room.state()
+                .playback_rate(&handle.participant, recording_rate)
+        })?
+    }
+
     /// Replaces the metadata of a room.
     ///
     /// # Errors
@@ -390,8 +404,7 @@ room.show_to(&handle.participant, &moved)
         let timeouts = self.client_timeouts();
         let mut shard = self.shard(name);
         let room = shard.rooms_by_name.entry(name.clone());
-        let room =
-            room.or_insert_with(|| self.new_room(name, config, &Attributes::new(), timeouts, at));
+        let room = room.or_insert_with(|| self.new_room(name, config, None, timeouts, at));
         room.state().info()
     }
 
@@ -515,23 +528,25 @@ room.show_to(&handle.participant, &moved)
         &self,
         name: &RoomName,
         config: &RoomConfig,
-        first_participant: &Attributes,
+        first: Option<&Join>,
         defaults: Timeouts,
         at: Timestamp,
     ) -> Box<HostedRoom> {
         let sid = RoomSid::from_random(rand::random());
         tracing::debug!(room = %sid, "a room is opened");
         let state = Room::new(sid, name.clone(), config, defaults, at, Instant::now());
-        let mut room = self.host(state);
+        let mut room = self.host(state, first.and_then(|join| join.leg));
         // The observer comes first, so that it learns of the room's start before any other event.
         self.add_observer(&mut room);
-        room.update(|room| dispatches::add_configured(room, config, first_participant, at));
+        let none = Attributes::new();
+        let attributes = first.map_or(&none, |join| &join.attributes);
+        room.update(|room| dispatches::add_configured(room, config, attributes, at));
         room
     }
 
-    fn host(&self, state: Room) -> Box<HostedRoom> {
+    fn host(&self, state: Room, first_leg: Option<LegId>) -> Box<HostedRoom> {
         let number = self.shared.next_mix.fetch_add(1, Ordering::Relaxed);
-        let router = MediaRouter::new(&self.shared.bridge, state.name(), number);
+        let router = MediaRouter::new(&self.shared.bridge, state.name(), number, first_leg);
         Box::new(HostedRoom::new(
             state,
             router,

@@ -12,7 +12,7 @@ use std::sync::{Arc, Weak};
 
 use tandem_model::{ParticipantSid, RoomName, TrackId, VoiceRole};
 use tandem_room::MediaPath;
-use tandem_rtc_io::{PeerCommand, PeerId, Rtc};
+use tandem_rtc_io::{PeerCommand, PeerId, RoomKey, Rtc};
 use tandem_rtp_io::{LegId, Media, MixId, TrackInput, VoiceSink};
 
 /// A map by ids that this node has drawn. Peers cannot choose them, so a new room needs no random seeds.
@@ -23,7 +23,12 @@ pub(crate) type IdMap<K, V> = HashMap<K, V, BuildHasherDefault<ahash::AHasher>>;
 pub trait Bridge: Send + Sync + 'static {
     /// Chooses the threads of a new room, which has a `number` of its own. With `None`, the room uses this bridge, and the mix
     /// with that number.
-    fn place(&self, _room: &RoomName, _number: u64) -> Option<RoomEngines> {
+    fn place(
+        &self,
+        _room: &RoomName,
+        _number: u64,
+        _first_leg: Option<LegId>,
+    ) -> Option<RoomEngines> {
         None
     }
 
@@ -110,10 +115,15 @@ pub struct Engines {
 }
 
 impl Bridge for Engines {
-    fn place(&self, room: &RoomName, number: u64) -> Option<RoomEngines> {
+    fn place(&self, room: &RoomName, number: u64, first_leg: Option<LegId>) -> Option<RoomEngines> {
         let rtc = self.rtc.for_room(room);
         // One key chooses both threads, so that a media thread exchanges its batches with few WebRTC threads.
-        let mix = self.media.mix_id(number, rtc.room_key().0);
+        let RoomKey(key) = rtc.room_key();
+        // Among the media threads that suit, that of the first caller saves moving its socket.
+        let near = first_leg
+            .and_then(|leg| self.media.key_near(leg, key))
+            .filter(|near| rtc.shares_thread(RoomKey(*near)));
+        let mix = self.media.mix_id(number, near.unwrap_or(key));
         let media = self.media.clone();
         let bridge = Arc::new(Self { media, rtc });
         Some(RoomEngines { bridge, mix })
@@ -218,12 +228,19 @@ struct RoutedLeg {
 
 impl MediaRouter {
     /// `number` must differ from that of every other room.
-    pub(crate) fn new(bridge: &Arc<dyn Bridge>, room: &RoomName, number: u64) -> Self {
+    pub(crate) fn new(
+        bridge: &Arc<dyn Bridge>,
+        room: &RoomName,
+        number: u64,
+        first_leg: Option<LegId>,
+    ) -> Self {
         let RoomEngines { bridge, mix } =
-            bridge.place(room, number).unwrap_or_else(|| RoomEngines {
-                bridge: Arc::clone(bridge),
-                mix: MixId(number),
-            });
+            bridge
+                .place(room, number, first_leg)
+                .unwrap_or_else(|| RoomEngines {
+                    bridge: Arc::clone(bridge),
+                    mix: MixId(number),
+                });
         Self {
             bridge,
             mix,

@@ -518,6 +518,13 @@ export const KINDS: Kind[] = [
         hint: "The name that its workers register with.",
         listed: true,
       },
+      {
+        parent: "attributes",
+        name: "tandem.agent.bandwidth",
+        label: "Bandwidth",
+        options: {"": "Default", caller: "As much as the caller hears", full: "Full band"},
+        hint: "The frequencies that an agent sends. By default, as much as the caller hears.",
+      },
       {name: "trunk_ids", label: "Trunks", type: "trunks", unset: "Any trunk", listed: true},
       {name: "numbers", label: "Called numbers", type: "list", unset: "Any number", listed: true},
       {name: "inbound_numbers", label: "Allowed callers", type: "list", unset: "Any caller"},

@@ -19,10 +19,10 @@ use tandem_catalog::{check_call, check_has_codec, check_inline_trunk, texts};
 use tandem_dispatch::placement::Unplaced;
 use tandem_dispatch::residency;
 use tandem_model::{
-    ACCOUNTS_TRUNK, Account, Attributes, CallId, CallOrigin, CountryCode, DispatchRuleId,
-    IncludeHeaders, MachinePolicy, MediaConfig, MediaEncryption, OutboundTrunkSpec, PartyNumbers,
-    PhoneNumber, ReasonCode, Region, Residency, Revision, StreamSpec, TrunkId, VoicePolicy,
-    WaitPolicy, international_prefix,
+    ACCOUNTS_TRUNK, Account, AgentPolicy, Attributes, CallId, CallOrigin, CountryCode,
+    DispatchRuleId, IncludeHeaders, MachinePolicy, MediaConfig, MediaEncryption, OutboundTrunkSpec,
+    PartyNumbers, PhoneNumber, ReasonCode, Region, Residency, Revision, StreamSpec, TrunkId,
+    VoicePolicy, WaitPolicy, international_prefix,
 };
 use tandem_outbound::{Dial, OutboundLimits, OutboundParticipant, OutboundRequest};
 use tandem_settings::{read_duration, read_encryption, read_include, read_map, read_media};
@@ -329,6 +329,7 @@ fn merge(
 }
 
 fn check_policies(attributes: &Attributes) -> Result<(), String> {
+    AgentPolicy::of(attributes).map_err(|fault| fault.to_string())?;
     WaitPolicy::of(attributes).map_err(|fault| fault.to_string())?;
     StreamSpec::of(attributes).map_err(|fault| fault.to_string())?;
     MachinePolicy::of(attributes).map_err(|fault| fault.to_string())?;

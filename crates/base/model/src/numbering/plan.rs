@@ -125,11 +125,13 @@ impl<'a> Reading<'a> {
 
     /// The ISO 3166-1 code; empty for a global service.
     pub(super) fn country(self) -> &'static str {
+        // Every call asks, and +1 has a hundred such areas. `starts_with` would call `memcmp` for each.
+        let is_in = |area: &&str| self.national.bytes().take(area.len()).eq(area.bytes());
         let other = self
             .plan
             .other_countries
             .iter()
-            .find(|country| country.1.iter().any(|area| self.national.starts_with(area)));
+            .find(|country| country.1.iter().any(is_in));
         other.map_or(self.plan.country, |one| one.0)
     }
 

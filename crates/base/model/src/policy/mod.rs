@@ -4,6 +4,7 @@
 //! *key* of an attribute is its name without that prefix. Parsers return their error as a *remedy*: a text that tells
 //! the user what to write.
 
+mod agent;
 mod machine;
 mod ring;
 mod routing;
@@ -14,6 +15,7 @@ mod wait;
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
+pub use agent::AgentPolicy;
 pub use machine::{AnsweredBy, MachineDetection, MachinePolicy};
 pub use ring::{ACCOUNTS_TRUNK, BranchRole, RingPolicy, RingStrategy};
 pub use routing::{RoutingPolicy, WeightedAgent};

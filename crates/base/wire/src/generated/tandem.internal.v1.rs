@@ -4513,6 +4513,9 @@ pub struct PeerDescription {
     /// In offers of the client: whether the answer is to have `usedtx`.
     #[prost(bool, tag = "5")]
     pub requests_dtx: bool,
+    /// In offers of the client: the `maxplaybackrate` of the answer, in Hz.
+    #[prost(uint32, optional, tag = "6")]
+    pub max_playback_rate: ::core::option::Option<u32>,
 }
 /// Nested message and enum types in `PeerDescription`.
 pub mod peer_description {

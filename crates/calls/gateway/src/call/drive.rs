@@ -12,7 +12,9 @@ use std::time::Instant;
 
 use tandem_call::{CallStatus, Input, Output};
 use tandem_call_log::{CallEvent, CallRecord, CallState};
-use tandem_model::{ANNOUNCEMENT_ATTRIBUTE, DtmfMethod, ReasonCode, SpeechEvent, StatusEvent};
+use tandem_model::{
+    ANNOUNCEMENT_ATTRIBUTE, DtmfMethod, ReasonCode, SAMPLE_RATE_ATTRIBUTE, SpeechEvent, StatusEvent,
+};
 use tandem_registrar_io::phones::DialogState;
 use tandem_rtp_io::{LegReport, Media};
 use tandem_rtp_proto::sdp::AudioStream;
@@ -383,8 +385,13 @@ impl LiveCall {
         }
     }
 
-    /// Applies the negotiated stream to the media leg, the trace and the record.
+    /// Applies the negotiated stream to the media leg, the participant, the trace and the record.
     pub(super) fn apply_stream(&mut self, stream: AudioStream, services: &Services) {
+        let rate = stream.codec.sample_rate();
+        if self.media.stream().map(|old| old.codec.sample_rate()) != Some(rate) {
+            self.participant
+                .set_attributes(&[(SAMPLE_RATE_ATTRIBUTE, &rate.to_string())], services);
+        }
         // A route set may have changed the trunk since the leg was opened.
         self.media.set_dtmf_method(self.profile().dtmf_method());
         if self

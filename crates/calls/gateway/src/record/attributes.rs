@@ -1,6 +1,8 @@
 //! Chooses the attributes of a participant that its call's record keeps.
 
-use tandem_model::{ANNOUNCEMENT_ATTRIBUTE, Attributes, Hold, SEND_ONLY_ATTRIBUTE};
+use tandem_model::{
+    ANNOUNCEMENT_ATTRIBUTE, Attributes, Hold, SAMPLE_RATE_ATTRIBUTE, SEND_ONLY_ATTRIBUTE,
+};
 
 /// The most attributes in a record.
 const MAX_ATTRIBUTES: usize = 64;
@@ -8,7 +10,7 @@ const MAX_ATTRIBUTES: usize = 64;
 const MAX_ATTRIBUTES_LEN: usize = 8_000;
 
 /// Attributes that repeat a field of the record, or that only mean something while the call is live.
-const REPEATED: [&str; 14] = [
+const REPEATED: [&str; 15] = [
     "sip.accountID",
     "sip.callID",
     "sip.callIDFull",
@@ -20,6 +22,7 @@ const REPEATED: [&str; 14] = [
     "sip.trunkID",
     "sip.trunkPhoneNumber",
     ANNOUNCEMENT_ATTRIBUTE,
+    SAMPLE_RATE_ATTRIBUTE,
     SEND_ONLY_ATTRIBUTE,
     Hold::PEER_ATTRIBUTE,
     Hold::APPLICATION_ATTRIBUTE,

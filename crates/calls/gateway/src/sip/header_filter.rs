@@ -1,7 +1,7 @@
 //! Keeps secrets and hidden numbers out of the header fields that applications see, as attributes or by RPC.
 
 use tandem_dispatch::{HiddenParty, header_attributes};
-use tandem_model::{AssertedAttribute, Attributes, HeaderRules};
+use tandem_model::{AssertedAttribute, Attributes, CallId, HeaderRules};
 use tandem_sip_proto::Message;
 
 use super::dialog_tags::DialogTags;
@@ -66,6 +66,10 @@ impl<'a> HeaderFilter<'a> {
     }
 
     fn without_secrets(&self, value: &str) -> String {
+        // Nearly no value has a secret, and `contains` is much faster than preparing the searches below.
+        if !value.contains(CallId::PREFIX) && !value.contains(BRANCH) {
+            return value.to_owned();
+        }
         let value = self.tags.without_secrets(value);
         let mut parts = value.split(BRANCH);
         let mut shown = parts.next().unwrap_or_default().to_owned();

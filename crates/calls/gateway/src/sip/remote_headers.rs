@@ -35,7 +35,9 @@ impl RemoteHeaders {
             lines.extend_from_slice(name);
             lines.push(b':');
             // A value may be folded over several lines (RFC 3261 §7.3.1).
-            lines.extend(value.iter().filter(|octet| !matches!(octet, b'\r' | b'\n')));
+            for part in value.split(|octet| matches!(octet, b'\r' | b'\n')) {
+                lines.extend_from_slice(part);
+            }
             lines.push(b'\n');
         }
         Self(lines.into())

@@ -8,7 +8,7 @@ pub(crate) use self::decoder::PacketDecoder;
 use self::encoder::FrameEncoder;
 use crate::ROOM_RATE;
 
-/// Encoder complexity, 0 to 10: the lowest above which no step gains 0.1 in PESQ (see `docs/performance.md`).
+/// Encoder complexity, 0 to 10: the lowest above which no step gains 0.1 in PESQ (see `NOTES.md`).
 const COMPLEXITY: u8 = 4;
 /// The encoder complexity at 8 kHz, chosen in the same way.
 const NARROWBAND_COMPLEXITY: u8 = 0;

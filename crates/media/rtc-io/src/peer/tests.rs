@@ -157,16 +157,22 @@ fn silent_track_has_first_packets_that_its_own_continue() {
 }
 
 #[test]
-fn answer_asks_for_dtx_on_request() {
+fn answer_has_the_options_of_opus() {
     let offer =
         with_sections("m=audio 9 UDP/TLS/RTP/SAVPF 111\na=mid:a\na=rtpmap:111 opus/48000/2\n");
-    for requests_dtx in [false, true] {
-        let offer = Description::parse(&offer)
-            .expect("valid")
-            .with_dtx(requests_dtx);
+    for (uses_dtx, max_playback_rate, added) in [
+        (false, None, ""),
+        (true, None, ";usedtx=1"),
+        (true, Some(8_000), ";usedtx=1;maxplaybackrate=8000"),
+    ] {
+        let opus = crate::OpusOptions {
+            uses_dtx,
+            max_playback_rate,
+        };
+        let offer = Description::parse(&offer).expect("valid").with_opus(opus);
         let now = Instant::now();
         let answer = Peer::new(NODE, false, now).answer(1, offer, now);
-        assert_eq!(answer.sdp.contains("usedtx=1"), requests_dtx);
+        assert!(answer.sdp.contains(&format!("useinbandfec=1{added}\r\n")));
     }
 }
 

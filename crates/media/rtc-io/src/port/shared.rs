@@ -3,6 +3,7 @@ use std::net::UdpSocket;
 use std::time::Duration;
 
 use nix::sys::epoll::{Epoll, EpollCreateFlags, EpollEvent};
+use tandem_rtp_io::BatchSender;
 use tandem_rtp_io::queue::{Receiver, Sender};
 
 use super::inbox::{Batch, Inbox};
@@ -18,7 +19,7 @@ pub(crate) enum ReaderCommand {
 /// The port as one of several WebRTC threads sees it. The thread sends UDP itself. The reader receives for it, and
 /// sends its datagrams over TCP.
 pub(crate) struct SharedPort {
-    udp: UdpSocket,
+    udp: BatchSender,
     inbox: Inbox,
     batch: Batch,
     reader: Sender<ReaderCommand>,
@@ -36,7 +37,7 @@ impl SharedPort {
         let epoll = Epoll::new(EpollCreateFlags::EPOLL_CLOEXEC)?;
         commands.register(&epoll, 0)?;
         Ok(Self {
-            udp,
+            udp: BatchSender::new(udp),
             inbox,
             batch: Batch::default(),
             reader,
@@ -56,9 +57,13 @@ impl SharedPort {
         }
     }
 
-    pub(super) fn send(&self, datagram: &[u8], route: Route) {
+    pub(super) fn flush(&mut self) {
+        self.udp.flush();
+    }
+
+    pub(super) fn send(&mut self, datagram: &[u8], route: Route) {
         match route {
-            Route::Udp(address) => drop(self.udp.send_to(datagram, address)),
+            Route::Udp(address) => self.udp.push(datagram, address),
             Route::Tcp(_) => {
                 // A datagram that the reader cannot take is lost, as it is at a full stream.
                 let command = ReaderCommand::Send(datagram.to_vec(), route);

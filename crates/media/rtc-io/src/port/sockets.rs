@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 use nix::sys::epoll::{Epoll, EpollCreateFlags, EpollEvent, EpollFlags, EpollTimeout};
 use nix::sys::socket::{setsockopt, sockopt};
 use tandem_rtp_io::queue::Receiver;
+use tandem_rtp_io::{BATCH, BatchSender, ReceiveBatch};
 
 use super::route::{MAX_DATAGRAM_LEN, Route};
 use super::tcp::TcpPort;
@@ -32,6 +33,9 @@ const COMMANDS: u64 = 2;
 /// The sockets that all connections share. None of them blocks.
 pub(crate) struct Sockets {
     udp: UdpSocket,
+    is_ipv4: bool,
+    received: ReceiveBatch<MAX_DATAGRAM_LEN>,
+    unsent: BatchSender,
     tcp: TcpPort,
     epoll: Epoll,
     /// The datagrams of the last round.
@@ -68,6 +72,9 @@ impl Sockets {
         epoll.add(tcp.descriptor(), EpollEvent::new(EpollFlags::EPOLLIN, TCP))?;
         commands.register(&epoll, COMMANDS)?;
         Ok(Self {
+            is_ipv4: udp.local_addr()?.is_ipv4(),
+            received: ReceiveBatch::default(),
+            unsent: BatchSender::new(udp.try_clone()?),
             udp,
             tcp,
             epoll,
@@ -120,27 +127,33 @@ impl Sockets {
     }
 
     fn read_udp(&mut self, mut receive: impl FnMut(&[u8], Route) -> bool) {
-        let mut buffer = [0; MAX_DATAGRAM_LEN];
-        for _ in 0..MAX_DATAGRAMS {
-            // Nothing is left to read, or an earlier datagram did not arrive at a client.
-            let Ok((length, source)) = self.udp.recv_from(&mut buffer) else {
-                break;
-            };
-            self.last_read += 1;
-            if let Some(response) = answer_probe(&buffer[..length]) {
-                self.send(&response, Route::Udp(source));
-            } else {
-                receive(&buffer[..length], Route::Udp(source));
+        while self.last_read < MAX_DATAGRAMS {
+            let count = self.received.receive(&self.udp, self.is_ipv4);
+            self.last_read += count;
+            for (datagram, source) in self.received.packets() {
+                if let Some(response) = answer_probe(datagram) {
+                    self.unsent.push(&response, source);
+                } else {
+                    receive(datagram, Route::Udp(source));
+                }
             }
+            if count < BATCH {
+                break;
+            }
+        }
+        self.flush();
+    }
+
+    /// Sends a datagram; over UDP, with the next [`Self::flush`] at the latest.
+    pub(crate) fn send(&mut self, datagram: &[u8], route: Route) {
+        match route {
+            Route::Udp(address) => self.unsent.push(datagram, address),
+            Route::Tcp(address) => self.tcp.send(datagram, address),
         }
     }
 
-    /// Sends a datagram. If the kernel does not take it, it is lost like one on the way.
-    pub(crate) fn send(&mut self, datagram: &[u8], route: Route) {
-        match route {
-            Route::Udp(address) => drop(self.udp.send_to(datagram, address)),
-            Route::Tcp(address) => self.tcp.send(datagram, address),
-        }
+    pub(crate) fn flush(&mut self) {
+        self.unsent.flush();
     }
 }
 

@@ -9,9 +9,9 @@
 use tandem_model::{ANNOUNCEMENT_ATTRIBUTE, ParticipantSid};
 
 use super::Room;
-use crate::Notification;
 use crate::participant::Participant;
 use crate::track::Track;
+use crate::{Notification, PlaybackRate};
 
 impl Room {
     /// Notifies participants that had nothing to hear so far, if the changed one is audible.
@@ -99,6 +99,32 @@ impl Room {
         }
     }
 
+    /// The highest rate at which the other participants play the audio of `speaker`; `None` if it has no listener.
+    /// A room that is recorded at a higher `recording_rate`, in Hz, gets the full band.
+    #[must_use]
+    pub fn playback_rate(
+        &self,
+        speaker: &ParticipantSid,
+        recording_rate: u32,
+    ) -> Option<PlaybackRate> {
+        let rate = self
+            .participants
+            .iter()
+            .filter(|one| one.sid() != speaker && one.can_subscribe() && !one.is_recorder())
+            .map(PlaybackRate::of)
+            .max()?;
+        // The recording of a call begins at its answer, which follows the agent's offer.
+        let is_recorded = self.expects_recorder()
+            || self
+                .participants
+                .iter()
+                .any(Participant::requests_recording);
+        if is_recorded && rate.limit().is_some_and(|hertz| hertz < recording_rate) {
+            return Some(PlaybackRate::Full);
+        }
+        Some(rate)
+    }
+
     /// Whether the speech of a client may still be on its way to a phone: to this one, or to any if `phone` is `None`.
     #[must_use]
     pub fn may_be_playing_to(&self, phone: Option<&ParticipantSid>) -> bool {
@@ -131,7 +157,8 @@ impl Room {
 
     /// Ends the wait of callers if a new or changed participant attends to them.
     pub(super) fn end_waits(&mut self, changed: usize) {
-        if self.participants[changed].is_attendant() {
+        let has_waiting = self.participants.iter().any(Participant::is_waiting);
+        if has_waiting && self.participants[changed].is_attendant() {
             self.set_attended(true);
         }
     }

@@ -1,7 +1,7 @@
 //! The answer of a call, the release of a greeting, and holds.
 
 use tandem_model::RoomConfig;
-use tandem_room::{Notification, ParticipantKind, Profile};
+use tandem_room::{Notification, ParticipantKind, PlaybackRate, Profile};
 
 use super::support::{Observed, audio, phone, sid, track, video, web};
 
@@ -31,6 +31,10 @@ impl Observed {
         all.iter()
             .filter(|(to, one)| *to == sid(id) && one == notification)
             .count()
+    }
+
+    fn playback_rate(&self, recording_rate: u32) -> Option<PlaybackRate> {
+        self.room.playback_rate(&sid(AGENT), recording_rate)
     }
 
     fn greetings(&mut self) -> usize {
@@ -179,4 +183,51 @@ fn greeting_follows_the_announcement_of_a_recording() {
         room.set(OTHER, "sip.announcementPending", "");
         assert_eq!(room.greetings(), 1 - greetings_before);
     }
+}
+
+fn with_g711_caller() -> Observed {
+    let mut room = with_agent();
+    room.join(phone(OTHER), vec![audio(OTHER)]).expect("joined");
+    room.set(OTHER, "sip.sampleRate", "8000");
+    room
+}
+
+#[test]
+fn playback_rate_is_that_of_the_widest_listener() {
+    assert_eq!(with_agent().playback_rate(16_000), None);
+    let mut room = with_g711_caller();
+    room.join(phone(3), vec![audio(3)]).expect("joined");
+    for (hertz, expected) in [
+        ("", PlaybackRate::Full),
+        ("48000", PlaybackRate::Full),
+        ("1", PlaybackRate::Full),
+        ("16000", PlaybackRate::Limited(16_000)),
+        ("8000", PlaybackRate::Limited(8_000)),
+    ] {
+        room.set(3, "sip.sampleRate", hertz);
+        assert_eq!(room.playback_rate(16_000), Some(expected), "{hertz:?}");
+    }
+
+    room.join(hidden(web(4)), Vec::new()).expect("joined");
+    room.set(4, "sip.sampleRate", "8000");
+    assert_eq!(room.playback_rate(16_000), Some(PlaybackRate::Full));
+    room.leave(&sid(4));
+    assert_eq!(
+        room.playback_rate(16_000),
+        Some(PlaybackRate::Limited(8_000))
+    );
+}
+
+#[test]
+fn rule_or_wider_recording_lifts_the_playback_rate() {
+    let mut room = with_g711_caller();
+    room.set(OTHER, "sip.recording", "true");
+    assert_eq!(room.playback_rate(16_000), Some(PlaybackRate::Full));
+    assert_eq!(
+        room.playback_rate(8_000),
+        Some(PlaybackRate::Limited(8_000))
+    );
+
+    room.set(OTHER, "tandem.agent.bandwidth", "full");
+    assert_eq!(room.playback_rate(8_000), Some(PlaybackRate::Full));
 }

@@ -5,7 +5,7 @@
 //! The room then ends here, and its participants join the other one.
 
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use tokio::task::JoinSet;
 use tokio::time::sleep_until;
@@ -13,6 +13,10 @@ use tokio::time::sleep_until;
 use super::locator::{Receipt, Report};
 use super::{Cluster, LocalNode, from_wire, to_wire};
 use crate::Rooms;
+
+/// How long changes of rooms collect after one that has concerned no other node. Most rooms are of that kind, and waking
+/// this task twice for each would cost a seventh of its call.
+const BATCH_PAUSE: Duration = Duration::from_millis(20);
 
 impl Cluster {
     /// Tells the owners of their names about the rooms of this node, and merges rooms that exist twice. Runs until it is
@@ -22,16 +26,25 @@ impl Cluster {
         let rooms = &self.rooms;
         // At most one for each other node.
         let mut reports = JoinSet::new();
+        let mut changed_at = Instant::now();
         loop {
             while let Some((node, report)) = poll_report(local, rooms) {
                 reports.spawn(deliver(Arc::clone(local), rooms.clone(), node, report));
             }
             let timeout = local.locator().next_timeout();
             let due = sleep_until(timeout.unwrap_or_else(Instant::now).into());
+            let is_quiet = reports.is_empty() && !local.locator().has_intents(Instant::now());
+            let changes = async {
+                if is_quiet {
+                    sleep_until((changed_at + BATCH_PAUSE).into()).await;
+                }
+                rooms.opened_or_ended().take().await
+            };
             tokio::select! {
-                names = rooms.opened_or_ended().take() => {
+                names = changes => {
+                    changed_at = Instant::now();
                     for name in &names {
-                        local.locator().room_changed(name, rooms, Instant::now());
+                        local.locator().room_changed(name, rooms, changed_at);
                     }
                 }
                 Some(_) = reports.join_next() => {}

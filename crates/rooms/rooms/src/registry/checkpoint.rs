@@ -30,7 +30,8 @@ impl Rooms {
     }
 
     /// Signals each change of a room, and is closed once the room has ended.
-    pub(crate) fn watch(&self, name: &RoomName) -> watch::Receiver<()> {
+    #[must_use]
+    pub fn watch(&self, name: &RoomName) -> watch::Receiver<()> {
         self.change(name, HostedRoom::watch)
             .unwrap_or_else(|| watch::channel(()).1)
     }

@@ -153,14 +153,15 @@ impl Rooms {
     ) -> Box<HostedRoom> {
         // Only a room that a call has opened has no departure timeout in its settings.
         let defaults = self.call_timeouts();
-        self.host(Room::new(
+        let room = Room::new(
             sid,
             name.clone(),
             &saved.config,
             defaults,
             created_at,
             Instant::now(),
-        ))
+        );
+        self.host(room, None)
     }
 
     /// The callers that an adopted room waits for; `None` for other rooms.

@@ -6,6 +6,7 @@
 //! `session` is one participant's connection, and [`Signal`] has the tasks of all. If the room is on another node,
 //! `other_node.rs` relays the signalling there, and `remote_peer` lets that node use a connection on this one.
 
+mod bandwidth;
 mod budgets;
 pub(crate) mod connection;
 mod data;
@@ -43,8 +44,8 @@ use tandem_api_base::rooms::check_room_limit;
 use tandem_control_plane::ControlPlane;
 use tandem_model::{ReasonCode, Residency, Role, RoomName};
 use tandem_rooms::{
-    Client, ClientFeatures, Cluster, EntryNode, Join, ParticipantInfo, ParticipantSink, PeerId,
-    Replaces, Rtc,
+    Client, ClientFeatures, Cluster, EntryNode, Join, ParticipantInfo, ParticipantKind,
+    ParticipantSink, PeerId, Replaces, Rtc,
 };
 use tandem_tasks::CancellationToken;
 use tandem_tasks::lock;
@@ -56,6 +57,7 @@ use tokio::task::JoinSet;
 use wire::leave_request::Action;
 
 use crate::agents::Agents;
+use bandwidth::AgentBandwidth;
 use budgets::{Allowance, Budgets, Resource};
 use connection::Transport;
 use events::{EVENT_BOUND, Event, EventSink};
@@ -360,7 +362,9 @@ impl Signal {
             (StatusCode::SERVICE_UNAVAILABLE, text)
         })?;
         self.remember(&own, &joined.handle.room, key, events);
+        let is_agent = own.kind == ParticipantKind::Agent;
         Ok(Session {
+            bandwidth: is_agent.then(|| AgentBandwidth::new(rooms, &joined.handle)),
             rooms: rooms.clone(),
             turn: self.turn(media_node, || rtc.ip_for(client)),
             rtc,

@@ -145,3 +145,11 @@ pub(crate) fn now_ms() -> i64 {
     let nanos = tandem_telemetry::now().unix_nanos;
     i64::try_from(nanos / 1_000_000).unwrap_or(i64::MAX)
 }
+
+/// Asks for an offer with this many more media sections, which may be none.
+pub(super) fn offer_request(audio: u32, video: u32) -> Message {
+    Message::MediaSectionsRequirement(wire::MediaSectionsRequirement {
+        num_audios: audio,
+        num_videos: video,
+    })
+}

@@ -5,7 +5,7 @@
 
 use tandem_call::{Call, Input};
 use tandem_dispatch::{Entry, has_unique_room};
-use tandem_model::{ParticipantSid, ReasonCode, RoomSid};
+use tandem_model::{ParticipantSid, ReasonCode, RoomSid, SAMPLE_RATE_ATTRIBUTE};
 use tandem_rooms::{Cluster, Entering, Join, NotEntered, ParticipantKind, RelayedAudio, Replaces};
 use tandem_telemetry::spans;
 
@@ -97,6 +97,12 @@ impl LiveCall {
         entry
             .attributes
             .extend(std::mem::take(&mut self.facts.from_headers));
+        if let Some(stream) = self.media.stream() {
+            let rate = stream.codec.sample_rate().to_string();
+            entry
+                .attributes
+                .insert(SAMPLE_RATE_ATTRIBUTE.into(), rate.into());
+        }
         // Rules and callbacks give bare names.
         entry.room = entry.room.in_project(self.id.project());
         let is_announced = node.config.recording_announcement.is_some() && !is_resumed;

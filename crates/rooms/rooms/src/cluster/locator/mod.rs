@@ -117,6 +117,11 @@ impl Locator {
         self.view.opens_rooms() && (is_granted || is_alone())
     }
 
+    /// Whether this node is about to open or adopt any room that others may search for.
+    pub(crate) fn has_intents(&self, now: Instant) -> bool {
+        self.intents.values().any(|intent| now < intent.expires_at)
+    }
+
     /// Begins a search. Pass it to [`Self::end_search`] when it is done, or given up.
     pub(crate) fn begin_search(&mut self, goal: Goal, now: Instant) -> Search {
         let search = Search::new(Arc::clone(&self.view), goal, now);

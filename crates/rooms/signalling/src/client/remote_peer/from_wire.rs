@@ -7,9 +7,9 @@ use std::time::Duration;
 
 use tandem_model::{ParticipantSid, TrackId};
 use tandem_rooms::{
-    Answer, Channel, Description, MediaKind, Offer, OfferedTrack, Offerer, PeerCommand, PeerEvent,
-    PeerId, Quality, ReceiverReport, RelayKeys, RelaySession, RelayedEvent, RoomKey, Speaker,
-    TrackHeader,
+    Answer, Channel, Description, MediaKind, Offer, OfferedTrack, Offerer, OpusOptions,
+    PeerCommand, PeerEvent, PeerId, Quality, ReceiverReport, RelayKeys, RelaySession, RelayedEvent,
+    RoomKey, Speaker, TrackHeader,
 };
 use tandem_wire::internal as wire;
 use tandem_wire::internal::peer_command::{self, Command};
@@ -55,9 +55,10 @@ pub(super) fn command(command: wire::PeerCommand) -> Option<PeerCommand> {
         Command::Open(_) => return None,
         Command::Offer(offer) => PeerCommand::Offer {
             id: offer.id,
-            sdp: Description::parse(&offer.sdp)
-                .ok()?
-                .with_dtx(offer.requests_dtx),
+            sdp: Description::parse(&offer.sdp).ok()?.with_opus(OpusOptions {
+                uses_dtx: offer.requests_dtx,
+                max_playback_rate: offer.max_playback_rate,
+            }),
         },
         Command::Answer(answer) => PeerCommand::Answer {
             id: answer.id,

@@ -46,7 +46,8 @@ pub(super) fn command(command: PeerCommand) -> wire::PeerCommand {
     };
     let of_client = |id, sdp: Description| wire::PeerDescription {
         id,
-        requests_dtx: sdp.requests_dtx(),
+        requests_dtx: sdp.opus().uses_dtx,
+        max_playback_rate: sdp.opus().max_playback_rate,
         sdp: sdp.into_text(),
         ..wire::PeerDescription::default()
     };
@@ -161,7 +162,7 @@ fn description(
             .map(|(mid, track)| (mid, track.to_string()))
             .collect(),
         published: published.into_iter().map(offered).collect(),
-        requests_dtx: false,
+        ..wire::PeerDescription::default()
     }
 }
 

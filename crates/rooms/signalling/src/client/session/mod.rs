@@ -12,6 +12,7 @@ use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::future::OptionFuture;
 use prost::Message as _;
 use tandem_api_base::keys::KeyLease;
 use tandem_api_base::messages::to_wire::{departed, disconnect_reason, participant, room};
@@ -30,6 +31,7 @@ use wire::leave_request::Action;
 use wire::signal_request::Message as Request;
 use wire::signal_response::Message;
 
+use super::bandwidth::AgentBandwidth;
 use super::budgets::{Allowance, Resource};
 use super::connection::{Connection, Transport};
 use super::events::{Event, EventSink};
@@ -82,6 +84,8 @@ pub(crate) struct Session {
     /// Whether media has flowed.
     pub(super) has_connected: bool,
     pub(super) tracks: Tracks,
+    /// Only agents have one.
+    pub(super) bandwidth: Option<AgentBandwidth>,
     pub(super) shown: Shown,
     /// The number of the last reliable message.
     pub(super) last_sequence: u32,
@@ -242,6 +246,10 @@ impl Session {
             let was_open = connection.is_open();
             // Only agents are probed, because a caller waits in silence until a dead agent is replaced.
             let is_watched = self.has_connected && self.own.kind == ParticipantKind::Agent;
+            // A client with two connections ignores the request for an offer.
+            let can_offer = was_open && self.peers.receiving.is_none();
+            let outdated =
+                OptionFuture::from(self.bandwidth.as_mut().map(AgentBandwidth::outdated));
             tokio::select! {
                 request = connection.receive() => match request {
                     Some(request) => self.handle_request(request, connection).await?,
@@ -250,6 +258,7 @@ impl Session {
                     None => return Err(End::Gone),
                 },
                 Some(event) = self.events.recv() => self.handle_event(event, connection).await?,
+                Some(()) = outdated, if can_offer => connection.send(to_wire::offer_request(0, 0)).await,
                 _ = pings.tick() => {
                     connection.ping().await;
                     self.show_room(connection).await;
@@ -410,12 +419,7 @@ impl Session {
                 to_wire::answer(answer)
             }
             PeerEvent::Offered(offer) => to_wire::offer(offer),
-            PeerEvent::SectionsNeeded { audio, video } => {
-                Message::MediaSectionsRequirement(wire::MediaSectionsRequirement {
-                    num_audios: audio,
-                    num_videos: video,
-                })
-            }
+            PeerEvent::SectionsNeeded { audio, video } => to_wire::offer_request(audio, video),
             PeerEvent::Connected => {
                 self.has_connected = true;
                 self.rooms.set_connected(&self.handle);

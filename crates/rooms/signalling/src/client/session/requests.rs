@@ -7,8 +7,8 @@ use tandem_api_base::messages::from_wire::track_source;
 use tandem_api_base::messages::limits::{MAX_NAME_LEN, check_own_attributes, check_participant};
 use tandem_model::TrackId;
 use tandem_rooms::{
-    Audience, Departure, Description, MediaKind, PeerCommand, TrackFeatures, TrackHeader,
-    TrackInfo, TrackKind, TrackPermission,
+    Audience, Departure, Description, MediaKind, OpusOptions, PeerCommand, TrackFeatures,
+    TrackHeader, TrackInfo, TrackKind, TrackPermission,
 };
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 use tandem_wire::livekit::{AudioTrackFeature, DisconnectReason, TrackType};
@@ -18,6 +18,7 @@ use wire::signal_request::Message as Request;
 use wire::signal_response::Message;
 
 use super::{End, Session};
+use crate::client::bandwidth::AgentBandwidth;
 use crate::client::connection::Connection;
 use crate::client::to_wire::now_ms;
 
@@ -52,7 +53,10 @@ impl Session {
         match request {
             Request::Offer(offer) => {
                 let sdp = self.description(&offer.sdp, connection)?;
-                let sdp = sdp.with_dtx(self.tracks.allows_dtx());
+                let sdp = sdp.with_opus(OpusOptions {
+                    uses_dtx: self.tracks.allows_dtx(),
+                    max_playback_rate: self.bandwidth.as_mut().and_then(AgentBandwidth::answer),
+                });
                 self.rtc.command(
                     self.peers.publishing,
                     PeerCommand::Offer { id: offer.id, sdp },
