@@ -43,8 +43,8 @@ def admin_token(key=DEV_KEY, **grants):
     return token(key, sip={"admin": True, "call": True}, video=ADMINISTRATOR | grants)
 
 
-def join_token(identity, room, **grants):
-    return token(sub=identity, video={"room": room, "roomJoin": True, **grants})
+def join_token(identity, room, kind="standard", **grants):
+    return token(sub=identity, kind=kind, video={"room": room, "roomJoin": True, **grants})
 
 
 def new_trunk():

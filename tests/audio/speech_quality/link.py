@@ -1,10 +1,14 @@
 """A bad network between agents and their node."""
 import asyncio
+import contextlib
 import random
 import time
 from dataclasses import dataclass
 
+from kit.node import HTTP_PORT, WEBRTC_PORT
+
 SLOT_SECONDS = 0.02
+READ_OCTETS = 1 << 16
 
 
 @dataclass(frozen=True)
@@ -46,23 +50,37 @@ class Receiver(asyncio.DatagramProtocol):
 
 
 class Proxy:
-    """Listens at the address that the node advertises for WebRTC, and passes each client's datagrams through its `Damage`.
+    """Takes the place of the node in its ICE candidates, and passes each client's datagrams through its `Damage`.
 
     Agents join one after another, and a new source address belongs to the one that is joining.
     """
 
-    def __init__(self, node):
-        self.node = node
+    def __init__(self, node_ip):
+        self.node_ip = node_ip
         self.joining = None
         # For each address of a client: its damage, and a task that returns its own socket towards the node.
         self.clients = {}
 
-    async def listen(self, address):
-        self.front = await endpoint(self.from_client, local_addr=address)
+    async def listen(self, ip):
+        """`ip` must have as many characters as the node's, so that the messages of signalling keep their lengths."""
+        self.ip = ip
+        self.url = f"http://{ip}:{HTTP_PORT}"
+        self.front = await endpoint(self.from_client, local_addr=(ip, WEBRTC_PORT))
+        self.server = await asyncio.start_server(self.pass_signalling, ip, HTTP_PORT)
+
+    async def pass_signalling(self, from_client, to_client):
+        # With `webrtc.advertised_ip`, a client on the loopback would be offered the node's own address too.
+        async def copy(reader, writer):
+            with contextlib.closing(writer):
+                while octets := await reader.read(READ_OCTETS):
+                    writer.write(octets.replace(self.node_ip.encode(), self.ip.encode()))
+
+        from_node, to_node = await asyncio.open_connection(self.node_ip, HTTP_PORT)
+        await asyncio.gather(copy(from_client, to_node), copy(from_node, to_client), return_exceptions=True)
 
     def from_client(self, datagram, client):
         if client not in self.clients:
-            back = endpoint(lambda answer, _: self.from_node(answer, client), remote_addr=self.node)
+            back = endpoint(lambda answer, _: self.from_node(answer, client), remote_addr=(self.node_ip, WEBRTC_PORT))
             self.clients[client] = self.joining, asyncio.create_task(back)
         damage, back = self.clients[client]
         # ICE repeats the check that arrives before the socket is open.

@@ -14,7 +14,7 @@ import numpy as np
 from pesq import pesq
 
 from kit.api import join_token
-from kit.node import WEBRTC_PORT, Node
+from kit.node import Node
 from kit.resources import own_network, work_folder
 from kit.rtp import RATE
 from link import Damage, Link, Proxy
@@ -53,7 +53,7 @@ class Call:
 
     async def begin(self, node, proxy, number):
         proxy.joining = self.damage
-        await self.agent.join(node.url, join_token("agent", number))
+        await self.agent.join(proxy.url, join_token("agent", number, kind="agent"))
         self.caller = Caller(node.sip_address)
         await self.caller.dial(number)
         await until("the agent receives audio", lambda: self.agent.heard)
@@ -99,12 +99,12 @@ def keep(name, rate, audio):
 @contextlib.asynccontextmanager
 async def node_behind_proxy(binary):
     """Yields a node, and the proxy to which its WebRTC clients send. A call enters the room that is named like its number."""
-    proxy_ip = f"{own_network()}.1"
+    network = own_network()
     with work_folder() as folder:
-        node = Node(folder, {"sip.answer": "when-heard", "telemetry.log": "warn", "webrtc.advertised_ip": proxy_ip, "webrtc.tcp_port": 0})
+        node = Node(folder, {"sip.answer": "when-heard", "telemetry.log": "warn"}, ip=f"{network}.1")
         node.binary = os.path.abspath(binary)
-        proxy = Proxy((node.ip, WEBRTC_PORT))
-        await proxy.listen((proxy_ip, WEBRTC_PORT))
+        proxy = Proxy(node.ip)
+        await proxy.listen(f"{network}.2")
         with node:
             node.route_by_callee()
             yield node, proxy
