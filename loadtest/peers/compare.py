@@ -2,6 +2,7 @@
 
 Servers alternate in each round, and each measurement starts new processes. TANDEM names the binary, and TOOLS the folder with
 tandem-rtpload, tandem-siplat and tandem-udp-echo (default: target/release). Without TANDEM, all are built.
+BEFORE names another build, which the rows signalling, cluster and idle measure too.
 """
 
 import argparse
@@ -9,7 +10,6 @@ import csv
 import dataclasses
 import json
 import os
-import resource
 import shutil
 import subprocess
 import sys
@@ -17,14 +17,22 @@ import tempfile
 import time
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[2] / "tests"))
+from kit.resources import raise_descriptor_limit
+from kit.wait import until
 from results import Results
-from servers import ROOT, SIPP, SIPP_NUMBER, kamailio, rtpengine, sipp_uas, tandem
+from servers import ROOT, SIPP, SIPP_NUMBER, kamailio, rtpengine, sipp_uas, tandem, three_voters
 
 TOOLS = Path(os.environ.get("TOOLS", ROOT / "target/release"))
 PACKAGES = {"sipp": "sip-tester", "kamailio": "kamailio", "rtpengine": "rtpengine-daemon"}
 RATES = [2000, 4000, 6000, 8000, 12000, 16000]
 GOAL_RATE = 8000
 OVERLOAD_S = 2
+CLUSTER_RATE = 500
+CLUSTER_S = 8
+IDLE_S = 5
+# A trace waits 2 s after the end of its call, and then up to 1.2 s for the database.
+SETTLE_S = 4
 
 
 @dataclasses.dataclass
@@ -49,18 +57,71 @@ def call(server, rate, seconds, grace=2):
     return Calls(int(last["OutgoingCall(C)"]), completed, count - completed + int(last["Retransmissions(C)"]), end - start)
 
 
+class CpuMeter:
+    """Measures the processor time of servers from its creation on."""
+
+    def __init__(self, *servers):
+        self.servers = servers
+        self.before = self.read()
+        self.begun = time.monotonic()
+
+    def read(self):
+        return {thread: us for server in self.servers for thread, us in server.cpu_us().items()}
+
+    def spent_us(self):
+        return sum(us - self.before.get(thread, 0) for thread, us in self.read().items())
+
+    def elapsed_us(self):
+        return 1e6 * (time.monotonic() - self.begun)
+
+
+def builds():
+    """The name and the binary of each build to measure."""
+    return [(name.title(), os.path.abspath(os.environ[name])) for name in ("TANDEM", "BEFORE") if os.environ.get(name)]
+
+
 def cost_of_call(start):
     with start as server:
         warm_up = call(server, 4000, 2)
-        before = server.cpu_us()
+        meter = CpuMeter(server)
         calls = call(server, 4000, 3)
-        spent = sum(us - before.get(thread, 0) for thread, us in server.cpu_us().items())
-        return spent / max(calls.completed, 1), warm_up.faults + calls.faults
+        return meter.spent_us() / max(calls.completed, 1), warm_up.faults + calls.faults
 
 
 def signalling(results):
-    for name, start in ("Tandem", tandem), ("Kamailio with transactions", kamailio), ("SIPp uas", sipp_uas):
+    for name, binary in builds():
+        results.add("signalling", name, *cost_of_call(tandem(binary=binary)))
+    for name, start in ("Kamailio with transactions", kamailio), ("SIPp uas", sipp_uas):
         results.add("signalling", name, *cost_of_call(start()))
+
+
+def idle_cores(servers):
+    """The share of a core that the servers take once their earlier work is done."""
+    time.sleep(SETTLE_S)
+    meter = CpuMeter(*servers)
+    time.sleep(IDLE_S)
+    return meter.spent_us() / meter.elapsed_us()
+
+
+def cluster(results):
+    for name, binary in builds():
+        with three_voters(binary) as (nodes, servers):
+            warm_up = call(servers[0], CLUSTER_RATE, 1)
+            idle_share = idle_cores(servers)
+            meter = CpuMeter(*servers)
+            calls = call(servers[0], CLUSTER_RATE, CLUSTER_S)
+            time.sleep(SETTLE_S)
+            until("all records are written", lambda: not any(node.metric("tandem_records_waiting_bytes") for node in nodes))
+            spent_us = meter.spent_us() - idle_share * meter.elapsed_us()
+            written = int(nodes[0].metric('tandem_records_total{outcome="written"}'))
+        missing = max(warm_up.completed + calls.completed - written, 0)
+        results.add("cluster", name, spent_us / max(calls.completed, 1), warm_up.faults + calls.faults + missing)
+
+
+def idle(results):
+    for name, binary in builds():
+        with three_voters(binary) as (_, servers):
+            results.add("idle", name, 100 * idle_cores(servers))
 
 
 def threads(results):
@@ -134,14 +195,8 @@ def overload(results):
         results.add("recovery", name, 100 * after.completed / after.placed, after.faults)
 
 
-def main():
-    rows = {row.__name__: row for row in (signalling, threads, rate, media, memory, overload)}
-    parser = argparse.ArgumentParser(prog="loadtest/run --peers", description=__doc__)
-    parser.add_argument("rows", nargs="*", default=rows, help=f"any of {', '.join(rows)}; all by default")
-    parser.add_argument("--rounds", type=int, default=3, help="default: 3")
-    arguments = parser.parse_args()
-    if unknown := [row for row in arguments.rows if row not in rows]:
-        parser.error(f"{unknown[0]} is no row: choose from {', '.join(rows)}")
+def prepare():
+    """Installs missing peers, and builds the binaries that the environment does not name."""
     os.environ["PATH"] += ":/usr/sbin"
     if missing := [package for program, package in PACKAGES.items() if not shutil.which(program)]:
         install = ["apt-get", "install", "-y", "--no-install-recommends", *missing]
@@ -151,8 +206,18 @@ def main():
     if "TANDEM" not in os.environ or not (TOOLS / "tandem-rtpload").exists():
         subprocess.run(["cargo", "build", "--release", "--workspace", "--bins"], cwd=ROOT, check=True)
         os.environ.setdefault("TANDEM", str(ROOT / "target/release/tandem"))
-    _, most_files = resource.getrlimit(resource.RLIMIT_NOFILE)
-    resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
+    raise_descriptor_limit()
+
+
+def main():
+    rows = {row.__name__: row for row in (signalling, cluster, idle, threads, rate, media, memory, overload)}
+    parser = argparse.ArgumentParser(prog="loadtest/run --peers", description=__doc__)
+    parser.add_argument("rows", nargs="*", default=rows, help=f"any of {', '.join(rows)}; all by default")
+    parser.add_argument("--rounds", type=int, default=3, help="default: 3")
+    arguments = parser.parse_args()
+    if unknown := [row for row in arguments.rows if row not in rows]:
+        parser.error(f"{unknown[0]} is no row: choose from {', '.join(rows)}")
+    prepare()
     results = Results()
     for _ in range(arguments.rounds):
         for row in arguments.rows:

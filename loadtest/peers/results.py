@@ -6,6 +6,8 @@ from statistics import median
 
 TITLES = {
     "signalling": "CPU per call at 4,000 calls/s, µs",
+    "cluster": "CPU of three voters per call at 500 calls/s, without idle time, µs",
+    "idle": "CPU of three idle voters, % of a core",
     "threads": "CPU per call by signalling threads, µs",
     "rate": "Clean calls/s with one signalling thread",
     "media": "CPU per forwarded G.711 packet, µs",
@@ -27,7 +29,7 @@ GOALS = {
 }
 COLUMNS = ["Measure", "Server", "Median", "Rounds", "Faults", "Ratio", "Goal"]
 LEGEND = ("A ratio is the first server's figure divided by this server's: the median of the rounds. "
-          "Faults are failed calls, retransmissions and lost packets. The limit is the clean rate.")
+          "Faults are failed calls, retransmissions, missing records and lost packets. The limit is the clean rate.")
 
 
 def short(figure):

@@ -16,6 +16,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.append(str(ROOT / "tests"))
+from kit.cluster import TlsCluster
 from kit.node import Node
 from kit.resources import free_port, work_folder
 
@@ -65,16 +66,33 @@ def listening(command, port):
 
 
 @contextlib.contextmanager
-def tandem(threads=1, shares_port=False):
+def tandem(threads=1, shares_port=False, binary=None):
     """A node with default limits, records, metrics and traces."""
     settings = {"rtp.media_timeout": "15s", "sip.threads": threads} | ({"rtp.shared_port": 10000} if shares_port else {})
-    with work_folder() as folder, Node(folder, settings) as node:
-        node.api("SIP/CreateSIPInboundTrunk", {"trunk": {"allowed_addresses": ["127.0.0.0/8"]}})
-        # The media generator's calls share rooms in pairs, and each of SIPp's has its own.
-        for rule in ({"rule": {"dispatchRuleCallee": {"roomPrefix": "r"}}},
-                     {"rule": {"dispatchRuleIndividual": {"roomPrefix": "s"}}, "numbers": [SIPP_NUMBER]}):
-            node.api("SIP/CreateSIPDispatchRule", {"dispatch_rule": rule})
-        yield Server(node.process.pid, node.sip)
+    with work_folder() as folder:
+        node = Node(folder, settings)
+        node.binary = binary or node.binary
+        with node:
+            add_routes(node)
+            yield Server(node.process.pid, node.sip)
+
+
+@contextlib.contextmanager
+def three_voters(binary):
+    """Yields the nodes of a cluster, and a `Server` for each. The first one leads."""
+    with TlsCluster(settings={"sip.threads": 1}, binary=binary) as cluster:
+        cluster.lead(cluster[1])
+        add_routes(cluster[1])
+        cluster.await_same_revision()
+        yield cluster.nodes, [Server(node.process.pid, node.sip) for node in cluster.nodes]
+
+
+def add_routes(node):
+    node.api("SIP/CreateSIPInboundTrunk", {"trunk": {"allowed_addresses": ["127.0.0.0/8"]}})
+    # The media generator's calls share rooms in pairs, and each of SIPp's has its own.
+    for rule in ({"rule": {"dispatchRuleCallee": {"roomPrefix": "r"}}},
+                 {"rule": {"dispatchRuleIndividual": {"roomPrefix": "s"}}, "numbers": [SIPP_NUMBER]}):
+        node.api("SIP/CreateSIPDispatchRule", {"dispatch_rule": rule})
 
 
 def kamailio(mode="STATEFUL", config="kamailio.cfg"):

@@ -27,6 +27,7 @@ ROWS = {
     "calls": "Calls or listeners",
     "refused": "Refused with 503",
     "cpu_percent_per_call": "Processor time of each, % of a core",
+    "program.cpu_percent_per_call": "The SDK's own time for each, % of a core",
     "kb_per_call": "Memory of each, kB",
     "cpu_percent": "The node, % of a core",
     "busiest_thread": "Busiest thread",
@@ -34,11 +35,10 @@ ROWS = {
     **{f"{direction}.{key}": f"{way}: {label}" for direction, way in DIRECTIONS.items() for key, label in CLIENT_ROWS.items()},
     "generator_cpu_percent": "The generator, % of a core",
 }
-WITH_RATIO = {"calls", "cpu_percent_per_call", "kb_per_call"}
+WITH_RATIO = {"calls", "cpu_percent_per_call", "program.cpu_percent_per_call", "kb_per_call"}
 DELAY_GOALS = {f"{direction}.delay_{share}_ms": goal for direction in DIRECTIONS for share, goal in [("p50", "≤ 5"), ("p99", "≤ 10")]}
 GOALS = {
-    "calls": {"cpu_percent_per_call": "ratio ≤ 0.5", "kb_per_call": "ratio ≤ 0.5", "busiest_thread_percent": "≤ 65", **DELAY_GOALS},
-    "recorded": {"cpu_percent_per_call": "ratio ≤ 0.6"},
+    "calls": {"busiest_thread_percent": "≤ 65", **DELAY_GOALS},
     "limit": {"refused": "> 0", "to_clients.lost": "0", "to_callers.lost": "0"},
 }
 # The generator has one thread. Above this share of a core, it sends late and the node is blamed for it.

@@ -40,7 +40,7 @@ async def speak(source, audio):
 
 
 async def join(name, audio):
-    token = api.AccessToken().with_identity("agent").with_grants(api.VideoGrants(room_join=True, room=name))
+    token = api.AccessToken().with_identity("agent").with_kind("agent").with_grants(api.VideoGrants(room_join=True, room=name))
     room = rtc.Room()
     await room.connect(os.environ["LIVEKIT_URL"], token.to_jwt())
     source = rtc.AudioSource(RATE, 1)

@@ -121,7 +121,7 @@ def measure(nodes, stack):
             of_phones = pool.map(lambda phone: gap_of(phone, killed), real.values())
             of_sipp, of_phones = sipp.gaps(killed), list(of_phones)
         in_time = sum(gap <= 3 for gap in of_sipp + of_phones)
-        print(f"  kill -9 of {owner}: {in_time} of {CALLS} talk within 3 s")
+        print(f"  kill -9 of {owner}: {in_time} of {CALLS} talk within 3 s, and all within {max(of_sipp + of_phones):.2f} s")
         print(f"    SIPp: median {statistics.median(of_sipp):.2f} s, longest {max(of_sipp):.2f} s")
         print("    " + ", ".join(f"{name} {gap:.2f} s" for name, gap in zip(real, of_phones)))
         assert max(of_sipp + of_phones) < float("inf"), "a call has no audio"

@@ -14,15 +14,19 @@ PEER_PORT = 7883
 
 
 class Cluster:
-    """A running cluster on the loopback, for a `with` block. `cluster[number]` is a node. All nodes have the `settings`."""
+    """A running cluster on the loopback, for a `with` block. `cluster[number]` is a node.
+
+    All nodes have the `settings`. They run `binary`, by default the one in TANDEM.
+    """
 
     # Whether the nodes use TLS between them.
     has_tls = False
 
-    def __init__(self, numbers=(1, 2, 3), settings=None, in_memory=False):
+    def __init__(self, numbers=(1, 2, 3), settings=None, in_memory=False, binary=None):
         self.numbers = numbers
         self.settings = settings or {}
         self.in_memory = in_memory
+        self.binary = binary
         self.nodes = []
 
     def __enter__(self):
@@ -31,6 +35,7 @@ class Cluster:
             self.folder = cleanup.enter_context(work_folder(self.in_memory))
             self.nodes = self.create_nodes()
             for node in self.nodes:
+                node.binary = self.binary or node.binary
                 cleanup.callback(node.kill)
             self.create_cluster()
             self.cleanup = cleanup.pop_all()
@@ -91,3 +96,9 @@ class Cluster:
 
     def await_same_revision(self):
         until("all nodes have the same revision", lambda: len({node.revision() for node in self.running()}) == 1)
+
+
+class TlsCluster(Cluster):
+    """Its nodes use TLS between them, as in production."""
+
+    has_tls = True

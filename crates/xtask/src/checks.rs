@@ -74,6 +74,7 @@ const SUITE_SOURCES: &[(&str, &[&str])] = &[
         ],
     ),
     ("regions", &["tests/regions/", "tests/kit/"]),
+    ("releases", &["tests/releases/", "tests/kit/"]),
     ("sipp", &["tests/sipp/", "tests/kit/", "loadtest/sipp/"]),
     (
         "tutorials",
@@ -270,7 +271,7 @@ fn run_tests(report: &Report) {
     report.run(&step("peers").with_arguments(one_at_a_time));
     // These mostly wait for calls.
     report.run_side_by_side(&[
-        &[suite("phones")],
+        &["phones", "releases"].map(suite),
         &["bots", "guests", "sipp", "tutorials"].map(suite),
     ]);
     // Each of these needs more than one core at times. `packages` links the binary again, so it comes last.

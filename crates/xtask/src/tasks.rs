@@ -118,6 +118,11 @@ const GROUPS: &[Group] = &[
                 "buf lint and buf breaking; --accept makes the present files the baseline",
             ),
             Task::script(
+                "test releases",
+                "tests/releases/run",
+                "This build reads the data and the backup of each release; --write adds those of its own version",
+            ),
+            Task::script(
                 "test packages",
                 "tests/packages",
                 "Installs the packages, and runs nodes from them; needs root or sudo",
@@ -145,6 +150,11 @@ const GROUPS: &[Group] = &[
             Task::script(
                 "long soak",
                 "loadtest/soak",
+                "An hour of calls with audio on three nodes, at half of their limit; --help lists the options",
+            ),
+            Task::script(
+                "long misbehaviour",
+                "loadtest/misbehaviour",
                 "An hour of peers that hold, refuse, challenge and vanish; --short takes two minutes",
             ),
             Task::script(
@@ -260,7 +270,7 @@ const GROUPS: &[Group] = &[
             Task::script(
                 "long upgrade",
                 "tests/cluster/upgrade",
-                "A rolling upgrade from the former release, or from the binary in OLD",
+                "`test releases`, and a rolling upgrade from the latest release, or from the binary in OLD",
             ),
             Task::script(
                 "long collector",
@@ -307,6 +317,11 @@ const GROUPS: &[Group] = &[
     Group {
         heading: "Benchmarks",
         tasks: &[
+            Task::script(
+                "bench readme",
+                "loadtest/readme",
+                "Measures the README's table of performance, and writes it; needs root or sudo",
+            ),
             Task::script(
                 "bench calls",
                 "loadtest/run",

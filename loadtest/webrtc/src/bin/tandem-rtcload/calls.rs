@@ -89,10 +89,18 @@ impl<'a> Calls<'a> {
         let callers = self
             .load
             .ramp(rooms, async |room| self.call(room, Voice::Speech).await);
-        let report = self.measure_callers(callers.await?, None).await;
+        let callers = callers.await?;
+        let program_cost = async {
+            sleep(SETTLE_TIME).await;
+            let duration = Duration::from_secs(self.load.seconds);
+            Cost::new(program.id())?.measure(duration, rooms).await
+        };
+        let reports = tokio::try_join!(self.measure_callers(callers, None), program_cost);
         program.kill()?;
         program.wait()?;
-        report
+        let (mut report, program_cost) = reports?;
+        report["program"] = program_cost;
+        Ok(report)
     }
 
     /// One caller speaks, and `size` others in the room send silence.

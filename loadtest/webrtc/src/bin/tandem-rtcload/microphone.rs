@@ -13,7 +13,7 @@ use rtc::sdp::extmap::AUDIO_LEVEL_URI;
 use tandem_rtp_proto::Codec;
 
 use crate::connection::rtp_codec;
-use crate::speech::FRAMES;
+use crate::speech::{Band, FRAMES};
 
 pub const TRACK_ID: &str = "microphone";
 /// The flag beside the level that marks speech (RFC 6464 §3).
@@ -23,6 +23,7 @@ pub struct Microphone {
     sender: RTCRtpSenderId,
     next_header: Header,
     is_stamped: bool,
+    band: Band,
 }
 
 impl Microphone {
@@ -50,7 +51,13 @@ impl Microphone {
                 ..Header::default()
             },
             is_stamped,
+            band: Band::Full,
         })
+    }
+
+    /// Sends the band that the server's answer asks for.
+    pub fn follow(&mut self, answer: &str) {
+        self.band = Band::of_answer(answer);
     }
 
     /// Writes the next 20 ms of speech to the connection, and returns their index in [`FRAMES`].
@@ -58,7 +65,7 @@ impl Microphone {
         let mut header = self.next_header.clone();
         self.next_header.sequence_number = header.sequence_number.wrapping_add(1);
         self.next_header.timestamp = header.timestamp.wrapping_add(960);
-        let index = usize::from(header.sequence_number) % FRAMES.len();
+        let index = self.band.frame(header.sequence_number);
         let frame = &FRAMES[index];
         let payload = if self.is_stamped {
             frame.stamped_opus()

@@ -59,7 +59,13 @@ impl Participant {
         let offer = connection.offer(sections)?;
         let mut is_connected = connection.is_connected.subscribe();
         let start = Instant::now();
-        let signalling = Signalling::join(server, room, offer, microphone.is_some());
+        let signalling = Signalling::join(
+            server,
+            room,
+            offer,
+            microphone.is_some(),
+            others == Others::Caller,
+        );
         let client = Client {
             signalling: timeout(TIMEOUT, signalling).await??,
             connection,
@@ -147,6 +153,9 @@ impl<O: Observer> Client<O> {
     async fn handle(&mut self, response: Response) -> Result<()> {
         let peer = &mut self.connection.peer;
         if let Some(answer) = response.answer {
+            if let Some(microphone) = &mut self.microphone {
+                microphone.follow(&answer.sdp);
+            }
             let answer = RTCSessionDescription::answer(answer.sdp)?;
             peer.set_remote_description(Instant::now(), answer)?;
             self.awaits_answer = false;

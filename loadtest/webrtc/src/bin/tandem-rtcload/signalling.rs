@@ -64,6 +64,7 @@ impl Signalling {
         room: &str,
         offer: SessionDescription,
         has_microphone: bool,
+        is_agent: bool,
     ) -> Result<Self> {
         let microphone = has_microphone.then(|| AddTrackRequest {
             cid: TRACK_ID.to_owned(),
@@ -89,7 +90,7 @@ impl Signalling {
         let url = format!(
             "{}/rtc/v1?access_token={}&join_request={}",
             server.url.replace("http://", "ws://"),
-            server.token(room, !has_microphone)?,
+            server.token(room, !has_microphone, is_agent)?,
             URL_SAFE.encode(wrapped.encode_to_vec())
         );
         let config = WebSocketConfig::default().read_buffer_size(READ_BUFFER_LEN);
@@ -124,13 +125,14 @@ impl Signalling {
 }
 
 impl Server {
-    fn token(&self, room: &str, is_hidden: bool) -> Result<String> {
+    fn token(&self, room: &str, is_hidden: bool, is_agent: bool) -> Result<String> {
         let encode = |part: Value| URL_SAFE_NO_PAD.encode(part.to_string());
         let header = encode(json!({"alg": "HS256", "typ": "JWT"}));
         let claims = encode(json!({
             "iss": self.api_key,
             "sub": format!("load-{:x}", rand::random::<u64>()),
             "exp": UNIX_EPOCH.elapsed()?.as_secs() + 600,
+            "kind": if is_agent { "agent" } else { "standard" },
             "video": {"roomJoin": true, "room": room, "hidden": is_hidden},
         }));
         let signed = format!("{header}.{claims}");

@@ -4,7 +4,7 @@ use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use ropus::{Application, Bitrate, Channels};
+use ropus::{Application, Bandwidth, Bitrate, Channels};
 use tandem_audio::{Downsampler, EDGE_FRAME, Encoder, Prompt, ROOM_FRAME, Upsampler, level_below};
 use tandem_rtp_proto::Codec;
 
@@ -15,15 +15,14 @@ pub const FRAME_TIME: Duration = Duration::from_millis(20);
 pub const SPEECH_LEVEL: u8 = 45;
 /// Follows the TOC octet: one frame and eight octets of padding (RFC 6716 §3.2.5).
 const PADDING_HEADER: [u8; 2] = [0x41, 8];
-/// The default of browsers for one channel.
+/// The default of browsers for one channel. It is the same in each [`Band`], because LiveKit's SDKs keep theirs too.
 const BITS_PER_SECOND: u32 = 32_000;
 /// The highest at which the encoder keeps the full band although the prompt has only 16 kHz.
 const COMPLEXITY: u8 = 6;
-/// The configuration in the TOC octet for 20 ms of the full band in hybrid mode (RFC 6716 §3.1).
-const FULL_BAND: u8 = 15;
 
-/// A spoken prompt without its pauses, so that no server saves work during silence.
-pub static FRAMES: LazyLock<Vec<Frame>> = LazyLock::new(encode);
+/// A spoken prompt without its pauses, so that no server saves work during silence. It comes once for each [`Band`].
+pub static FRAMES: LazyLock<Vec<Frame>> =
+    LazyLock::new(|| Band::ALL.into_iter().flat_map(encode).collect());
 /// [`FRAMES`] as a receiver of their Opus hears them. So the delay of the sender's codec is not taken for the server's.
 pub static DECODED_OPUS: LazyLock<Vec<[i16; FRAME]>> =
     LazyLock::new(|| decode(Codec::Opus, |frame| &frame.opus));
@@ -31,6 +30,36 @@ pub static DECODED_OPUS: LazyLock<Vec<[i16; FRAME]>> =
 pub static DECODED_PCMU: LazyLock<Vec<[i16; FRAME]>> =
     LazyLock::new(|| decode(Codec::Pcmu, |frame| &frame.pcmu));
 static EPOCH: LazyLock<Instant> = LazyLock::new(Instant::now);
+
+/// The audio bandwidth of a sender's Opus.
+#[derive(Clone, Copy)]
+pub enum Band {
+    Full,
+    Wide,
+    Narrow,
+}
+
+impl Band {
+    const ALL: [Self; 3] = [Self::Full, Self::Wide, Self::Narrow];
+
+    /// The band that libwebrtc, and so each of LiveKit's SDKs, sends after this answer.
+    pub fn of_answer(sdp: &str) -> Self {
+        let mut parameters = sdp.split([' ', ';', '\r']);
+        let rate =
+            parameters.find_map(|one| one.strip_prefix("maxplaybackrate=")?.parse::<u32>().ok());
+        match rate {
+            Some(..=8_000) => Self::Narrow,
+            Some(8_001..=16_000) => Self::Wide,
+            Some(_) | None => Self::Full,
+        }
+    }
+
+    /// The index in [`FRAMES`] of the packet with this sequence number.
+    pub fn frame(self, sequence: u16) -> usize {
+        let frames = FRAMES.len() / Self::ALL.len();
+        self as usize * frames + usize::from(sequence) % frames
+    }
+}
 
 /// 20 ms of speech.
 pub struct Frame {
@@ -73,9 +102,16 @@ fn decode(codec: Codec, payload: fn(&Frame) -> &Bytes) -> Vec<[i16; FRAME]> {
     FRAMES.iter().map(decode).collect()
 }
 
-fn encode() -> Vec<Frame> {
+fn encode(band: Band) -> Vec<Frame> {
+    // The configurations are those of the TOC octet for 20 ms (RFC 6716 §3.1).
+    let (bandwidth, configuration) = match band {
+        Band::Full => (Bandwidth::Fullband, 15),
+        Band::Wide => (Bandwidth::Wideband, 9),
+        Band::Narrow => (Bandwidth::Narrowband, 1),
+    };
     let mut opus = ropus::Encoder::builder(48_000, Channels::Mono, Application::Voip)
         .bitrate(Bitrate::Bits(BITS_PER_SECOND))
+        .max_bandwidth(bandwidth)
         .complexity(COMPLEXITY)
         .build()
         .expect("valid settings");
@@ -91,7 +127,7 @@ fn encode() -> Vec<Frame> {
         let opus_length = opus.encode(&wide, &mut packet);
         assert_eq!(
             packet[0] >> 3,
-            FULL_BAND,
+            configuration,
             "a narrower band would be cheaper to decode"
         );
         let pcmu_length = pcmu.encode(downsampler.process(&wide, &mut narrow), &mut payload);

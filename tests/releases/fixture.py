@@ -1,0 +1,196 @@
+"""Writes the fixture of a release: a node's configuration, its data directory, a backup, and the answers of its API.
+
+The fixtures of earlier releases contain the numbers and passwords below, so these must not change.
+"""
+import contextlib
+import json
+import shutil
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+from kit import rtp
+from kit.api import ApiKey
+from kit.node import Node, binary
+from kit.resources import work_folder
+from kit.sip import Phone, TalkingPhone
+from kit.wait import until
+
+CONFIG, DATA, BACKUP, ANSWERS = "node.toml", "data.tar.xz", "tandem.backup", "answers.json"
+MOUNT_POINT = Path("/var/local")
+NUMBER = "+15105550100"
+TRUNK_USER, TRUNK_PASSWORD = "carrier", "password of the trunk"
+ACCOUNT_USER, ACCOUNT_PASSWORD = "anna", "password of the account"
+# As in node.toml. Nothing listens there while a fixture is written.
+WEBHOOK_ADDRESS = "127.0.0.1", 8000
+UNDELIVERED = {"filter": {"state": "failed"}}
+AUDIO_PACKETS = 25
+# Fields of answers that depend on the time of the request. A registration lasts a day at most.
+VOLATILE = {
+    "Admin/Export": {"revision"},
+    "Admin/ListCalls": {"listed_at"},
+    "Admin/ListHistory": {"revision"},
+    "Admin/ListKeys": {"last_used_at"},
+    "Admin/ListSIPPresence": {"state", "registered", "contacts"},
+    "Egress/ListEgress": {"download_url"},
+}
+# Sentences for people, which a release may improve.
+PROSE = {"cause", "remedy", "text", "detail"}
+
+
+@contextlib.contextmanager
+def node_folder():
+    """Yields an empty folder whose path is the same in every run, because the index of recordings has absolute paths.
+
+    Call it after `isolate`, so that only this program sees the mount.
+    """
+    with work_folder() as folder:
+        subprocess.run(["mount", "--bind", folder, MOUNT_POINT], check=True)
+        try:
+            yield MOUNT_POINT
+        finally:
+            subprocess.run(["umount", MOUNT_POINT], check=True)
+
+
+class ReleaseNode(Node):
+    """The only voter of a cluster, with the configuration in the folder `source`."""
+
+    def __init__(self, folder, source):
+        super().__init__(folder, ip="127.0.0.1")
+        self.storage = folder / "data"
+        self.config_file = shutil.copy(source / CONFIG, folder)
+
+    def configure(self):
+        """Leaves the release's file as it is."""
+
+    def arguments(self):
+        return [*super().arguments(), "--init", "--bind", self.ip]
+
+
+def ask(node, method, request, key=None):
+    """Returns the answer to a request that must succeed. `key` is the name and the secret of another key than the operator's."""
+    answer = node.ask(method, request, key=key and ApiKey(*key))
+    assert answer, f"{method}: {answer}"
+    return answer.json()
+
+
+def call(node, password=TRUNK_PASSWORD, status=200):
+    """Calls over the trunk with a password, and talks briefly if the call is answered."""
+    with Phone(TRUNK_USER, node.sip_address) as phone, rtp.udp_socket() as udp:
+        stream = rtp.Stream(udp)
+        phone.sdp = stream.sdp
+        dialog = phone.dialog_to(NUMBER)
+        response = dialog.authorized("INVITE", {}, password, status=407).final()
+        assert response.status == status, response
+        if status == 200:
+            for _ in range(AUDIO_PACKETS):
+                stream.send(TalkingPhone.TONE, response.media_address())
+                time.sleep(rtp.PACKET_SECONDS)
+            dialog.hang_up()
+
+
+def register(node):
+    with Phone(ACCOUNT_USER, node.sip_address) as phone:
+        phone.dialog_to(ACCOUNT_USER).authorized("REGISTER", {}, ACCOUNT_PASSWORD).ends_with(200)
+
+
+def undelivered_webhooks(node):
+    return node.api("Admin/ListWebhookEvents", UNDELIVERED)["events"]
+
+
+def add_objects(node):
+    """Creates objects of every kind, changes one, and deletes one."""
+    credentials = {"numbers": [NUMBER], "auth_username": TRUNK_USER, "auth_password": TRUNK_PASSWORD}
+    inbound = node.api("SIP/CreateSIPInboundTrunk", {"trunk": {"name": "in", **credentials}})["sip_trunk_id"]
+    outbound = node.api("SIP/CreateSIPOutboundTrunk", {"trunk": {"name": "out", "address": "192.0.2.1", **credentials}})["sip_trunk_id"]
+    node.apply([
+        {"dispatch_rule": {"name": "recorded", "trunk_ids": [inbound], "attributes": {"sip.recording": "true"},
+                           "rule": {"dispatch_rule_individual": {"room_prefix": "call"}}}},
+        {"dispatch_rule": {"name": "conference", "trunk_ids": [node.write()], "room_config": {"agents": [{"agent_name": "notes"}]},
+                           "rule": {"dispatch_rule_direct": {"room_name": "conference", "pin": "4711"}}}},
+        {"route_set": {"name": "carriers", "routes": [{"prefix": "+49", "targets": [{"trunk_id": outbound}]}]}},
+        {"country_route": {"country": "DE", "regions": ["eu"]}},
+        {"webhook": {"url": "https://example.com/calls?token=sealed", "events": ["call-transferred"]}},
+    ])
+    account = node.api("Admin/CreateSIPAccount", {"account": {"user": ACCOUNT_USER, "password": ACCOUNT_PASSWORD, "number": "201"}})
+    node.api("Admin/SetMessageWaiting", {"sip_account_id": account["sip_account_id"], "messages": {"new": 2, "old": 1}})
+    node.api("SIP/UpdateSIPInboundTrunk", {"sip_trunk_id": inbound, "update": {"metadata": "changed"}})
+    node.api("SIP/DeleteSIPTrunk", {"sip_trunk_id": node.write()})
+    test = {"name": "the carrier gets in", "call": {"to": NUMBER, "authenticated": True}, "expect": {"trunk": "in"}}
+    node.api("Admin/RequirePolicyTests", {"tests": [test]})
+    node.api("Admin/CreateJoinToken", {"role": "gateway"})
+
+
+def add_keys(node):
+    """Creates API keys and a project, and returns the keys that stay valid."""
+    editor = node.api("Admin/CreateKey", {"role": "editor", "limits": {"calls_per_day": 100}})
+    node.api("Admin/RevokeKey", {"id": node.api("Admin/CreateKey", {"role": "viewer"})["key"]["id"]})
+    project = node.api("Admin/CreateProject", {"settings": {"name": "customer"}})
+    project_key = project["project"]["first_key"], project["secret"]
+    trunk = {"name": "of the customer", "numbers": ["+15105550199"], "allowed_addresses": ["192.0.2.2"]}
+    ask(node, "SIP/CreateSIPInboundTrunk", {"trunk": trunk}, project_key)
+    return [(editor["key"]["id"], editor["secret"]), project_key]
+
+
+def add_calls(node):
+    """Leaves a registration, records with traces, a recording, an undelivered webhook, and an audit entry."""
+    register(node)
+    call(node, "wrong password", status=403)
+    call(node)
+    until("the webhook fails", lambda: undelivered_webhooks(node))
+    until("the recording ends", lambda: node.api("Egress/ListEgress", {})["items"][0]["status"] == "EGRESS_COMPLETE")
+    node.api("Admin/EraseCalls", {"number": "+15105550198"})
+
+
+def without(names, value):
+    if isinstance(value, dict):
+        return {name: without(names, item) for name, item in value.items() if name not in names}
+    return [without(names, item) for item in value] if isinstance(value, list) else value
+
+
+def read_answers(node, keys):
+    """Returns requests with their answers: under `log` those that a backup covers, and under `node` the others."""
+    def exchange(method, key=None, **request):
+        answer = without(PROSE | VOLATILE.get(method, set()), ask(node, method, request, key))
+        return {"method": method, "request": request, "key": key, "answer": answer}
+
+    of_node = [
+        exchange("Admin/ListCalls", which="all"),
+        *(exchange("Admin/TraceCall", call=record["call_id"]) for record in node.calls("ended")),
+        exchange("Admin/ListSIPPresence"),
+        exchange("Admin/ListWebhookEvents", **UNDELIVERED),
+        exchange("Egress/ListEgress"),
+        exchange("Egress/ReadEgress", egress_id=node.api("Egress/ListEgress", {})["items"][0]["egress_id"]),
+    ]
+    of_log = [
+        exchange("Admin/Export"),
+        exchange("Admin/ListHistory", until=str(node.revision()), limit=node.revision()),
+        exchange("Admin/ListKeys", include_revoked=True),
+        exchange("Admin/ListProjects"),
+        *(exchange("SIP/ListSIPInboundTrunk", key) for key in keys),
+    ]
+    return {"log": of_log, "node": of_node}
+
+
+def write(releases):
+    """Creates the folder of the binary's version in `releases`, and returns it."""
+    release = releases / subprocess.check_output([binary(), "--version"], text=True).split()[1]
+    if release.exists():
+        sys.exit(f"{release} exists. Delete it only if that version is not released yet.")
+    with node_folder() as folder, ReleaseNode(folder, releases) as node:
+        add_objects(node)
+        keys = add_keys(node)
+        add_calls(node)
+        # After a restart, the answers come from the disk.
+        node.stop()
+        node.start()
+        node.await_ready()
+        (folder / ANSWERS).write_text(json.dumps(read_answers(node, keys), indent=1) + "\n")
+        node.run("backup", BACKUP)
+        node.stop()
+        subprocess.run(["tar", "-caf", DATA, node.storage.name], cwd=folder, check=True)
+        release.mkdir()
+        for name in CONFIG, DATA, BACKUP, ANSWERS:
+            shutil.copyfile(folder / name, release / name)
+    return release
