@@ -172,7 +172,7 @@ impl Detector {
         let former = std::mem::replace(&mut self.watched.closely, nodes);
         for node in &self.watched.closely - &former {
             self.check(node);
-            // A slow request would delay the first verdict.
+            // A slow request would delay the first verdict. One that is nearly due stays, as a new one would begin the wait again.
             let probe = self.probes.get_mut(&node);
             if let Some(probe) = probe.filter(|probe| probe.is_held_longer(Pace::SMALL.hold)) {
                 probe.restart();

@@ -153,9 +153,10 @@ impl Probe {
         !self.is_open() && !self.is_doubted && self.answers == 0 && self.failures == 0
     }
 
-    /// Whether the member may be holding the open request for longer than `hold`.
+    /// Whether the member may hold the open request for longer than `hold` from now.
     pub(super) fn is_held_longer(&self, hold: Duration) -> bool {
-        self.wait.is_some_and(|wait| wait.hold > hold)
+        self.wait
+            .is_some_and(|wait| wait.hold > wait.elapsed + hold)
     }
 
     /// Whether a single check is complete. It takes three answers to measure the round trip: the first includes the

@@ -150,6 +150,29 @@ fn close_watch_finds_silence_within_a_second() {
 }
 
 #[test]
+fn late_close_watch_does_not_delay_the_verdict() {
+    let noticed = |watch_after: Option<Duration>| {
+        let mut cluster = settled(6, 1);
+        // Nodes 1 and 4 are in one region.
+        cluster.stop(1, Power::Off);
+        if let Some(delay) = watch_after {
+            cluster.run(delay);
+            cluster.host(4).detector.watch_closely([1].into());
+        }
+        let rest = cluster.until_all(|node, detector| node != 4 || is_silent(detector, 1));
+        watch_after.unwrap_or_default() + rest
+    };
+
+    let unwatched = noticed(None);
+
+    assert!(unwatched <= SECOND + TICK, "{unwatched:?}");
+    let delays = (0..).map(|ticks| ticks * TICK);
+    for delay in delays.take_while(|delay| *delay < unwatched) {
+        assert!(noticed(Some(delay)) <= unwatched, "after {delay:?}");
+    }
+}
+
+#[test]
 fn restarted_node_is_known_although_its_versions_begin_again() {
     let mut cluster = settled(30, 1);
     cluster.run(60 * SECOND);
