@@ -22,9 +22,7 @@ pub(crate) struct SendBatch(Arc<Mutex<Unsent>>);
 
 #[derive(Default)]
 struct Unsent {
-    octets: Vec<u8>,
-    /// Each packet's part of `octets`, and its destination.
-    packets: Vec<(Range<usize>, SocketAddr)>,
+    packets: Packets,
     /// Consecutive `packets` that have the same socket.
     runs: Vec<(Arc<RtpSocket>, Range<usize>)>,
 }
@@ -33,10 +31,8 @@ impl SendBatch {
     /// Adds a packet, and sends the batch if it is full.
     pub(crate) fn push(&self, socket: &Arc<RtpSocket>, packet: &[u8], to: SocketAddr) {
         let mut unsent = self.locked();
-        let start = unsent.octets.len();
         let number = unsent.packets.len();
-        unsent.octets.extend_from_slice(packet);
-        unsent.packets.push((start..start + packet.len(), to));
+        unsent.packets.push(packet, to);
         match unsent.runs.last_mut() {
             Some((last, run)) if Arc::ptr_eq(last, socket) => run.end += 1,
             Some(_) | None => unsent.runs.push((Arc::clone(socket), number..number + 1)),
@@ -58,14 +54,9 @@ impl SendBatch {
 impl Unsent {
     fn send(&mut self) {
         for (socket, run) in self.runs.drain(..) {
-            send(
-                &socket.udp,
-                socket.address.is_ipv4(),
-                &self.octets,
-                &self.packets[run],
-            );
+            self.packets
+                .send(run, &socket.udp, socket.address.is_ipv4());
         }
-        self.octets.clear();
         self.packets.clear();
     }
 }
@@ -73,9 +64,8 @@ impl Unsent {
 /// A socket that sends its packets in batches.
 pub struct BatchSender {
     socket: UdpSocket,
-    octets: Vec<u8>,
-    /// Each packet's part of `octets`, and its destination.
-    packets: Vec<(Range<usize>, SocketAddr)>,
+    is_ipv4: bool,
+    packets: Packets,
 }
 
 impl BatchSender {
@@ -83,17 +73,15 @@ impl BatchSender {
     #[must_use]
     pub fn new(socket: UdpSocket) -> Self {
         Self {
+            is_ipv4: socket.local_addr().is_ok_and(|own| own.is_ipv4()),
             socket,
-            octets: Vec::new(),
-            packets: Vec::new(),
+            packets: Packets::default(),
         }
     }
 
     /// Adds a packet for an address of the socket's family, and sends the batch if it is full.
     pub fn push(&mut self, packet: &[u8], to: SocketAddr) {
-        let start = self.octets.len();
-        self.octets.extend_from_slice(packet);
-        self.packets.push((start..self.octets.len(), to));
+        self.packets.push(packet, to);
         if self.packets.len() == BATCH {
             self.flush();
         }
@@ -101,20 +89,44 @@ impl BatchSender {
 
     /// Sends the waiting packets. Those that the kernel refuses are lost.
     pub fn flush(&mut self) {
-        let is_ipv4 = self.packets.first().is_some_and(|(_, to)| to.is_ipv4());
-        send(&self.socket, is_ipv4, &self.octets, &self.packets);
-        self.octets.clear();
+        let all = 0..self.packets.len();
+        self.packets.send(all, &self.socket, self.is_ipv4);
         self.packets.clear();
     }
 }
 
-/// Packets that the kernel refuses are lost; a peer that is gone times out.
-fn send(socket: &UdpSocket, is_ipv4: bool, octets: &[u8], packets: &[(Range<usize>, SocketAddr)]) {
-    match packets {
-        [] => {}
-        [(part, to)] => drop(socket.send_to(&octets[part.clone()], to)),
-        _ if is_ipv4 => send_many::<SockaddrIn>(socket, octets, packets),
-        _ => send_many::<SockaddrIn6>(socket, octets, packets),
+/// Outgoing packets in one buffer.
+#[derive(Default)]
+struct Packets {
+    octets: Vec<u8>,
+    /// Each packet's part of `octets`, and its destination.
+    parts: Vec<(Range<usize>, SocketAddr)>,
+}
+
+impl Packets {
+    fn len(&self) -> usize {
+        self.parts.len()
+    }
+
+    fn push(&mut self, packet: &[u8], to: SocketAddr) {
+        let start = self.octets.len();
+        self.octets.extend_from_slice(packet);
+        self.parts.push((start..self.octets.len(), to));
+    }
+
+    /// Sends the packets with these indices. Those that the kernel refuses are lost; a peer that is gone times out.
+    fn send(&self, indices: Range<usize>, socket: &UdpSocket, is_ipv4: bool) {
+        match &self.parts[indices] {
+            [] => {}
+            [(part, to)] => drop(socket.send_to(&self.octets[part.clone()], to)),
+            parts if is_ipv4 => send_many::<SockaddrIn>(socket, &self.octets, parts),
+            parts => send_many::<SockaddrIn6>(socket, &self.octets, parts),
+        }
+    }
+
+    fn clear(&mut self) {
+        self.octets.clear();
+        self.parts.clear();
     }
 }
 
