@@ -20,14 +20,17 @@ from aiohttp import web
 from livekit import api
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
+from kit import rtp
 from kit.api import DEV_KEY
 from kit.node import Node
-from kit.resources import work_folder
+from kit.resources import own_network, work_folder
 from kit.sip import Phone
 from kit.wait import async_until
 from livekit_client import TIMEOUT_S, Client, until
 
 KEY, SECRET = DEV_KEY.name, DEV_KEY.secret
+# At 127.0.0.1, the test phone of a restarted node could get the port of a caller that has gone, and continue its call.
+CALLER_IP = f"{own_network()}.1"
 CALLS_PER_S = 30
 CALL_S = 0.5
 # After this time, a node acknowledges a room without waiting for its disk.
@@ -70,7 +73,7 @@ class Load:
         self.numbers, self.answered, self.due = itertools.count(1000), [], {}
 
     async def call(self, node, number):
-        with Phone("1", node.sip_address, loop=asyncio.get_running_loop()) as phone:
+        with Phone("1", node.sip_address, rtp.udp_socket(CALLER_IP), loop=asyncio.get_running_loop()) as phone:
             call = phone.dialog_to(number, call_id=f"call-{number}").send("INVITE", body=f"{phone.sdp}a=sendonly\r\n")
             # The end of the node cancels the wait.
             response = await async_until("the call has a response", lambda: phone.take(call.is_concluded_by, 0), math.inf)

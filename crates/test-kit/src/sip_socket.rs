@@ -9,10 +9,11 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use tandem_sip_proto::{Limits, Message};
 
-use crate::{TIMEOUT, until};
+use crate::TIMEOUT;
 
 /// Longer than any message that a test receives over UDP.
 const MAX_DATAGRAM_LEN: usize = 8192;
+const MAX_BIND_ATTEMPTS: usize = 10_000;
 
 /// The ports of all sockets that this process has made, also of the closed ones.
 static USED_PORTS: Mutex<BTreeSet<u16>> = Mutex::new(BTreeSet::new());
@@ -37,12 +38,16 @@ impl SipSocket {
     /// retransmission, and the new socket would get the responses of the old one.
     pub fn bind(host: impl Into<IpAddr>) -> Self {
         let host = host.into();
-        until("an unused port", || {
-            let socket = UdpSocket::bind((host, 0)).expect("a socket");
+        let is_usable = |socket: &UdpSocket| {
             let port = socket.local_addr().expect("an address").port();
-            let is_new = USED_PORTS.lock().expect("no panic").insert(port);
-            is_new.then_some(Self { socket })
-        })
+            // A node refuses a trunk with the port number of its API. Linux gives odd ports to TCP listeners.
+            port.is_multiple_of(2) && USED_PORTS.lock().expect("no panic").insert(port)
+        };
+        let socket = (0..MAX_BIND_ATTEMPTS)
+            .map(|_| UdpSocket::bind((host, 0)).expect("a socket"))
+            .find(is_usable)
+            .expect("an unused port");
+        Self { socket }
     }
 
     /// Returns its own address.
