@@ -2,13 +2,11 @@
 
 The fixtures of earlier releases contain the numbers and passwords below, so these must not change.
 """
-import contextlib
 import json
 import shutil
 import subprocess
 import sys
 import time
-from pathlib import Path
 
 from kit import rtp
 from kit.api import ApiKey
@@ -18,7 +16,6 @@ from kit.sip import Phone, TalkingPhone
 from kit.wait import until
 
 CONFIG, DATA, BACKUP, ANSWERS = "node.toml", "data.tar.xz", "tandem.backup", "answers.json"
-MOUNT_POINT = Path("/var/local")
 NUMBER = "+15105550100"
 TRUNK_USER, TRUNK_PASSWORD = "carrier", "password of the trunk"
 ACCOUNT_USER, ACCOUNT_PASSWORD = "anna", "password of the account"
@@ -26,31 +23,17 @@ ACCOUNT_USER, ACCOUNT_PASSWORD = "anna", "password of the account"
 WEBHOOK_ADDRESS = "127.0.0.1", 8000
 UNDELIVERED = {"filter": {"state": "failed"}}
 AUDIO_PACKETS = 25
-# Fields of answers that depend on the time of the request. A registration lasts a day at most.
+# Fields of answers that depend on the time of the request, or on the node's folder. A registration lasts a day at most.
 VOLATILE = {
     "Admin/Export": {"revision"},
     "Admin/ListCalls": {"listed_at"},
     "Admin/ListHistory": {"revision"},
     "Admin/ListKeys": {"last_used_at"},
     "Admin/ListSIPPresence": {"state", "registered", "contacts"},
-    "Egress/ListEgress": {"download_url"},
+    "Egress/ListEgress": {"download_url", "location"},
 }
 # Sentences for people, which a release may improve.
 PROSE = {"cause", "remedy", "text", "detail"}
-
-
-@contextlib.contextmanager
-def node_folder():
-    """Yields an empty folder whose path is the same in every run, because the index of recordings has absolute paths.
-
-    Call it after `isolate`, so that only this program sees the mount.
-    """
-    with work_folder() as folder:
-        subprocess.run(["mount", "--bind", folder, MOUNT_POINT], check=True)
-        try:
-            yield MOUNT_POINT
-        finally:
-            subprocess.run(["umount", MOUNT_POINT], check=True)
 
 
 class ReleaseNode(Node):
@@ -178,7 +161,7 @@ def write(releases):
     release = releases / subprocess.check_output([binary(), "--version"], text=True).split()[1]
     if release.exists():
         sys.exit(f"{release} exists. Delete it only if that version is not released yet.")
-    with node_folder() as folder, ReleaseNode(folder, releases) as node:
+    with work_folder() as folder, ReleaseNode(folder, releases) as node:
         add_objects(node)
         keys = add_keys(node)
         add_calls(node)

@@ -14,7 +14,7 @@ pub(crate) const MAX_RECORDINGS: usize = 4_096;
 pub struct RecorderConfig {
     /// The directory of the audio files. Files for a bucket stay here until they are uploaded.
     pub dir: PathBuf,
-    /// The directory of the index, which has a small file for each recording.
+    /// The folder of the index, which has a small file for each recording. Its parent is the node's data directory.
     pub index_dir: PathBuf,
     /// The store for recordings that name none; `None` keeps them in `dir`.
     pub bucket: Option<Bucket>,

@@ -17,6 +17,8 @@ use crate::{Recording, RecordingId};
 const OPEN: &str = "open";
 /// The file with the id of the shared index (that of all nodes, see `publisher.rs`) that has been sent all entries.
 const PUBLISHED: &str = "published";
+/// Stands for the data directory in a stored location, so that the directory can be moved or copied.
+const DATA_DIR_PREFIX: &str = "./";
 const DAY_NANOS: u64 = 86_400_000_000_000;
 /// Entries that wait in memory while the disk is full. Beyond that, the oldest is forgotten.
 const MAX_UNSAVED: usize = 10_000;
@@ -40,9 +42,11 @@ pub(crate) struct Index {
 }
 
 impl Index {
+    /// `dir` is a folder of the node's data directory.
     pub(crate) fn new(dir: PathBuf) -> Self {
         Self {
-            dir,
+            // It is compared with the locations of files, which are absolute.
+            dir: std::path::absolute(&dir).unwrap_or(dir),
             unsaved: Mutex::default(),
         }
     }
@@ -76,7 +80,7 @@ impl Index {
     }
 
     pub(crate) fn get(&self, id: RecordingId) -> Option<Recording> {
-        let read = |is_final| serde_json::from_slice(&fs::read(self.path(id, is_final)).ok()?).ok();
+        let read = |is_final| self.decode(&fs::read(self.path(id, is_final)).ok()?);
         let unsaved = self.unsaved().get(&id).cloned();
         // Reads the final entry, then the open one, and then the final one again, because it may have moved between the
         // first two reads.
@@ -178,8 +182,28 @@ impl Index {
         let path = self.path(recording.id, recording.status.is_final());
         let folder = path.parent().expect("entries are in folders");
         fs::create_dir_all(folder)?;
-        tandem_disk::replace(&path, &serde_json::to_vec(recording)?)?;
+        tandem_disk::replace(&path, &self.encode(recording)?)?;
         tandem_disk::sync_dir(folder)
+    }
+
+    fn encode(&self, recording: &Recording) -> serde_json::Result<Vec<u8>> {
+        let mut stored = recording.clone();
+        if let Ok(relative) = Path::new(&recording.location).strip_prefix(self.data_dir()) {
+            stored.location = format!("{DATA_DIR_PREFIX}{}", relative.display());
+        }
+        serde_json::to_vec(&stored)
+    }
+
+    fn decode(&self, json: &[u8]) -> Option<Recording> {
+        let mut recording: Recording = serde_json::from_slice(json).ok()?;
+        if let Some(relative) = recording.location.strip_prefix(DATA_DIR_PREFIX) {
+            recording.location = self.data_dir().join(relative).display().to_string();
+        }
+        Some(recording)
+    }
+
+    fn data_dir(&self) -> &Path {
+        self.dir.parent().unwrap_or(&self.dir)
     }
 
     fn path(&self, id: RecordingId, is_final: bool) -> PathBuf {
@@ -292,6 +316,33 @@ mod tests {
             [open]
         );
         assert_eq!(index.ended_before(11 * DAY_NANOS + 5), [first]);
+    }
+
+    #[test]
+    fn locations_follow_a_moved_data_directory() {
+        let root = tempfile::tempdir().expect("a folder");
+        let path = |name: &str| root.path().join(name).display().to_string();
+        let url = "https://example.com/a.wav".to_owned();
+        let index = Index::new(path("old/index").into());
+        let entries = [
+            (path("old/recordings/a.wav"), path("new/recordings/a.wav")),
+            (path("older/a.wav"), path("older/a.wav")),
+            (url.clone(), url),
+            (String::new(), String::new()),
+        ]
+        .map(|(location, expected)| {
+            let id = save(&index, 1, &location, Status::Complete);
+            let saved = index.get(id).expect("an entry");
+            index.save(&Recording { location, ..saved });
+            (id, expected)
+        });
+
+        fs::rename(path("old"), path("new")).expect("a move");
+
+        let index = Index::new(path("new/index").into());
+        for (id, expected) in entries {
+            assert_eq!(index.get(id).expect("an entry").location, expected);
+        }
     }
 
     #[test]
