@@ -40,7 +40,7 @@ pub struct Config {
     pub receive_buffer: usize,
     /// The DSCP of all packets, 0 to 63; 24 (CS3) by default.
     pub dscp: u8,
-    /// An INVITE that has waited longer for its thread gets 503; [`MAX_QUEUE_DELAY`] by default.
+    /// An INVITE that has waited longer for its thread gets 503, except after a short stall; [`MAX_QUEUE_DELAY`] by default.
     pub max_queue_delay: Duration,
     /// The most messages a second from an unknown source; [`REQUESTS_PER_STRANGER`] by default.
     pub requests_per_stranger: u32,

@@ -2,8 +2,10 @@
 //!
 //! A request is *late* if it has waited longer than `max_delay` for its thread, and a late request begins an
 //! *overload*. During an overload, the requests of *heavy* sources, which exceed the rate `LIGHT`, are refused already
-//! after a fifth of that wait.
+//! after a fifth of that wait. Other sources are refused only if the queue persists, as in CoDel (RFC 8289 §3.1): a
+//! short *stall* of the machine also makes requests late.
 
+use std::ops::Range;
 use std::time::{Duration, Instant};
 
 use tandem_limits::{Rate, RecentMap, Source, TokenBucket};
@@ -14,13 +16,16 @@ const HOLD: Duration = Duration::from_millis(100);
 const HEAVY_PART: u32 = 5;
 /// A source with more new requests than this is heavy.
 const LIGHT: Rate = Rate::per_second(200, 100);
+/// After a longer stall, callers have retransmitted (T1 of RFC 3261), and may have tried another gateway.
+const MAX_STALL: Duration = Duration::from_millis(500);
 const MAX_SOURCES: usize = 4096;
 
 /// Decides which new requests have waited too long. The sources that cause an overload are refused first. That keeps the
 /// queue short, so that other sources are never late, and admitted calls end before the ports run out.
 pub(crate) struct Overload {
     max_delay: Duration,
-    ends_at: Option<Instant>,
+    /// The time of the latest overload.
+    period: Option<Range<Instant>>,
     rates: RecentMap<Source, TokenBucket>,
 }
 
@@ -36,7 +41,7 @@ impl Overload {
     pub(crate) fn new(max_delay: Duration) -> Self {
         Self {
             max_delay,
-            ends_at: None,
+            period: None,
             rates: RecentMap::new(MAX_SOURCES),
         }
     }
@@ -48,15 +53,21 @@ impl Overload {
 
     pub(crate) fn judge(&mut self, source: Source, waited: Duration, now: Instant) -> Lateness {
         let is_late = waited > self.max_delay;
-        if !is_late && self.ends_at.is_none_or(|at| at <= now) {
-            return Lateness::InTime;
-        }
-        let lateness = match (self.rates.entry(source).take(LIGHT, now), is_late) {
+        let began_at = match &self.period {
+            Some(period) if now < period.end => period.start,
+            Some(_) | None if is_late => now,
+            Some(_) | None => return Lateness::InTime,
+        };
+        // The queue persists only if a request is late that has arrived after the overload began.
+        let may_be_stall = waited > now - began_at && waited <= MAX_STALL;
+        let is_light = self.rates.entry(source).take(LIGHT, now);
+        let lateness = match (is_light, is_late) {
             (true, false) => return Lateness::InTime,
+            (true, true) if may_be_stall => Lateness::InTime,
             (true, true) => Lateness::Late,
             (false, _) => Lateness::LateAndHeavy,
         };
-        self.ends_at = Some(now + HOLD);
+        self.period = Some(began_at..now + HOLD);
         lateness
     }
 }
@@ -79,8 +90,40 @@ mod tests {
                 .count()
         };
         assert_eq!(served(1, 1000, 50, now), 1000);
-        assert_eq!(served(1, 1000, 101, now), 0);
+        assert_eq!(
+            served(1, 1000, 101, now),
+            100,
+            "the burst of a light source"
+        );
         assert_eq!([1, 2].map(|host| served(host, 10, 50, now)), [0, 10]);
         assert_eq!(served(1, 1000, 50, now + HOLD), 1000);
+    }
+
+    /// Whether each request of a light source is served. Each has the time of its handling and its wait, in ms.
+    fn are_served<const N: usize>(requests: [(u64, u64); N]) -> [bool; N] {
+        let mut overload = Overload::new(Duration::from_millis(100));
+        let source = IpAddr::from([192, 0, 2, 1]).into();
+        let start = Instant::now();
+        requests.map(|(at, waited)| {
+            let now = start + Duration::from_millis(at);
+            overload.judge(source, Duration::from_millis(waited), now) == Lateness::InTime
+        })
+    }
+
+    #[test]
+    fn short_stalls_refuse_nothing() {
+        let stalls = [(0, 400), (1, 250), (2, 101), (3, 1), (1000, 300)];
+        assert_eq!(are_served(stalls), [true; 5]);
+    }
+
+    #[test]
+    fn long_stall_refuses_the_oldest_requests() {
+        assert_eq!(are_served([(0, 501), (1, 499)]), [false, true]);
+    }
+
+    #[test]
+    fn persistent_queue_refuses_light_sources() {
+        let queue = [(0, 110), (60, 110), (120, 110), (180, 110), (181, 90)];
+        assert_eq!(are_served(queue), [true, true, false, false, true]);
     }
 }

@@ -39,7 +39,7 @@ pub struct SipLimits {
     /// Size of the kernel's receive buffer to request, in bytes.
     #[schemars(range(min = 1 << 10, max = 1 << 30))]
     pub receive_buffer_bytes: usize,
-    /// How long an INVITE may wait for its thread; after that it gets 503.
+    /// How long INVITEs may wait for their thread before they get 503. In a release build, the default is 100 ms.
     #[serde(with = "Between::<{ SECOND / 100 }, { 30 * SECOND }>")]
     pub queue_delay: Duration,
 }
