@@ -2430,7 +2430,7 @@ pub struct StoredDetails {
         ::prost::alloc::string::String,
         bool,
     >,
-    /// The parts of TwiML that had no effect, such as "<Enqueue>".
+    /// The parts of TwiML that had no effect, such as `<Enqueue>`.
     #[prost(string, repeated, tag = "112")]
     pub skipped_twiml: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(string, tag = "113")]
