@@ -16,7 +16,8 @@ const HOLD: Duration = Duration::from_millis(100);
 const HEAVY_PART: u32 = 5;
 /// A source with more new requests than this is heavy.
 const LIGHT: Rate = Rate::per_second(200, 100);
-/// After a longer stall, callers have retransmitted (T1 of RFC 3261), and may have tried another gateway.
+/// The longest wait, and the longest overload, that count as a stall. After it, callers have retransmitted (T1 of
+/// RFC 3261), and may have tried another gateway.
 const MAX_STALL: Duration = Duration::from_millis(500);
 const MAX_SOURCES: usize = 4096;
 
@@ -55,11 +56,12 @@ impl Overload {
         let is_late = waited > self.max_delay;
         let began_at = match &self.period {
             Some(period) if now < period.end => period.start,
+            // It has arrived during the overload, so the thread has not recovered in between.
+            Some(period) if is_late && now < period.end + waited => period.start,
             Some(_) | None if is_late => now,
             Some(_) | None => return Lateness::InTime,
         };
-        // The queue persists only if a request is late that has arrived after the overload began.
-        let may_be_stall = waited > now - began_at && waited <= MAX_STALL;
+        let may_be_stall = waited <= MAX_STALL && now - began_at <= MAX_STALL;
         let is_light = self.rates.entry(source).take(LIGHT, now);
         let lateness = match (is_light, is_late) {
             (true, false) => return Lateness::InTime,
@@ -123,7 +125,13 @@ mod tests {
 
     #[test]
     fn persistent_queue_refuses_light_sources() {
-        let queue = [(0, 110), (60, 110), (120, 110), (180, 110), (181, 90)];
-        assert_eq!(are_served(queue), [true, true, false, false, true]);
+        let queue = [(0, 110), (200, 110), (400, 110), (501, 110), (502, 90)];
+        assert_eq!(are_served(queue), [true, true, true, false, true]);
+    }
+
+    #[test]
+    fn repeated_stalls_are_an_overload() {
+        let stalls = [(0, 400), (410, 400), (820, 400), (1230, 400), (2000, 400)];
+        assert_eq!(are_served(stalls), [true, true, false, false, true]);
     }
 }
