@@ -131,11 +131,12 @@ async fn retry<T, F: Future<Output = Result<T, Undecided>>>(
 ) -> Result<T, Undecided> {
     let deadline = Instant::now() + time_limit;
     let mut may_be_recorded = matches!(first, Undecided::Unknown(_));
+    let mut previous = None;
     loop {
         let last = match timeout_at(deadline, attempt()).await {
             Ok(Ok(decided)) => return Ok(decided),
             Ok(Err(undecided)) => undecided,
-            Err(_) => Undecided::Unknown("the leader did not answer in time".to_owned()),
+            Err(_) => timed_out(previous),
         };
         // A later try that fails cleanly does not undo an earlier one that may have been recorded.
         may_be_recorded |= matches!(last, Undecided::Unknown(_));
@@ -146,8 +147,18 @@ async fn retry<T, F: Future<Output = Result<T, Undecided>>>(
                 Undecided::NotApplied(_) | Undecided::Unknown(_) => last,
             });
         }
+        previous = Some(last);
         sleep_until(next).await;
     }
+}
+
+/// The deadline may cut off a try that has only just begun. The try before it then has the real cause.
+fn timed_out(previous: Option<Undecided>) -> Undecided {
+    let text = "the leader did not answer in time";
+    Undecided::Unknown(match previous {
+        Some(cause) => format!("{text}, after an earlier try had failed: {cause}"),
+        None => text.to_owned(),
+    })
 }
 
 #[cfg(test)]
@@ -199,6 +210,18 @@ mod tests {
             assert!(begun.elapsed() <= LIMIT);
             assert!(made >= 50, "{made} tries");
         }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn deadline_within_a_try_keeps_the_cause() {
+        let slow = || async {
+            sleep(LIMIT / 2).await;
+            Attempt::Err(Undecided::NotApplied("the disk is full".to_owned()))
+        };
+        let outcome = retry(LIMIT, no(), slow).await;
+        assert!(
+            matches!(outcome, Err(Undecided::Unknown(text)) if text.ends_with("the disk is full"))
+        );
     }
 
     #[tokio::test(start_paused = true)]
