@@ -6,10 +6,12 @@
 //! | [`certificates`] | The certificates of nodes, and the key of their CA |
 //! | [`vault_keys`] | The keys that seal secrets, which must not be in the log |
 //! | [`enrolment`] | Join tokens, and the removal of nodes that stay away |
+//! | [`promotion`] | The keys that a learner needs before it votes |
 
 pub mod certificates;
 pub mod enrolment;
 pub mod nodes;
+pub mod promotion;
 pub mod vault_keys;
 
 use std::sync::Arc;

@@ -18,6 +18,7 @@ use tandem_control_plane::{
     ControlPlane, Leader, Member, MemberStatus, MembershipError, Role, Roles, Status,
 };
 use tandem_membership::nodes::{HEARTBEAT_EXPIRY, Nodes};
+use tandem_membership::promotion::promote;
 use tandem_outbox::Outboxes;
 use tandem_wire::admin as wire;
 use tokio::time::timeout;
@@ -139,7 +140,7 @@ impl ClusterService {
         request: wire::ClusterPromoteRequest,
     ) -> Outcome {
         self.check_may_change(context)?;
-        self.plane.promote(valid_node_id(request.node_id)?).await?;
+        promote(&self.plane, valid_node_id(request.node_id)?).await?;
         Ok(self.status().into())
     }
 

@@ -269,6 +269,7 @@ impl From<MembershipError> for ApiError {
             MembershipError::NotLeader { .. }
             | MembershipError::InProgress
             | MembershipError::Behind { .. }
+            | MembershipError::KeyMissing { .. }
             | MembershipError::NoQuorum
             | MembershipError::Stopped => Self::not_applied(text),
             MembershipError::Unknown => Self::unknown(text),

@@ -83,6 +83,16 @@ pub enum MembershipError {
         /// Number of missing entries.
         behind: u64,
     },
+    /// The node lacks a key that is not in the log, and that must survive the loss of the other voters.
+    #[error("node {node} gets no vote before it has stored {key}: {cause}")]
+    KeyMissing {
+        /// The node.
+        node: NodeId,
+        /// The kind of key, for the operator.
+        key: &'static str,
+        /// Why the node lacks it, or where to look.
+        cause: String,
+    },
     /// The node has joined with a gateway's token, or was a gateway when it got its certificate.
     #[error(
         "node {0} has a gateway's token or certificate, which makes no voter: join a new node with `tandem cluster token create --role voter`"
@@ -237,9 +247,18 @@ impl Consensus {
     /// Gives a learner a vote.
     ///
     /// # Errors
+    /// [`MembershipError`], including those of [`Self::check_promotion`].
+    pub async fn promote(&self, node: NodeId) -> Result<(), MembershipError> {
+        self.check_promotion(node).await?;
+        self.change(|members| members.promote(node)).await
+    }
+
+    /// Checks that a member may get a vote now. A voter that is found to have a new disk becomes a learner.
+    ///
+    /// # Errors
     /// [`MembershipError`]. Only the leader accepts this request. [`MembershipError::Behind`] until the node has nearly
     /// all entries.
-    pub async fn promote(&self, node: NodeId) -> Result<(), MembershipError> {
+    pub async fn check_promotion(&self, node: NodeId) -> Result<(), MembershipError> {
         self.check_is_leader()?;
         // A new leader may not have applied the node's enrolment yet.
         let lead = self.context().lead().await;
@@ -258,7 +277,7 @@ impl Consensus {
         if behind > MAX_PROMOTION_LAG || status.members[&node].matched_index.is_none() {
             return Err(MembershipError::Behind { node, behind });
         }
-        self.change(|members| members.promote(node)).await
+        Ok(())
     }
 
     /// Removes a node's vote; the node continues to follow the log. A leader that demotes itself hands over its

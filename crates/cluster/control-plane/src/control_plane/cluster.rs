@@ -132,12 +132,22 @@ impl ControlPlane {
         self.consensus().reach(node, member).await
     }
 
-    /// Gives a learner a vote.
+    /// Gives a learner a vote, after `ensure_keys` has made sure that it has the keys that are not in the log. That future
+    /// is polled only for a learner that has passed all other checks, so it may send secrets.
     ///
     /// # Errors
     /// [`MembershipError`]
-    pub async fn promote(&self, node: NodeId) -> Result<(), MembershipError> {
+    pub async fn promote(
+        &self,
+        node: NodeId,
+        ensure_keys: impl Future<Output = Result<(), MembershipError>>,
+    ) -> Result<(), MembershipError> {
+        self.consensus().check_promotion(node).await?;
         self.check_pin(node, true)?;
+        if self.voters().contains_key(&node) {
+            return Ok(());
+        }
+        ensure_keys.await?;
         self.consensus().promote(node).await
     }
 

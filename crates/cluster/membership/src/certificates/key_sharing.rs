@@ -7,11 +7,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::join_all;
-use tandem_control_plane::{ControlPlane, NodeId};
+use tandem_control_plane::{ControlPlane, MembershipError, NodeId};
 use tandem_tasks::coarse_sleep;
 use tandem_trust::{AuthorityKey, Trust};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::certificates_service_client::CertificatesServiceClient;
+use tonic::Status;
 
 use super::TICK;
 use crate::nodes::{HEARTBEAT_EXPIRY, Nodes};
@@ -37,17 +38,42 @@ pub(super) async fn run(nodes: Arc<Nodes>, trust: Trust) {
         };
         let voters = plane.voters().into_keys().filter(lacks_key);
         let sends: Vec<_> = voters.map(|voter| send(plane, voter, &key)).collect();
+        // A voter that has failed still lacks the key in the next round.
         join_all(sends).await;
     }
 }
 
-async fn send(plane: &ControlPlane, voter: NodeId, key: &AuthorityKey) {
+/// Returns when a node that is about to vote has the key on its disk, or at once if the cluster has no CA of its own.
+pub(crate) async fn send_newest_key(
+    plane: &ControlPlane,
+    node: NodeId,
+) -> Result<(), MembershipError> {
+    let authorities = Arc::clone(plane.catalog().trust().authorities());
+    let Some((trust, newest)) = plane.trust().zip(authorities.newest()) else {
+        return Ok(());
+    };
+    let missing = |cause: &str| MembershipError::KeyMissing {
+        node,
+        key: "the key of the cluster's authority",
+        cause: cause.to_owned(),
+    };
+    let key = trust.authority_key(newest.id).ok_or_else(|| {
+        missing("the leader lacks it too; if that lasts, run `tandem cluster authority rotate`")
+    })?;
+    send(plane, node, &key)
+        .await
+        .map_err(|status| missing(status.message()))
+}
+
+async fn send(plane: &ControlPlane, voter: NodeId, key: &AuthorityKey) -> Result<(), Status> {
     let request = wire::StoreAuthorityKeyRequest { key: key.to_pem() };
     let store = |channel| async {
         CertificatesServiceClient::new(channel)
             .store_authority_key(request)
             .await
     };
-    let is_stored = plane.peers().call(voter, SEND_TIMEOUT, store).await.is_ok();
+    let stored = plane.peers().call(voter, SEND_TIMEOUT, store).await;
+    let is_stored = stored.is_ok();
     tracing::debug!(voter, is_stored, "sent the key of the authority");
+    stored.map(drop)
 }

@@ -6,7 +6,7 @@
 //! | `follower` | every node | passes the log's authorities to the node's TLS |
 //! | `renewal` | every node | gets the next certificate |
 //! | `signer`, `service` | voters | decide who gets a certificate, and sign it |
-//! | `key_sharing` | voters | gives the authority's key to voters that lack it |
+//! | `key_sharing` | voters | gives the authority's key to new voters, and to those that lack it |
 //! | `rotation` | the leader | founds the authority, and takes a rotation through its steps |
 
 mod follower;
@@ -27,6 +27,7 @@ use tandem_trust::{Issued, PublicKey, Trust};
 use tandem_wire::internal::certificates_service_server::CertificatesServiceServer;
 
 use crate::nodes::Nodes;
+pub(crate) use key_sharing::send_newest_key;
 use renewal::{Problem, Renewal};
 use rotation::Rotator;
 pub use service::CertificateService;

@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use futures::{StreamExt as _, stream};
-use tandem_control_plane::{ControlPlane, NodeId};
+use tandem_control_plane::{ControlPlane, MembershipError, NodeId};
 use tandem_model::VaultKeyId;
 use tokio::sync::watch;
 use tokio::task::spawn_blocking;
@@ -62,6 +62,27 @@ pub async fn learn_former_keys(plane: &ControlPlane) {
             return;
         }
     }
+}
+
+/// Checks that a node that is about to vote has not missed the last rotation, or has fetched its key since.
+pub(crate) async fn check_stored(
+    plane: &ControlPlane,
+    node: NodeId,
+) -> Result<(), MembershipError> {
+    // A node without the first key is not admitted.
+    let Some(key) = plane.catalog().rotations().key() else {
+        return Ok(());
+    };
+    let cause = match KeyClient(plane).describe(node).await {
+        Ok(keys) if keys.all.contains(&key) => return Ok(()),
+        Ok(_) => "see `tandem vault status`".to_owned(),
+        Err(cause) => cause,
+    };
+    Err(MembershipError::KeyMissing {
+        node,
+        key: "the vault key",
+        cause,
+    })
 }
 
 async fn fetch(plane: &ControlPlane, key: VaultKeyId) {

@@ -20,6 +20,7 @@ use tokio::sync::Mutex;
 
 use self::client::KeyClient;
 pub use self::client::NodeKeys;
+pub(crate) use self::fetch::check_stored;
 pub use self::fetch::learn_former_keys;
 pub use self::rotation::{NotStaged, Staged};
 pub use self::service::VaultKeysService;

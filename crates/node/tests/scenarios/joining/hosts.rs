@@ -192,6 +192,13 @@ impl Hosts {
             .collect()
     }
 
+    /// Waits until this many nodes have ended their joining. A demotion before that would be undone.
+    pub(super) fn wait_until_joined(&self, count: usize) {
+        wait_until("their joining is over", || {
+            self.tandem("history -o json").matches("joined").count() == count
+        });
+    }
+
     #[track_caller]
     pub(super) fn wait_for_members(&self, ids: &[u64]) {
         wait_until(&format!("the members are {ids:?}"), || {

@@ -3,6 +3,7 @@
 mod gateway_rights;
 mod hosts;
 mod key_limits;
+mod promotion;
 mod refusals;
 mod removal;
 mod replacement;
@@ -50,9 +51,7 @@ fn voter_gets_its_vote_once() {
     let token = hosts.tandem("cluster token create --role voter");
     hosts.join(2, &token);
     wait_until("it votes", || hosts.members()[&2]["is_voter"] == true);
-    wait_until("its joining is over", || {
-        hosts.tandem("history -o json").matches("joined").count() == 2
-    });
+    hosts.wait_until_joined(2);
 
     hosts.tandem("cluster demote 2");
     hosts.join(2, &token);

@@ -5,6 +5,7 @@ use tandem_membership::enrolment::{Secret, Token};
 use tandem_test_kit::wait_until;
 
 use super::hosts::Hosts;
+use super::promotion::authority_key;
 use crate::support::Node;
 
 #[test]
@@ -63,6 +64,7 @@ fn gateway_token_makes_no_voter() {
     hosts.join(2, &token);
     let promoted = hosts.try_tandem("cluster promote 2");
     assert!(String::from_utf8_lossy(&promoted.stderr).contains("makes no voter"));
+    assert!(!authority_key(&hosts, 2).exists());
     hosts.start_joining(2, &token, &["--config", &voter]);
     hosts.expect_refusal(2, "makes no voter");
 

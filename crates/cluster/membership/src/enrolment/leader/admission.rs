@@ -127,8 +127,9 @@ impl Admission {
         let pinned = certificates.pin(node, key, role == JoinRole::Voter).await;
         pinned.map_err(JoinError::unavailable)?;
         let issued = certificates.issue(node, key);
+        let issued = issued.map_err(JoinError::unavailable)?;
         tracing::info!(node, %token, "a node has enrolled");
-        issued.map_err(JoinError::unavailable)
+        Ok(issued)
     }
 
     /// The enrolment of the node that has this id and secret.

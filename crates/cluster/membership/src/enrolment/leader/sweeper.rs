@@ -17,6 +17,7 @@ use super::absences::Absences;
 use super::admission::Admission;
 use crate::enrolment::error::JoinError;
 use crate::nodes::{HEARTBEAT_EXPIRY, Nodes};
+use crate::promotion;
 
 const INTERVAL: Duration = Duration::from_millis(500);
 
@@ -141,7 +142,7 @@ impl Sweeper {
         if !self.is_heard(node) || !heartbeat.is_some_and(|(heartbeat, _)| heartbeat.is_ready) {
             return Ok(());
         }
-        self.plane().promote(node).await?;
+        promotion::promote(self.plane(), node).await?;
         tracing::info!(node, "a node has caught up, and is a voter");
         self.settle(node).await
     }
