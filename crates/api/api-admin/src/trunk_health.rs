@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use tandem_api_base::auth::Grant;
-use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::paging::{PageSize, Paging};
+use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_api_base::{Handles, Outcome};
 use tandem_call_log::trunks::{RegistrationState, TargetState, TrunkState, TrunkStates};
 use tandem_control_plane::ControlPlane;
@@ -62,7 +62,7 @@ impl TrunkHealthService {
             .filter(|(id, _)| is_wanted(id))
             .map(|(id, state)| self.trunk_health(id, state, failing.get(id)))
             .collect();
-        let asked = Call::protobuf(context, &request);
+        let asked = Request::protobuf(context, &request);
         let replies = self
             .forwarder
             .ask_other_nodes((ADMIN_SERVICE, "ListTrunkHealth"), &asked);

@@ -5,12 +5,12 @@ use std::time::Duration;
 
 use prost::Message;
 use tandem_api_base::auth::Grant;
-use tandem_api_base::call::{ADMIN_SERVICE, Call, Reply};
 use tandem_api_base::commands::Commands;
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::paging::{PageSize, Paging};
+use tandem_api_base::request::{ADMIN_SERVICE, Reply, Request};
 use tandem_api_base::time::rfc3339;
 use tandem_api_base::{Answer, ApiError, Handles, Outcome};
 use tandem_catalog::Command;
@@ -161,10 +161,10 @@ impl WebhookService {
         method: &str,
         request: &impl Message,
     ) -> (Vec<Reply>, u32) {
-        let call = Call::protobuf(context, request);
+        let asked = Request::protobuf(context, request);
         let replies = self
             .forwarder
-            .ask_other_nodes((ADMIN_SERVICE, method), &call)
+            .ask_other_nodes((ADMIN_SERVICE, method), &asked)
             .await;
         (replies, context.missing_nodes.count())
     }

@@ -10,11 +10,11 @@ use tandem_model::{ApiKeyId, CallId, DispatchRuleId, Role};
 use tandem_wire::admin::{ListCallsRequest, ListCallsResponse};
 
 use crate::auth::Caller;
-use crate::call::{ADMIN_SERVICE, Call};
 use crate::context::Context;
 use crate::error::{ApiError, Code};
 use crate::forward::Forwarder;
 use crate::keys::LimitsByKey;
+use crate::request::{ADMIN_SERVICE, Request};
 
 /// The fields by which the requests of all APIs name a room.
 const ROOM_FIELDS: [&str; 5] = [
@@ -147,7 +147,7 @@ impl CallScope {
             .forwarder
             .ask_other_nodes(
                 (ADMIN_SERVICE, "ListCalls"),
-                &Call::protobuf(&context, &request),
+                &Request::protobuf(&context, &request),
             )
             .await;
         let running = self

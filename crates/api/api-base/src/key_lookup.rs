@@ -13,10 +13,10 @@ use tandem_tasks::lock;
 use tandem_wire::admin::{GetLeaderRevisionRequest, GetLeaderRevisionResponse};
 use tokio::time::{sleep, timeout};
 
-use crate::call::{ADMIN_SERVICE, Call};
 use crate::context::Context;
 use crate::forward::Forwarder;
 use crate::keys::LimitsByKey;
+use crate::request::{ADMIN_SERVICE, Request};
 use crate::{ApiError, Code};
 
 /// How long the request of a client waits for the leader and its changes.
@@ -140,9 +140,9 @@ impl KeyLookup {
             self.plane.lead().await.ok()?;
             return Some(self.plane.revision());
         };
-        let call = Call::protobuf(&Context::default(), &GetLeaderRevisionRequest {});
+        let asked = Request::protobuf(&Context::default(), &GetLeaderRevisionRequest {});
         let method = (ADMIN_SERVICE, "GetLeaderRevision");
-        let reply = self.forwarder.to_node(node, method, &call).await;
+        let reply = self.forwarder.to_node(node, method, &asked).await;
         let answer: GetLeaderRevisionResponse = reply.ok()?.read().ok()?;
         Some(Revision(answer.revision))
     }

@@ -1,108 +1,116 @@
-//! Reads HTTP requests: headers, query parameters, and bodies within limits.
+//! Requests and responses as the protocols and the other nodes exchange them: encoded, and with the method's name.
 
-use std::net::IpAddr;
-use std::time::Duration;
-
-use axum::body::Body;
 use axum::response::{IntoResponse, Response};
-use bytes::{Buf, Bytes};
-use http::{Extensions, HeaderMap, StatusCode, Uri};
-use http_body_util::{BodyExt as _, LengthLimitError, Limited};
-use tandem_catalog::{Actor, Origin};
+use bytes::Bytes;
+use http::header::{CONTENT_TYPE, ETAG, HeaderValue};
+use prost::Message;
+use tandem_model::Revision;
 
-use crate::auth::Caller;
-use crate::context::NO_TEXT;
+use crate::context::Context;
 use crate::{ApiError, Code};
 
-/// The longest body of a request without a token, which is refused in any case.
-pub const MAX_ANONYMOUS_BODY_LEN: usize = 64 << 10;
-/// The most bytes of a refused body that are read before the response.
-const DISCARDED_BYTES: usize = 1 << 20;
-/// The time limit for reading them.
-const DISCARD_TIMEOUT: Duration = Duration::from_secs(1);
+/// The header, or gRPC metadata, with a warning about a successful request. May be repeated.
+pub const WARNING: &str = "tandem-warning";
 
-/// Limits of HTTP requests.
-#[derive(Clone, Copy, Debug)]
-pub struct RequestLimits {
-    /// The longest body, in bytes.
-    pub max_body: usize,
-    /// The default timeout.
-    pub timeout: Duration,
+/// The encoding of a body.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Encoding {
+    Json,
+    Protobuf,
 }
 
-/// A header; empty if it is absent.
-pub fn header<'a>(headers: &'a HeaderMap, name: &str) -> &'a str {
-    headers
-        .get(name)
-        .map(|value| value.to_str().unwrap_or(NO_TEXT))
-        .unwrap_or_default()
-}
+/// Tandem's own service. Several crates have methods of it, and ask other nodes by this name.
+pub const ADMIN_SERVICE: &str = "tandem.admin.v1.Admin";
 
-/// The peer of an HTTP connection, as an extension of its requests.
-#[derive(Clone, Copy)]
-pub struct ClientAddress(pub IpAddr);
-
-/// The [`ClientAddress`] of a request.
-pub fn client_address(extensions: &Extensions) -> Option<IpAddr> {
-    extensions.get::<ClientAddress>().map(|client| client.0)
-}
-
-/// The requester of a download, as the history names it.
-pub fn actor(caller: &Caller, extensions: &Extensions, headers: &HeaderMap) -> Actor {
-    let origin = |client| Origin::new(client, &caller.identity, header(headers, "user-agent"));
-    Actor {
-        key: caller.key().into(),
-        origin: client_address(extensions).map(origin),
-        project: caller.project(),
-    }
-}
-
-/// The token of clients that cannot set headers.
-pub fn access_token(uri: &Uri) -> String {
-    query(uri, "access_token")
-}
-
-/// A query parameter, not decoded; empty if it is absent.
-pub fn query(uri: &Uri, name: &str) -> String {
-    let mut pairs = uri.query().unwrap_or_default().split('&');
-    let value = pairs.find_map(|pair| pair.strip_prefix(name)?.strip_prefix('='));
-    value.unwrap_or_default().to_owned()
-}
-
-/// Reads the body, up to `most` bytes. The error is the answer for the client: `Ok` with a 413 if the body is too long,
-/// and `Err` if it cannot be read.
-pub async fn collected(body: &mut Body, most: usize) -> Result<Bytes, Result<Response, ApiError>> {
-    match Limited::new(&mut *body, most).collect().await {
-        Ok(body) => Ok(body.to_bytes()),
-        Err(error) if error.is::<LengthLimitError>() => {
-            discard(body).await;
-            Err(Ok(too_large()))
+impl Encoding {
+    /// Reads a content type; parameters are ignored.
+    pub fn from_content_type(content_type: &str) -> Option<Self> {
+        let kind = content_type.split(';').next().unwrap_or_default().trim();
+        if kind.eq_ignore_ascii_case("application/json") {
+            Some(Self::Json)
+        } else if kind.eq_ignore_ascii_case("application/protobuf") {
+            Some(Self::Protobuf)
+        } else {
+            None
         }
-        Err(_) => {
-            let text = "the request body could not be read";
-            Err(Err(ApiError::new(Code::Malformed, text)))
+    }
+
+    /// The content type.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Json => "application/json",
+            Self::Protobuf => "application/protobuf",
         }
     }
 }
 
-/// Reads the rest of a refused body, within limits. A client that is still writing when the connection closes would
-/// lose the response.
-pub async fn discard(body: &mut Body) {
-    let reading = async {
-        let mut left = DISCARDED_BYTES;
-        while let Some(Ok(frame)) = body.frame().await {
-            let octets = frame.data_ref().map_or(0, Buf::remaining);
-            left = match left.checked_sub(octets) {
-                Some(left) => left,
-                None => return,
-            };
-        }
-    };
-    // Slower clients may lose the response.
-    let _ = tokio::time::timeout(DISCARD_TIMEOUT, reading).await;
+/// A request for one method.
+#[derive(Clone)]
+pub struct Request {
+    /// An unknown content type is only an error if the method exists.
+    pub encoding: Result<Encoding, ApiError>,
+    pub body: Bytes,
+    pub context: Context,
 }
 
-/// The response to a body that is too long.
-pub fn too_large() -> Response {
-    (StatusCode::PAYLOAD_TOO_LARGE, "request body too large").into_response()
+impl Request {
+    /// A request in protobuf for another node.
+    pub fn protobuf(context: &Context, request: &impl Message) -> Self {
+        Self {
+            encoding: Ok(Encoding::Protobuf),
+            body: Bytes::from(request.encode_to_vec()),
+            context: context.clone(),
+        }
+    }
 }
+
+/// An encoded response.
+#[derive(Clone, Debug)]
+pub struct Reply {
+    pub encoding: Encoding,
+    pub body: Bytes,
+    pub revision: Option<Revision>,
+    pub warnings: Vec<String>,
+}
+
+impl IntoResponse for Reply {
+    fn into_response(self) -> Response {
+        let mut response = ([(CONTENT_TYPE, self.encoding.name())], self.body).into_response();
+        if let Some(revision) = self.revision {
+            let headers = response.headers_mut();
+            headers.insert("tandem-revision", HeaderValue::from(revision.0));
+            // Clients send this value back in `If-Match`.
+            if let Ok(tag) = HeaderValue::try_from(format!("\"{revision}\"")) {
+                headers.insert(ETAG, tag);
+            }
+        }
+        for warning in self.warnings.iter().filter_map(|text| text.parse().ok()) {
+            response.headers_mut().append(WARNING, warning);
+        }
+        response
+    }
+}
+
+impl Reply {
+    /// A message without fields, in protobuf.
+    #[must_use]
+    pub fn empty(revision: Option<Revision>) -> Self {
+        Self {
+            encoding: Encoding::Protobuf,
+            body: Bytes::new(),
+            revision,
+            warnings: Vec::new(),
+        }
+    }
+
+    /// Decodes an answer in protobuf.
+    ///
+    /// # Errors
+    /// `internal` if it cannot be decoded.
+    pub fn read<T: Message + Default>(self) -> Result<T, ApiError> {
+        T::decode(self.body).map_err(|error| ApiError::new(Code::Internal, error.to_string()))
+    }
+}
+
+/// The service and the name of a method.
+pub type MethodName<'a> = (&'a str, &'a str);

@@ -2,12 +2,11 @@
 //!
 //! `respond` authenticates a client's request and reads its body. `serve_here` then runs the handler of `calls.rs`, and
 //! asks the other nodes if this one does not have the phone call. Between nodes, a request's *name* is its HTTP method,
-//! a blank and its path. The type `Call` is an API request with its body and context, not a phone call.
+//! a blank and its path.
 
 use std::sync::Arc;
 
 use axum::body::Body;
-use axum::extract::Request;
 use axum::response::{IntoResponse as _, Response};
 use futures::future::BoxFuture;
 use http::Method;
@@ -15,13 +14,13 @@ use http::request::Parts;
 use serde::Serialize;
 use tandem_api_admin::ProjectService;
 use tandem_api_base::auth::{Caller, Keys};
-use tandem_api_base::call::{Call, Encoding, Reply};
 use tandem_api_base::commands::Commands;
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::forward::other_nodes::is_unknown_call;
+use tandem_api_base::http_request::{RequestLimits, client_address, collected, header};
 use tandem_api_base::projects::PerProject;
-use tandem_api_base::request::{RequestLimits, client_address, collected, header};
+use tandem_api_base::request::{Encoding, Reply, Request};
 use tandem_api_base::timeouts::too_slow;
 use tandem_api_base::traced::{code_of, traced};
 use tandem_api_base::{ApiError, Code, Handles};
@@ -95,7 +94,7 @@ impl Twilio {
     pub fn serve<'a>(
         &'a self,
         path: &'a str,
-        request: Request,
+        request: axum::extract::Request,
         limits: RequestLimits,
     ) -> BoxFuture<'a, Response> {
         Box::pin(async move {
@@ -120,7 +119,7 @@ impl Twilio {
     pub fn serve_for_node<'a>(
         &'a self,
         name: &'a str,
-        call: Call,
+        call: Request,
     ) -> BoxFuture<'a, Result<Reply, ApiError>> {
         Box::pin(self.serve_here(name, call))
     }
@@ -150,7 +149,7 @@ impl Twilio {
             Some(query) if parts.method == Method::GET => query.to_owned().into(),
             Some(_) | None => body,
         };
-        let call = Call {
+        let call = Request {
             encoding: Ok(Encoding::Json),
             body,
             context: context.with_timeout(limits.timeout),
@@ -165,7 +164,7 @@ impl Twilio {
     }
 
     /// Serves one request on this node. If that does not have the request's call, the other nodes are asked.
-    async fn serve_here(&self, name: &str, call: Call) -> Result<Reply, ApiError> {
+    async fn serve_here(&self, name: &str, call: Request) -> Result<Reply, ApiError> {
         let endpoint = Endpoint::find(name)?;
         spans::method(SERVICE, endpoint.label());
         self.commands.wait_for_revision(&call.context).await?;
@@ -187,7 +186,7 @@ impl Twilio {
         }
     }
 
-    async fn reply(&self, endpoint: Endpoint<'_>, call: &Call) -> Result<Reply, ApiError> {
+    async fn reply(&self, endpoint: Endpoint<'_>, call: &Request) -> Result<Reply, ApiError> {
         let context = &call.context;
         let mut form = Form::decode(&call.body)?;
         let resources = self.resources.of(&context.caller)?;

@@ -4,7 +4,7 @@ use axum::response::{IntoResponse, Response};
 use http::StatusCode;
 use http::header::{CONTENT_TYPE, ETAG, HeaderValue, RETRY_AFTER};
 use serde::{Deserialize, Serialize};
-use tandem_api_base::call::{Encoding, Reply};
+use tandem_api_base::request::{Encoding, Reply};
 use tandem_api_base::time::rfc3339_millis;
 use tandem_api_base::{Answer, ApiError, Code};
 use tandem_model::Timestamp;

@@ -7,7 +7,7 @@ use self::description::{Schemas, Signature, list_parameters};
 use self::operation::Operation;
 use futures::future::BoxFuture;
 use percent_encoding::percent_decode_str;
-use tandem_api_base::call::Reply;
+use tandem_api_base::request::Reply;
 use tandem_api_base::{Answer, ApiError, Handles};
 use tandem_api_livekit::EgressService;
 

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use tandem_api_base::call::{Call, Encoding};
 use tandem_api_base::context::Context;
+use tandem_api_base::request::{Encoding, Request};
 use tandem_api_base::{Answer, ApiError};
 use tandem_catalog::Catalog;
 use tandem_control_plane::ControlPlane;
@@ -36,9 +36,9 @@ impl RestRequest<'_> {
         Ok(plane.catalog_before(event_id).await?)
     }
 
-    /// The same request, in the form for forwarding to another node. A `Call` is an API request, not a phone call.
-    pub(super) fn to_call(&self) -> Call {
-        Call {
+    /// The same request, in the form for forwarding to another node.
+    pub(super) fn to_call(&self) -> Request {
+        Request {
             encoding: Ok(Encoding::Json),
             body: self.body.to_vec().into(),
             context: self.context.clone(),

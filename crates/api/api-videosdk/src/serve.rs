@@ -1,25 +1,23 @@
 //! Serves requests over HTTP, and those that other nodes forward.
 //!
 //! An HTTP request is matched to its endpoint and authenticated (`respond`). The `Forwarder` then has it served on this
-//! node (`serve_here`) or on another one. Between nodes, a request has the *name* `METHOD path?query`. The type `Call`
-//! is the body and context of an API request, not a phone call.
+//! node (`serve_here`) or on another one. Between nodes, a request has the *name* `METHOD path?query`.
 
 use std::sync::Arc;
 
 use axum::body::Body;
-use axum::extract::Request;
 use axum::response::Response;
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use http::{StatusCode, Uri};
-use tandem_api_base::call::{Call, Encoding, Reply};
 use tandem_api_base::call_scope::CallScope;
 use tandem_api_base::commands::Commands;
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::forward::other_nodes::is_unknown_call;
+use tandem_api_base::http_request::{RequestLimits, client_address, collected, header};
 use tandem_api_base::projects::PerProject;
-use tandem_api_base::request::{RequestLimits, client_address, collected, header};
+use tandem_api_base::request::{Encoding, Reply, Request};
 use tandem_api_base::timeouts::{ANSWER_TIMEOUT, too_slow};
 use tandem_api_base::traced::{code_of, traced};
 use tandem_api_base::{ApiError, Code, Handles};
@@ -68,7 +66,7 @@ impl VideoSdk {
     pub fn serve<'a>(
         &'a self,
         path: &'a str,
-        request: Request,
+        request: axum::extract::Request,
         limits: RequestLimits,
     ) -> BoxFuture<'a, Response> {
         Box::pin(self.serve_http(path, request, limits))
@@ -78,12 +76,17 @@ impl VideoSdk {
     pub fn serve_for_node<'a>(
         &'a self,
         method: &'a str,
-        call: Call,
+        call: Request,
     ) -> BoxFuture<'a, Result<Reply, ApiError>> {
         Box::pin(self.serve_here(method, call))
     }
 
-    async fn serve_http(&self, path: &str, request: Request, limits: RequestLimits) -> Response {
+    async fn serve_http(
+        &self,
+        path: &str,
+        request: axum::extract::Request,
+        limits: RequestLimits,
+    ) -> Response {
         let suffix = IdSuffix::from_random(rand::random());
         let request_id = suffix.as_str();
         match self.respond(path, request, limits).await {
@@ -103,7 +106,7 @@ impl VideoSdk {
     async fn respond(
         &self,
         path: &str,
-        request: Request,
+        request: axum::extract::Request,
         limits: RequestLimits,
     ) -> Result<(StatusCode, Reply), ApiError> {
         let (parts, body) = request.into_parts();
@@ -131,7 +134,7 @@ impl VideoSdk {
         let context = context.with_timeout(timeout);
         // The timeout includes reading the body, which a client could otherwise delay for ever.
         let answered = async {
-            let call = Call {
+            let call = Request {
                 encoding: Ok(Encoding::Json),
                 body: read_body(body, limits.max_body).await?,
                 context,
@@ -151,7 +154,7 @@ impl VideoSdk {
     }
 
     /// Serves one request on this node. `name` consists of its method, path and query.
-    async fn serve_here(&self, name: &str, call: Call) -> Result<Reply, ApiError> {
+    async fn serve_here(&self, name: &str, call: Request) -> Result<Reply, ApiError> {
         let unknown = || no_route(NoRoute::Path);
         let (method, rest) = name.split_once(' ').ok_or_else(unknown)?;
         let (path, query) = rest.split_once('?').ok_or_else(unknown)?;

@@ -8,12 +8,12 @@ use tandem_api_admin::{AdminMethods, CallStreams, ClusterMethods};
 use tandem_api_base::ApiError;
 use tandem_api_base::audit::AuditMethods;
 use tandem_api_base::auth::Caller;
-use tandem_api_base::call::{Call, MethodName, Reply};
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::forward::answer::{EventStream, Hop, LocalMethods};
 use tandem_api_base::key_lookup::KeyLookup;
 use tandem_api_base::keys::KeyRing;
 use tandem_api_base::methods::dispatcher::Dispatcher;
+use tandem_api_base::request::{MethodName, Reply, Request};
 use tandem_api_livekit::LiveKitMethods;
 use tandem_api_twilio::Twilio;
 use tandem_api_videosdk::{SERVICE, VideoSdk, VideoSdkKeys};
@@ -87,30 +87,35 @@ impl LocalMethods for NodeMethods {
         &'a self,
         service: &'a str,
         method: &'a str,
-        mut call: Call,
+        mut request: Request,
         hop: Hop,
     ) -> BoxFuture<'a, Option<Result<Reply, ApiError>>> {
         Box::pin(async move {
-            let caller = &call.context.caller;
+            let caller = &request.context.caller;
             self.key_lookup.for_node(caller.key()).await;
             // The other node may be behind, and a revoked key must not write through it.
             if let Err(fault) = self.key_ring.check_accepted(caller.key(), caller.role()) {
                 return Some(Err(fault.into()));
             }
-            self.check_stated_role(&mut call.context.caller, &hop).await;
+            self.check_stated_role(&mut request.context.caller, &hop)
+                .await;
             if let Some(node) = hop.relay_to.filter(|_| !self.key_ring.is_at_gateway()) {
-                return Some(self.forwarder.to_node(node, (service, method), &call).await);
+                return Some(
+                    self.forwarder
+                        .to_node(node, (service, method), &request)
+                        .await,
+                );
             }
             // The REST APIs are not in the table of methods, and have service names of their own between nodes.
             if service == SERVICE {
-                return Some(self.videosdk.serve_for_node(method, call).await);
+                return Some(self.videosdk.serve_for_node(method, request).await);
             }
             if service == tandem_api_twilio::SERVICE {
-                return Some(self.twilio.serve_for_node(method, call).await);
+                return Some(self.twilio.serve_for_node(method, request).await);
             }
             Some(
                 self.dispatcher
-                    .serve_for_node((service, method), call)?
+                    .serve_for_node((service, method), request)?
                     .await,
             )
         })

@@ -1,11 +1,11 @@
 //! `AgentDispatchService`, and the operator's view of workers and jobs.
 
 use tandem_api_base::auth::Grant;
-use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::messages::limits::{MAX_NAME_LEN, check_participant};
 use tandem_api_base::paging::{PageSize, Paging};
+use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_api_base::rooms::{create_room, room_here};
 use tandem_api_base::{ApiError, Code, Handles, Outcome, method_table};
 use tandem_control_plane::ControlPlane;
@@ -135,8 +135,8 @@ impl DispatchService {
         )?;
         let mut items = self.own_agent_items(context);
         let method = (ADMIN_SERVICE, "ListAgents");
-        let call = Call::protobuf(context, &request);
-        for reply in self.forwarder.ask_other_nodes(method, &call).await {
+        let asked = Request::protobuf(context, &request);
+        for reply in self.forwarder.ask_other_nodes(method, &asked).await {
             let jobs = reply.read::<admin::ListAgentsResponse>()?.jobs;
             items.extend(jobs.into_iter().map(AgentItem::job));
         }

@@ -4,11 +4,11 @@ mod report;
 
 use std::sync::Arc;
 
-use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::commands::Commands;
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::projects::OPERATOR_ONLY;
+use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_api_base::{ApiError, Code, Handles, Outcome};
 use tandem_control_plane::ControlPlane;
 use tandem_failover_io::{HandOver, MoveObstacle, OfferOutcome};
@@ -63,7 +63,7 @@ impl CallMoveService {
                 target,
             ));
         }
-        let forwarded = Call::protobuf(context, &request);
+        let forwarded = Request::protobuf(context, &request);
         let reply = self
             .forwarder
             .to_node(call.node_id, (ADMIN_SERVICE, "MoveCall"), &forwarded)

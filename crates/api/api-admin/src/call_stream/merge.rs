@@ -8,9 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::pin::pin;
 use std::time::Duration;
 
-use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
+use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_wire::admin as wire;
 use tokio::task::JoinSet;
 use tokio::time::{Interval, MissedTickBehavior, Sleep, interval, timeout};
@@ -144,11 +144,11 @@ impl Merge {
         }
         let forwarder = self.forwarder.clone();
         let running = Some(node).filter(|node| self.others.get(node) == Some(&true));
-        let call = Call::protobuf(&self.context, &wire::ReadCallEventsRequest { start });
+        let asked = Request::protobuf(&self.context, &wire::ReadCallEventsRequest { start });
         // Without a position, the node does not wait for events.
         let limit = NODE_TIMEOUT + start.map_or(Duration::ZERO, |_| MAX_WAIT);
         self.reads.spawn(async move {
-            let read = timeout(limit, read_remote(&forwarder, running, &call)).await;
+            let read = timeout(limit, read_remote(&forwarder, running, &asked)).await;
             let batch = read.ok().flatten();
             Read { node, batch }
         });
@@ -173,7 +173,7 @@ impl Merge {
 async fn read_remote(
     forwarder: &Forwarder,
     node: Option<u64>,
-    call: &Call,
+    call: &Request,
 ) -> Option<wire::ReadCallEventsResponse> {
     let reply = forwarder.to_node(node?, (ADMIN_SERVICE, "ReadCallEvents"), call);
     reply.await.ok()?.read().ok()

@@ -2,8 +2,8 @@
 
 use tandem_api_base::Outcome;
 use tandem_api_base::auth::Grant;
-use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::context::Context;
+use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_call_log::CallState;
 use tandem_model::{CallId, ReasonCode};
 use tandem_wire::admin::{HangUpCallRequest, HangUpCallResponse};
@@ -21,7 +21,7 @@ impl CallLogService {
         let id = CallId::try_new(&request.call_id).map_err(|_| unknown())?;
         // The id does not say which node has the call, so all other nodes are asked if this one lacks it.
         let Some(record) = self.plane.calls().get(&id) else {
-            let asked = Call::protobuf(context, &request);
+            let asked = Request::protobuf(context, &request);
             let reply =
                 self.forwarder
                     .to_call_node((ADMIN_SERVICE, "HangUpCall"), &asked, unknown());

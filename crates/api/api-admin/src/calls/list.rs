@@ -12,10 +12,10 @@ use std::ops::RangeInclusive;
 use prost::Message as _;
 use serde::{Deserialize, Serialize};
 use tandem_api_base::auth::{Caller, Grant};
-use tandem_api_base::call::{ADMIN_SERVICE, Call, Reply};
 use tandem_api_base::context::Context;
 use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::paging::{PageSize, read_token, write_token};
+use tandem_api_base::request::{ADMIN_SERVICE, Reply, Request};
 use tandem_api_base::{ApiError, Outcome};
 use tandem_call_log::{CallPosition, CallQuery, CallState, Direction};
 use tandem_call_store::{StoredCall, Table};
@@ -80,7 +80,7 @@ impl CallLogService {
         }
         // Other nodes have only copies of this one's calls.
         if request.node_id != self.plane.node_id() {
-            let asked = Call::protobuf(context, &request);
+            let asked = Request::protobuf(context, &request);
             let method = (ADMIN_SERVICE, "ListCalls");
             // A busy node needs seconds for a page of an export, which would otherwise go on without its records.
             let replies = if has_ended_calls && limit > MAX_QUICK_PAGE {

@@ -6,10 +6,10 @@ mod list;
 mod trace;
 
 use tandem_api_base::auth::Grant;
-use tandem_api_base::call::{ADMIN_SERVICE, Call, Reply};
 use tandem_api_base::call_changes::CallChanges;
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
+use tandem_api_base::request::{ADMIN_SERVICE, Reply, Request};
 use tandem_api_base::{ApiError, Handles, Outcome};
 use tandem_call_store::CallName;
 use tandem_control_plane::ControlPlane;
@@ -61,7 +61,7 @@ impl CallLogService {
             }
             calls.push(call);
         }
-        let asked = Call::protobuf(context, &request);
+        let asked = Request::protobuf(context, &request);
         let replies = self
             .forwarder
             .ask_other_nodes((ADMIN_SERVICE, "GetCall"), &asked)

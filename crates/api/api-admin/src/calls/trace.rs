@@ -7,9 +7,9 @@
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use tandem_api_base::auth::Grant;
-use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::context::Context;
 use tandem_api_base::error::Code;
+use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_api_base::time::rfc3339;
 use tandem_api_base::{ApiError, Outcome};
 use tandem_call_log::CallKey;
@@ -53,10 +53,10 @@ impl CallLogService {
             here => here,
         };
         // A participant with this identity may have a later call on another node.
-        let call = Call::protobuf(context, &request);
+        let asked = Request::protobuf(context, &request);
         let replies = self
             .forwarder
-            .ask_other_nodes((ADMIN_SERVICE, "TraceCall"), &call)
+            .ask_other_nodes((ADMIN_SERVICE, "TraceCall"), &asked)
             .await;
         let traces = replies.into_iter().filter_map(|reply| reply.read().ok());
         let latest = traces.chain(here).max_by_key(rank);

@@ -1,7 +1,7 @@
 //! Takes a node out of service and back, without a restart. Neither needs a leader.
 
-use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::context::Context;
+use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_api_base::{ApiError, Code};
 use tandem_control_plane::MembershipError;
 use tandem_membership::nodes::Admission;
@@ -53,7 +53,7 @@ impl ClusterService {
         if context.is_forwarded || self.plane.membership_with(node_id).is_none() {
             return Err(MembershipError::NoMember(node_id).into());
         }
-        let call = Call::protobuf(context, &request);
+        let asked = Request::protobuf(context, &request);
         let unconfirmed = |error: ApiError| {
             let text = format!(
                 "node {node_id} did not confirm the request: {}",
@@ -62,7 +62,7 @@ impl ClusterService {
             ApiError::new(error.code, text)
         };
         self.forwarder
-            .to_node(node_id, (ADMIN_SERVICE, method), &call)
+            .to_node(node_id, (ADMIN_SERVICE, method), &asked)
             .await
             .map_err(unconfirmed)?;
         // The response shows the members' states, which would otherwise be those from before the change.

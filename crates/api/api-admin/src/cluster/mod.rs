@@ -7,10 +7,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_api_base::auth::Grant;
-use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::commands::Commands;
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
+use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_api_base::{Answer, ApiError, Code, Handles};
 use tandem_catalog::Command;
 use tandem_catalog::joining::JoinCommand;
@@ -93,10 +93,10 @@ impl ClusterService {
         if context.is_forwarded {
             return None;
         }
-        let call = Call::protobuf(context, &wire::ClusterStatusRequest {});
+        let asked = Request::protobuf(context, &wire::ClusterStatusRequest {});
         let asked = self
             .forwarder
-            .to_leader(node, (ADMIN_SERVICE, "ClusterStatus"), &call);
+            .to_leader(node, (ADMIN_SERVICE, "ClusterStatus"), &asked);
         let time_limit = LEADER_TIMEOUT + 2 * self.nodes.links().round_trip(node);
         let time_limit = self.plane.peers().with_connect_time(node, time_limit);
         let reply = timeout(time_limit, asked).await.ok()?.ok()?;

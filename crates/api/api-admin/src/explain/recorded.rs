@@ -7,9 +7,9 @@
 use tandem_api_base::ApiError;
 use tandem_api_base::auth::Caller;
 use tandem_api_base::blocking::on_blocking_thread;
-use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::context::Context;
 use tandem_api_base::error::Code;
+use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_call_log::{CallKey, CallRecord, Direction, RouteRecord};
 use tandem_call_store::CallName;
 use tandem_dispatch::explain::quoted;
@@ -53,7 +53,7 @@ impl ExplainService {
                 on_blocking_thread(self, move |this| this.explain_challenge(&name, &caller)).await?
             }
         };
-        let asked = Call::protobuf(context, request);
+        let asked = Request::protobuf(context, request);
         let replies = self
             .forwarder
             .ask_other_nodes((ADMIN_SERVICE, "Explain"), &asked)

@@ -8,9 +8,9 @@ use std::cmp::Reverse;
 
 use tandem_api_base::auth::Grant;
 use tandem_api_base::blocking::on_blocking_thread;
-use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::context::Context;
 use tandem_api_base::messages::to_wire::timestamp;
+use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_api_base::{Answer, ApiError, Outcome};
 use tandem_call_store::StoredCall;
 use tandem_dispatch::Routing;
@@ -52,7 +52,7 @@ impl ExplainService {
         // Each node replays its own calls, and all compare with the same revision.
         let revision = before.catalog().revision();
         request.revision = Some(revision.0);
-        let asked = Call::protobuf(context, &request);
+        let asked = Request::protobuf(context, &request);
         let limit = match request.limit {
             0 => DEFAULT_LISTED,
             limit => MAX_LISTED.min(limit as usize),

@@ -6,12 +6,12 @@
 use std::collections::BTreeMap;
 
 use tandem_api_base::auth::Grant;
-use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::keys::{KeyRing, KeyUses, LimitsByKey};
 use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::paging::{PageSize, Paging};
+use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_api_base::{Answer, Handles, Outcome};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{KeyLimits, KeyState, Role};
@@ -63,7 +63,7 @@ impl KeyList {
             include_revoked: true,
             ..wire::ListKeysRequest::default()
         };
-        let asked = Call::protobuf(context, &everything);
+        let asked = Request::protobuf(context, &everything);
         let replies = self
             .forwarder
             .ask_other_nodes((ADMIN_SERVICE, "ListKeys"), &asked)

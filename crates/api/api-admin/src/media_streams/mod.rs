@@ -11,11 +11,11 @@ mod to_wire;
 
 use prost::Message;
 use tandem_api_base::auth::Grant;
-use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::forward::other_nodes::is_unknown_call;
 use tandem_api_base::paging::{PageSize, Paging};
+use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_api_base::rooms::check_own_rooms;
 use tandem_api_base::{ApiError, Code, Handles, Outcome};
 use tandem_model::{IdSuffix, RoomName};
@@ -126,7 +126,7 @@ impl MediaStreamService {
             room: room.to_string(),
             ..ListStreamsRequest::default()
         };
-        let asked = Call::protobuf(context, &request);
+        let asked = Request::protobuf(context, &request);
         let method = (ADMIN_SERVICE, "ListStreams");
         for reply in self.forwarder.ask_other_nodes(method, &asked).await {
             streams.extend(reply.read::<ListStreamsResponse>()?.streams);
@@ -166,7 +166,7 @@ impl MediaStreamService {
     ) -> Outcome<MediaStream> {
         match here {
             Err(error) if is_unknown_call(&error) => {
-                let asked = Call::protobuf(context, request);
+                let asked = Request::protobuf(context, request);
                 let reply = self
                     .forwarder
                     .to_call_node((ADMIN_SERVICE, method), &asked, error);

@@ -8,10 +8,10 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use tandem_api_base::audit::Audit;
-use tandem_api_base::call::{ADMIN_SERVICE, Call, Reply};
 use tandem_api_base::commands::Commands;
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
+use tandem_api_base::request::{ADMIN_SERVICE, Reply, Request};
 use tandem_api_base::{ApiError, Handles, Outcome};
 use tandem_catalog::AuditedAction;
 use tandem_control_plane::ControlPlane;
@@ -194,7 +194,7 @@ impl ErasureService {
         method: &str,
         request: &wire::EraseCallsRequest,
     ) -> Vec<wire::EraseCallsResponse> {
-        let asked = Call::protobuf(context, request);
+        let asked = Request::protobuf(context, request);
         let replies = self
             .forwarder
             .ask_all_nodes((ADMIN_SERVICE, method), &asked)

@@ -1,8 +1,8 @@
 //! Erases the recordings of one person's calls.
 
-use tandem_api_base::call::{ADMIN_SERVICE, Call, Reply};
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
+use tandem_api_base::request::{ADMIN_SERVICE, Reply, Request};
 use tandem_api_base::{Handles, Outcome};
 use tandem_api_livekit::{ErasedRecordings, recorded_call};
 use tandem_wire::admin as wire;
@@ -31,7 +31,7 @@ impl RecordingErasure {
             number: number.to_owned(),
             call_ids: Vec::new(),
         };
-        let asked = Call::protobuf(context, &request);
+        let asked = Request::protobuf(context, &request);
         let method = (ADMIN_SERVICE, "FindRecordedCalls");
         let (mut found, replies) = tokio::join!(
             self.find_here(context, number),

@@ -13,9 +13,9 @@ use tandem_wire::internal::CopyAuditRequest;
 use tokio::time::timeout;
 
 use super::queue::AuditQueue;
-use crate::call::{ADMIN_SERVICE, Call};
 use crate::context::Context;
 use crate::forward::Forwarder;
+use crate::request::{ADMIN_SERVICE, Request};
 
 /// The most entries in one request. The replica syncs a file for each.
 const MAX_BATCH: usize = 100;
@@ -65,11 +65,11 @@ impl Replica {
         let request = CopyAuditRequest {
             envelopes: batch.iter().map(encode_envelope).collect(),
         };
-        let call = Call::protobuf(&Context::default(), &request);
+        let asked = Request::protobuf(&Context::default(), &request);
         for &node in members {
             let copied = self
                 .forwarder
-                .to_node(node, (ADMIN_SERVICE, "CopyAudit"), &call);
+                .to_node(node, (ADMIN_SERVICE, "CopyAudit"), &asked);
             if let Ok(Ok(_)) = timeout(
                 self.nodes.peers().with_connect_time(node, COPY_TIMEOUT),
                 copied,

@@ -19,9 +19,9 @@ use super::replica::Replica;
 use super::service::submit;
 use crate::ApiError;
 use crate::blocking::on_blocking_thread;
-use crate::call::{ADMIN_SERVICE, Call};
 use crate::context::Context;
 use crate::forward::Forwarder;
+use crate::request::{ADMIN_SERVICE, Request};
 
 /// The most entries on their way at once. Between continents, about a hundred are then recorded in a second.
 const MAX_IN_FLIGHT: usize = 32;
@@ -118,9 +118,9 @@ impl Sender {
         let request = RecordAuditRequest {
             envelope: encode_envelope(envelope),
         };
-        let call = Call::protobuf(&Context::default(), &request);
+        let asked = Request::protobuf(&Context::default(), &request);
         let method = (ADMIN_SERVICE, "RecordAudit");
-        let reply = self.forwarder.to_leader(node, method, &call).await?;
+        let reply = self.forwarder.to_leader(node, method, &asked).await?;
         let revision = reply.revision.unwrap_or_default();
         let applied = self.plane.wait_for(revision, ATTEMPT_TIMEOUT).await;
         applied

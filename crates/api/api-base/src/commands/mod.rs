@@ -15,10 +15,10 @@ use tandem_sip_proto::RefusedNetworks;
 use tandem_telemetry::instruments;
 
 use crate::auth::{Caller, Grant};
-use crate::call::Reply;
 use crate::context::Context;
 use crate::endpoints::Endpoints;
 use crate::keys::LimitsByKey;
+use crate::request::Reply;
 use crate::{ApiError, Code};
 
 /// The default of how long a request waits for the revision in `Tandem-Wait-Revision`.

@@ -1,6 +1,4 @@
 //! Serves one request of another node.
-//!
-//! A *call* here is a remote procedure call, not a phone call.
 
 use std::sync::Weak;
 
@@ -13,8 +11,8 @@ use tonic::{Status, Streaming};
 
 use super::message::{answer, read_request, unreadable};
 use crate::ApiError;
-use crate::call::{Call, Reply};
 use crate::keys::KeyRing;
+use crate::request::{Reply, Request};
 use crate::traced::traced;
 
 /// The way on which a request has come from another node.
@@ -36,7 +34,7 @@ pub trait LocalMethods: Send + Sync {
         &'a self,
         service: &'a str,
         method: &'a str,
-        call: Call,
+        request: Request,
         hop: Hop,
     ) -> BoxFuture<'a, Option<Result<Reply, ApiError>>>;
 
@@ -69,10 +67,10 @@ pub trait LocalMethods: Send + Sync {
 pub(super) async fn serve(
     methods: &Weak<dyn LocalMethods>,
     sender: u64,
-    request: wire::CallRequest,
+    message: wire::CallRequest,
 ) -> wire::CallResponse {
     answer(match methods.upgrade() {
-        Some(methods) => call(&*methods, sender, request).await,
+        Some(methods) => call(&*methods, sender, message).await,
         None => Err(ApiError::not_applied("the leader is shutting down")),
     })
 }
@@ -80,19 +78,19 @@ pub(super) async fn serve(
 async fn call(
     methods: &dyn LocalMethods,
     sender: u64,
-    mut request: wire::CallRequest,
+    mut message: wire::CallRequest,
 ) -> Result<Reply, ApiError> {
-    let service = std::mem::take(&mut request.service);
-    let method = std::mem::take(&mut request.method);
-    let traceparent = request.headers.remove(TRACEPARENT).unwrap_or_default();
+    let service = std::mem::take(&mut message.service);
+    let method = std::mem::take(&mut message.method);
+    let traceparent = message.headers.remove(TRACEPARENT).unwrap_or_default();
     let hop = Hop {
         sender,
-        token: std::mem::take(&mut request.token),
-        relay_to: request.relay_to,
+        token: std::mem::take(&mut message.token),
+        relay_to: message.relay_to,
     };
-    let call = read_request(request)?;
+    let request = read_request(message)?;
     traced(spans::request(&traceparent), async {
-        let served = methods.call_locally(&service, &method, call, hop).await;
+        let served = methods.call_locally(&service, &method, request, hop).await;
         served.unwrap_or_else(|| Err(unreadable("method")))
     })
     .await

@@ -7,7 +7,7 @@
 //!     └──── answers ◄────┘    └───── batches of answers ◄────┘
 //! ```
 //!
-//! A *call* here is a remote procedure call, not a phone call. Each request has a number, by which its answer is found,
+//! Each request has a number, by which its answer is found,
 //! because answers may come in any order.
 
 use std::collections::HashMap;

@@ -1,6 +1,6 @@
 //! Requests and answers as the nodes exchange them.
 //!
-//! A *call* here is a remote procedure call, not a phone call. The sending node has verified the client's token, and
+//! The sending node has verified the client's token, and
 //! passes on its claims. The request's metadata travels as headers.
 
 use std::collections::BTreeMap;
@@ -16,8 +16,8 @@ use tonic::Status;
 
 use super::key_limits;
 use crate::auth::Caller;
-use crate::call::{Call, Encoding, MethodName, Reply};
 use crate::context::{COMMENT, Context};
+use crate::request::{Encoding, MethodName, Reply, Request};
 use crate::{ApiError, Code};
 
 /// The longest answer accepted from another node, in bytes. A write returns an object that fitted into a request.
@@ -32,23 +32,23 @@ const EXPECTED: &str = "tandem-expected-revision";
 ///
 /// # Errors
 /// An unknown content type.
-pub(super) fn request(
+pub(super) fn write_request(
     name: MethodName<'_>,
-    call: &Call,
+    request: &Request,
 ) -> Result<(Encoding, wire::CallRequest), ApiError> {
     let (service, method) = name;
-    let encoding = call.encoding.clone()?;
-    let request = wire::CallRequest {
+    let encoding = request.encoding.clone()?;
+    let message = wire::CallRequest {
         service: service.to_owned(),
         method: method.to_owned(),
         content_type: encoding.name().to_owned(),
-        body: call.body.clone(),
-        claims: Some(call.context.caller.to_wire()),
-        headers: headers(&call.context),
+        body: request.body.clone(),
+        claims: Some(request.context.caller.to_wire()),
+        headers: headers(&request.context),
         token: String::new(),
         relay_to: None,
     };
-    Ok((encoding, request))
+    Ok((encoding, message))
 }
 
 fn headers(context: &Context) -> BTreeMap<String, String> {
@@ -72,12 +72,12 @@ fn headers(context: &Context) -> BTreeMap<String, String> {
 ///
 /// # Errors
 /// [`unreadable`].
-pub(super) fn read_request(request: wire::CallRequest) -> Result<Call, ApiError> {
-    let header = |name: &str| request.headers.get(name);
+pub(super) fn read_request(message: wire::CallRequest) -> Result<Request, ApiError> {
+    let header = |name: &str| message.headers.get(name);
     let event_id = header(EVENT_ID).map(EventId::try_new).transpose();
     let expected_revision = header(EXPECTED).map(|text| text.parse()).transpose();
-    let mut caller = Caller::from_wire(request.claims.unwrap_or_default());
-    let limits = key_limits::read(&request.headers).map_err(|_| unreadable("limits"))?;
+    let mut caller = Caller::from_wire(message.claims.unwrap_or_default());
+    let limits = key_limits::read(&message.headers).map_err(|_| unreadable("limits"))?;
     caller.forwarded_limits = limits.map(Arc::new);
     let context = Context {
         caller,
@@ -93,10 +93,10 @@ pub(super) fn read_request(request: wire::CallRequest) -> Result<Call, ApiError>
         is_forwarded: true,
         ..Context::default()
     };
-    let encoding = Encoding::from_content_type(&request.content_type);
-    Ok(Call {
+    let encoding = Encoding::from_content_type(&message.content_type);
+    Ok(Request {
         encoding: encoding.ok_or_else(|| unreadable("content type")),
-        body: request.body,
+        body: message.body,
         context,
     })
 }

@@ -34,12 +34,12 @@ use tandem_wire::internal as wire;
 use tandem_wire::internal::forward_client::ForwardClient;
 
 use crate::auth::REQUIRED_ROLE;
-use crate::call::{Call, Encoding, MethodName, Reply};
 use crate::error::{Applied, UPGRADE_NEEDED};
 use crate::missing_nodes::MissingNodes;
+use crate::request::{Encoding, MethodName, Reply, Request};
 use crate::{ApiError, Code};
 use leader_client::{LeaderClient, LeaderConnection};
-use message::{MAX_ANSWER_LEN, read_answer, request, unreachable};
+use message::{MAX_ANSWER_LEN, read_answer, unreachable, write_request};
 
 /// The default time limit for finding a node that decides a request.
 pub const FORWARD_TIMEOUT: Duration = Duration::from_secs(3);
@@ -88,33 +88,33 @@ impl Forwarder {
     pub async fn serve<F: Future<Output = Result<Reply, ApiError>>>(
         &self,
         method: MethodName<'_>,
-        call: Call,
-        here: impl Fn(Call) -> F,
+        request: Request,
+        here: impl Fn(Request) -> F,
     ) -> Result<Reply, ApiError> {
         // Reads, and writes on the leader, end with this attempt. On a follower a write fails as undecided.
-        let served = here(call.clone()).await;
-        if call.context.is_forwarded {
+        let served = here(request.clone()).await;
+        if request.context.is_forwarded {
             return served;
         }
         let first = match decided(served) {
-            Ok(decided) => return mark_partial(decided.answer, &call.context.missing_nodes),
+            Ok(decided) => return mark_partial(decided.answer, &request.context.missing_nodes),
             Err(undecided) => undecided,
         };
-        let call = &call;
+        let request = &request;
         let here = &here;
-        let again = || async move { decided(here(call.clone()).await) };
+        let again = || async move { decided(here(request.clone()).await) };
         let forward =
-            |node| async move { decided(self.to_any_release(node, method, call, here).await) };
-        let time_limit = self.time_limit(method, call);
+            |node| async move { decided(self.to_any_release(node, method, request, here).await) };
+        let time_limit = self.time_limit(method, request);
         self.plane
             .forwarding()
             .write(time_limit, first, again, forward)
             .await?
     }
 
-    fn time_limit(&self, method: MethodName<'_>, call: &Call) -> Duration {
+    fn time_limit(&self, method: MethodName<'_>, request: &Request) -> Duration {
         let is_bulk = BULK_METHODS.contains(&method.1) && self.plane.leader() != Leader::Nobody;
-        match call.context.time_left() {
+        match request.context.time_left() {
             Some(granted) if is_bulk => granted,
             Some(_) | None if self.plane.is_slow() => SLOW_FORWARD_FACTOR * self.timeout,
             Some(_) | None => self.timeout,
@@ -126,13 +126,13 @@ impl Forwarder {
         &self,
         node: NodeId,
         method: MethodName<'_>,
-        call: &Call,
-        here: impl Fn(Call) -> F,
+        request: &Request,
+        here: impl Fn(Request) -> F,
     ) -> Result<Reply, ApiError> {
         if self.plane.older_leader().is_some() {
-            check_readable(call.clone(), here).await?;
+            check_readable(request.clone(), here).await?;
         }
-        self.to_leader(node, method, call).await
+        self.to_leader(node, method, request).await
     }
 
     /// Forwards a request to the leader, which does not forward it again. Short requests are sent in batches.
@@ -140,13 +140,13 @@ impl Forwarder {
         &self,
         node: NodeId,
         method: MethodName<'_>,
-        call: &Call,
+        request: &Request,
     ) -> Result<Reply, ApiError> {
-        let (encoding, request) = self.forwarded(node, method, call)?;
-        let response = if request.body.len() <= MAX_BATCHED_LEN {
-            self.leader_client.send(node, request).await?
+        let (encoding, message) = self.forwarded(node, method, request)?;
+        let response = if message.body.len() <= MAX_BATCHED_LEN {
+            self.leader_client.send(node, message).await?
         } else {
-            self.call_unary(node, request).await?
+            self.call_unary(node, message).await?
         };
         read_answer(encoding, response)
     }
@@ -156,10 +156,10 @@ impl Forwarder {
         &self,
         node: NodeId,
         method: MethodName<'_>,
-        call: &Call,
+        request: &Request,
     ) -> Result<Reply, ApiError> {
-        let (encoding, request) = self.forwarded(node, method, call)?;
-        let answer = read_answer(encoding, self.call_unary(node, request).await?);
+        let (encoding, message) = self.forwarded(node, method, request)?;
+        let answer = read_answer(encoding, self.call_unary(node, message).await?);
         let lacks_role = answer
             .as_ref()
             .is_err_and(|error| error.meta.contains_key(REQUIRED_ROLE));
@@ -169,9 +169,9 @@ impl Forwarder {
             && !self.plane.is_trusted(node)
             && let Some(voter) = self.running_voter()
         {
-            let (encoding, mut request) = self.forwarded(voter, method, call)?;
-            request.relay_to = Some(node);
-            return read_answer(encoding, self.call_unary(voter, request).await?);
+            let (encoding, mut message) = self.forwarded(voter, method, request)?;
+            message.relay_to = Some(node);
+            return read_answer(encoding, self.call_unary(voter, message).await?);
         }
         answer
     }
@@ -193,34 +193,39 @@ impl Forwarder {
         &self,
         node: NodeId,
         method: MethodName<'_>,
-        call: &Call,
+        request: &Request,
     ) -> Result<(Encoding, wire::CallRequest), ApiError> {
-        let (encoding, mut request) = request(method, call)?;
-        if let Some(limits) = self.configured_limits.get(call.context.caller.key()) {
-            key_limits::write(limits, &mut request.headers);
+        let (encoding, mut message) = write_request(method, request)?;
+        if let Some(limits) = self.configured_limits.get(request.context.caller.key()) {
+            key_limits::write(limits, &mut message.headers);
         }
         // The token never goes to a gateway, which could use it for requests of its own.
         if self.is_gateway() && self.plane.is_trusted(node) {
-            request.token = call.context.caller.token().unwrap_or_default().to_owned();
+            message.token = request
+                .context
+                .caller
+                .token()
+                .unwrap_or_default()
+                .to_owned();
         }
-        Ok((encoding, request))
+        Ok((encoding, message))
     }
 
     async fn call_unary(
         &self,
         node: NodeId,
-        request: wire::CallRequest,
+        message: wire::CallRequest,
     ) -> Result<wire::CallResponse, ApiError> {
-        let call = |channel| async {
+        let send = |channel| async {
             ForwardClient::new(channel)
                 .max_decoding_message_size(MAX_ANSWER_LEN)
-                .call(request)
+                .call(message)
                 .await
         };
         // The method decides how long it may take: a transfer, for example, waits for an answer.
         self.plane
             .peers()
-            .call(node, Duration::MAX, call)
+            .call(node, Duration::MAX, send)
             .await
             .map_err(|status| unreachable(&status))
     }
@@ -229,11 +234,11 @@ impl Forwarder {
 /// Tries a write on this node first, because a leader with an earlier release would silently drop fields that it does not
 /// know. Other results of the trial do not count: this node's catalog may be behind.
 async fn check_readable<F: Future<Output = Result<Reply, ApiError>>>(
-    mut call: Call,
-    here: impl Fn(Call) -> F,
+    mut request: Request,
+    here: impl Fn(Request) -> F,
 ) -> Result<(), ApiError> {
-    call.context.is_trial = true;
-    match here(call).await {
+    request.context.is_trial = true;
+    match here(request).await {
         Err(error)
             if error
                 .meta

@@ -3,8 +3,6 @@
 //! Rooms and recordings are found in the same way as calls: a node that lacks one answers with `unknown_call`, and the
 //! answer of another node counts. Nodes that are known to be down are not asked, and every node without an answer is noted
 //! in [`Context::missing_nodes`].
-//!
-//! The type `Call` is an API request. Everywhere else in this file, a *call* is a phone call.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -17,8 +15,8 @@ use tandem_membership::nodes::NodeState;
 use tokio::time::timeout;
 
 use super::Forwarder;
-use crate::call::{Call, MethodName, Reply};
 use crate::context::Context;
+use crate::request::{MethodName, Reply, Request};
 use crate::{ApiError, Code, Outcome};
 
 /// How long to wait for the answer of one node.
@@ -65,8 +63,12 @@ impl Forwarder {
     }
 
     /// [`Self::ask_other_nodes`] for work that can take seconds. A node that fails, is late or is down gives `None`.
-    pub async fn ask_all_nodes(&self, method: MethodName<'_>, call: &Call) -> Vec<Option<Reply>> {
-        self.gather(method, call, LONG_WORK_TIMEOUT).await
+    pub async fn ask_all_nodes(
+        &self,
+        method: MethodName<'_>,
+        request: &Request,
+    ) -> Vec<Option<Reply>> {
+        self.gather(method, request, LONG_WORK_TIMEOUT).await
     }
 
     /// Returns the answer of the node that has the call. All nodes are asked at once, so that a far or unreachable one
@@ -77,14 +79,14 @@ impl Forwarder {
     pub async fn to_call_node(
         &self,
         method: MethodName<'_>,
-        call: &Call,
+        request: &Request,
         unknown: ApiError,
     ) -> Result<Reply, ApiError> {
-        let others = self.other_nodes(&call.context);
+        let others = self.other_nodes(&request.context);
         let mut missing = others.down;
         let mut answers = FuturesUnordered::new();
         for node in others.alive {
-            answers.push(async move { (node, self.to_node(node, method, call).await) });
+            answers.push(async move { (node, self.to_node(node, method, request).await) });
         }
         while let Some((node, answer)) = answers.next().await {
             match answer {
@@ -94,7 +96,7 @@ impl Forwarder {
                 answered => return answered,
             }
         }
-        call.context.missing_nodes.add(missing);
+        request.context.missing_nodes.add(missing);
         Err(unknown)
     }
 
@@ -103,17 +105,17 @@ impl Forwarder {
         &self,
         context: &Context,
         method: MethodName<'_>,
-        request: &impl Message,
+        message: &impl Message,
     ) -> Outcome<T> {
-        let call = Call::protobuf(context, request);
+        let request = Request::protobuf(context, message);
         let unknown = unknown_call(NO_ROOM);
-        let reply = self.to_call_node(method, &call, unknown);
+        let reply = self.to_call_node(method, &request, unknown);
         Ok(reply.await?.read::<T>()?.into())
     }
 
     /// The answers of all other nodes that respond in time.
-    pub async fn ask_other_nodes(&self, method: MethodName<'_>, call: &Call) -> Vec<Reply> {
-        let replies = self.gather(method, call, NODE_TIMEOUT).await;
+    pub async fn ask_other_nodes(&self, method: MethodName<'_>, request: &Request) -> Vec<Reply> {
+        let replies = self.gather(method, request, NODE_TIMEOUT).await;
         replies.into_iter().flatten().collect()
     }
 
@@ -121,17 +123,17 @@ impl Forwarder {
     async fn gather(
         &self,
         method: MethodName<'_>,
-        call: &Call,
+        request: &Request,
         limit: Duration,
     ) -> Vec<Option<Reply>> {
-        let missing = &call.context.missing_nodes;
-        let others = self.other_nodes(&call.context);
+        let missing = &request.context.missing_nodes;
+        let others = self.other_nodes(&request.context);
         missing.add(others.down.iter().copied());
         let mut asked = Vec::new();
         for node in others.alive {
             asked.push(async move {
                 let limit = self.plane.peers().with_connect_time(node, limit);
-                match timeout(limit, self.to_node(node, method, call)).await {
+                match timeout(limit, self.to_node(node, method, request)).await {
                     Ok(Ok(reply)) => return Some(reply),
                     // The node has answered, and has no part.
                     Ok(Err(error)) if error.code == Code::NotFound => {}

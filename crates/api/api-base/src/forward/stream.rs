@@ -1,6 +1,4 @@
 //! Serves a stream of requests from another node, many at a time, and answers each as soon as it is decided.
-//!
-//! A *call* here is a remote procedure call, not a phone call.
 
 use std::sync::Weak;
 

@@ -1,6 +1,6 @@
 //! Finds the method of a request, and the node that serves it.
 //!
-//! A *call* here is a remote procedure call, not a phone call. Each crate with services provides one part of the table
+//! Each crate with services provides one part of the table
 //! of methods. A request is first tried on this node. A write that only the leader can decide fails there as undecided,
 //! and the `Forwarder` then sends it to the leader.
 
@@ -13,11 +13,11 @@ use tandem_telemetry::spans;
 
 use super::{Invocation, Method, MethodTable, ServedBy, Serving, json};
 use crate::auth::Caller;
-use crate::call::{Call, MethodName, Reply};
 use crate::call_scope::CallScope;
 use crate::commands::Commands;
 use crate::forward::Forwarder;
 use crate::projects::{PerProject, check_default};
+use crate::request::{MethodName, Reply, Request};
 use crate::rooms::check_own_rooms;
 use crate::traced::code_of;
 use crate::{ApiError, Code, Handles};
@@ -74,24 +74,24 @@ impl Dispatcher {
     }
 
     /// Serves the request of a client, on this node or on the leader; `None` if the method does not exist.
-    pub fn serve(&self, name: MethodName<'_>, call: Call) -> Option<Serving<'_>> {
+    pub fn serve(&self, name: MethodName<'_>, request: Request) -> Option<Serving<'_>> {
         let row = self.find_public(name)?;
         Some(Box::pin(async move {
             let (service, method) = row.method.name;
-            let request = ApiRequest::begin(service, method);
-            let here = |call| self.serve_here(row, call);
-            let served = self.forwarder.serve(row.method.name, call, here).await;
-            request.answered(code_of(&served));
+            let metric = ApiRequest::begin(service, method);
+            let here = |request| self.serve_here(row, request);
+            let served = self.forwarder.serve(row.method.name, request, here).await;
+            metric.answered(code_of(&served));
             log_outcome(row.method, &served, false);
             served
         }))
     }
 
     /// Serves the request of another node on this one; `None` if the method does not exist.
-    pub fn serve_for_node(&self, name: MethodName<'_>, call: Call) -> Option<Serving<'_>> {
+    pub fn serve_for_node(&self, name: MethodName<'_>, request: Request) -> Option<Serving<'_>> {
         let row = self.find(name)?;
         Some(Box::pin(async move {
-            let served = self.serve_here(row, call).await;
+            let served = self.serve_here(row, request).await;
             log_outcome(row.method, &served, true);
             served
         }))
@@ -117,26 +117,27 @@ impl Dispatcher {
             .filter(|row| row.method.served_by != ServedBy::Internal)
     }
 
-    async fn serve_here(&self, row: Row, call: Call) -> Result<Reply, ApiError> {
+    async fn serve_here(&self, row: Row, request: Request) -> Result<Reply, ApiError> {
         let (service, method) = row.method.name;
         spans::method(service, method);
-        let tables = self.tables(row, &call.context.caller)?;
+        let tables = self.tables(row, &request.context.caller)?;
         // Anonymous requests are refused later, and must not learn the external server's URL from this error.
-        if needs_own_rooms(service, method) && call.context.caller.is_known() {
+        if needs_own_rooms(service, method) && request.context.caller.is_known() {
             check_own_rooms(&self.rooms)?;
         }
         let is_write = row.method.served_by == ServedBy::Leader;
         // This is checked before a write is forwarded too, because each node has the limits of keys in its own
         // configuration. Methods with a dry run are checked when they record.
         if is_write && !matches!(method, "Apply" | "Rollback") {
-            self.commands.check_key_may_change(&call.context.caller)?;
+            self.commands
+                .check_key_may_change(&request.context.caller)?;
         }
         // The method consumes the context. Its clone shares `is_decided`, which `decide_here` reads afterwards.
-        let write_context = is_write.then(|| call.context.clone());
-        let is_limited = !only_reads(row.method) && self.scope.limits(&call.context.caller);
+        let write_context = is_write.then(|| request.context.clone());
+        let is_limited = !only_reads(row.method) && self.scope.limits(&request.context.caller);
         let invocation = Invocation {
             scope: is_limited.then_some(&self.scope),
-            call,
+            call: request,
             amend: amendment(method),
             commands: &self.commands,
         };

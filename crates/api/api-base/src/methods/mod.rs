@@ -14,10 +14,10 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-use crate::call::{Call, Encoding, MethodName, Reply};
 use crate::call_scope::CallScope;
 use crate::commands::Commands;
 use crate::context::Context;
+use crate::request::{Encoding, MethodName, Reply, Request};
 use crate::{Answer, ApiError, Code, Outcome};
 
 /// The work on one request.
@@ -76,7 +76,7 @@ macro_rules! method_table {
 
             fn serve<'a>(
                 &'a self,
-                method: $crate::call::MethodName<'_>,
+                method: $crate::request::MethodName<'_>,
                 invocation: $crate::methods::Invocation<'a>,
             ) -> Option<$crate::methods::Serving<'a>> {
                 match method {
@@ -94,7 +94,7 @@ macro_rules! method_table {
 
 /// An encoded request on its way to its method.
 pub struct Invocation<'a> {
-    call: Call,
+    call: Request,
     /// Rewrites a JSON body before it is decoded.
     amend: fn(Value) -> Value,
     commands: &'a Commands,
@@ -116,7 +116,7 @@ impl Invocation<'_> {
         Res: Message + Serialize,
         Fut: Future<Output = Outcome<Res>>,
     {
-        let Call {
+        let Request {
             encoding,
             body,
             context,

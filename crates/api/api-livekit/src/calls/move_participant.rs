@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use tandem_api_base::auth::Grant;
-use tandem_api_base::call::Call;
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::other_nodes::unknown_call;
 use tandem_api_base::messages::from_wire::two_rooms;
+use tandem_api_base::request::Request;
 use tandem_api_base::rooms::{check_own_rooms, participant_of, room_unreachable};
 use tandem_api_base::{ApiError, Code, Outcome};
 use tandem_model::{RoomConfig, RoomName};
@@ -79,10 +79,10 @@ impl CallService {
             // The call is at another gateway, which need not be the node of its room.
             Err(MoveError::UnknownCall) => {
                 let unknown = failed(MoveError::UnknownCall);
-                let call = Call::protobuf(context, &request);
+                let asked = Request::protobuf(context, &request);
                 let reply = self
                     .forwarder
-                    .to_call_node((SERVICE, METHOD), &call, unknown);
+                    .to_call_node((SERVICE, METHOD), &asked, unknown);
                 Ok(reply.await?.read::<Response>()?.into())
             }
             Err(error) => Err(failed(error)),

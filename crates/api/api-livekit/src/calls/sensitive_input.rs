@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use prost::Message;
 use tandem_api_base::auth::Grant;
-use tandem_api_base::call::Call;
 use tandem_api_base::call_changes::CallChanges;
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::forward::other_nodes::{is_unknown_call, unknown_call};
+use tandem_api_base::request::Request;
 use tandem_api_base::rooms::check_own_rooms;
 use tandem_api_base::{ApiError, Code, Handles, Outcome};
 use tandem_model::CallId;
@@ -127,10 +127,10 @@ impl SensitiveInputService {
     ) -> Outcome<T> {
         match here {
             Err(unknown) if is_unknown_call(&unknown) => {
-                let call = Call::protobuf(context, request);
+                let asked = Request::protobuf(context, request);
                 let reply = self
                     .forwarder
-                    .to_call_node(("livekit.SIP", method), &call, unknown)
+                    .to_call_node(("livekit.SIP", method), &asked, unknown)
                     .await?;
                 Ok(reply.read::<T>()?.into())
             }

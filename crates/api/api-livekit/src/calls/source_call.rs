@@ -1,9 +1,9 @@
 //! `sip_source_call_id`: an outbound call shows the number of a caller whose inbound call is live.
 
 use tandem_api_base::auth::Grant;
-use tandem_api_base::call::{ADMIN_SERVICE, Call};
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::other_nodes::unknown_call;
+use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_api_base::{ApiError, Code, Outcome};
 use tandem_call_log::{CallRecord, CallState, Direction};
 use tandem_model::{CallId, PhoneNumber};
@@ -62,10 +62,10 @@ impl CallService {
                 "{FIELD} is {id:?}, which is not a live inbound call: write the attribute sip.callID of a caller"
             );
             let unknown = unknown_call(text).with("field", FIELD);
-            let call = Call::protobuf(context, &request);
+            let asked = Request::protobuf(context, &request);
             let reply =
                 self.forwarder
-                    .to_call_node((ADMIN_SERVICE, "GetCallerNumber"), &call, unknown);
+                    .to_call_node((ADMIN_SERVICE, "GetCallerNumber"), &asked, unknown);
             return Ok(reply.await?.read::<CallerNumber>()?.into());
         };
         let number = record.parties.from.as_str().to_owned();

@@ -5,9 +5,9 @@ use std::borrow::Cow;
 use std::time::Duration;
 
 use tandem_api_base::auth::Grant;
-use tandem_api_base::call::Call;
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::other_nodes::unknown_call;
+use tandem_api_base::request::Request;
 use tandem_api_base::rooms::participant_of;
 use tandem_api_base::{ApiError, Code, Outcome};
 use tandem_catalog::check_call;
@@ -88,7 +88,7 @@ impl CallService {
                     ringing_timeout: Some(write_duration(timeout)),
                     ..request
                 };
-                let forwarded = Call::protobuf(context, &request);
+                let forwarded = Request::protobuf(context, &request);
                 let reply = self
                     .forwarder
                     .to_call_node((SERVICE, METHOD), &forwarded, unknown);

@@ -24,13 +24,13 @@ use futures::future::BoxFuture;
 use prost::Message;
 use tandem_api_base::audit::Audit;
 use tandem_api_base::auth::Grant;
-use tandem_api_base::call::Call;
 use tandem_api_base::call_changes::CallChanges;
 use tandem_api_base::call_scope::CallScope;
 use tandem_api_base::context::Context;
 use tandem_api_base::endpoints::Endpoints;
 use tandem_api_base::events::queue::EventQueue;
 use tandem_api_base::forward::Forwarder;
+use tandem_api_base::request::Request;
 use tandem_api_base::{Answer, ApiError, Code, Handles};
 use tandem_call_store::CallStore;
 use tandem_catalog::AuditedAction;
@@ -352,11 +352,11 @@ impl EgressService {
             return self.list_one(context, &request).await;
         }
         let filter = filter(context.project(), &request)?;
-        let call = Call::protobuf(context, &request);
+        let asked = Request::protobuf(context, &request);
         let (own, replies, orphans) = tokio::join!(
             self.recorder.list(filter.clone(), PAGE_LENGTH),
             self.forwarder
-                .ask_other_nodes((SERVICE, "ListEgress"), &call),
+                .ask_other_nodes((SERVICE, "ListEgress"), &asked),
             self.orphans.list(context, filter)
         );
         let mut items: Vec<_> = own.iter().map(|one| self.shown(context, one)).collect();
@@ -441,10 +441,10 @@ impl EgressService {
         let Err(unknown @ RecordingError::Unknown) = own else {
             return own.map(Answer::from).map_err(recording_failed);
         };
-        let call = Call::protobuf(context, request);
+        let asked = Request::protobuf(context, request);
         let reply =
             self.forwarder
-                .to_call_node((SERVICE, method), &call, recording_failed(unknown));
+                .to_call_node((SERVICE, method), &asked, recording_failed(unknown));
         Ok(reply.await?.read::<T>()?.into())
     }
 

@@ -6,13 +6,13 @@
 use std::time::Duration;
 
 use tandem_api_base::auth::Grant;
-use tandem_api_base::call::{ADMIN_SERVICE, Call, Reply};
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
+use tandem_api_base::request::{ADMIN_SERVICE, Reply, Request};
 use tandem_api_base::revoked_tokens::participant_hash;
 use tandem_api_base::{Answer, ApiError, Handles, Outcome};
 use tandem_catalog::{Command, TokenRevocation};
-use tandem_control_plane::{ControlPlane, Request};
+use tandem_control_plane::ControlPlane;
 use tandem_wire::livekit as wire;
 
 /// How far `revoke_token_ts` may be from now, in seconds, as in LiveKit's server.
@@ -43,9 +43,9 @@ impl TokenRevoker {
             let answer = self.revoke_tokens(context, request.clone()).await?;
             Ok(Reply::empty(answer.revision))
         };
-        let call = Call::protobuf(context, request);
+        let asked = Request::protobuf(context, request);
         self.forwarder
-            .serve((ADMIN_SERVICE, "RevokeTokens"), call, here)
+            .serve((ADMIN_SERVICE, "RevokeTokens"), asked, here)
             .await
             .map(drop)
     }
@@ -63,7 +63,7 @@ impl TokenRevoker {
             cutoff: cutoff(request.revoke_token_ts)?,
             key: context.caller.key().into(),
         };
-        let request = Request {
+        let request = tandem_control_plane::Request {
             actor: context.actor(),
             command: Command::RevokeTokens(revocation),
             comment: context.comment.clone(),

@@ -4,8 +4,8 @@ use axum::extract::Request;
 use ring::digest::{Digest, SHA256, digest};
 use tandem_api_base::auth::Keys;
 use tandem_api_base::error::ApiError;
+use tandem_api_base::http_request::{access_token, header};
 use tandem_api_base::keys::Proof;
-use tandem_api_base::request::{access_token, header};
 use tandem_api_twilio::{PATH_PREFIX, Unauthorized};
 use tandem_api_videosdk::VideoSdkKeys;
 

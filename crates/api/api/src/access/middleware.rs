@@ -12,7 +12,7 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use http::header::{RETRY_AFTER, WWW_AUTHENTICATE};
 use http::{HeaderValue, Method, StatusCode};
-use tandem_api_base::request::{ClientAddress, discard, header};
+use tandem_api_base::http_request::{ClientAddress, discard, header};
 use tandem_api_base::{ApiError, Code};
 use tandem_model::{ApiKeyId, IdSuffix};
 use tandem_tcp_io::Connection;

@@ -9,7 +9,7 @@ use axum::response::{IntoResponse, Response};
 use http::StatusCode;
 use http::header::{HOST, ORIGIN};
 use http::uri::Authority;
-use tandem_api_base::request::discard;
+use tandem_api_base::http_request::discard;
 use tandem_limits::LocalSites;
 
 /// Makes all routes refuse foreign host names and pages, if `sites` is set. This must be the outermost layer, so that

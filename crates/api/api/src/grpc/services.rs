@@ -1,5 +1,5 @@
 //! Serves the API over gRPC. Unary requests go, still encoded, to the `Dispatcher`, whose table maps the name of each
-//! method to its handler. Only the two streaming methods are handled here. `Call` is an API request, not a phone call.
+//! method to its handler. Only the two streaming methods are handled here.
 
 use std::future::ready;
 use std::sync::Arc;
@@ -11,10 +11,10 @@ use futures::stream::BoxStream;
 use futures::{FutureExt as _, StreamExt as _};
 use prost::Message as _;
 use tandem_api_admin::{CallStreams, Step, Steps, Watchers};
-use tandem_api_base::call::{Call, Encoding, Reply, WARNING};
 use tandem_api_base::context::{Context, NO_TEXT};
+use tandem_api_base::http_request::{MAX_ANONYMOUS_BODY_LEN, client_address};
 use tandem_api_base::methods::dispatcher::Dispatcher;
-use tandem_api_base::request::{MAX_ANONYMOUS_BODY_LEN, client_address};
+use tandem_api_base::request::{Encoding, Reply, Request, WARNING};
 use tandem_api_base::timeouts::{MAX_TIMEOUT, default_timeout, too_slow};
 use tandem_api_base::traced::traced;
 use tandem_api_base::{ApiError, Code};
@@ -22,7 +22,7 @@ use tandem_telemetry::spans;
 use tandem_wire::admin as admin_wire;
 use tonic::codec::CompressionEncoding::Gzip;
 use tonic::metadata::MetadataMap;
-use tonic::{Request, Response, Status};
+use tonic::{Response, Status};
 use tower::service_fn;
 
 use super::codec::RawCodec;
@@ -96,7 +96,7 @@ pub(crate) async fn serve(
 
 impl Grpc {
     /// Reads the caller and the metadata of a request.
-    fn context<T>(&self, request: &Request<T>, route: &str) -> Result<Context, Status> {
+    fn context<T>(&self, request: &tonic::Request<T>, route: &str) -> Result<Context, Status> {
         let metadata = request.metadata();
         let text = |name: &'static str| {
             metadata
@@ -125,11 +125,15 @@ impl Grpc {
             .min(MAX_TIMEOUT)
     }
 
-    async fn unary(&self, route: &str, request: Request<Bytes>) -> Result<Response<Bytes>, Status> {
+    async fn unary(
+        &self,
+        route: &str,
+        request: tonic::Request<Bytes>,
+    ) -> Result<Response<Bytes>, Status> {
         let method = route.split_once('/').unwrap_or_default();
         let timeout = self.timeout(request.metadata(), method.1);
         let span = spans::request(spans::sent_with(request.metadata()));
-        let call = Call {
+        let call = Request {
             context: self.context(&request, route)?.with_timeout(timeout),
             encoding: Ok(Encoding::Protobuf),
             body: request.into_inner(),
@@ -142,7 +146,7 @@ impl Grpc {
         reply.map(answered).map_err(|error| codes.status(error))
     }
 
-    fn watch(&self, request: Request<Bytes>) -> Result<Response<Changes>, Status> {
+    fn watch(&self, request: tonic::Request<Bytes>) -> Result<Response<Changes>, Status> {
         let context = self.context(&request, WATCH)?;
         let request = admin_wire::WatchRequest::decode(request.into_inner())
             .map_err(|error| ApiError::new(Code::Malformed, error.to_string()))?;
@@ -152,7 +156,7 @@ impl Grpc {
         Ok(Response::new(watch.into_stream(response)))
     }
 
-    fn watch_calls(&self, request: Request<Bytes>) -> Result<Response<CallEvents>, Status> {
+    fn watch_calls(&self, request: tonic::Request<Bytes>) -> Result<Response<CallEvents>, Status> {
         let context = self.context(&request, WATCH_CALLS)?;
         let request = admin_wire::WatchCallsRequest::decode(request.into_inner())
             .map_err(|error| ApiError::new(Code::Malformed, error.to_string()))?;

@@ -14,7 +14,7 @@ use http::StatusCode;
 use http::header::{HeaderName, HeaderValue};
 use tandem_api_admin::Step;
 use tandem_api_base::context::{Context, PROJECT};
-use tandem_api_base::request::{access_token, header, query};
+use tandem_api_base::http_request::{access_token, header, query};
 use tandem_api_base::{ApiError, Code};
 use tandem_wire::admin::WatchCallsResponse;
 

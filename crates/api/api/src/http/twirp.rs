@@ -2,14 +2,13 @@
 
 use std::time::Duration;
 
-use axum::extract::Request;
 use axum::response::{IntoResponse, Response};
 use http::{HeaderMap, Method, StatusCode};
-use tandem_api_base::call::{Call, Encoding};
 use tandem_api_base::context::Context;
-use tandem_api_base::request::{
+use tandem_api_base::http_request::{
     MAX_ANONYMOUS_BODY_LEN, access_token, client_address, collected, discard, header, too_large,
 };
+use tandem_api_base::request::{Encoding, Request};
 use tandem_api_base::timeouts::{MAX_TIMEOUT, default_timeout, too_slow};
 use tandem_api_base::traced::traced;
 use tandem_api_base::{ApiError, Code};
@@ -18,7 +17,12 @@ use tandem_telemetry::spans::{self, TRACEPARENT};
 use super::state::Http;
 
 /// Serves a request for `route`, which is the service, a slash and the method.
-pub(super) async fn serve(http: &Http, route: &str, path: &str, request: Request) -> Response {
+pub(super) async fn serve(
+    http: &Http,
+    route: &str,
+    path: &str,
+    request: axum::extract::Request,
+) -> Response {
     let answered = respond(http, route, path, request).await;
     answered.unwrap_or_else(IntoResponse::into_response)
 }
@@ -27,7 +31,7 @@ async fn respond(
     http: &Http,
     route: &str,
     path: &str,
-    request: Request,
+    request: axum::extract::Request,
 ) -> Result<Response, ApiError> {
     let (parts, mut body) = request.into_parts();
     let bad_route = |text: String| {
@@ -79,7 +83,7 @@ async fn respond(
             Ok(body) => body,
             Err(answer) => return answer,
         };
-        let call = Call {
+        let call = Request {
             encoding,
             body,
             context,

@@ -6,7 +6,7 @@ use axum::response::{IntoResponse, Response};
 use http::{HeaderMap, StatusCode};
 use serde_json::json;
 use tandem_api_base::context::PROJECT;
-use tandem_api_base::request::header;
+use tandem_api_base::http_request::header;
 
 use super::state::Http;
 

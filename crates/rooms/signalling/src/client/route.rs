@@ -10,7 +10,7 @@ use http::header::AUTHORIZATION;
 use http::{HeaderMap, StatusCode};
 use serde_json::{Map, Value};
 use tandem_api_base::auth::check_role;
-use tandem_api_base::request::ClientAddress;
+use tandem_api_base::http_request::ClientAddress;
 use tandem_api_base::rooms::check_own_rooms;
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 

@@ -17,9 +17,9 @@ mod stored;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use tandem_api_base::call::{ADMIN_SERVICE, Call, Reply};
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
+use tandem_api_base::request::{ADMIN_SERVICE, Reply, Request};
 use tandem_api_base::{ApiError, Code, Handles, Outcome};
 use tandem_call_store::{CallStore, RecordingIndex};
 use tandem_control_plane::ControlPlane;
@@ -110,11 +110,11 @@ impl ClusterIndex {
 
     /// [`Self::find_deleted_orphans`] of all nodes that answer.
     async fn deleted_orphans(&self) -> BTreeSet<String> {
-        let call = Call::protobuf(&Context::default(), &RecordingIds::default());
+        let asked = Request::protobuf(&Context::default(), &RecordingIds::default());
         let method = (ADMIN_SERVICE, "FindDeletedOrphans");
         let (here, others) = tokio::join!(
             self.index.deleted_orphans(),
-            self.forwarder.ask_other_nodes(method, &call)
+            self.forwarder.ask_other_nodes(method, &asked)
         );
         others
             .into_iter()
@@ -139,11 +139,11 @@ impl ClusterIndex {
 
     async fn find(&self, request: &FindRecordingsRequest, limit: Duration) -> Found {
         // Not the client's context: a forwarded request must reach all nodes too.
-        let call = Call::protobuf(&Context::default(), request);
+        let asked = Request::protobuf(&Context::default(), request);
         let method = (ADMIN_SERVICE, "FindRecordings");
         let (here, others) = tokio::join!(
             timeout(limit, self.find_here(request)),
-            timeout(limit, self.forwarder.ask_other_nodes(method, &call))
+            timeout(limit, self.forwarder.ask_other_nodes(method, &asked))
         );
         let too_slow = |_| self.reply(Vec::new(), vec![self.problem("the database is too slow")]);
         let mut replies = vec![here.unwrap_or_else(too_slow)];
@@ -159,7 +159,7 @@ impl ClusterIndex {
                 .into_iter()
                 .flat_map(|reply| reply.problems)
                 .collect(),
-            missing_nodes: call.context.missing_nodes.count(),
+            missing_nodes: asked.context.missing_nodes.count(),
         }
     }
 
@@ -201,9 +201,9 @@ impl ClusterIndex {
         }
         let ids = ids.into_iter().map(String::from).collect();
         let request = RecordingIds { ids };
-        let call = Call::protobuf(&Context::default(), &request);
+        let asked = Request::protobuf(&Context::default(), &request);
         let method = (ADMIN_SERVICE, "ForgetRecordings");
-        let others = self.forwarder.ask_other_nodes(method, &call);
+        let others = self.forwarder.ask_other_nodes(method, &asked);
         tokio::join!(self.forget_here(&request), others).0
     }
 

@@ -12,7 +12,7 @@ use axum::routing::{get, post};
 use axum::{Json, Router};
 use http::header::CACHE_CONTROL;
 use serde_json::{Value, json};
-use tandem_api_base::request::{client_address, collected};
+use tandem_api_base::http_request::{client_address, collected};
 use tandem_api_base::{ApiError, Code};
 use tandem_control_plane::Vault;
 use tandem_oidc::{Provider, SignIn};
