@@ -2,6 +2,7 @@
 //! as watchers may store the messages.
 
 use tandem_api_base::messages::to_wire::{ShownSecrets, Writer, timestamp};
+use tandem_api_calls::project_change;
 use tandem_catalog::{Envelope, Event};
 use tandem_control_plane::Vault;
 use tandem_model::{PinInput, PolicyTest, Revision, Webhook};
@@ -10,9 +11,9 @@ use tandem_wire::admin::change_event::Kind;
 
 use crate::audit_to_wire::{audit_entry, tokens_revoked};
 use crate::join_tokens::to_wire::join_change;
+use crate::keys;
 use crate::regions::country_route;
 use crate::route_sets::to_wire::route_set;
-use crate::{keys, projects};
 
 pub(crate) fn change(vault: &Vault, revision: Revision, envelope: &Envelope) -> wire::Change {
     let shows = ShownSecrets::Nothing;
@@ -62,7 +63,7 @@ fn kind(writer: &Writer<'_>, event: &Event) -> Kind {
         Event::AccountUpdated(one) => Kind::AccountUpdated(writer.account(one)),
         Event::AccountDeleted(id) => Kind::AccountDeleted(id.to_string()),
         Event::TokensRevoked(event) => Kind::TokensRevoked(tokens_revoked(event)),
-        Event::Project(event) => Kind::Project(projects::to_wire::change(event)),
+        Event::Project(event) => Kind::Project(project_change(event)),
         Event::Audited(entry) => Kind::Audited(audit_entry(entry)),
         Event::ApiKey(event) => keys::to_wire::event(event),
         Event::PolicyTestsSet(tests) => Kind::PolicyTestsSet(wire::PolicyTests {

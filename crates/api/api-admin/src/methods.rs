@@ -1,11 +1,13 @@
 //! This crate's part of the table of methods.
 
 use tandem_api_base::{Handles, method_table};
-use tandem_api_livekit::CallRecordings;
+use tandem_api_calls::records::Records;
+use tandem_api_calls::{CallRecordings, ProjectService};
 use tandem_call_store::CallStore;
 use tandem_sip_trace::Capture;
 use tandem_webhooks::Webhooks;
 
+use crate::CallStreams;
 use crate::apply::DraftService;
 use crate::call_moves::CallMoveService;
 use crate::calls::CallLogService;
@@ -18,14 +20,13 @@ use crate::join_tokens::JoinTokenService;
 use crate::keys::{KeyList, KeyService};
 use crate::media_streams::MediaStreamService;
 use crate::records::stores::{Erase, RecentCalls};
-use crate::records::{ErasureService, Records, StatsService};
+use crate::records::{ErasureService, StatsService};
 use crate::regions::RegionService;
 use crate::route_sets::RouteSetService;
 use crate::trunk_health::TrunkHealthService;
 use crate::usage::UsageService;
 use crate::vault::VaultService;
 use crate::webhooks::WebhookService;
-use crate::{CallStreams, ProjectService};
 
 /// The services of one project that share the name `tandem.admin.v1.Admin`.
 pub struct AdminMethods {

@@ -5,10 +5,10 @@
 //! methods exist only for other nodes.
 
 use tandem_api_base::{Handles, method_table};
+use tandem_api_calls::{CallService, ClusterIndex, EgressService};
 
-use crate::calls::{CallService, SensitiveInputService};
-use crate::egress::EgressService;
 use crate::rooms::RoomService;
+use crate::sensitive_input::SensitiveInputService;
 use crate::sip::SipService;
 
 /// LiveKit's services for SIP, rooms and recordings.
@@ -18,6 +18,7 @@ pub struct LiveKitMethods {
     sensitive_inputs: SensitiveInputService,
     rooms: RoomService,
     egress: EgressService,
+    index: ClusterIndex,
 }
 
 impl LiveKitMethods {
@@ -29,6 +30,7 @@ impl LiveKitMethods {
             calls: CallService::new(handles),
             sensitive_inputs: SensitiveInputService::new(handles),
             rooms: RoomService::new(handles),
+            index: egress.index().clone(),
             egress,
         }
     }
@@ -91,8 +93,8 @@ method_table! {
     "tandem.admin.v1.Admin" {
         Internal "GetCallerNumber" => calls.get_caller_number,
         Internal "RevokeTokens" => rooms.revoker.revoke_tokens,
-        Internal "FindRecordings" => egress.index.find_recordings,
-        Internal "ForgetRecordings" => egress.index.forget_recordings,
-        Internal "FindDeletedOrphans" => egress.index.find_deleted_orphans,
+        Internal "FindRecordings" => index.find_recordings,
+        Internal "ForgetRecordings" => index.forget_recordings,
+        Internal "FindDeletedOrphans" => index.find_deleted_orphans,
     }
 }

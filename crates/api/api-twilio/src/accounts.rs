@@ -2,10 +2,10 @@
 
 use chrono::{Days, NaiveDate};
 use serde_json::{Value, json};
-use tandem_api_admin::{ProjectService, today};
 use tandem_api_base::context::Context;
 use tandem_api_base::time::rfc3339;
 use tandem_api_base::{ApiError, Code};
+use tandem_api_calls::{ProjectService, today};
 use tandem_model::{ApiKeyId, ProjectState, Timestamp};
 use tandem_twiml::rfc2822;
 use tandem_wire::admin as wire;

@@ -18,7 +18,7 @@ use tandem_api_base::forward::other_nodes::unknown_call;
 use tandem_api_base::hidden_numbers::for_role_of;
 use tandem_api_base::keys::LimitsByKey;
 use tandem_api_base::{ApiError, Code, Handles};
-use tandem_api_livekit::CallService;
+use tandem_api_calls::CallService;
 use tandem_call_log::{CallRecord, CallState};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{CallId, IdSuffix, PhoneNumber, ReasonCode, RoomName, TrunkId};

@@ -9,10 +9,11 @@ use serde::Serialize;
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 use tandem_api_base::auth::Grant;
+use tandem_api_base::commands::Commands;
 use tandem_api_base::context::Context;
+use tandem_api_base::secrets::Secrets;
 use tandem_api_base::{ApiError, Code, Handles};
-use tandem_api_livekit::SipService;
-use tandem_catalog::Catalog;
+use tandem_catalog::{Catalog, Command};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{DispatchRule, PhoneNumber};
 use tandem_wire::livekit as wire;
@@ -47,7 +48,8 @@ const URL_FIELDS: [[&str; 4]; 3] = [
 /// The handlers of `IncomingPhoneNumbers`.
 pub(crate) struct Numbers {
     plane: ControlPlane,
-    rules: SipService,
+    commands: Commands,
+    secrets: Secrets,
 }
 
 /// A number, and the first rule that lists it.
@@ -75,7 +77,8 @@ impl Numbers {
     pub(crate) fn new(handles: &Handles) -> Self {
         Self {
             plane: handles.plane.clone(),
-            rules: SipService::new(handles),
+            commands: handles.commands.clone(),
+            secrets: handles.secrets.clone(),
         }
     }
 
@@ -160,16 +163,9 @@ impl Numbers {
             attributes,
             ..wire::SipDispatchRuleUpdate::default()
         };
-        let request = wire::UpdateSipDispatchRuleRequest {
-            sip_dispatch_rule_id: rule.id.to_string(),
-            action: Some(wire::update_sip_dispatch_rule_request::Action::Update(
-                update,
-            )),
-        };
-        self.rules
-            .update_sip_dispatch_rule(context, request)
-            .await
-            .map(drop)
+        let update = self.secrets.reader().rule_update(update)?;
+        let command = Command::UpdateDispatchRule(rule.id.clone(), Box::new(update));
+        self.commands.execute(context, command).await.map(drop)
     }
 
     async fn create_rule(
@@ -199,14 +195,9 @@ impl Numbers {
             attributes,
             ..wire::SipDispatchRuleInfo::default()
         };
-        let request = wire::CreateSipDispatchRuleRequest {
-            dispatch_rule: Some(rule),
-            ..wire::CreateSipDispatchRuleRequest::default()
-        };
-        self.rules
-            .create_sip_dispatch_rule(context, request)
-            .await
-            .map(drop)
+        let spec = self.secrets.reader().dispatch_rule(rule)?;
+        let command = Command::CreateDispatchRule(Box::new(spec));
+        self.commands.execute(context, command).await.map(drop)
     }
 }
 

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
 use tandem_api_base::{ApiError, Code};
-use tandem_api_livekit::{CallRecordings, EgressService};
+use tandem_api_calls::{CallRecordings, EgressService};
 use tandem_model::Timestamp;
 use tandem_recorder::RecordingId;
 use tandem_twiml::{RecordingSource, ScriptChange, rfc2822};

@@ -9,7 +9,7 @@ use futures::future::BoxFuture;
 use percent_encoding::percent_decode_str;
 use tandem_api_base::request::Reply;
 use tandem_api_base::{Answer, ApiError, Handles};
-use tandem_api_livekit::EgressService;
+use tandem_api_calls::EgressService;
 
 use crate::accounts::{Account, AccountChange, Accounts, MessageCounts, NewAccount, Presence};
 use crate::answer::{Message, encode};

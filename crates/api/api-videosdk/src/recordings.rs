@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use tandem_api_base::auth::Grant;
 use tandem_api_base::{ApiError, Code};
-use tandem_api_livekit::EgressService;
+use tandem_api_calls::EgressService;
 use tandem_model::Timestamp;
 use tandem_wire::livekit as wire;
 use utoipa::{IntoParams, ToSchema};

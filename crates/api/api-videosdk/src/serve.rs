@@ -21,7 +21,7 @@ use tandem_api_base::request::{Encoding, Reply, Request};
 use tandem_api_base::timeouts::{ANSWER_TIMEOUT, too_slow};
 use tandem_api_base::traced::{code_of, traced};
 use tandem_api_base::{ApiError, Code, Handles};
-use tandem_api_livekit::EgressService;
+use tandem_api_calls::EgressService;
 use tandem_model::IdSuffix;
 use tandem_telemetry::instruments::ApiRequest;
 use tandem_telemetry::spans::{self, TRACEPARENT};

@@ -2,10 +2,9 @@
 //!
 //! ```text
 //! api            listeners, routes, limits of clients, the notifier of webhooks
-//! api-videosdk   VideoSDK's REST API, over api-livekit and api-accounts
-//! api-twilio     Twilio's REST API, over api-livekit
-//! api-livekit    api-accounts    api-admin    signalling      the services, independent of each other
-//! api-base       callers, errors, writes, forwarding, conversions
+//! api-livekit    api-admin    api-videosdk    api-twilio    signalling      the APIs, independent of each other
+//! api-accounts   api-calls    operations that several APIs share
+//! api-base       callers, errors, the table of methods and its dispatcher, writes, forwarding, conversions
 //! ```
 //!
 //! This crate builds the services and connects them to the ports. It implements no API method itself, to stay small: it is
@@ -34,6 +33,6 @@ pub use tandem_api_accounts::SipServers;
 pub use tandem_api_admin::{WatchBounds, check_objects};
 pub use tandem_api_base::auth::{Keys, PERSON_PREFIX};
 pub use tandem_api_base::forward::service::ForwardService;
-pub use tandem_api_livekit::{CallLayout, RecordingsConfig};
+pub use tandem_api_calls::{CallLayout, RecordingsConfig};
 pub use tandem_api_videosdk::VideoSdkKeys;
 pub use tandem_signalling::{IceServers, RelayedParticipants};

@@ -10,12 +10,12 @@ use tandem_api_base::forward::Forwarder;
 use tandem_api_base::projects::OPERATOR_ONLY;
 use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_api_base::{ApiError, Code, Handles, Outcome};
+use tandem_api_calls::call_to_wire::unknown;
 use tandem_control_plane::ControlPlane;
 use tandem_failover_io::{HandOver, MoveObstacle, OfferOutcome};
 use tandem_model::CallId;
 use tandem_wire::admin::{GetCallRequest, MoveCallRequest, MoveCallResponse};
 
-use crate::call_to_wire::unknown;
 use crate::calls::CallLogService;
 
 /// Serves `MoveCall`.

@@ -21,6 +21,7 @@ use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::projects::admit;
 use tandem_api_base::{ApiError, Handles, Outcome, method_table};
+use tandem_api_calls::hidden_numbers::as_seen_by;
 use tandem_control_plane::ControlPlane;
 use tandem_model::{CallId, Erasure, ProjectId};
 use tandem_tasks::CancellationToken;
@@ -30,7 +31,6 @@ use tokio::time::{Instant, sleep_until};
 use self::cursor::Cursor;
 use self::local::LocalEvents;
 use self::merge::Merge;
-use crate::hidden_numbers::as_seen_by;
 use crate::readers::{Ending, Reader, Readers, WatchBounds};
 
 /// The responses for one reader. An error is the last item.

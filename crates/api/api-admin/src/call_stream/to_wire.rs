@@ -1,11 +1,10 @@
 //! The call events that the stream has, and their messages.
 
 use tandem_api_base::messages::to_wire::timestamp;
+use tandem_api_calls::call_to_wire::call_to_wire;
 use tandem_call_log::{CallEvent, CallRecord, MoveStep, TransferStep};
 use tandem_model::{CallId, Timestamp};
 use tandem_wire::admin as wire;
-
-use crate::call_to_wire::call_to_wire;
 
 /// An event, with its call as it was then.
 pub(super) struct Recorded {

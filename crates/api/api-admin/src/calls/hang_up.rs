@@ -4,12 +4,12 @@ use tandem_api_base::Outcome;
 use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
 use tandem_api_base::request::{ADMIN_SERVICE, Request};
+use tandem_api_calls::call_to_wire::unknown;
 use tandem_call_log::CallState;
 use tandem_model::{CallId, ReasonCode};
 use tandem_wire::admin::{HangUpCallRequest, HangUpCallResponse};
 
 use super::CallLogService;
-use crate::call_to_wire::unknown;
 
 impl CallLogService {
     pub(crate) async fn hang_up_call(

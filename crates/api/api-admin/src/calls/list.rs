@@ -17,14 +17,14 @@ use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::paging::{PageSize, read_token, write_token};
 use tandem_api_base::request::{ADMIN_SERVICE, Reply, Request};
 use tandem_api_base::{ApiError, Outcome};
+use tandem_api_calls::call_to_wire::{call_to_wire, time};
+use tandem_api_calls::hidden_numbers::{as_seen_by, hides_numbers};
 use tandem_call_log::{CallPosition, CallQuery, CallState, Direction};
 use tandem_call_store::{StoredCall, Table};
 use tandem_model::{PhoneNumber, ReasonCode, Timestamp};
 use tandem_wire::admin as wire;
 
 use super::CallLogService;
-use crate::call_to_wire::{call_to_wire, time};
-use crate::hidden_numbers::{as_seen_by, hides_numbers};
 
 const PAGE_SIZE: PageSize = PageSize {
     default: 100,

@@ -11,14 +11,14 @@ use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::request::{ADMIN_SERVICE, Reply, Request};
 use tandem_api_base::{ApiError, Handles, Outcome};
+use tandem_api_calls::call_to_wire::unknown;
+use tandem_api_calls::records::Records;
 use tandem_call_store::CallName;
 use tandem_control_plane::ControlPlane;
 use tandem_model::CallId;
 use tandem_wire::admin as wire;
 
-use crate::call_to_wire::unknown;
 use crate::explain::ExplainService;
-use crate::records::Records;
 
 /// The methods that list, trace and end the calls of all nodes.
 #[derive(Clone)]

@@ -12,6 +12,9 @@ use tandem_api_base::error::Code;
 use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_api_base::time::rfc3339;
 use tandem_api_base::{ApiError, Outcome};
+use tandem_api_calls::call_to_wire::unknown;
+use tandem_api_calls::hidden_numbers::HiddenNumbers;
+use tandem_api_calls::records::{FoundCall, id_of};
 use tandem_call_log::CallKey;
 use tandem_call_store::CallName;
 use tandem_model::{ReasonCode, Timestamp};
@@ -22,9 +25,6 @@ use tandem_wire::admin as wire;
 
 use super::CallLogService;
 use super::list::unix_nanos;
-use crate::call_to_wire::unknown;
-use crate::hidden_numbers::HiddenNumbers;
-use crate::records::{FoundCall, id_of};
 
 impl CallLogService {
     pub(crate) async fn trace_call(

@@ -8,6 +8,7 @@ use tandem_api_base::auth::{Caller, Grant};
 use tandem_api_base::blocking::on_blocking_thread;
 use tandem_api_base::context::Context;
 use tandem_api_base::{ApiError, Outcome};
+use tandem_api_calls::hidden_numbers::hides_numbers;
 use tandem_dispatch::{
     Attempt, HiddenParty, PseudonymKey, Routed, Routing, asks_for_privacy, asserted_attributes,
     entry, header_attributes, header_rules, residency,
@@ -17,7 +18,6 @@ use tandem_wire::admin as wire;
 
 use super::numbers::{reading_text, requested_user};
 use super::{ExplainService, from_wire, to_wire};
-use crate::hidden_numbers::hides_numbers;
 
 impl ExplainService {
     pub(crate) async fn explain(

@@ -25,13 +25,13 @@ use tandem_api_base::blocking::on_blocking_thread;
 use tandem_api_base::commands::Commands;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::{ApiError, Handles};
+use tandem_api_calls::records::Records;
 use tandem_control_plane::ControlPlane;
 use tandem_dispatch::Routing;
 use tandem_model::Revision;
 use tandem_wire::admin as wire;
 
 use crate::objects::draft::DraftPlanner;
-use crate::records::Records;
 
 /// The methods that explain calls and run policy tests.
 #[derive(Clone)]

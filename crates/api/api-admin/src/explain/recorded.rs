@@ -10,6 +10,11 @@ use tandem_api_base::blocking::on_blocking_thread;
 use tandem_api_base::context::Context;
 use tandem_api_base::error::Code;
 use tandem_api_base::request::{ADMIN_SERVICE, Request};
+use tandem_api_calls::call_to_wire::{
+    call_to_wire, conversation_to_wire, quality_to_wire, unknown,
+};
+use tandem_api_calls::hidden_numbers::{HiddenNumbers, as_seen_by};
+use tandem_api_calls::records::{FoundCall, id_of};
 use tandem_call_log::{CallKey, CallRecord, Direction, RouteRecord};
 use tandem_call_store::CallName;
 use tandem_dispatch::explain::quoted;
@@ -23,9 +28,6 @@ use super::evidence::Evidence;
 use super::numbers::recorded_request;
 use super::replay::{attempt, changes};
 use super::{ExplainService, to_wire};
-use crate::call_to_wire::{call_to_wire, conversation_to_wire, quality_to_wire, unknown};
-use crate::hidden_numbers::{HiddenNumbers, as_seen_by};
-use crate::records::{FoundCall, id_of};
 
 const UNKNOWN_CALL_REMEDY: &str = "Take an id from `tandem call list`. If the call is not listed, its record has expired or \
     its INVITE reached no node.";

@@ -12,6 +12,7 @@ use tandem_api_base::context::Context;
 use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_api_base::{Answer, ApiError, Outcome};
+use tandem_api_calls::call_to_wire::time;
 use tandem_call_store::StoredCall;
 use tandem_dispatch::Routing;
 use tandem_model::Revision;
@@ -20,7 +21,6 @@ use tandem_wire::well_known::Timestamp;
 
 use super::ExplainService;
 use super::replay::changes;
-use crate::call_to_wire::time;
 
 /// The default and the maximum number of listed calls.
 const DEFAULT_LISTED: usize = 100;

@@ -3,6 +3,7 @@
 
 use serde_json::Value;
 use tandem_api_base::messages::to_wire::timestamp;
+use tandem_api_calls::project_change;
 use tandem_catalog::{Change, Event, Origin};
 use tandem_control_plane::Vault;
 use tandem_control_plane::history::Entry;
@@ -11,7 +12,7 @@ use tandem_wire::admin as wire;
 
 use crate::audit_to_wire::{audit_entry, tokens_revoked};
 use crate::join_tokens::to_wire::join_change;
-use crate::{keys, objects, projects};
+use crate::{keys, objects};
 
 pub(super) fn entry(vault: &Vault, revision: Revision, entry: &Entry) -> wire::HistoryEntry {
     let envelope = &entry.envelope;
@@ -65,7 +66,7 @@ pub(crate) fn setting(event: &Event) -> Option<wire::ObjectChange> {
         return Some(keys::change::change(event));
     }
     if let Event::Project(event) = event {
-        return Some(projects::to_wire::change(event));
+        return Some(project_change(event));
     }
     if let Event::TokensRevoked(event) = event {
         return Some(tokens_revoked(event));

@@ -13,13 +13,13 @@ use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::request::{ADMIN_SERVICE, Reply, Request};
 use tandem_api_base::{ApiError, Handles, Outcome};
+use tandem_api_calls::records::Records;
 use tandem_catalog::AuditedAction;
 use tandem_control_plane::ControlPlane;
 use tandem_model::{CallId, Erasure, PhoneNumber};
 use tandem_rooms::{ParticipantKind, Rooms};
 use tandem_wire::admin as wire;
 
-use super::Records;
 use super::recordings::RecordingErasure;
 use super::stores::{Erase, STORED_RECORDS};
 

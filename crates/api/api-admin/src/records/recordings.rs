@@ -4,11 +4,10 @@ use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::request::{ADMIN_SERVICE, Reply, Request};
 use tandem_api_base::{Handles, Outcome};
-use tandem_api_livekit::{ErasedRecordings, recorded_call};
+use tandem_api_calls::records::Records;
+use tandem_api_calls::{ErasedRecordings, recorded_call};
 use tandem_wire::admin as wire;
 use tandem_wire::internal::RecordedCalls;
-
-use super::Records;
 
 #[derive(Clone)]
 pub(crate) struct RecordingErasure {

@@ -27,7 +27,7 @@ use list::{is_after_cursor, matches_ids, numbers_overlap};
 
 /// The methods of `livekit.SIP` for trunks and dispatch rules.
 #[derive(Clone)]
-pub struct SipService {
+pub(crate) struct SipService {
     plane: ControlPlane,
     commands: Commands,
     secrets: Secrets,
@@ -37,7 +37,7 @@ pub struct SipService {
 impl SipService {
     /// The service on these handles.
     #[must_use]
-    pub fn new(handles: &Handles) -> Self {
+    pub(crate) fn new(handles: &Handles) -> Self {
         Self {
             plane: handles.plane.clone(),
             commands: handles.commands.clone(),
@@ -319,7 +319,7 @@ impl SipService {
     }
 
     /// `CreateSIPDispatchRule`.
-    pub async fn create_sip_dispatch_rule(
+    pub(crate) async fn create_sip_dispatch_rule(
         &self,
         context: &Context,
         request: wire::CreateSipDispatchRuleRequest,
@@ -341,7 +341,7 @@ impl SipService {
     }
 
     /// `UpdateSIPDispatchRule`.
-    pub async fn update_sip_dispatch_rule(
+    pub(crate) async fn update_sip_dispatch_rule(
         &self,
         context: &Context,
         request: wire::UpdateSipDispatchRuleRequest,

@@ -14,7 +14,7 @@ use tandem_api_base::forward::other_nodes::unknown_call;
 use tandem_api_base::hidden_numbers::for_role_of;
 use tandem_api_base::rooms::{has_room, remove_caller};
 use tandem_api_base::{Answer, ApiError, Code, Handles};
-use tandem_api_livekit::CallService;
+use tandem_api_calls::CallService;
 use tandem_call_log::{CallRecord, CallState};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{CallId, DispatchRuleId, PhoneNumber, RoomName, TrunkId};

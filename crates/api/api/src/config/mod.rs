@@ -15,7 +15,7 @@ use tandem_api_base::auth::Keys;
 use tandem_api_base::commands::WAIT_TIMEOUT;
 use tandem_api_base::forward::FORWARD_TIMEOUT;
 use tandem_api_base::keys::KeyRing;
-use tandem_api_livekit::RecordingsConfig;
+use tandem_api_calls::RecordingsConfig;
 use tandem_api_videosdk::VideoSdkKeys;
 use tandem_control_plane::StoredKeys;
 use tandem_http_client::HttpClient;

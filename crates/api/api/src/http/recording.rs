@@ -18,7 +18,7 @@ use tandem_api_base::context::{Context, PROJECT};
 use tandem_api_base::http_request::{access_token, actor, header};
 use tandem_api_base::projects::admit;
 use tandem_api_base::{ApiError, Code};
-use tandem_api_livekit::EgressService;
+use tandem_api_calls::EgressService;
 use tandem_catalog::{Actor, AuditedAction};
 use tandem_model::ProjectId;
 use tandem_recorder::RecordingId;

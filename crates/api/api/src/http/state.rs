@@ -7,7 +7,7 @@ use tandem_api_base::commands::Commands;
 use tandem_api_base::http_request::RequestLimits;
 use tandem_api_base::keys::KeyLeases;
 use tandem_api_base::methods::dispatcher::Dispatcher;
-use tandem_api_livekit::EgressService;
+use tandem_api_calls::EgressService;
 use tandem_api_twilio::Twilio;
 use tandem_api_videosdk::VideoSdk;
 use tandem_control_plane::ControlPlane;

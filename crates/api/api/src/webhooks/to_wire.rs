@@ -6,9 +6,9 @@
 
 use serde::Serialize;
 use serde_json::Value;
-use tandem_api_admin::call_to_wire;
 use tandem_api_base::events::event::{Event, Report};
 use tandem_api_base::messages::to_wire::{departed, participant, room, track};
+use tandem_api_calls::call_to_wire::call_to_wire;
 use tandem_call_log::{CallEvent, CallRecord, CallState, Direction, TransferStep};
 use tandem_model::CallId;
 use tandem_rooms::{

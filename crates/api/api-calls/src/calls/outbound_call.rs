@@ -41,7 +41,8 @@ const MAX_RINGING: Duration = Duration::from_secs(180);
 const DEFAULT_CALLER: &str = "tandem";
 
 impl CallService {
-    pub(crate) async fn create_sip_participant(
+    /// `CreateSIPParticipant`: places an outbound call into a room.
+    pub async fn create_sip_participant(
         &self,
         context: &Context,
         mut request: wire::CreateSipParticipantRequest,

@@ -11,13 +11,12 @@ use tandem_api_base::forward::other_nodes::{is_unknown_call, unknown_call};
 use tandem_api_base::request::Request;
 use tandem_api_base::rooms::check_own_rooms;
 use tandem_api_base::{ApiError, Code, Handles, Outcome};
+use tandem_api_calls::with_details;
 use tandem_model::CallId;
 use tandem_outbound::{LocalGateway, SensitiveInputChange, SensitiveInputError};
 use tandem_rooms::Cluster;
 use tandem_wire::livekit as wire;
 use wire::SensitiveInputErrorReason as Reason;
-
-use super::sip_failure::with_details;
 
 /// Starts, stops and lists the sensitive inputs of calls at any node.
 pub(crate) struct SensitiveInputService {

@@ -67,7 +67,7 @@ pub struct EgressService {
     endpoints: Endpoints,
     recorder: Recorder,
     links: Arc<Links>,
-    pub(crate) index: ClusterIndex,
+    index: ClusterIndex,
     orphans: Orphans,
     requesters: Requesters,
     scope: CallScope,
@@ -169,7 +169,8 @@ impl EgressService {
         self.links.verify(id, signature, now)
     }
 
-    pub(crate) async fn start_egress(
+    /// `StartEgress`: records a room, or chosen participants or tracks of it.
+    pub async fn start_egress(
         &self,
         context: &Context,
         request: wire::StartEgressRequest,
@@ -186,7 +187,8 @@ impl EgressService {
         self.start_recording(context, &request).await
     }
 
-    pub(crate) async fn start_participant_egress(
+    /// `StartParticipantEgress`: records all audio tracks of one participant.
+    pub async fn start_participant_egress(
         &self,
         context: &Context,
         request: wire::ParticipantEgressRequest,
@@ -194,7 +196,8 @@ impl EgressService {
         self.start_recording(context, &request).await
     }
 
-    pub(crate) async fn start_track_egress(
+    /// `StartTrackEgress`: records one audio track, or streams it to a WebSocket.
+    pub async fn start_track_egress(
         &self,
         context: &Context,
         request: wire::TrackEgressRequest,
@@ -305,7 +308,7 @@ impl EgressService {
     }
 
     /// `ReadEgress`: one part of a recording's file, and the position of the next.
-    pub(crate) async fn read_egress(
+    pub async fn read_egress(
         &self,
         context: &Context,
         request: wire::ReadEgressRequest,

@@ -80,7 +80,7 @@ impl ClusterIndex {
     }
 
     /// The entries in this node's databases. Only other nodes ask for them.
-    pub(crate) async fn find_recordings(
+    pub async fn find_recordings(
         &self,
         _: &Context,
         request: FindRecordingsRequest,
@@ -89,7 +89,7 @@ impl ClusterIndex {
     }
 
     /// Removes entries from this node's databases. Only other nodes ask for it.
-    pub(crate) async fn forget_recordings(
+    pub async fn forget_recordings(
         &self,
         _: &Context,
         request: RecordingIds,
@@ -99,7 +99,7 @@ impl ClusterIndex {
     }
 
     /// The ids of the orphans that this node knows to be deleted. Only other nodes ask for them.
-    pub(crate) async fn find_deleted_orphans(
+    pub async fn find_deleted_orphans(
         &self,
         _: &Context,
         _: RecordingIds,

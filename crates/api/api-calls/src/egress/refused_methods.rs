@@ -16,7 +16,8 @@ use super::EgressService;
 type Outcome = Result<Answer<wire::EgressInfo>, ApiError>;
 
 impl EgressService {
-    pub(crate) async fn start_web_egress(
+    /// `StartWebEgress`: always fails with `unimplemented`.
+    pub async fn start_web_egress(
         &self,
         context: &Context,
         _request: wire::WebEgressRequest,
@@ -27,7 +28,8 @@ impl EgressService {
         )
     }
 
-    pub(crate) async fn start_track_composite_egress(
+    /// `StartTrackCompositeEgress`: always fails with `unimplemented`.
+    pub async fn start_track_composite_egress(
         &self,
         context: &Context,
         _request: wire::TrackCompositeEgressRequest,
@@ -38,7 +40,8 @@ impl EgressService {
         )
     }
 
-    pub(crate) async fn update_layout(
+    /// `UpdateLayout`: always fails with `unimplemented`.
+    pub async fn update_layout(
         &self,
         context: &Context,
         _request: wire::UpdateLayoutRequest,
@@ -49,7 +52,8 @@ impl EgressService {
         )
     }
 
-    pub(crate) async fn update_stream(
+    /// `UpdateStream`: always fails with `unimplemented`.
+    pub async fn update_stream(
         &self,
         context: &Context,
         _request: wire::UpdateStreamRequest,

@@ -114,7 +114,8 @@ impl ProjectService {
         ))
     }
 
-    pub(crate) async fn require_reservations(
+    /// `RequireReservations`: sets whether projects may list only the numbers that are reserved for them.
+    pub async fn require_reservations(
         &self,
         context: &Context,
         request: wire::RequireReservationsRequest,
@@ -187,7 +188,8 @@ impl ProjectService {
         Ok(Answer::at(catalog.revision(), message))
     }
 
-    pub(crate) async fn get_project_usage(
+    /// `GetProjectUsage`: the usage of one month in UTC, by default the present one.
+    pub async fn get_project_usage(
         &self,
         context: &Context,
         request: wire::GetProjectUsageRequest,

@@ -38,7 +38,7 @@ pub(super) fn project(project: &Project) -> wire::Project {
 }
 
 /// The entry of the history. It has all settings after the change, because the event does not have the former ones.
-pub(crate) fn change(event: &ProjectEvent) -> wire::ObjectChange {
+pub fn change(event: &ProjectEvent) -> wire::ObjectChange {
     match event {
         ProjectEvent::Set(changed) => {
             let is_new = changed.stamps.created_at == changed.stamps.updated_at;

@@ -15,12 +15,12 @@ use tandem_model::{AnsweredBy, Conversation, CountryCode, ReasonCode, RoomName, 
 use tandem_wire::admin as wire;
 
 /// The error when no node has the call.
-pub(crate) fn unknown() -> ApiError {
+pub fn unknown() -> ApiError {
     unknown_call("requested call does not exist")
 }
 
 /// A time before 1970 reads as 1970.
-pub(crate) fn time(time: tandem_wire::well_known::Timestamp) -> tandem_model::Timestamp {
+pub fn time(time: tandem_wire::well_known::Timestamp) -> tandem_model::Timestamp {
     let nanos = time
         .seconds
         .saturating_mul(1_000_000_000)
@@ -164,7 +164,7 @@ fn conversation(conversation: &Conversation) -> wire::Conversation {
 }
 
 /// The conversation of a call with its utterances.
-pub(crate) fn conversation_to_wire(record: &CallRecord) -> Option<wire::Conversation> {
+pub fn conversation_to_wire(record: &CallRecord) -> Option<wire::Conversation> {
     let whole = record.details.conversation.as_deref()?;
     let utterance = |one: &Utterance| wire::Utterance {
         speaker: if one.is_agent { "agent" } else { "peer" }.to_owned(),
@@ -225,7 +225,7 @@ fn sent_quality(sent: SentQuality) -> wire::SentQuality {
 }
 
 /// The quality of a call over time.
-pub(crate) fn quality_to_wire(record: &CallRecord) -> Vec<wire::QualitySample> {
+pub fn quality_to_wire(record: &CallRecord) -> Vec<wire::QualitySample> {
     let impairment = |one: Impairment| wire::Impairment {
         loss: one.loss,
         jitter_ms: one.jitter_ms,

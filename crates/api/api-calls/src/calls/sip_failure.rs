@@ -100,7 +100,7 @@ pub(crate) fn with_status(error: ApiError, status: u16, phrase: &str) -> ApiErro
 }
 
 /// Repeats the metadata about a SIP status or a transfer as protobuf messages. Metadata that is added later is left out.
-pub(super) fn with_details(error: ApiError) -> ApiError {
+pub fn with_details(error: ApiError) -> ApiError {
     let details = status_details::error_details(error.code.grpc(), &error);
     error.with("error_details", details)
 }

@@ -49,7 +49,7 @@ impl CallService {
     ///
     /// # Errors
     /// `not_found` for any other call, and `failed_precondition` if the number is hidden or missing.
-    pub(crate) async fn get_caller_number(
+    pub async fn get_caller_number(
         &self,
         context: &Context,
         request: GetCallRequest,

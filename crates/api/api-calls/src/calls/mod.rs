@@ -7,7 +7,6 @@ mod move_participant;
 mod outbound_call;
 mod participants;
 mod route_set;
-mod sensitive_input;
 mod sip_failure;
 mod source_call;
 mod transfer;
@@ -23,7 +22,7 @@ use tandem_control_plane::ControlPlane;
 use tandem_outbound::{LocalGateway, Outbound, Ringer};
 use tandem_rooms::Cluster;
 
-pub(crate) use self::sensitive_input::SensitiveInputService;
+pub use self::sip_failure::with_details;
 
 /// The methods that place, transfer and move calls.
 #[derive(Clone)]

@@ -18,7 +18,7 @@ use tandem_wire::livekit::DeleteEgressRequest;
 
 use super::found::{Entry, Owner};
 use super::{Found, SEARCH_TIMEOUT, recorded_call};
-use crate::EgressService;
+use crate::egress::EgressService;
 
 /// The longest wait for the recordings of one call. It allows for one round trip to another continent.
 const LOOKUP_TIMEOUT: Duration = Duration::from_millis(750);

@@ -11,12 +11,12 @@ use tandem_model::{MIN_SEARCHED_LEN, PhoneNumber};
 use tandem_wire::admin as wire;
 
 /// Whether the requester must not learn hidden numbers.
-pub(crate) fn hides_numbers(caller: &Caller) -> bool {
+pub fn hides_numbers(caller: &Caller) -> bool {
     caller.check(Grant::SipAdmin).is_err()
 }
 
 /// The call as the requester may see it.
-pub(crate) fn as_seen_by(caller: &Caller, call: wire::Call) -> wire::Call {
+pub fn as_seen_by(caller: &Caller, call: wire::Call) -> wire::Call {
     let parties = call
         .parties
         .iter()
@@ -28,11 +28,11 @@ pub(crate) fn as_seen_by(caller: &Caller, call: wire::Call) -> wire::Call {
 }
 
 /// The numbers of a call's parties that the requester must not learn.
-pub(crate) struct HiddenNumbers(Vec<PhoneNumber>);
+pub struct HiddenNumbers(Vec<PhoneNumber>);
 
 impl HiddenNumbers {
     /// `None` if no number is hidden, or if the requester may see them.
-    pub(crate) fn of(record: &CallRecord, caller: &Caller) -> Option<Self> {
+    pub fn of(record: &CallRecord, caller: &Caller) -> Option<Self> {
         Self::among(
             record.party_numbers().iter(),
             record.details.is_number_hidden,
@@ -41,7 +41,7 @@ impl HiddenNumbers {
     }
 
     /// For a call without a record, of which nobody knows whether its rule would have hidden the caller's number.
-    pub(crate) fn of_unrecorded(from: &str, caller: &Caller) -> Option<Self> {
+    pub fn of_unrecorded(from: &str, caller: &Caller) -> Option<Self> {
         hides_numbers(caller).then(|| Self(vec![PhoneNumber::new(from)]))
     }
 
@@ -76,7 +76,7 @@ impl HiddenNumbers {
     }
 
     /// Leaves only the first line and the `CSeq` of each message. Any other field may have the number in any spelling.
-    pub(crate) fn hide_in_trace(&self, trace: &mut wire::CallTrace) {
+    pub fn hide_in_trace(&self, trace: &mut wire::CallTrace) {
         for entry in &mut trace.entries {
             if let Some(wire::trace_entry::What::Message(message)) = &mut entry.what {
                 message.octets = outline(&message.octets).into_bytes();
@@ -87,7 +87,7 @@ impl HiddenNumbers {
     }
 
     /// Masks the number in every text of a message, so that no new field can forget it.
-    pub(crate) fn hide_in_texts<M: Message + Default + Clone>(&self, message: &M) -> M {
+    pub fn hide_in_texts<M: Message + Default + Clone>(&self, message: &M) -> M {
         // The mask has the length of the number, so the lengths in the encoded message stay right.
         let original = message.encode_to_vec();
         let mut octets = original.clone();

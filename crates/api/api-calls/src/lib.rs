@@ -1,0 +1,25 @@
+//! The operations on calls that several APIs share.
+//!
+//! | Type | Subject |
+//! |---|---|
+//! | [`CallService`] | Places, transfers and moves calls |
+//! | [`EgressService`] | Recordings |
+//! | [`ProjectService`] | Projects and their usage, which are Twilio's subaccounts |
+//! | [`records::Records`] | The call records of this node, in memory and in its databases |
+//!
+//! The arguments are the messages of LiveKit's API and of Admin, because nodes exchange these anyway. Each operation checks
+//! its grant itself, so that there is one check for all APIs.
+
+pub mod call_to_wire;
+mod calls;
+mod egress;
+pub mod hidden_numbers;
+mod projects;
+pub mod records;
+
+pub use calls::{CallService, with_details};
+pub use egress::EgressService;
+pub use egress::config::{CallLayout, RecordingsConfig};
+pub use egress::index::{CallRecordings, ClusterIndex, ErasedRecordings, recorded_call};
+pub use projects::to_wire::change as project_change;
+pub use projects::{ProjectService, today};
