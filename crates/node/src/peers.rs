@@ -47,7 +47,6 @@ impl ClusterPort {
         let reception = Reception::new(nodes.plane().clone(), joining.clone());
         let mut services = services
             .add_service(api.forward.clone())
-            .add_service(api.webhook_copies())
             .add_service(reception.server());
         if let Some(rooms) = rooms.service() {
             services = services.add_service(rooms);

@@ -10,6 +10,7 @@ mod drain;
 mod joining;
 mod livekit;
 mod media;
+mod outputs;
 mod own_ports;
 mod rooms;
 mod signalling;
@@ -23,7 +24,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail};
-use tandem_api::{Backends, Running};
+use tandem_api::{Backends, Listeners, Options, Running};
 use tandem_gateway::{Callbacks, Recordings, Services};
 use tandem_membership::enrolment::JoinError;
 use tandem_node::certificates::{Reloader, reload};
@@ -42,6 +43,7 @@ use tandem_telemetry::{LogConfig, LogFormat, TraceExport, instruments};
 use self::certificates::Certificates;
 use self::joining::Joining;
 use self::media::MediaEngine;
+use self::outputs::Outputs;
 use self::own_ports::refused_networks;
 use self::rooms::{RoomHost, WebRtc};
 use self::signalling::{LastCalls, Signalling};
@@ -118,6 +120,7 @@ async fn serve(config: &Config, managed: Option<Managed>, mode: Mode) -> Result<
 /// All parts of a running node.
 struct Node {
     api: Running,
+    outputs: Outputs,
     signalling: Signalling,
     /// The callbacks and media streams of calls.
     call_tasks: TaskGroup,
@@ -170,7 +173,13 @@ impl Node {
         let mut api = api::api_config(config, tls, capture.handle(), rooms.webrtc(), &streams)?;
         let test_phone = api::start_test_phone(config, media.handle(), &mut api)?;
         let stores = Stores::open(config, state.nodes(), capture.handle()).await?;
+        let listeners = Listeners::bind(&api).await?;
+        let outputs =
+            Outputs::start(&api, &listeners.url(&api), &state, rooms.all(), &stores).await?;
         let backends = Backends {
+            recorder: outputs.recorder.clone(),
+            events: outputs.notifier.events().clone(),
+            webhooks: outputs.notifier.webhooks().clone(),
             records: stores.records.store().clone(),
             outboxes: Arc::clone(&stores.outboxes),
             membership: state.membership.clone(),
@@ -183,13 +192,14 @@ impl Node {
             rooms: rooms.all().clone(),
             metrics: metrics.clone(),
         };
-        let api = tandem_api::serve(api, backends).await?;
+        let api = tandem_api::serve(api, listeners, backends, Options::default())?;
         let enrolment = tandem_membership::enrolment::Admission::new(&state.membership);
         let peers = ClusterPort::start(
             config,
             state.nodes(),
             certificates
                 .add_service(state.services())
+                .add_service(outputs.webhook_replication.server())
                 .add_service(stores.records.server())
                 .add_service(stores.outboxes.server()),
             rooms.all(),
@@ -231,8 +241,8 @@ impl Node {
             streams,
             prompts,
             recordings: Some(Recordings {
-                recorder: api.egress.recorder().clone(),
-                base_url: api.egress.base_url().into(),
+                recorder: outputs.recorder.handle().clone(),
+                base_url: outputs.recorder.base_url().into(),
             }),
             capture: capture.handle().clone(),
             refused: refused_networks(config).with_own_ports(api_ports),
@@ -274,6 +284,7 @@ impl Node {
         periodic_tasks.spawn("admission control", admission.run());
         Ok(Self {
             api,
+            outputs,
             signalling,
             call_tasks,
             certificates,
@@ -389,6 +400,8 @@ impl Node {
         self.periodic_tasks.finish().await;
         self.joining.shutdown().await;
         self.api.shutdown(SHUTDOWN_TIMEOUT).await;
+        // After the servers, because clients that leave cause events.
+        self.outputs.shutdown(SHUTDOWN_TIMEOUT).await;
         self.stores.shutdown(SHUTDOWN_TIMEOUT).await;
         self.call_tasks.shutdown(SHUTDOWN_TIMEOUT).await;
         if let Some(peers) = self.peers {

@@ -21,5 +21,6 @@ pub use calls::{CallService, with_details};
 pub use egress::EgressService;
 pub use egress::config::{CallLayout, RecordingsConfig};
 pub use egress::index::{CallRecordings, ClusterIndex, ErasedRecordings, recorded_call};
+pub use egress::local::LocalRecorder;
 pub use projects::to_wire::change as project_change;
 pub use projects::{ProjectService, today};

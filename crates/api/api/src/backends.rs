@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use tandem_api_base::events::queue::EventQueue;
+use tandem_api_calls::LocalRecorder;
 use tandem_call_store::CallStore;
 use tandem_failover_io::{HandOver, Replication};
 use tandem_membership::Membership;
@@ -11,6 +13,7 @@ use tandem_registrar_io::phones::PhoneRegistry;
 use tandem_rooms::Cluster;
 use tandem_telemetry::instruments::MetricsPage;
 use tandem_usage::Usage;
+use tandem_webhooks::Webhooks;
 
 /// The running parts of a node. The API uses them, and neither starts nor stops them.
 pub struct Backends {
@@ -30,10 +33,16 @@ pub struct Backends {
     pub hand_over: Arc<HandOver>,
     /// This node's call records.
     pub records: CallStore,
-    /// The data of this node that needs a replica. The API adds its webhook events and audit entries.
+    /// The data of this node that needs a replica. The API adds its audit entries.
     pub outboxes: Arc<Outboxes>,
     /// The rooms of all nodes.
     pub rooms: Cluster,
+    /// The recorder of this node.
+    pub recorder: LocalRecorder,
+    /// Takes the events for webhooks.
+    pub events: EventQueue,
+    /// The stored webhook events of this node.
+    pub webhooks: Webhooks,
     /// The page at `/metrics`.
     pub metrics: MetricsPage,
 }

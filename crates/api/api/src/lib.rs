@@ -27,12 +27,13 @@ pub use config::webhooks::LiveKitWebhooks;
 pub use config::{ApiConfig, OidcConfig, Options};
 pub use error::ServeError;
 pub use methods::METHODS;
-pub use serve::{Running, serve, serve_with};
+pub use serve::{Listeners, Running, serve};
+pub use webhooks::notifier::NotifierOwner;
 
 pub use tandem_api_accounts::SipServers;
 pub use tandem_api_admin::{WatchBounds, check_objects};
 pub use tandem_api_base::auth::{Keys, PERSON_PREFIX};
 pub use tandem_api_base::forward::service::ForwardService;
-pub use tandem_api_calls::{CallLayout, RecordingsConfig};
+pub use tandem_api_calls::{CallLayout, LocalRecorder, RecordingsConfig};
 pub use tandem_api_videosdk::VideoSdkKeys;
 pub use tandem_signalling::{IceServers, RelayedParticipants};

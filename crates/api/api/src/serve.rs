@@ -5,14 +5,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use futures::future::BoxFuture;
 use tandem_api_accounts::{AccountMethods, SipServers};
 use tandem_api_admin::{AdminMethods, CallStreams, ClusterMethods, NodeDiagnosis, Watchers};
 use tandem_api_base::Handles;
 use tandem_api_base::audit::{Audit, AuditMethods, AuditQueue};
 use tandem_api_base::call_scope::CallScope;
 use tandem_api_base::commands::Commands;
-use tandem_api_base::endpoints::Endpoints;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::forward::answer::LocalMethods;
 use tandem_api_base::forward::service::ForwardService;
@@ -36,10 +34,9 @@ use tandem_sip_proto::OwnPort;
 use tandem_sip_trace::Capture;
 use tandem_tasks::{Spawner, TaskGroup};
 use tandem_tcp_io::{FairListener, PortLimits};
-use tandem_webhooks::{WebhookReplication, WebhookReplicationService, Webhooks};
+use tandem_webhooks::Webhooks;
 use tandem_wire::DESCRIPTORS;
 use tandem_wire::internal::forward_server::ForwardServer;
-use tandem_wire::internal::webhook_copies_server::WebhookCopiesServer;
 use tonic::codec::CompressionEncoding::Gzip;
 use tonic::transport::Server;
 use tonic::transport::server::Router as GrpcRouter;
@@ -58,7 +55,6 @@ use crate::http::router::{metrics_router, router};
 use crate::http::state::Http;
 use crate::methods::NodeMethods;
 use crate::ready::Readiness;
-use crate::webhooks::notifier::NotifierOwner;
 
 /// The interval of keep-alive pings on gRPC connections.
 const KEEP_ALIVE: Duration = Duration::from_secs(60);
@@ -84,8 +80,6 @@ pub struct Running {
     pub metrics: Option<SocketAddr>,
     /// The bound address of WebRTC; `None` if it is not served.
     pub webrtc: Option<SocketAddr>,
-    /// The recordings of this node.
-    pub egress: EgressService,
     /// Serves forwarded requests. Mount it only where other nodes connect, as it trusts their claims.
     pub forward: ForwardServer<ForwardService>,
     /// Keeps `forward` working until shutdown.
@@ -95,36 +89,15 @@ pub struct Running {
     tasks: TaskGroup,
     /// Outlives `tasks`, whose last requests may be forwarded.
     leader_client: TaskGroup,
-    notifier: NotifierOwner,
-    webhook_replication: WebhookReplication,
 }
 
-/// Starts both servers.
+/// Starts both servers on the current runtime.
 ///
 /// # Errors
 /// [`ServeError`].
 pub fn serve(
     config: ApiConfig,
-    backends: Backends,
-) -> BoxFuture<'static, Result<Running, ServeError>> {
-    serve_with(config, backends, Options::default())
-}
-
-/// [`serve`] with other limits.
-///
-/// # Errors
-/// As [`serve`].
-pub fn serve_with(
-    config: ApiConfig,
-    backends: Backends,
-    options: Options,
-) -> BoxFuture<'static, Result<Running, ServeError>> {
-    // Boxed, so that the servers are compiled in this crate, and not with each change of the binary.
-    Box::pin(start(config, backends, options))
-}
-
-async fn start(
-    config: ApiConfig,
+    listeners: Listeners,
     backends: Backends,
     options: Options,
 ) -> Result<Running, ServeError> {
@@ -132,8 +105,7 @@ async fn start(
     let plane = nodes.plane();
     let metrics = backends.metrics.clone();
     let mut config = config.with_stored_keys(plane.stored_keys());
-    // Bound before any task starts, so that a port in use leaves nothing to stop.
-    let listeners = Listeners::bind(&config).await?;
+    let url = listeners.url(&config);
     let http = listeners.http.address();
     let grpc = listeners.grpc.address();
     let metrics_address = listeners.metrics.as_ref().map(FairListener::address);
@@ -141,10 +113,9 @@ async fn start(
     let tasks = TaskGroup::current();
     let stopping = tasks.stopping();
 
-    // First, because agents, recordings and the limits of clients all send events to it.
-    let notifier = NotifierOwner::start(&config, &backends).await?;
-    let webhook_replication = WebhookReplication::start(nodes, &notifier.webhooks);
-    backends.outboxes.add(webhook_replication.outbox());
+    let events = backends.events.clone();
+    let webhooks = backends.webhooks.clone();
+    let recorder = backends.recorder.clone();
     let records = backends.records.clone();
     let (forwarder, leader_connection) = Forwarder::new(
         plane.clone(),
@@ -161,7 +132,7 @@ async fn start(
         Arc::clone(nodes),
         backends.rooms.here().clone(),
         config.keys.clone(),
-        notifier.events.clone(),
+        events.clone(),
         config.region_url.as_deref(),
     );
     let handles = handles(
@@ -173,25 +144,13 @@ async fn start(
         &agents,
     );
 
-    let scheme = if config.http_tls.is_some() {
-        "https"
-    } else {
-        "http"
-    };
-    let url = config
-        .access
-        .public_url
-        .clone()
-        .unwrap_or_else(|| format!("{scheme}://{http}"));
-    let (egress, recorder) = EgressService::new(
+    let egress = EgressService::start(
         &handles,
         &config.recordings,
-        &url,
-        notifier.events.clone(),
+        recorder,
         records.clone(),
-        stopping.clone(),
+        &tasks,
     );
-    tasks.spawn_graceful("recorder", recorder);
     let (signalling, signalling_tasks) = Signalling::new(
         &handles,
         config.signalling(),
@@ -215,7 +174,7 @@ async fn start(
         sip_servers: sip_servers.clone(),
         capture: config.capture.clone(),
         records: records.clone(),
-        webhooks: notifier.webhooks.clone(),
+        webhooks,
     };
     let dispatcher = Arc::new(Dispatcher::new(&handles, of_cluster, move |handles| {
         shared.tables(handles)
@@ -228,7 +187,7 @@ async fn start(
 
     let is_draining = Arc::new(AtomicBool::new(false));
     let callers = Callers::new(config.keys.clone(), provider);
-    let limiter = Limiter::new(&config, &handles, callers.clone(), notifier.events.clone());
+    let limiter = Limiter::new(&config, &handles, callers.clone(), events);
     let state = Http {
         plane: handles.plane.clone(),
         commands: handles.commands.clone(),
@@ -268,7 +227,6 @@ async fn start(
         .max_decoding_message_size(config.max_body + FORWARD_HEADER);
     Ok(Running {
         url,
-        egress,
         diagnosis,
         http,
         grpc,
@@ -280,8 +238,6 @@ async fn start(
         is_draining,
         tasks,
         leader_client,
-        notifier,
-        webhook_replication,
     })
 }
 
@@ -340,11 +296,10 @@ fn handles(
     agents: &Agents,
 ) -> Handles {
     let plane = backends.membership.nodes.plane().clone();
-    // An external LiveKit server uploads from its own network and does not show its workers, so neither is checked.
+    // An external LiveKit server does not show its workers, so the agents of rules are not checked.
     let has_own_rooms = backends.rooms.backend().is_none();
-    let networks = has_own_rooms.then(|| config.recordings.recorder.networks.clone());
     let workers = has_own_rooms.then(|| Arc::new(agents.clone()) as Arc<dyn KnownWorkers>);
-    let endpoints = Endpoints::new(networks, plane.vault().clone());
+    let endpoints = backends.recorder.endpoints().clone();
     let key_limits = LimitsByKey::new(config.limits_by_key(), plane.stored_keys());
     let key_uses = KeyUses::default();
     let refused = config
@@ -395,27 +350,17 @@ impl Running {
         &self.sip_servers
     }
 
-    /// Stores the undelivered webhook events of other nodes.
-    #[must_use]
-    pub fn webhook_copies(&self) -> WebhookCopiesServer<WebhookReplicationService> {
-        self.webhook_replication.server()
-    }
-
     /// Reports on `/readyz` and in gRPC's health service that this node takes no new work. Requests are still served.
     pub fn drain(&self) {
         self.is_draining.store(true, Ordering::Relaxed);
     }
 
-    /// Stops both servers. Requests in progress get `timeout` to finish, and then the last webhooks get it again.
+    /// Stops both servers. Requests in progress get `timeout` to finish.
     pub async fn shutdown(self, timeout: Duration) {
         // Other nodes reach the methods through a weak reference, so their requests are refused from here on.
         drop(self.served);
         self.tasks.shutdown(timeout).await;
         self.leader_client.finish().await;
-        // After the servers, because clients that leave cause events.
-        self.notifier.shutdown(timeout).await;
-        // Other nodes deliver the remaining events, unless this node is back soon.
-        self.webhook_replication.shutdown(timeout).await;
     }
 }
 
@@ -459,8 +404,8 @@ fn reflection() -> tonic_reflection::server::Builder<'static> {
         .register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET)
 }
 
-/// The bound ports.
-struct Listeners {
+/// The bound ports of the API, which are not served yet.
+pub struct Listeners {
     http: FairListener,
     grpc: FairListener,
     metrics: Option<FairListener>,
@@ -468,7 +413,11 @@ struct Listeners {
 }
 
 impl Listeners {
-    async fn bind(config: &ApiConfig) -> Result<Self, ServeError> {
+    /// Binds all ports. With port 0 in the configuration, the URL of the node is known only after this.
+    ///
+    /// # Errors
+    /// [`ServeError::Bind`].
+    pub async fn bind(config: &ApiConfig) -> Result<Self, ServeError> {
         let limits = PortLimits {
             unverified_per_source: config.access.clients.anonymous_connections,
             ..PortLimits::default()
@@ -495,6 +444,18 @@ impl Listeners {
                 None => None,
             },
         })
+    }
+
+    /// The URL at which clients reach HTTP.
+    #[must_use]
+    pub fn url(&self, config: &ApiConfig) -> String {
+        let scheme = if config.http_tls.is_some() {
+            "https"
+        } else {
+            "http"
+        };
+        let own = || format!("{scheme}://{}", self.http.address());
+        config.access.public_url.clone().unwrap_or_else(own)
     }
 
     /// Starts a task for each port.

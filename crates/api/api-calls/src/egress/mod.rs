@@ -11,6 +11,7 @@ mod file_name;
 mod from_wire;
 pub(crate) mod index;
 mod links;
+pub(crate) mod local;
 mod refused_methods;
 mod requested;
 mod requesters;
@@ -20,7 +21,6 @@ mod to_wire;
 
 use std::sync::Arc;
 
-use futures::future::BoxFuture;
 use prost::Message;
 use tandem_api_base::audit::Audit;
 use tandem_api_base::auth::Grant;
@@ -28,25 +28,21 @@ use tandem_api_base::call_changes::CallChanges;
 use tandem_api_base::call_scope::CallScope;
 use tandem_api_base::context::Context;
 use tandem_api_base::endpoints::Endpoints;
-use tandem_api_base::events::queue::EventQueue;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::request::Request;
 use tandem_api_base::{Answer, ApiError, Code, Handles};
 use tandem_call_store::CallStore;
 use tandem_catalog::AuditedAction;
 use tandem_model::ProjectId;
-use tandem_recorder::{
-    FilePart, Filter, Recorder, Recording, RecordingError, RecordingId, RecordingKeys, Status,
-};
+use tandem_recorder::{FilePart, Filter, Recorder, Recording, RecordingError, RecordingId, Status};
 use tandem_rooms::{ChangedCalls, Cluster};
-use tandem_tasks::CancellationToken;
+use tandem_tasks::Spawner;
 use tandem_wire::livekit as wire;
 
-use automatic::Automatic;
 use config::RecordingsConfig;
-use events::EgressWebhooks;
-use index::{ClusterIndex, Orphans, StoredIndex};
+use index::{ClusterIndex, Orphans};
 use links::Links;
+use local::LocalRecorder;
 use requested::StartRequest;
 use requesters::Requesters;
 use to_wire::{egress_info, recording_failed};
@@ -74,45 +70,31 @@ pub struct EgressService {
 }
 
 impl EgressService {
-    /// Also returns the task that makes the recordings. Links begin with `own_url`, unless `config` has a public one.
-    pub fn new(
+    /// Serves the recordings of `local` and of all other nodes, and looks after orphans until `tasks` stop.
+    #[must_use]
+    pub fn start(
         handles: &Handles,
         config: &RecordingsConfig,
-        own_url: &str,
-        queue: EventQueue,
+        local: LocalRecorder,
         store: CallStore,
-        stopping: CancellationToken,
-    ) -> (Self, BoxFuture<'static, ()>) {
-        let vault = handles.plane.vault();
-        let rooms = handles.rooms.here();
-        let keys = RecordingKeys::new({
-            let vault = vault.clone();
-            move || vault.recording_keys()
-        });
-        let links = Arc::new(Links::new(
-            config.public_url.as_deref().unwrap_or(own_url),
-            vault.clone(),
-        ));
-        let events = Arc::new(EgressWebhooks {
-            queue,
-            links: Arc::clone(&links),
-        });
-        let shared = Arc::new(StoredIndex(store.clone()));
-        let (recorder, owner) =
-            Recorder::new(config.recorder.clone(), keys, rooms.clone(), events, shared);
+        tasks: &Spawner,
+    ) -> Self {
+        let LocalRecorder {
+            recorder,
+            links,
+            requesters,
+            ..
+        } = local;
         let index = ClusterIndex::new(handles, recorder.clone(), store);
         let orphans = Orphans::new(index.clone());
-        let requesters = Requesters::new(handles.plane.stored_keys());
-        let revocations = requesters.clone().stop_revoked(recorder.clone());
-        let automatic = Automatic {
-            requesters: requesters.clone(),
-            config: config.clone(),
-            recorder: recorder.clone(),
-            rooms: rooms.clone(),
-            vault: vault.clone(),
-            endpoints: handles.endpoints.clone(),
-        };
-        let service = Self {
+        let retention = config.recorder.retention;
+        tasks.spawn("orphaned recordings", {
+            let orphans = orphans.clone();
+            async move {
+                tokio::join!(orphans.expire(retention), orphans.follow_deletions());
+            }
+        });
+        Self {
             audit: handles.audit.clone(),
             rooms: handles.rooms.clone(),
             call_changes: CallChanges::new(handles),
@@ -121,32 +103,16 @@ impl EgressService {
             recorder,
             links,
             index,
-            orphans: orphans.clone(),
+            orphans,
             requesters,
             scope: handles.call_scope.clone(),
-        };
-        let retention = config.recorder.retention;
-        let task = async move {
-            tokio::select! {
-                () = owner.run(automatic.run(stopping.cancelled_owned())) => {}
-                () = orphans.expire(retention) => {}
-                () = orphans.follow_deletions() => {}
-                () = revocations => {}
-            }
-        };
-        (service, Box::pin(task))
+        }
     }
 
     /// The index of the recordings of all nodes.
     #[must_use]
     pub fn index(&self) -> &ClusterIndex {
         &self.index
-    }
-
-    /// The recorder of this node, for the gateway's recordings of legs.
-    #[must_use]
-    pub fn recorder(&self) -> &Recorder {
-        &self.recorder
     }
 
     /// The beginning of the URLs under which clients download recordings, without a final slash.

@@ -17,6 +17,7 @@ use tandem_api_base::events::queue::{EventQueue, Input, Queued};
 use tandem_call_log::{CallEvent, CallRecord, CallState};
 use tandem_control_plane::ControlPlane;
 use tandem_failover_io::Replication;
+use tandem_rooms::Rooms;
 use tandem_tasks::{CancellationToken, TaskGroup};
 use tandem_usage::Usage;
 
@@ -28,7 +29,6 @@ use tokio::task::yield_now;
 
 use super::subscribers::Subscribers;
 use super::to_wire;
-use crate::backends::Backends;
 use crate::config::ApiConfig;
 use crate::error::ServeError;
 
@@ -40,9 +40,9 @@ const BATCH_OCTETS: usize = 128 << 10;
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Owns the tasks that store and deliver events.
-pub(crate) struct NotifierOwner {
-    pub(crate) events: EventQueue,
-    pub(crate) webhooks: Webhooks,
+pub struct NotifierOwner {
+    events: EventQueue,
+    webhooks: Webhooks,
     webhooks_owner: WebhooksOwner,
     task: TaskGroup,
 }
@@ -58,8 +58,16 @@ struct Notifier {
 
 impl NotifierOwner {
     /// Opens the journal, and observes the calls and rooms of this node.
-    pub(crate) async fn start(config: &ApiConfig, backends: &Backends) -> Result<Self, ServeError> {
-        let plane = backends.membership.nodes.plane();
+    ///
+    /// # Errors
+    /// [`ServeError::Journal`].
+    pub async fn start(
+        config: &ApiConfig,
+        plane: &ControlPlane,
+        rooms: &Rooms,
+        usage: &Usage,
+        replication: &Arc<Replication>,
+    ) -> Result<Self, ServeError> {
         let subscribers = Arc::new(Subscribers::new(config, plane.clone()));
         let opened = Webhooks::open(config.webhooks.clone(), subscribers.clone()).await;
         let path = config.webhooks.journal.clone();
@@ -76,11 +84,11 @@ impl NotifierOwner {
         });
         let has_urls = subscribers.has_urls();
         plane.calls().observe(Box::new(events.clone()), has_urls);
-        backends.rooms.here().observe(Arc::new(events.clone()));
-        report_new_destinations(config, &backends.usage, events.clone());
+        rooms.observe(Arc::new(events.clone()));
+        report_new_destinations(config, usage, events.clone());
         let notifier = Notifier {
             plane: plane.clone(),
-            replication: Arc::clone(&backends.replication),
+            replication: Arc::clone(replication),
             events: events.clone(),
             subscribers,
             webhooks: webhooks.clone(),
@@ -95,8 +103,20 @@ impl NotifierOwner {
         })
     }
 
+    /// The queue to which all parts of the node send their events.
+    #[must_use]
+    pub fn events(&self) -> &EventQueue {
+        &self.events
+    }
+
+    /// The journal of events, and their delivery.
+    #[must_use]
+    pub fn webhooks(&self) -> &Webhooks {
+        &self.webhooks
+    }
+
     /// Stores the waiting events and the ends of the remaining rooms, then delivers for at most `timeout`.
-    pub(crate) async fn shutdown(self, timeout: Duration) {
+    pub async fn shutdown(self, timeout: Duration) {
         self.task.finish().await;
         self.webhooks_owner.shutdown(timeout).await;
     }

@@ -15,8 +15,8 @@ use jsonwebtoken::{EncodingKey, Header, encode};
 use serde_json::{Value, json};
 use tandem_api::Backends;
 use tandem_api::{
-    ApiConfig, CallLayout, ForwardService, Keys, Options, RecordingsConfig, Running, VideoSdkKeys,
-    serve_with,
+    ApiConfig, CallLayout, ForwardService, Keys, Listeners, LocalRecorder, NotifierOwner, Options,
+    RecordingsConfig, Running, VideoSdkKeys, serve,
 };
 use tandem_call_store::{Records, StoreConfig};
 use tandem_control_plane::{Config, ControlPlane, ControlPlaneOwner, Vault};
@@ -55,6 +55,8 @@ static METRICS: LazyLock<MetricsPage> =
 /// Servers, and a client for them.
 pub(crate) struct Servers {
     running: Running,
+    recorder_tasks: TaskGroup,
+    notifier: NotifierOwner,
     owner: ControlPlaneOwner,
     tasks: TaskGroup,
     records: Records,
@@ -210,7 +212,23 @@ impl Servers {
         .await
         .expect("opens");
         let replication = Arc::new(Replication::new(nodes(), Arc::clone(outbound.gateway())));
+        let listeners = Listeners::bind(&config).await.expect("binds");
+        let notifier = NotifierOwner::start(&config, &plane, &rooms, &usage, &replication)
+            .await
+            .expect("opens");
+        let recorder_tasks = TaskGroup::current();
         let backends = Backends {
+            recorder: LocalRecorder::start(
+                &config.recordings,
+                &listeners.url(&config),
+                &plane,
+                &Cluster::alone(rooms.clone()),
+                notifier.events().clone(),
+                records.store().clone(),
+                &recorder_tasks,
+            ),
+            events: notifier.events().clone(),
+            webhooks: notifier.webhooks().clone(),
             records: records.store().clone(),
             outboxes: Outboxes::start(nodes(), dir.path(), 1, Duration::ZERO, &tasks).await,
             membership: membership.clone(),
@@ -227,9 +245,11 @@ impl Servers {
             rooms: Cluster::alone(rooms.clone()),
             metrics,
         };
-        let running = serve_with(config, backends, options).await;
+        let running = serve(config, listeners, backends, options);
         Self {
             running: running.expect("serves"),
+            recorder_tasks,
+            notifier,
             owner,
             tasks,
             records,
@@ -266,6 +286,8 @@ impl Servers {
 
     pub(crate) async fn stop(self) {
         self.running.shutdown(TIMEOUT).await;
+        self.recorder_tasks.shutdown(TIMEOUT).await;
+        self.notifier.shutdown(TIMEOUT).await;
         drop((self.plane, self.nodes, self.client));
         self.records.shutdown(TIMEOUT).await;
         self.tasks.finish().await;

@@ -1,0 +1,108 @@
+//! The recorder of this node. It outlives every request, and serves the gateway as well as the API.
+
+use std::sync::Arc;
+
+use tandem_api_base::endpoints::Endpoints;
+use tandem_api_base::events::queue::EventQueue;
+use tandem_call_store::CallStore;
+use tandem_control_plane::ControlPlane;
+use tandem_recorder::{Recorder, RecordingKeys};
+use tandem_rooms::Cluster;
+use tandem_tasks::Spawner;
+
+use super::automatic::Automatic;
+use super::config::RecordingsConfig;
+use super::events::EgressWebhooks;
+use super::index::StoredIndex;
+use super::links::Links;
+use super::requesters::Requesters;
+
+/// A running recorder, with its webhooks, its links and the recordings that rules and rooms request.
+#[derive(Clone)]
+pub struct LocalRecorder {
+    pub(super) recorder: Recorder,
+    pub(super) links: Arc<Links>,
+    pub(super) requesters: Requesters,
+    endpoints: Endpoints,
+}
+
+impl LocalRecorder {
+    /// Records until `tasks` stop, and then completes the open files. Links begin with `own_url`, unless `config` has a
+    /// public one.
+    #[must_use]
+    pub fn start(
+        config: &RecordingsConfig,
+        own_url: &str,
+        plane: &ControlPlane,
+        rooms: &Cluster,
+        queue: EventQueue,
+        store: CallStore,
+        tasks: &Spawner,
+    ) -> Self {
+        let vault = plane.vault();
+        let keys = RecordingKeys::new({
+            let vault = vault.clone();
+            move || vault.recording_keys()
+        });
+        let base_url = config.public_url.as_deref().unwrap_or(own_url);
+        let links = Arc::new(Links::new(base_url, vault.clone()));
+        let events = Arc::new(EgressWebhooks {
+            queue,
+            links: Arc::clone(&links),
+        });
+        let index = Arc::new(StoredIndex(store));
+        let (recorder, owner) = Recorder::new(
+            config.recorder.clone(),
+            keys,
+            rooms.here().clone(),
+            events,
+            index,
+        );
+
+        // An external LiveKit server uploads from its own network, so the addresses of its buckets are not checked.
+        let networks = rooms
+            .backend()
+            .is_none()
+            .then(|| config.recorder.networks.clone());
+        let endpoints = Endpoints::new(networks, vault.clone());
+        let requesters = Requesters::new(plane.stored_keys());
+        let automatic = Automatic {
+            requesters: requesters.clone(),
+            config: config.clone(),
+            recorder: recorder.clone(),
+            rooms: rooms.here().clone(),
+            vault: vault.clone(),
+            endpoints: endpoints.clone(),
+        };
+        let stopping = tasks.stopping().cancelled_owned();
+        tasks.spawn_graceful("recorder", owner.run(automatic.run(stopping)));
+        tasks.spawn(
+            "recordings of revoked keys",
+            requesters.clone().stop_revoked(recorder.clone()),
+        );
+        Self {
+            recorder,
+            links,
+            requesters,
+            endpoints,
+        }
+    }
+
+    /// The recorder itself, which checks no grants.
+    #[must_use]
+    pub fn handle(&self) -> &Recorder {
+        &self.recorder
+    }
+
+    /// The beginning of the URLs under which clients download recordings, without a final slash.
+    #[must_use]
+    pub fn base_url(&self) -> &str {
+        self.links.base()
+    }
+
+    /// The checks of the buckets that this recorder may upload to.
+    #[must_use]
+    pub fn endpoints(&self) -> &Endpoints {
+        &self.endpoints
+    }
+}
