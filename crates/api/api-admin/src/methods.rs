@@ -1,10 +1,9 @@
 //! This crate's part of the table of methods.
 
 use tandem_api_base::{Handles, method_table};
+use tandem_api_calls::ProjectService;
 use tandem_api_calls::records::Records;
-use tandem_api_calls::{CallRecordings, ProjectService};
 use tandem_call_store::CallStore;
-use tandem_sip_trace::Capture;
 use tandem_webhooks::Webhooks;
 
 use crate::CallStreams;
@@ -50,30 +49,27 @@ pub struct AdminMethods {
 }
 
 impl AdminMethods {
-    /// `capture` has the latest SIP traces of this node, `store` its records, and `webhooks` its events.
+    /// `records` and `store` are those of the project that `handles` belong to, and `webhooks` has this node's events.
     #[must_use]
     pub fn new(
         handles: &Handles,
-        capture: Capture,
-        store: &CallStore,
-        recordings: CallRecordings,
+        records: Records,
+        store: CallStore,
         webhooks: Webhooks,
         call_streams: CallStreams,
     ) -> Self {
-        let store = store.of_project(handles.plane.project());
         // The order matters. A trace is written from memory to the database some seconds after its call, and webhooks must
         // expect the last events of the rooms that are closed.
         let stores: Vec<Box<dyn Erase>> = vec![
             Box::new(RecentCalls {
                 calls: handles.plane.calls().clone(),
-                capture: capture.clone(),
+                capture: records.capture().clone(),
             }),
             Box::new(call_streams),
             Box::new(webhooks.clone()),
             Box::new(handles.rooms.here().clone()),
             Box::new(store.clone()),
         ];
-        let records = Records::new(handles, store.clone(), capture, recordings);
         let explain = ExplainService::new(handles, records.clone());
         let calls = CallLogService::new(handles, records.clone(), explain.clone());
         Self {
@@ -109,7 +105,8 @@ method_table! {
         AnyNode "WhatIf" => explain.what_if,
         AnyNode "RunPolicyTests" => explain.run_policy_tests,
         Leader "RequirePolicyTests" => explain.require_policy_tests,
-        AnyNode "ListCalls" => calls.list_calls,
+        AnyNode "ListCalls" => calls.finder.list,
+        Internal "GetRecentCall" => calls.finder.get_recent_call,
         AnyNode "GetCall" => calls.get_call,
         AnyNode "GetCallStats" => stats.get_call_stats,
         AnyNode "EraseCalls" => erasure.erase_calls,

@@ -2,6 +2,7 @@
 //!
 //! | Type | Subject |
 //! |---|---|
+//! | [`CallFinder`] | Finds and lists the calls of all nodes |
 //! | [`CallService`] | Places, transfers and moves calls |
 //! | [`EgressService`] | Recordings |
 //! | [`ProjectService`] | Projects and their usage, which are Twilio's subaccounts |
@@ -13,6 +14,7 @@
 pub mod call_to_wire;
 mod calls;
 mod egress;
+mod finder;
 pub mod hidden_numbers;
 mod projects;
 pub mod records;
@@ -22,5 +24,6 @@ pub use egress::EgressService;
 pub use egress::config::{CallLayout, RecordingsConfig};
 pub use egress::index::{CallRecordings, ClusterIndex, ErasedRecordings, recorded_call};
 pub use egress::local::LocalRecorder;
+pub use finder::{CallFinder, CallView, MAX_SCANNED, Scan};
 pub use projects::to_wire::change as project_change;
 pub use projects::{ProjectService, today};

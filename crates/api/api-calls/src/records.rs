@@ -158,7 +158,7 @@ impl Records {
     ///
     /// Memory has the live calls, those of floods, and the latest ones while a database fails. Without a reader, only
     /// memory is searched.
-    pub async fn search(
+    pub(crate) async fn search(
         &self,
         reader: Option<&mut Reader>,
         table: Table,
@@ -257,6 +257,10 @@ impl Records {
     pub fn losses(&self, since: Option<Timestamp>) -> Vec<String> {
         self.outboxes
             .lost_records(since.unwrap_or(Timestamp { unix_nanos: 0 }))
+    }
+
+    pub(crate) fn region(&self) -> &str {
+        self.store.region()
     }
 
     fn own(&self, record: CallRecord) -> StoredCall {

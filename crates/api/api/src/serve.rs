@@ -23,6 +23,7 @@ use tandem_api_base::methods::dispatcher::{Dispatcher, Tables};
 use tandem_api_base::secrets::Secrets;
 use tandem_api_base::signer::SigningKeyGenerator;
 use tandem_api_base::warnings::{KnownWorkers, RuleWarnings};
+use tandem_api_calls::records::Records;
 use tandem_api_calls::{CallRecordings, EgressService};
 use tandem_api_livekit::LiveKitMethods;
 use tandem_api_twilio::Twilio;
@@ -256,6 +257,8 @@ impl SharedServices {
     /// The methods of the project that `handles` belong to.
     fn tables(&self, handles: &Handles) -> Tables {
         let recordings = CallRecordings::new(self.egress.clone(), handles.plane.project());
+        let store = self.records.of_project(handles.plane.project());
+        let records = Records::new(handles, store.clone(), self.capture.clone(), recordings);
         vec![
             Box::new(LiveKitMethods::new(handles, self.egress.clone())),
             Box::new(DispatchService::new(handles, self.agents.clone())),
@@ -263,9 +266,8 @@ impl SharedServices {
             Box::new(AccountMethods::new(handles, self.sip_servers.clone())),
             Box::new(AdminMethods::new(
                 handles,
-                self.capture.clone(),
-                &self.records,
-                recordings,
+                records,
+                store,
                 self.webhooks.clone(),
                 self.call_streams.clone(),
             )),

@@ -12,7 +12,7 @@ use tandem_api_base::error::Code;
 use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_api_base::time::rfc3339;
 use tandem_api_base::{ApiError, Outcome};
-use tandem_api_calls::call_to_wire::unknown;
+use tandem_api_calls::call_to_wire::{time, unknown};
 use tandem_api_calls::hidden_numbers::HiddenNumbers;
 use tandem_api_calls::records::{FoundCall, id_of};
 use tandem_call_log::CallKey;
@@ -24,7 +24,6 @@ use tandem_sip_trace::{
 use tandem_wire::admin as wire;
 
 use super::CallLogService;
-use super::list::unix_nanos;
 
 impl CallLogService {
     pub(crate) async fn trace_call(
@@ -129,7 +128,7 @@ fn entries(captured: Captured) -> wire::CallTrace {
 /// Orders the answers of several nodes: a live call, then the latest one, then the best of its records.
 fn rank(trace: &wire::CallTrace) -> impl Ord + use<> {
     let call = trace.call.as_ref();
-    let started = call.map(|call| unix_nanos(&call.started_at));
+    let started = call.and_then(|call| call.start_time).map(time);
     let is_estimated = call.is_some_and(|call| call.end_is_estimated);
     (is_live(trace), started, !is_estimated, trace.entries.len())
 }

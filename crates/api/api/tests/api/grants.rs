@@ -198,6 +198,7 @@ const ROWS: &[(Needs, &[&str])] = &[
         Needs::Node,
         &[
             "GetCallerNumber",
+            "GetRecentCall",
             "FindCallsToErase",
             "GetLeaderRevision",
             "FindRecordedCalls",

@@ -7,6 +7,7 @@
 //! of them.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 use prost::Message as _;
@@ -17,14 +18,15 @@ use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::paging::{PageSize, read_token, write_token};
 use tandem_api_base::request::{ADMIN_SERVICE, Reply, Request};
 use tandem_api_base::{ApiError, Outcome};
-use tandem_api_calls::call_to_wire::{call_to_wire, time};
-use tandem_api_calls::hidden_numbers::{as_seen_by, hides_numbers};
 use tandem_call_log::{CallPosition, CallQuery, CallState, Direction};
 use tandem_call_store::{StoredCall, Table};
 use tandem_model::{PhoneNumber, ReasonCode, Timestamp};
 use tandem_wire::admin as wire;
 
-use super::CallLogService;
+use super::CallFinder;
+use super::view::{CallView, Doubts};
+use crate::call_to_wire::{call_to_wire, time};
+use crate::hidden_numbers::{as_seen_by, hides_numbers};
 
 const PAGE_SIZE: PageSize = PageSize {
     default: 100,
@@ -35,8 +37,72 @@ const MAX_QUICK_PAGE: usize = 500;
 /// The most bytes that the tag and the length of a call add to a page.
 const CALL_OVERHEAD: usize = 6;
 
-impl CallLogService {
-    pub(crate) async fn list_calls(
+/// The most calls that one request reads for a filter that the databases cannot apply.
+pub const MAX_SCANNED: usize = 20_000;
+/// The fewest and the most calls that such a request reads at a time.
+const MIN_BATCH: usize = 50;
+const MAX_BATCH: usize = 2_000;
+
+/// The result of [`CallFinder::scan`].
+#[derive(Default, Debug)]
+pub struct Scan {
+    pub calls: Vec<CallView>,
+    /// The `page_token` that continues the list; `None` after its last call. With fewer calls than were wanted, the scan
+    /// has reached [`MAX_SCANNED`].
+    pub next_token: Option<String>,
+    /// Why calls may be missing, in printable ASCII.
+    pub warnings: BTreeSet<String>,
+}
+
+impl CallFinder {
+    /// The first `wanted` calls of [`Self::list`] that also pass `filter`. That sees hidden numbers only masked, so a search
+    /// cannot reveal one digit by digit.
+    ///
+    /// # Errors
+    /// As [`Self::list`].
+    pub async fn scan(
+        &self,
+        context: &Context,
+        mut request: wire::ListCallsRequest,
+        wanted: usize,
+        filter: &(dyn Fn(&CallView) -> bool + Sync),
+    ) -> Result<Scan, ApiError> {
+        let mut scan = Scan::default();
+        let mut cursor = Cursor::read(&request.page_token)?;
+        let mut scanned = 0;
+        while scanned < MAX_SCANNED {
+            // One more shows whether a further page exists. The batches grow while the filter passes few calls.
+            request.limit = wanted
+                .saturating_add(scanned + 1)
+                .clamp(MIN_BATCH, MAX_BATCH) as u32;
+            let batch = self.list(context, request.clone()).await?.message;
+            let warning =
+                |problem: &String| format!("partial answer: {}", problem.escape_default());
+            scan.warnings.extend(batch.problems.iter().map(warning));
+            scanned += batch.calls.len();
+            for call in batch.calls.into_iter().map(CallView) {
+                let passes = filter(&call);
+                if passes && scan.calls.len() == wanted {
+                    scan.next_token = Some(write_token(&cursor));
+                    return Ok(scan);
+                }
+                cursor.advance(&call);
+                scan.calls.extend(passes.then_some(call));
+            }
+            if batch.next_page_token.is_empty() {
+                return Ok(scan);
+            }
+            request.page_token = batch.next_page_token;
+        }
+        scan.next_token = Some(request.page_token);
+        Ok(scan)
+    }
+
+    /// `ListCalls`: one page of the calls of all nodes that answer, the latest first.
+    ///
+    /// # Errors
+    /// `invalid_argument` for a wrong filter or page token.
+    pub async fn list(
         &self,
         context: &Context,
         request: wire::ListCallsRequest,
@@ -134,12 +200,6 @@ fn listed(call: &StoredCall, table: Table, caller: &Caller) -> wire::Call {
     as_seen_by(caller, listed)
 }
 
-/// Reads a time of a [`wire::Call`].
-pub(super) fn unix_nanos(rfc3339: &str) -> u64 {
-    // RFC 3339 is also the JSON form of a protobuf timestamp.
-    time(serde_json::from_value(rfc3339.into()).unwrap_or_default()).unix_nanos
-}
-
 /// The last calls of earlier pages. Refused calls have their own position, because they get only half of each page.
 #[derive(Default, Serialize, Deserialize)]
 struct Cursor {
@@ -155,7 +215,10 @@ struct Position(u64, String);
 
 impl Position {
     fn of(call: &wire::Call) -> Self {
-        Self(unix_nanos(&call.started_at), call.call_id.clone())
+        Self(
+            time(call.start_time.unwrap_or_default()).unix_nanos,
+            call.call_id.clone(),
+        )
     }
 
     fn borrowed(&self) -> CallPosition<'_> {
@@ -179,20 +242,8 @@ impl Cursor {
     /// Reduces the calls of all nodes to one page. Returns the token of the next page, which is empty after the last.
     fn cut_page(mut self, calls: &mut Vec<wire::Call>, limit: usize) -> String {
         // A call may be listed twice: a second node has a copy, and after a partition a record of its own. The best
-        // record sorts first, and so survives `dedup_by`. A record is worse if its node has lost the call, if its
-        // reason is only inferred, or if it has no parties, as outside the call's regions.
-        let is_lost = |call: &wire::Call| call.reason == ReasonCode::NodeLost.code();
-        let is_inferred = |call: &wire::Call| {
-            ReasonCode::of_code(&call.reason).is_some_and(ReasonCode::is_inferred)
-        };
-        calls.sort_by_cached_key(|call| {
-            (
-                Reverse(Position::of(call)),
-                is_lost(call),
-                is_inferred(call),
-                call.to.is_empty(),
-            )
-        });
+        // record sorts first, and so survives `dedup_by`.
+        calls.sort_by_cached_key(|call| (Reverse(Position::of(call)), Doubts::new(call)));
         calls.dedup_by(|one, other| {
             one.call_id == other.call_id && one.started_at == other.started_at
         });
@@ -209,16 +260,20 @@ impl Cursor {
             !call.refused_at_once || refused <= most_refused
         });
         calls.truncate(limit);
-        let last = |is_refused| {
-            calls
-                .iter()
-                .rfind(|call| call.refused_at_once == is_refused)
-                .map(Position::of)
-        };
-        // If this page has no call of one kind, that kind keeps its position.
-        self.admitted = last(false).or(self.admitted);
-        self.refused = last(true).or(self.refused);
+        for call in calls {
+            self.advance(call);
+        }
         write_token(&self)
+    }
+
+    /// Moves past a call. The other kind of calls keeps its position.
+    fn advance(&mut self, call: &wire::Call) {
+        let position = if call.refused_at_once {
+            &mut self.refused
+        } else {
+            &mut self.admitted
+        };
+        *position = Some(Position::of(call));
     }
 }
 
