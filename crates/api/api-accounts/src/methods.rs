@@ -1,7 +1,4 @@
-//! This crate's part of the table of methods.
-//!
-//! A row names the node that serves a method, the method, and the field and function that handle it. `AnyNode` is the
-//! node that the client has asked, and `Leader` is the Raft leader, which decides all writes to the catalog.
+//! This crate's part of the table of methods. [`method_table!`] explains the rows.
 
 use tandem_api_base::{Handles, method_table};
 
@@ -28,13 +25,13 @@ impl AccountMethods {
 method_table! {
     AccountMethods;
     "tandem.admin.v1.Admin" {
-        Leader "CreateSIPAccount" => accounts.create_sip_account,
-        Leader "UpdateSIPAccount" => accounts.update_sip_account,
-        AnyNode "GetSIPAccount" => accounts.get_sip_account,
-        AnyNode "ListSIPAccount" => accounts.list_sip_account,
-        Leader "DeleteSIPAccount" => accounts.delete_sip_account,
-        AnyNode "ListSIPServer" => servers.list_sip_server,
-        AnyNode "ListSIPPresence" => accounts.list_sip_presence,
-        AnyNode "SetMessageWaiting" => accounts.set_message_waiting,
+        "CreateSIPAccount" => accounts.create_sip_account, Leader ChangesCatalog;
+        "UpdateSIPAccount" => accounts.update_sip_account, Leader ChangesCatalog;
+        "GetSIPAccount" => accounts.get_sip_account, AnyNode Reads;
+        "ListSIPAccount" => accounts.list_sip_account, AnyNode Reads;
+        "DeleteSIPAccount" => accounts.delete_sip_account, Leader ChangesCatalog;
+        "ListSIPServer" => servers.list_sip_server, AnyNode Reads;
+        "ListSIPPresence" => accounts.list_sip_presence, AnyNode Reads;
+        "SetMessageWaiting" => accounts.set_message_waiting, AnyNode ChangesNodes;
     }
 }

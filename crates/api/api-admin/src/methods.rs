@@ -1,6 +1,7 @@
 //! This crate's part of the table of methods.
 
-use tandem_api_base::{Handles, method_table};
+use tandem_api_base::timeouts::TimeLimit::{Bulk, UntilAnswer};
+use tandem_api_base::{Code, Handles, method_table};
 use tandem_api_calls::ProjectService;
 use tandem_api_calls::records::Records;
 use tandem_call_store::CallStore;
@@ -97,56 +98,58 @@ impl AdminMethods {
 method_table! {
     AdminMethods;
     "tandem.admin.v1.Admin" {
-        Leader "DeleteWebhook" => webhooks.delete_webhook,
-        AnyNode "ListWebhookEvents" => webhooks.list_webhook_events,
-        AnyNode "ResendWebhookEvents" => webhooks.resend_webhook_events,
-        AnyNode "Explain" => explain.explain,
-        AnyNode "ExplainInvite" => explain.explain_invite,
-        AnyNode "WhatIf" => explain.what_if,
-        AnyNode "RunPolicyTests" => explain.run_policy_tests,
-        Leader "RequirePolicyTests" => explain.require_policy_tests,
-        AnyNode "ListCalls" => calls.finder.list,
-        Internal "GetRecentCall" => calls.finder.get_recent_call,
-        AnyNode "GetCall" => calls.get_call,
-        AnyNode "GetCallStats" => stats.get_call_stats,
-        AnyNode "EraseCalls" => erasure.erase_calls,
-        Internal "FindCallsToErase" => erasure.find_calls_to_erase,
-        Internal "FindRecordedCalls" => erasure.recordings.find_recorded_calls,
-        AnyNode "HangUpCall" => calls.hang_up_call,
-        AnyNode "MoveCall" => call_moves.move_call,
-        AnyNode "TraceCall" => calls.trace_call,
-        AnyNode "AddStream" => media_streams.add_stream,
-        AnyNode "ListStreams" => media_streams.list_streams,
-        AnyNode "RemoveStream" => media_streams.remove_stream,
-        Leader "Apply" => drafts.apply,
-        AnyNode "Export" => export.export,
-        Leader "CreateRouteSet" => route_sets.create_route_set,
-        Leader "UpdateRouteSet" => route_sets.update_route_set,
-        AnyNode "GetRouteSet" => route_sets.get_route_set,
-        AnyNode "ListRouteSets" => route_sets.list_route_sets,
-        Leader "DeleteRouteSet" => route_sets.delete_route_set,
-        AnyNode "ExplainRouteSet" => route_sets.explain_route_set,
-        Leader "SetCountryRoute" => regions.set_country_route,
-        AnyNode "ListCountryRoutes" => regions.list_country_routes,
-        AnyNode "ListTrunkHealth" => trunk_health.list_trunk_health,
-        AnyNode "ListUsage" => usage.list_usage,
-        Leader "CreateProject" => projects.create_project,
-        Leader "UpdateProject" => projects.update_project,
-        AnyNode "GetProject" => projects.get_project,
-        AnyNode "ListProjects" => projects.list_projects,
-        Leader "RequireReservations" => projects.require_reservations,
-        AnyNode "GetProjectUsage" => projects.get_project_usage,
-        Leader "CreateKey" => keys.create_key,
-        AnyNode "ListKeys" => key_list.list_keys,
-        Leader "UpdateKey" => keys.update_key,
-        Leader "RevokeKey" => keys.revoke_key,
-        Internal "GetLeaderRevision" => keys.get_leader_revision,
-        Leader "DeleteCountryRoute" => regions.delete_country_route,
-        AnyNode "ExplainPlacement" => regions.explain_placement,
-        AnyNode "ListHistory" => history.list_history,
-        AnyNode "GetObjects" => history.get_objects,
-        AnyNode "Diff" => history.diff,
-        Leader "Rollback" => history.rollback,
+        "DeleteWebhook" => webhooks.delete_webhook, Leader ChangesCatalog;
+        "ListWebhookEvents" => webhooks.list_webhook_events, AnyNode Reads;
+        "ResendWebhookEvents" => webhooks.resend_webhook_events, AnyNode ChangesNodes;
+        "Explain" => explain.explain, AnyNode Reads;
+        "ExplainInvite" => explain.explain_invite, AnyNode Reads;
+        "WhatIf" => explain.what_if, AnyNode Reads;
+        "RunPolicyTests" => explain.run_policy_tests, AnyNode Reads;
+        "RequirePolicyTests" => explain.require_policy_tests, Leader ChangesCatalog;
+        "ListCalls" => calls.finder.list, AnyNode Reads;
+        "GetRecentCall" => calls.finder.get_recent_call, Internal Reads;
+        "GetCall" => calls.get_call, AnyNode Reads;
+        "GetCallStats" => stats.get_call_stats, AnyNode Reads;
+        "EraseCalls" => erasure.erase_calls, AnyNode ChangesNodes;
+        "FindCallsToErase" => erasure.find_calls_to_erase, Internal Reads;
+        "FindRecordedCalls" => erasure.recordings.find_recorded_calls, Internal Reads;
+        "HangUpCall" => calls.hang_up_call, Host ChangesCalls [Call(call_id)];
+        "MoveCall" => call_moves.move_call, AnyNode ChangesCalls [Call(call_id)] { time_limit: UntilAnswer };
+        "TraceCall" => calls.trace_call, AnyNode Reads;
+        "AddStream" => media_streams.add_stream, AnyNode ChangesCalls [Room(room), Call(call_id)];
+        "ListStreams" => media_streams.list_streams, AnyNode Reads;
+        "RemoveStream" => media_streams.remove_stream, AnyNode ChangesCalls [Room(room), Call(call_id)];
+        "Apply" => drafts.apply, Leader MayChangeCatalog { time_limit: Bulk };
+        "Export" => export.export, AnyNode Reads;
+        "CreateRouteSet" => route_sets.create_route_set, Leader ChangesCatalog;
+        "UpdateRouteSet" => route_sets.update_route_set, Leader ChangesCatalog;
+        "GetRouteSet" => route_sets.get_route_set, AnyNode Reads;
+        "ListRouteSets" => route_sets.list_route_sets, AnyNode Reads;
+        "DeleteRouteSet" => route_sets.delete_route_set, Leader ChangesCatalog;
+        "ExplainRouteSet" => route_sets.explain_route_set, AnyNode Reads;
+        "SetCountryRoute" => regions.set_country_route, Leader ChangesCatalog;
+        "ListCountryRoutes" => regions.list_country_routes, AnyNode Reads;
+        "ListTrunkHealth" => trunk_health.list_trunk_health, AnyNode Reads;
+        "ListUsage" => usage.list_usage, AnyNode Reads;
+        "CreateProject" => projects.create_project, Leader ChangesCatalog;
+        "UpdateProject" => projects.update_project, Leader ChangesCatalog;
+        "GetProject" => projects.get_project, AnyNode Reads;
+        "ListProjects" => projects.list_projects, AnyNode Reads;
+        "RequireReservations" => projects.require_reservations, Leader ChangesCatalog;
+        "GetProjectUsage" => projects.get_project_usage, AnyNode Reads;
+        "CreateKey" => keys.create_key, Leader ChangesCatalog;
+        "ListKeys" => key_list.list_keys, AnyNode Reads;
+        "UpdateKey" => keys.update_key, Leader ChangesCatalog;
+        "RevokeKey" => keys.revoke_key, Leader ChangesCatalog;
+        "GetLeaderRevision" => keys.get_leader_revision, Internal Reads;
+        "DeleteCountryRoute" => regions.delete_country_route, Leader ChangesCatalog;
+        "ExplainPlacement" => regions.explain_placement, AnyNode Reads;
+        "ListHistory" => history.list_history, AnyNode Reads;
+        "GetObjects" => history.get_objects, AnyNode Reads;
+        "Diff" => history.diff, AnyNode Reads;
+        // A rollback creates nothing new. It conflicts with a later change, which must be undone first.
+        "Rollback" => history.rollback,
+            Leader MayChangeCatalog { time_limit: Bulk, conflict_code: Code::FailedPrecondition };
     }
 }
 
@@ -175,22 +178,22 @@ impl ClusterMethods {
 
 method_table! { ClusterMethods;
     "tandem.admin.v1.Admin" {
-        AnyNode "Diagnose" => diagnosis.diagnose,
-        AnyNode "GetVaultStatus" => vault.get_vault_status,
-        Leader "RotateVaultKey" => vault.rotate_vault_key,
-        AnyNode "ClusterStatus" => cluster.cluster_status,
-        AnyNode "ClusterInit" => cluster.cluster_init,
-        Leader "ClusterAddLearner" => cluster.cluster_add_learner,
-        Leader "ClusterPromote" => cluster.cluster_promote,
-        Leader "ClusterDemote" => cluster.cluster_demote,
-        Leader "ClusterRemove" => cluster.cluster_remove,
-        Leader "ClusterTransferLeader" => cluster.cluster_transfer_leader,
-        AnyNode "ClusterRepair" => cluster.cluster_repair,
-        Leader "RotateAuthority" => authority.rotate_authority,
-        Leader "CreateJoinToken" => join_tokens.create_join_token,
-        AnyNode "ListJoinTokens" => join_tokens.list_join_tokens,
-        Leader "RevokeJoinToken" => join_tokens.revoke_join_token,
-        AnyNode "Drain" => cluster.drain,
-        AnyNode "Undrain" => cluster.undrain,
+        "Diagnose" => diagnosis.diagnose, AnyNode Reads;
+        "GetVaultStatus" => vault.get_vault_status, AnyNode Reads;
+        "RotateVaultKey" => vault.rotate_vault_key, Leader ChangesCatalog;
+        "ClusterStatus" => cluster.cluster_status, AnyNode Reads;
+        "ClusterInit" => cluster.cluster_init, AnyNode ChangesNodes;
+        "ClusterAddLearner" => cluster.cluster_add_learner, Leader ChangesCatalog;
+        "ClusterPromote" => cluster.cluster_promote, Leader ChangesCatalog;
+        "ClusterDemote" => cluster.cluster_demote, Leader ChangesCatalog;
+        "ClusterRemove" => cluster.cluster_remove, Leader ChangesCatalog;
+        "ClusterTransferLeader" => cluster.cluster_transfer_leader, Leader ChangesCatalog;
+        "ClusterRepair" => cluster.cluster_repair, AnyNode ChangesNodes;
+        "RotateAuthority" => authority.rotate_authority, Leader ChangesCatalog;
+        "CreateJoinToken" => join_tokens.create_join_token, Leader ChangesCatalog;
+        "ListJoinTokens" => join_tokens.list_join_tokens, AnyNode Reads;
+        "RevokeJoinToken" => join_tokens.revoke_join_token, Leader ChangesCatalog;
+        "Drain" => cluster.drain, AnyNode ChangesNodes;
+        "Undrain" => cluster.undrain, AnyNode ChangesNodes;
     }
 }

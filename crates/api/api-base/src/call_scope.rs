@@ -3,10 +3,10 @@
 //! A call belongs to the key that has placed it, or that its rule names in `options.api_key`. A room belongs to the owner of
 //! its calls, and to everybody while it has none.
 
-use serde_json::Value;
 use tandem_call_log::{CallQuery, CallRecord, CallState, Direction};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{ApiKeyId, CallId, DispatchRuleId, Role};
+use tandem_recorder::{Recorder, RecordingId};
 use tandem_wire::admin::{ListCallsRequest, ListCallsResponse};
 
 use crate::auth::Caller;
@@ -16,26 +16,26 @@ use crate::forward::Forwarder;
 use crate::keys::LimitsByKey;
 use crate::request::{ADMIN_SERVICE, Request};
 
-/// The fields by which the requests of all APIs name a room.
-const ROOM_FIELDS: [&str; 5] = [
-    "room",
-    "room_name",
-    "destination_room",
-    "roomId",
-    "destinationRoomId",
-];
-/// The same for a call.
-const CALL_FIELDS: [&str; 3] = ["call_id", "callId", "sip_call_id"];
 /// The most calls of a room that are looked at, at each node.
 const MAX_CALLS: u32 = 1_000;
 
-/// Checks the calls and rooms that a request names. Each check fails with `permission_denied`, or with `unavailable` if a
+/// Something that a request acts on, by the name or id that the client has sent. An empty text names nothing.
+#[derive(Debug)]
+pub enum Target {
+    Room(String),
+    Call(String),
+    /// A recording belongs to the owner of its room.
+    Recording(String),
+}
+
+/// Checks the targets of a request. Each check fails with `permission_denied`, or with `unavailable` if a
 /// running node does not list its calls.
 #[derive(Clone)]
 pub struct CallScope {
     plane: ControlPlane,
     forwarder: Forwarder,
     limits: LimitsByKey,
+    recorder: Recorder,
 }
 
 /// The relation of a call to a key.
@@ -49,11 +49,17 @@ enum Ownership {
 
 impl CallScope {
     #[must_use]
-    pub fn new(plane: ControlPlane, forwarder: Forwarder, limits: LimitsByKey) -> Self {
+    pub fn new(
+        plane: ControlPlane,
+        forwarder: Forwarder,
+        limits: LimitsByKey,
+        recorder: Recorder,
+    ) -> Self {
         Self {
             plane,
             forwarder,
             limits,
+            recorder,
         }
     }
 
@@ -63,28 +69,31 @@ impl CallScope {
         caller.limits(&self.limits).own_calls_only
     }
 
-    /// Checks the JSON form of a request whose key has the limit. It goes by the names of fields, and so covers new methods.
-    pub async fn check_request(&self, context: &Context, request: &Value) -> Result<(), ApiError> {
-        // The node that the client has asked has checked the rooms.
-        if !context.is_forwarded {
-            for field in ROOM_FIELDS {
-                self.check_calls_in(
-                    context.caller.key(),
-                    request[field].as_str().unwrap_or_default(),
-                )
-                .await?;
-            }
+    /// Checks a target of a request whose key has the limit. Calls and recordings of other nodes pass, because the request
+    /// is checked again at the node that has them.
+    pub(crate) async fn check(&self, context: &Context, target: &Target) -> Result<(), ApiError> {
+        let caller = &context.caller;
+        match target {
+            // The node that the client has asked has checked the room's calls at all nodes.
+            Target::Room(_) if context.is_forwarded => Ok(()),
+            Target::Room(room) => self.check_calls_in(caller.key(), room).await,
+            Target::Call(id) => self.check_call(caller, id).await,
+            Target::Recording(id) => self.check_recording(caller, id).await,
         }
-        for field in CALL_FIELDS {
-            self.check_call(&context.caller, request[field].as_str().unwrap_or_default())
-                .await?;
+    }
+
+    async fn check_recording(&self, caller: &Caller, id: &str) -> Result<(), ApiError> {
+        if let Some(id) = RecordingId::parse(id)
+            && let Ok(recording) = self.recorder.get(id).await
+            && recording.project() == caller.project()
+        {
+            self.check_calls_in(caller.key(), &recording.room).await?;
         }
         Ok(())
     }
 
-    /// Checks a call of this node. Other ids pass, because the call's own node checks them.
-    pub async fn check_call(&self, caller: &Caller, id: &str) -> Result<(), ApiError> {
-        let id = CallId::try_new(id).ok().filter(|_| self.limits(caller));
+    async fn check_call(&self, caller: &Caller, id: &str) -> Result<(), ApiError> {
+        let id = CallId::try_new(id).ok();
         let Some(record) = id.and_then(|id| self.plane_of(caller.key()).calls().get(&id)) else {
             return Ok(());
         };

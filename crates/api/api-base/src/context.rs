@@ -54,6 +54,8 @@ pub struct Context {
     pub deadline: Option<Instant>,
     /// Whether another node has forwarded the request. Then it is not forwarded again.
     pub is_forwarded: bool,
+    /// Whether the other nodes were asked, and none that has answered has the request's call or room.
+    pub has_no_host: bool,
     /// Whether a follower serves the write, only to learn whether its leader could read it.
     pub is_trial: bool,
     /// Whether the log has recorded or refused a command of this request. Clones share it.
@@ -163,6 +165,7 @@ impl Context {
             has_idempotency_key: !key.is_empty(),
             deadline: None,
             is_forwarded: false,
+            has_no_host: false,
             is_trial: false,
             is_decided: Arc::default(),
             missing_nodes: MissingNodes::default(),

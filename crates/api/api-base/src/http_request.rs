@@ -21,15 +21,6 @@ const DISCARDED_BYTES: usize = 1 << 20;
 /// The time limit for reading them.
 const DISCARD_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// Limits of HTTP requests.
-#[derive(Clone, Copy, Debug)]
-pub struct RequestLimits {
-    /// The longest body, in bytes.
-    pub max_body: usize,
-    /// The default timeout.
-    pub timeout: Duration,
-}
-
 /// A header; empty if it is absent.
 pub fn header<'a>(headers: &'a HeaderMap, name: &str) -> &'a str {
     headers
@@ -69,19 +60,21 @@ pub fn query(uri: &Uri, name: &str) -> String {
     value.unwrap_or_default().to_owned()
 }
 
-/// Reads the body, up to `most` bytes. The error is the answer for the client: `Ok` with a 413 if the body is too long,
-/// and `Err` if it cannot be read.
-pub async fn collected(body: &mut Body, most: usize) -> Result<Bytes, Result<Response, ApiError>> {
-    match Limited::new(&mut *body, most).collect().await {
+/// Reads a body of at most `max_len` bytes.
+///
+/// # Errors
+/// [`body_too_large`], or `malformed` if the connection fails.
+pub async fn read_body(mut body: Body, max_len: usize) -> Result<Bytes, ApiError> {
+    match Limited::new(&mut body, max_len).collect().await {
         Ok(body) => Ok(body.to_bytes()),
         Err(error) if error.is::<LengthLimitError>() => {
-            discard(body).await;
-            Err(Ok(too_large()))
+            discard(&mut body).await;
+            Err(body_too_large())
         }
-        Err(_) => {
-            let text = "the request body could not be read";
-            Err(Err(ApiError::new(Code::Malformed, text)))
-        }
+        Err(_) => Err(ApiError::new(
+            Code::Malformed,
+            "the request body could not be read",
+        )),
     }
 }
 
@@ -102,7 +95,15 @@ pub async fn discard(body: &mut Body) {
     let _ = tokio::time::timeout(DISCARD_TIMEOUT, reading).await;
 }
 
-/// The response to a body that is too long.
-pub fn too_large() -> Response {
-    (StatusCode::PAYLOAD_TOO_LARGE, "request body too large").into_response()
+/// The error for a body that is too long.
+pub fn body_too_large() -> ApiError {
+    ApiError::new(Code::OutOfRange, "the body is too large")
+}
+
+/// An error in Twirp's form, except that [`body_too_large`] is a 413 with plain text, as from LiveKit's server.
+pub fn twirp_failure(error: ApiError) -> Response {
+    if error == body_too_large() {
+        return (StatusCode::PAYLOAD_TOO_LARGE, "request body too large").into_response();
+    }
+    error.into_response()
 }

@@ -1,8 +1,8 @@
 //! The shared parts of all external interfaces: callers and their grants, errors, writes to the catalog, and forwarding.
 //!
 //! ```text
-//! listen ─► (Twirp, gRPC) ─► methods::Dispatcher ─┬─► a MethodTable ─► a service ─► Commands ─► the log
-//!                                                 └─► Forwarder ─► the leader's Dispatcher
+//! listen ─► (Twirp, gRPC, REST) ─► methods::Dispatcher ─┬─► a row ─► a service ─► Commands ─► the log
+//!                                                       └─► Forwarder ─► the Dispatcher of another node
 //! ```
 //!
 //! The crates of the services depend on this one, and hardly on each other, so that a change of one method recompiles
@@ -21,7 +21,6 @@ pub mod error;
 pub mod events;
 pub mod forward;
 mod handles;
-pub mod hidden_numbers;
 pub mod http_request;
 mod jwt;
 pub mod key_lookup;

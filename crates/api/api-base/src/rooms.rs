@@ -8,6 +8,7 @@ use tandem_rooms::{
 };
 
 use crate::context::Context;
+use crate::forward::other_nodes::{NO_ROOM, unknown_call};
 use crate::{ApiError, Code};
 
 /// Refuses a request that only the external server can serve. An empty list of rooms would mislead its client.
@@ -108,14 +109,13 @@ pub async fn participant_of(
     found.map_err(|error| ApiError::new(Code::NotFound, error.to_string()))
 }
 
-/// The name of a room, if the room is on this node.
-pub fn room_here(
-    rooms: &Cluster,
-    context: &Context,
-    name: &str,
-) -> Result<Option<RoomName>, ApiError> {
+/// The name of a room on this node. For any other room, the error makes the dispatcher ask the other nodes.
+pub fn room_here(rooms: &Cluster, context: &Context, name: &str) -> Result<RoomName, ApiError> {
     let name = context.room_name("room", name)?;
-    Ok(rooms.here().has(&name).then_some(name))
+    if !rooms.here().has(&name) {
+        return Err(unknown_call(NO_ROOM));
+    }
+    Ok(name)
 }
 
 impl From<BackendError> for ApiError {

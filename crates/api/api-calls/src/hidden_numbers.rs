@@ -5,10 +5,12 @@
 
 use prost::Message;
 use tandem_api_base::auth::{Caller, Grant};
-use tandem_api_base::hidden_numbers::{mask_of_spelling, masked};
 use tandem_call_log::CallRecord;
 use tandem_model::{MIN_SEARCHED_LEN, PhoneNumber};
 use tandem_wire::admin as wire;
+
+/// The characters at the end of a number that stay, as in the name of its participant.
+const SHOWN_CHARS: usize = 4;
 
 /// Whether the requester must not learn hidden numbers.
 pub fn hides_numbers(caller: &Caller) -> bool {
@@ -164,6 +166,26 @@ fn allowed_fields(call: wire::Call) -> wire::Call {
         recording_ids: call.recording_ids,
         ..wire::Call::default()
     }
+}
+
+/// Replaces all but the last four characters by `*`, and all of a short number. Pass the number without its leading
+/// `+`. The result has as many bytes as the number.
+fn masked(number: &str) -> String {
+    let hidden = number.len().saturating_sub(SHOWN_CHARS);
+    let shown = number
+        .get(hidden..)
+        .filter(|_| number.len() >= MIN_SEARCHED_LEN)
+        .unwrap_or_default();
+    "*".repeat(number.len() - shown.len()) + shown
+}
+
+/// The mask of `number`, if that is a spelling of the `hidden` one.
+fn mask_of_spelling(number: &str, hidden: &str) -> Option<String> {
+    let hidden = PhoneNumber::new(hidden);
+    let digits = hidden.significant_digits();
+    let number = number.trim_start_matches('+');
+    (number == digits || (digits.len() >= MIN_SEARCHED_LEN && number.ends_with(digits)))
+        .then(|| masked(number))
 }
 
 /// Whether a text has as many digits in a row as a phone number.

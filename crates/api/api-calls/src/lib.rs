@@ -12,6 +12,7 @@
 //! its grant itself, so that there is one check for all APIs.
 
 pub mod call_to_wire;
+mod call_view;
 mod calls;
 mod egress;
 mod finder;
@@ -19,11 +20,12 @@ pub mod hidden_numbers;
 mod projects;
 pub mod records;
 
+pub use call_view::CallView;
 pub use calls::{CallService, with_details};
 pub use egress::EgressService;
 pub use egress::config::{CallLayout, RecordingsConfig};
 pub use egress::index::{CallRecordings, ClusterIndex, ErasedRecordings, recorded_call};
 pub use egress::local::LocalRecorder;
-pub use finder::{CallFinder, CallView, MAX_SCANNED, Scan};
+pub use finder::{CallFinder, MAX_SCANNED, Scan, is_page_token};
 pub use projects::to_wire::change as project_change;
 pub use projects::{ProjectService, today};

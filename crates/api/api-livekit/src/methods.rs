@@ -1,9 +1,7 @@
-//! This crate's part of the table of methods.
-//!
-//! A row names the node that serves a method, the method, and the field and function that handle it. `AnyNode` is the
-//! node that the client has asked, and `Leader` is the Raft leader, which decides all writes to the catalog. `Internal`
-//! methods exist only for other nodes.
+//! This crate's part of the table of methods. [`method_table!`] explains the rows.
 
+use tandem_api_base::methods::wrap_trunk;
+use tandem_api_base::timeouts::TimeLimit::UntilAnswer;
 use tandem_api_base::{Handles, method_table};
 use tandem_api_calls::{CallService, ClusterIndex, EgressService};
 
@@ -39,62 +37,71 @@ impl LiveKitMethods {
 method_table! {
     LiveKitMethods;
     "livekit.SIP" {
-        AnyNode "ListSIPTrunk" => sip.list_sip_trunk,
-        Leader "CreateSIPInboundTrunk" => sip.create_sip_inbound_trunk,
-        Leader "CreateSIPOutboundTrunk" => sip.create_sip_outbound_trunk,
-        Leader "UpdateSIPInboundTrunk" => sip.update_sip_inbound_trunk,
-        Leader "UpdateSIPOutboundTrunk" => sip.update_sip_outbound_trunk,
-        AnyNode "GetSIPInboundTrunk" => sip.get_sip_inbound_trunk,
-        AnyNode "GetSIPOutboundTrunk" => sip.get_sip_outbound_trunk,
-        AnyNode "ListSIPInboundTrunk" => sip.list_sip_inbound_trunk,
-        AnyNode "ListSIPOutboundTrunk" => sip.list_sip_outbound_trunk,
-        Leader "DeleteSIPTrunk" => sip.delete_sip_trunk,
-        Leader "CreateSIPDispatchRule" => sip.create_sip_dispatch_rule,
-        Leader "UpdateSIPDispatchRule" => sip.update_sip_dispatch_rule,
-        AnyNode "ListSIPDispatchRule" => sip.list_sip_dispatch_rule,
-        Leader "DeleteSIPDispatchRule" => sip.delete_sip_dispatch_rule,
-        AnyNode "CreateSIPParticipant" => calls.create_sip_participant,
-        AnyNode "TransferSIPParticipant" => calls.transfer_sip_participant,
-        AnyNode "StartSIPSensitiveInput" => sensitive_inputs.start,
-        AnyNode "StopSIPSensitiveInput" => sensitive_inputs.stop,
-        AnyNode "ListSIPSensitiveInputs" => sensitive_inputs.list,
+        "ListSIPTrunk" => sip.list_sip_trunk, AnyNode Reads;
+        "CreateSIPInboundTrunk" => sip.create_sip_inbound_trunk, Leader ChangesCatalog { amend_json: wrap_trunk };
+        "CreateSIPOutboundTrunk" => sip.create_sip_outbound_trunk, Leader ChangesCatalog { amend_json: wrap_trunk };
+        "UpdateSIPInboundTrunk" => sip.update_sip_inbound_trunk, Leader ChangesCatalog;
+        "UpdateSIPOutboundTrunk" => sip.update_sip_outbound_trunk, Leader ChangesCatalog;
+        "GetSIPInboundTrunk" => sip.get_sip_inbound_trunk, AnyNode Reads;
+        "GetSIPOutboundTrunk" => sip.get_sip_outbound_trunk, AnyNode Reads;
+        "ListSIPInboundTrunk" => sip.list_sip_inbound_trunk, AnyNode Reads;
+        "ListSIPOutboundTrunk" => sip.list_sip_outbound_trunk, AnyNode Reads;
+        "DeleteSIPTrunk" => sip.delete_sip_trunk, Leader ChangesCatalog;
+        "CreateSIPDispatchRule" => sip.create_sip_dispatch_rule, Leader ChangesCatalog;
+        "UpdateSIPDispatchRule" => sip.update_sip_dispatch_rule, Leader ChangesCatalog;
+        "ListSIPDispatchRule" => sip.list_sip_dispatch_rule, AnyNode Reads;
+        "DeleteSIPDispatchRule" => sip.delete_sip_dispatch_rule, Leader ChangesCatalog;
+        "CreateSIPParticipant" => calls.create_sip_participant,
+            AnyNode ChangesCalls [Room(room_name), Call(sip_source_call_id)] { time_limit: UntilAnswer };
+        "TransferSIPParticipant" => calls.transfer_sip_participant,
+            AnyNode ChangesCalls [Room(room_name)] { time_limit: UntilAnswer };
+        "StartSIPSensitiveInput" => sensitive_inputs.start, Host ChangesCalls [Call(sip_call_id)];
+        "StopSIPSensitiveInput" => sensitive_inputs.stop, Host ChangesCalls [Call(sip_call_id)];
+        "ListSIPSensitiveInputs" => sensitive_inputs.list, Host Reads;
     }
     "livekit.RoomService" {
-        AnyNode "CreateRoom" => rooms.create_room,
-        AnyNode "ListRooms" => rooms.list_rooms,
-        AnyNode "DeleteRoom" => rooms.delete_room,
-        AnyNode "ListParticipants" => rooms.list_participants,
-        AnyNode "GetParticipant" => rooms.get_participant,
-        AnyNode "RemoveParticipant" => rooms.remove_participant,
-        AnyNode "MutePublishedTrack" => rooms.mute_published_track,
-        AnyNode "UpdateParticipant" => rooms.update_participant,
-        AnyNode "UpdateSubscriptions" => rooms.update_subscriptions,
-        AnyNode "SendData" => rooms.send_data,
-        AnyNode "UpdateRoomMetadata" => rooms.update_room_metadata,
-        AnyNode "ForwardParticipant" => rooms.forward_participant,
-        AnyNode "MoveParticipant" => calls.move_participant,
-        AnyNode "PerformRpc" => rooms.perform_rpc,
+        "CreateRoom" => rooms.create_room, AnyNode ChangesCalls [Room(name)] { needs_own_rooms: true };
+        "ListRooms" => rooms.list_rooms, AnyNode Reads { needs_own_rooms: true };
+        "DeleteRoom" => rooms.delete_room, AnyNode ChangesCalls [Room(room)] { needs_own_rooms: true };
+        "ListParticipants" => rooms.list_participants, AnyNode Reads { needs_own_rooms: true };
+        "GetParticipant" => rooms.get_participant, AnyNode Reads { needs_own_rooms: true };
+        "RemoveParticipant" => rooms.remove_participant, AnyNode ChangesCalls [Room(room)] { needs_own_rooms: true };
+        "MutePublishedTrack" => rooms.mute_published_track, Host ChangesCalls [Room(room)] { needs_own_rooms: true };
+        "UpdateParticipant" => rooms.update_participant, Host ChangesCalls [Room(room)] { needs_own_rooms: true };
+        "UpdateSubscriptions" => rooms.update_subscriptions, Host ChangesCalls [Room(room)] { needs_own_rooms: true };
+        "SendData" => rooms.send_data, Host ChangesCalls [Room(room)] { needs_own_rooms: true };
+        "UpdateRoomMetadata" => rooms.update_room_metadata, Host ChangesCalls [Room(room)] { needs_own_rooms: true };
+        "ForwardParticipant" => rooms.forward_participant,
+            AnyNode ChangesCalls [Room(room), Room(destination_room)] { needs_own_rooms: true };
+        // A caller is moved by its gateway, also between the rooms of an external server.
+        "MoveParticipant" => calls.move_participant, AnyNode ChangesCalls [Room(room), Room(destination_room)];
+        "PerformRpc" => rooms.perform_rpc, Host ChangesCalls [Room(room)] { needs_own_rooms: true };
     }
     "livekit.Egress" {
-        AnyNode "StartEgress" => egress.start_egress,
-        AnyNode "StartRoomCompositeEgress" => egress.start_room_composite_egress,
-        AnyNode "StartParticipantEgress" => egress.start_participant_egress,
-        AnyNode "StartTrackEgress" => egress.start_track_egress,
-        AnyNode "ListEgress" => egress.list_egress,
-        AnyNode "StopEgress" => egress.stop_egress,
-        AnyNode "StartWebEgress" => egress.start_web_egress,
-        AnyNode "StartTrackCompositeEgress" => egress.start_track_composite_egress,
-        AnyNode "UpdateLayout" => egress.update_layout,
-        AnyNode "UpdateStream" => egress.update_stream,
-        AnyNode "PauseEgress" => egress.pause_egress,
-        AnyNode "DeleteEgress" => egress.delete_egress,
-        AnyNode "ReadEgress" => egress.read_egress,
+        "StartEgress" => egress.start_egress, AnyNode ChangesCalls [Room(room_name)] { needs_own_rooms: true };
+        "StartRoomCompositeEgress" => egress.start_room_composite_egress,
+            AnyNode ChangesCalls [Room(room_name)] { needs_own_rooms: true };
+        "StartParticipantEgress" => egress.start_participant_egress,
+            AnyNode ChangesCalls [Room(room_name)] { needs_own_rooms: true };
+        "StartTrackEgress" => egress.start_track_egress,
+            AnyNode ChangesCalls [Room(room_name)] { needs_own_rooms: true };
+        "ListEgress" => egress.list_egress, AnyNode Reads { needs_own_rooms: true };
+        "StopEgress" => egress.stop_egress, AnyNode ChangesCalls [Recording(egress_id)] { needs_own_rooms: true };
+        "StartWebEgress" => egress.start_web_egress, AnyNode ChangesCalls [] { needs_own_rooms: true };
+        "StartTrackCompositeEgress" => egress.start_track_composite_egress,
+            AnyNode ChangesCalls [] { needs_own_rooms: true };
+        "UpdateLayout" => egress.update_layout, AnyNode ChangesCalls [] { needs_own_rooms: true };
+        "UpdateStream" => egress.update_stream, AnyNode ChangesCalls [] { needs_own_rooms: true };
+        "PauseEgress" => egress.pause_egress, AnyNode ChangesCalls [Recording(egress_id)] { needs_own_rooms: true };
+        "DeleteEgress" => egress.delete_egress, AnyNode ChangesCalls [Recording(egress_id)] { needs_own_rooms: true };
+        "ReadEgress" => egress.read_egress, AnyNode Reads { needs_own_rooms: true };
     }
     "tandem.admin.v1.Admin" {
-        Internal "GetCallerNumber" => calls.get_caller_number,
-        Internal "RevokeTokens" => rooms.revoker.revoke_tokens,
-        Internal "FindRecordings" => index.find_recordings,
-        Internal "ForgetRecordings" => index.forget_recordings,
-        Internal "FindDeletedOrphans" => index.find_deleted_orphans,
+        // Only the node of a source call knows whose call it is.
+        "GetCallerNumber" => calls.get_caller_number, Internal Reads [Call(call_id)];
+        "RevokeTokens" => rooms.revoker.revoke_tokens, Internal ChangesCatalog;
+        "FindRecordings" => index.find_recordings, Internal Reads;
+        "ForgetRecordings" => index.forget_recordings, Internal ChangesNodes;
+        "FindDeletedOrphans" => index.find_deleted_orphans, Internal Reads;
     }
 }

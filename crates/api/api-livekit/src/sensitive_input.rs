@@ -2,13 +2,10 @@
 
 use std::sync::Arc;
 
-use prost::Message;
 use tandem_api_base::auth::Grant;
 use tandem_api_base::call_changes::CallChanges;
 use tandem_api_base::context::Context;
-use tandem_api_base::forward::Forwarder;
-use tandem_api_base::forward::other_nodes::{is_unknown_call, unknown_call};
-use tandem_api_base::request::Request;
+use tandem_api_base::forward::other_nodes::unknown_call;
 use tandem_api_base::rooms::check_own_rooms;
 use tandem_api_base::{ApiError, Code, Handles, Outcome};
 use tandem_api_calls::with_details;
@@ -18,12 +15,11 @@ use tandem_rooms::Cluster;
 use tandem_wire::livekit as wire;
 use wire::SensitiveInputErrorReason as Reason;
 
-/// Starts, stops and lists the sensitive inputs of calls at any node.
+/// Starts, stops and lists the sensitive inputs of this node's calls.
 pub(crate) struct SensitiveInputService {
     gateway: Arc<LocalGateway>,
     call_changes: CallChanges,
     rooms: Cluster,
-    forwarder: Forwarder,
 }
 
 impl SensitiveInputService {
@@ -32,7 +28,6 @@ impl SensitiveInputService {
             gateway: Arc::clone(handles.outbound.gateway()),
             call_changes: CallChanges::new(handles),
             rooms: handles.rooms.clone(),
-            forwarder: handles.forwarder.clone(),
         }
     }
 
@@ -49,16 +44,9 @@ impl SensitiveInputService {
                 Reason::SieDisabled,
             ));
         }
-        let started = self
-            .change(
-                context,
-                &request.sip_call_id,
-                Some(SensitiveInputChange::Start),
-            )
-            .await;
-        let newest = started.map(|mut inputs| inputs.pop().unwrap_or_default());
-        self.or_at_call_node(newest, context, "StartSIPSensitiveInput", &request)
-            .await
+        let change = Some(SensitiveInputChange::Start);
+        let mut inputs = self.change(context, &request.sip_call_id, change).await?;
+        Ok(inputs.pop().unwrap_or_default().into())
     }
 
     pub(crate) async fn stop(
@@ -68,12 +56,9 @@ impl SensitiveInputService {
     ) -> Outcome<wire::StopSensitiveInputResponse> {
         context.caller.check(Grant::SipCall)?;
         let change = SensitiveInputChange::Stop(request.sensitive_input_id.as_str().into());
-        let stopped = self
-            .change(context, &request.sip_call_id, Some(change))
-            .await;
-        let response = stopped.map(|_| wire::StopSensitiveInputResponse {});
-        self.or_at_call_node(response, context, "StopSIPSensitiveInput", &request)
-            .await
+        self.change(context, &request.sip_call_id, Some(change))
+            .await?;
+        Ok(wire::StopSensitiveInputResponse {}.into())
     }
 
     pub(crate) async fn list(
@@ -82,11 +67,8 @@ impl SensitiveInputService {
         request: wire::ListSipSensitiveInputsRequest,
     ) -> Outcome<wire::ListSensitiveInputsResponse> {
         context.caller.check(Grant::SipCall)?;
-        let listed = self.change(context, &request.sip_call_id, None).await;
-        let response =
-            listed.map(|sensitive_inputs| wire::ListSensitiveInputsResponse { sensitive_inputs });
-        self.or_at_call_node(response, context, "ListSIPSensitiveInputs", &request)
-            .await
+        let sensitive_inputs = self.change(context, &request.sip_call_id, None).await?;
+        Ok(wire::ListSensitiveInputsResponse { sensitive_inputs }.into())
     }
 
     /// Changes a call of this node, and returns its inputs, oldest first.
@@ -114,27 +96,6 @@ impl SensitiveInputService {
             sensitive_input_id: id.into(),
         };
         Ok(ids.into_iter().map(info).collect())
-    }
-
-    /// Repeats a request at the other nodes if this one does not have its call.
-    async fn or_at_call_node<T: Message + Default>(
-        &self,
-        here: Result<T, ApiError>,
-        context: &Context,
-        method: &str,
-        request: &impl Message,
-    ) -> Outcome<T> {
-        match here {
-            Err(unknown) if is_unknown_call(&unknown) => {
-                let asked = Request::protobuf(context, request);
-                let reply = self
-                    .forwarder
-                    .to_call_node(("livekit.SIP", method), &asked, unknown)
-                    .await?;
-                Ok(reply.read::<T>()?.into())
-            }
-            here => Ok(here?.into()),
-        }
     }
 }
 

@@ -10,7 +10,8 @@ use tandem_model::{ApiKeyId, ProjectState, Timestamp};
 use tandem_twiml::rfc2822;
 use tandem_wire::admin as wire;
 
-use crate::form::Form;
+use crate::form::{Form, wrong};
+use crate::page::Paging;
 
 /// The categories of usage, and whether each counts inbound and outbound calls.
 const CATEGORIES: [(&str, bool, bool); 3] = [
@@ -54,14 +55,25 @@ impl Accounts {
         Ok(account)
     }
 
+    /// Every key is its own account. Integrations fetch that to test their credentials.
     pub(crate) async fn fetch(&self, context: &Context, sid: &str) -> Result<Value, ApiError> {
-        let request = wire::GetProjectRequest {
-            id: project_of(sid),
+        let is_own = sid == context.caller.key();
+        let mut project = if is_own && ApiKeyId::project_of(sid).is_default() {
+            wire::Project {
+                name: project_of(sid),
+                state: ProjectState::Active.name().to_owned(),
+                ..wire::Project::default()
+            }
+        } else {
+            let request = wire::GetProjectRequest {
+                id: project_of(sid),
+            };
+            self.projects.get_project(context, request).await?.message
         };
-        Ok(account(
-            context,
-            &self.projects.get_project(context, request).await?.message,
-        ))
+        if is_own {
+            sid.clone_into(&mut project.first_key);
+        }
+        Ok(account(context, &project))
     }
 
     pub(crate) async fn update(
@@ -89,11 +101,15 @@ impl Accounts {
         ))
     }
 
-    /// All matching accounts, on one page.
-    pub(crate) async fn list(&self, context: &Context, form: &mut Form) -> Result<Value, ApiError> {
+    /// The subaccounts, without the main account.
+    pub(crate) async fn list(
+        &self,
+        context: &Context,
+        paging: &Paging,
+        form: &mut Form,
+    ) -> Result<Value, ApiError> {
         let name = form.take("FriendlyName");
         let state = take_status(form)?;
-        form.take("PageSize");
         let mut projects = Vec::new();
         let mut request = wire::ListProjectsRequest::default();
         loop {
@@ -110,13 +126,12 @@ impl Accounts {
         }
         projects.retain(|project| name.as_ref().is_none_or(|name| *name == project.name));
         projects.retain(|project| state.as_ref().is_none_or(|state| *state == project.state));
-        Ok(page(
+        paging.cut_sorted(
             "accounts",
-            projects
-                .iter()
-                .map(|project| account(context, project))
-                .collect(),
-        ))
+            projects.iter(),
+            |project| project.id.clone(),
+            |project| account(context, project),
+        )
     }
 
     /// The usage of the request's project alone: that of the default project does not include the others.
@@ -124,6 +139,7 @@ impl Accounts {
         &self,
         context: &Context,
         sid: &str,
+        paging: &Paging,
         form: &mut Form,
     ) -> Result<Value, ApiError> {
         let date = |text: &str| {
@@ -148,7 +164,13 @@ impl Accounts {
             is_known,
             "write calls, calls-inbound or calls-outbound",
         )?;
-        form.take("PageSize");
+        if form.take_flag("IncludeSubaccounts")? == Some(true) && context.project().is_default() {
+            return Err(wrong(
+                "IncludeSubaccounts",
+                "true",
+                "write false, and ask for the usage of each subaccount",
+            ));
+        }
         let usage = self
             .projects
             .usage(context, "", start..end + Days::new(1))
@@ -185,7 +207,12 @@ impl Accounts {
         let categories = CATEGORIES
             .into_iter()
             .filter(|category| wanted.is_none_or(|wanted| wanted == category.0));
-        Ok(page("usage_records", categories.map(record).collect()))
+        paging.cut_sorted(
+            "usage_records",
+            categories,
+            |category| category.0.to_owned(),
+            |category| record(*category),
+        )
     }
 }
 
@@ -221,8 +248,4 @@ fn account(context: &Context, project: &wire::Project) -> Value {
         "uri": format!("/2010-04-01/Accounts/{sid}.json"),
         "subresource_uris": {},
     })
-}
-
-fn page(name: &str, items: Vec<Value>) -> Value {
-    json!({"page": 0, "page_size": items.len(), "next_page_uri": null, name: Value::Array(items)})
 }

@@ -1,57 +1,52 @@
-//! Places, changes and reads the calls of this node.
-//!
-//! A request may reach any node, but these handlers see only this node's call records. For any other call they fail
-//! with `not_found()`. `serve.rs` recognises that error and asks the other nodes, and the client gets 404 only if none
-//! of them has the call.
+//! Places, changes, reads and lists calls.
 //!
 //! A `sid` is Twilio's name for the id of a call. `context.caller` is the API client, not a party of the phone call.
 
 use std::sync::Arc;
 
-use percent_encoding::percent_decode_str;
 use serde_json::{Value, json};
 use tandem_api_base::auth::Grant;
 use tandem_api_base::call_changes::CallChanges;
-use tandem_api_base::call_scope::CallScope;
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::other_nodes::unknown_call;
-use tandem_api_base::hidden_numbers::for_role_of;
 use tandem_api_base::keys::LimitsByKey;
 use tandem_api_base::{ApiError, Code, Handles};
-use tandem_api_calls::CallService;
+use tandem_api_calls::{CallFinder, CallService, MAX_SCANNED, is_page_token};
 use tandem_call_log::{CallRecord, CallState};
 use tandem_control_plane::ControlPlane;
-use tandem_model::{CallId, IdSuffix, PhoneNumber, ReasonCode, RoomName, TrunkId};
+use tandem_model::{IdSuffix, PhoneNumber, ReasonCode, RoomName, TrunkId};
 use tandem_outbound::{LocalGateway, ScriptRefusal, ScriptRequest, ScriptState};
 use tandem_rooms::Cluster;
 use tandem_twiml::{ScriptChange, ScriptError};
 
+use crate::call_filter::CallFilter;
 use crate::error::TwilioCode;
 use crate::form::{Form, wrong};
 use crate::from_wire::{self, Update};
+use crate::page::Paging;
 use crate::to_wire::{CallResource, call_sid};
 
 /// The beginning of the name of a new call's room.
 const ROOM_PREFIX: &str = "call-";
 
-/// The handlers of `Calls`. For a call that this node does not have, they fail with [`unknown_call`].
+/// The handlers of `Calls`.  A change of a call that is not live at this node fails with [`unknown_call`].
 pub(crate) struct Calls {
     plane: ControlPlane,
     rooms: Cluster,
     call_changes: CallChanges,
-    scope: CallScope,
+    finder: CallFinder,
     gateway: Arc<LocalGateway>,
     service: CallService,
     key_limits: LimitsByKey,
 }
 
 impl Calls {
-    pub(crate) fn new(handles: &Handles) -> Self {
+    pub(crate) fn new(handles: &Handles, finder: CallFinder) -> Self {
         Self {
             plane: handles.plane.clone(),
             rooms: handles.rooms.clone(),
             call_changes: CallChanges::new(handles),
-            scope: handles.call_scope.clone(),
+            finder,
             gateway: handles.outbound.gateway().clone(),
             service: CallService::new(handles),
             key_limits: handles.key_limits.clone(),
@@ -80,11 +75,49 @@ impl Calls {
         ))
     }
 
-    /// Reads a call. It checks no grant: every authenticated key may read calls, and its role only decides whether a
-    /// hidden number is masked.
-    pub(crate) fn fetch(&self, context: &Context, sid: &str) -> Result<CallResource, ApiError> {
-        let record = self.record(context, sid)?;
-        Ok(CallResource::of(&record, context.caller.key()))
+    pub(crate) async fn fetch(
+        &self,
+        context: &Context,
+        sid: &str,
+    ) -> Result<CallResource, ApiError> {
+        let call = self.finder.find(context, sid).await?;
+        Ok(CallResource::new(&call, context.caller.key()))
+    }
+
+    /// The live and ended calls of all nodes, the latest first.
+    pub(crate) async fn list(
+        &self,
+        context: &Context,
+        paging: &Paging,
+        form: &mut Form,
+    ) -> Result<Value, ApiError> {
+        let filter = CallFilter::take(form)?;
+        let mut request = filter.to_request();
+        request.page_token = paging
+            .position(|token| is_page_token(token).then(|| token.to_owned()))?
+            .unwrap_or_default();
+        let scan = self
+            .finder
+            .scan(context, request, paging.wanted(), &|call| {
+                filter.passes(call)
+            })
+            .await?;
+        let calls: Vec<_> = scan
+            .calls
+            .iter()
+            .skip(paging.skipped())
+            .map(|call| CallResource::new(call, context.caller.key()))
+            .collect();
+        // Some libraries would take an empty page for the end of the list.
+        if calls.is_empty() && scan.next_token.is_some() {
+            return Err(ApiError::invalid(format!(
+                "none of the next {MAX_SCANNED} calls is on this page: narrow the list with StartTime> and StartTime<"
+            )));
+        }
+        for warning in scan.warnings {
+            form.add_warning(warning);
+        }
+        Ok(paging.to_json("calls", &calls, scan.next_token.as_deref()))
     }
 
     /// Ends a live call, or replaces the TwiML verbs that it runs.
@@ -96,14 +129,8 @@ impl Calls {
     ) -> Result<CallResource, ApiError> {
         context.caller.check(Grant::SipCall)?;
         let update = from_wire::update(form)?;
-        let mut record = self.record(context, sid)?;
-        self.scope
-            .check_call(&context.caller, record.id.as_str())
-            .await?;
+        let mut record = self.live(sid)?;
         match update {
-            // A call that has ended here may go on at another node, which has taken it over. This error makes
-            // `serve.rs` ask the other nodes.
-            _ if record.state == CallState::Ended => return Err(not_found()),
             // `Status=canceled` only ends a call that is not answered yet. An answered one goes on, and the request
             // succeeds.
             Update::Cancel if record.state == CallState::Active => {}
@@ -113,7 +140,10 @@ impl Calls {
                     .await?;
             }
         }
-        Ok(CallResource::of(&record, context.caller.key()))
+        Ok(CallResource::new(
+            &self.finder.view(context, &record),
+            context.caller.key(),
+        ))
     }
 
     /// Ends the call. `record` is a copy from before, and is changed as the gateway changes the original, so that the
@@ -138,13 +168,8 @@ impl Calls {
         if status != "stopped" {
             return Err(wrong("Status", &status, "write stopped"));
         }
-        let name = percent_decode_str(name).decode_utf8_lossy();
-        self.change_script(
-            context,
-            call,
-            Some(ScriptChange::RemoveStream((*name).into())),
-        )
-        .await?;
+        self.change_script(context, call, Some(ScriptChange::RemoveStream(name.into())))
+            .await?;
         Ok(
             json!({"sid": name, "name": name, "call_sid": call_sid(call), "account_sid": context.caller.key(), "status": status}),
         )
@@ -158,10 +183,7 @@ impl Calls {
         change: Option<ScriptChange>,
     ) -> Result<ScriptState, ApiError> {
         context.caller.check(Grant::SipCall)?;
-        let call = &self.record(context, sid)?.id;
-        self.scope
-            .check_call(&context.caller, call.as_str())
-            .await?;
+        let call = &self.live(sid)?.id;
         // The owner carries the API key's limits. The iterator is for the names of the request's own SIP headers, and
         // Twilio's form has none.
         let owner = self
@@ -213,16 +235,12 @@ impl Calls {
             .draw_local(draw, |name| RoomName::try_new(name).ok())
     }
 
-    /// This node's record of a call. A hidden number is masked unless the requester's role may see it.
-    pub(crate) fn record(&self, context: &Context, sid: &str) -> Result<CallRecord, ApiError> {
-        let id = CallId::try_new(sid).ok();
-        let record = id.and_then(|id| self.plane.calls().get(&id));
-        let record = record.ok_or_else(not_found)?;
-        Ok(for_role_of(&context.caller, record))
+    fn live(&self, sid: &str) -> Result<CallRecord, ApiError> {
+        self.finder.live(sid).ok_or_else(not_found)
     }
 }
 
-/// The error that makes `serve.rs` ask the other nodes for the call.
+/// The error that makes the dispatcher ask the other nodes for the call.
 fn not_found() -> ApiError {
     unknown_call("the call has ended, or does not exist")
 }

@@ -4,6 +4,7 @@ use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use tandem_api_base::ApiError;
+use tandem_api_base::methods::route::{MAX_WARNINGS, ignored};
 use tandem_model::{CallbackUrl, HttpMethod};
 use tandem_twiml::Target;
 
@@ -11,8 +12,6 @@ use crate::error::TwilioCode;
 
 /// The most fields that are read. Twilio knows about 40.
 const MAX_FIELDS: usize = 100;
-/// The most warnings of one response, each of which is a header.
-const MAX_WARNINGS: usize = 8;
 
 /// The fields that have not been read yet. Empty values count as absent, except for [`Self::take_or_empty`].
 pub(crate) struct Form {
@@ -33,6 +32,29 @@ impl Form {
             fields,
             warnings: Vec::new(),
         })
+    }
+
+    /// The names and values of the fields that have not been read.
+    pub(crate) fn unread(&self) -> &[(String, String)] {
+        &self.fields
+    }
+
+    /// Refuses a field that has two different values, because a filter would apply only the last.
+    pub(crate) fn refuse_repeats(&self) -> Result<(), ApiError> {
+        for (name, value) in &self.fields {
+            if self
+                .fields
+                .iter()
+                .any(|other| other.0 == *name && other.1 != *value)
+            {
+                return Err(wrong(
+                    name,
+                    value,
+                    "it also has another value, so send it only once",
+                ));
+            }
+        }
+        Ok(())
     }
 
     /// All values of a field that may be repeated.
@@ -93,11 +115,13 @@ impl Form {
 
     /// Tells the client that this part of its request is ignored.
     pub(crate) fn warn(&mut self, part: &str) {
+        self.add_warning(ignored(part));
+    }
+
+    /// Adds a warning in printable ASCII to the response.
+    pub(crate) fn add_warning(&mut self, text: String) {
         if self.warnings.len() < MAX_WARNINGS {
-            self.warnings.push(format!(
-                "{:.80} is ignored",
-                part.escape_default().to_string()
-            ));
+            self.warnings.push(text);
         }
     }
 
@@ -168,13 +192,13 @@ impl Form {
     }
 
     /// A warning for each field that was not read. A refusal would stop bots that send `Trim` with every call.
-    pub(crate) fn into_warnings(mut self) -> Vec<String> {
+    pub(crate) fn take_warnings(&mut self) -> Vec<String> {
         for (name, value) in std::mem::take(&mut self.fields) {
             if !value.is_empty() {
                 self.warn(&name);
             }
         }
-        self.warnings
+        std::mem::take(&mut self.warnings)
     }
 }
 

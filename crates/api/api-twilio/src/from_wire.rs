@@ -284,7 +284,7 @@ mod tests {
             "ringing answered completed"
         );
         assert_eq!(
-            form.into_warnings(),
+            form.take_warnings(),
             [
                 "StatusCallbackEvent busy is ignored",
                 "Twiml is ignored",

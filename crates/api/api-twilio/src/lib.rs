@@ -1,25 +1,25 @@
-//! The three requests of Twilio's REST API that voice bots use: place a call, change or end it, and read it.
+//! Twilio's REST API for calls, recordings, phone numbers and accounts.
 //!
-//! ```text
-//! request ─► Basic authentication ─► endpoint ─┬─► this node: form ─► gateway ─► JSON
-//!                                              └─► the node of the call, under the same name
-//! ```
-//!
-//! A new call is a `CreateSIPParticipant` with the attributes `tandem.voice.*`. Read `serve.rs` first.
+//! A new call is a `CreateSIPParticipant` with the attributes `tandem.voice.*`. Read `endpoints.rs` first.
 
 mod accounts;
 mod auth;
+mod call_filter;
 mod calls;
-mod endpoint;
+mod dialect;
+mod endpoints;
 mod error;
 mod form;
 mod from_wire;
 mod numbers;
+mod page;
+mod path;
 mod recordings;
-mod serve;
+mod time_filter;
 mod to_wire;
 
 pub use auth::{Unauthorized, caller, proof};
-pub use endpoint::{PATH_PREFIX, recording_file};
+pub use dialect::Twilio;
+pub use endpoints::TwilioMethods;
 pub use error::failure;
-pub use serve::{SERVICE, Twilio};
+pub use path::{PATH_PREFIX, recording_file};

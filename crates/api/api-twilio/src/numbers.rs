@@ -18,11 +18,10 @@ use tandem_control_plane::ControlPlane;
 use tandem_model::{DispatchRule, PhoneNumber};
 use tandem_wire::livekit as wire;
 
-use crate::endpoint::PATH_PREFIX;
 use crate::form::Form;
+use crate::page::Paging;
+use crate::path::PATH_PREFIX;
 
-const DEFAULT_PAGE_SIZE: usize = 50;
-const MAX_PAGE_SIZE: usize = 1_000;
 /// The fields with a URL and its method, and the attributes of a rule that have them.
 const URL_FIELDS: [[&str; 4]; 3] = [
     [
@@ -82,45 +81,35 @@ impl Numbers {
         }
     }
 
-    /// `PhoneNumber` selects the numbers that contain it, as at Twilio.
-    pub(crate) fn list(&self, context: &Context, form: &mut Form) -> Result<Value, ApiError> {
+    /// `PhoneNumber` selects the numbers that contain it, and `FriendlyName` those with exactly this name, as at Twilio.
+    pub(crate) async fn list(
+        &self,
+        context: &Context,
+        paging: &Paging,
+        form: &mut Form,
+    ) -> Result<Value, ApiError> {
         context.caller.check(Grant::SipRead)?;
-        let wanted = PhoneNumber::new(&form.take("PhoneNumber").unwrap_or_default());
-        let page = form.take_with("Page", |text| text.parse().ok(), "write a number from 0")?;
-        let page: usize = page.unwrap_or(0);
-        let size = form.take_with(
-            "PageSize",
-            |text| text.parse().ok(),
-            "write a number from 1 to 1000",
-        )?;
-        let size = size.unwrap_or(DEFAULT_PAGE_SIZE).clamp(1, MAX_PAGE_SIZE);
-
+        let read_part =
+            |text: &str| Some(PhoneNumber::new(text)).filter(|part| !part.as_str().is_empty());
+        let part = form.take_with("PhoneNumber", read_part, "write a number, or a part of one")?;
+        let name = form.take("FriendlyName");
         let catalog = self.plane.catalog();
-        let mut found = numbers(&catalog)
-            .filter(|one| one.number.normalized().contains(&*wanted.normalized()))
-            .skip(page.saturating_mul(size));
-        let shown = Vec::from_iter(
-            found
-                .by_ref()
-                .take(size)
-                .map(|one| one.to_resource(context)),
-        );
-        let next = found.next().map(|_| {
-            let query =
-                form_urlencoded::Serializer::new(format!("Page={}&PageSize={size}&", page + 1))
-                    .append_pair("PhoneNumber", wanted.as_str())
-                    .finish();
-            format!(
-                "{PATH_PREFIX}Accounts/{}/IncomingPhoneNumbers.json?{query}",
-                context.caller.key()
-            )
-        });
-        Ok(
-            json!({"incoming_phone_numbers": shown, "page": page, "page_size": size, "next_page_uri": next}),
+        let found = numbers(&catalog)
+            .filter(|one| part.as_ref().is_none_or(|part| one.contains(part.as_str())))
+            .filter(|one| name.as_ref().is_none_or(|name| name == one.friendly_name()));
+        paging.cut_sorted(
+            "incoming_phone_numbers",
+            found,
+            |one| one.number.normalized().into_owned(),
+            |one| one.to_resource(context),
         )
     }
 
-    pub(crate) fn fetch(&self, context: &Context, sid: &str) -> Result<NumberResource, ApiError> {
+    pub(crate) async fn fetch(
+        &self,
+        context: &Context,
+        sid: &str,
+    ) -> Result<NumberResource, ApiError> {
         context.caller.check(Grant::SipRead)?;
         Ok(find(&self.plane.catalog(), sid)?.to_resource(context))
     }
@@ -148,7 +137,7 @@ impl Numbers {
             Some(rule) => self.update_rule(context, rule, name, attributes).await?,
             None => self.create_rule(context, number, name, attributes).await?,
         }
-        self.fetch(context, sid)
+        self.fetch(context, sid).await
     }
 
     async fn update_rule(
@@ -208,6 +197,29 @@ impl Number<'_> {
         format!("PN{hash:.32}")
     }
 
+    /// The name of its rule, or else the number itself.
+    fn friendly_name(&self) -> &str {
+        self.rule
+            .map(|rule| &*rule.spec.name)
+            .filter(|name| !name.is_empty())
+            .unwrap_or(self.number.as_str())
+    }
+
+    /// A `*` in `part` stands for any digit. The part must not be empty.
+    fn contains(&self, part: &str) -> bool {
+        let fits = |window: &[u8]| {
+            window
+                .iter()
+                .zip(part.bytes())
+                .all(|(digit, wanted)| *digit == wanted || wanted == b'*')
+        };
+        self.number
+            .normalized()
+            .as_bytes()
+            .windows(part.len())
+            .any(fits)
+    }
+
     fn to_resource(&self, context: &Context) -> NumberResource {
         let attribute = |key: &str| {
             let value = self
@@ -217,10 +229,6 @@ impl Number<'_> {
                 .get(&*format!("tandem.voice.{key}"));
             value.map(ToString::to_string)
         };
-        let name = self
-            .rule
-            .map(|rule| &*rule.spec.name)
-            .filter(|name| !name.is_empty());
         let sid = self.sid();
         let account = context.caller.key();
         NumberResource {
@@ -228,7 +236,7 @@ impl Number<'_> {
             sid,
             account_sid: account.to_owned(),
             phone_number: self.number.as_str().to_owned(),
-            friendly_name: name.unwrap_or(self.number.as_str()).to_owned(),
+            friendly_name: self.friendly_name().to_owned(),
             voice_url: attribute("url").unwrap_or_default(),
             voice_method: attribute("method").unwrap_or_else(|| "POST".to_owned()),
             voice_fallback_url: attribute("fallback_url").unwrap_or_default(),

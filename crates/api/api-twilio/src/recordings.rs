@@ -4,31 +4,37 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use serde::Serialize;
-use serde_json::{Value, json};
+use serde_json::Value;
 use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
+use tandem_api_base::forward::other_nodes::is_unknown_call;
 use tandem_api_base::{ApiError, Code};
-use tandem_api_calls::{CallRecordings, EgressService};
-use tandem_model::Timestamp;
+use tandem_api_calls::call_to_wire::unknown;
+use tandem_api_calls::{CallFinder, CallRecordings, EgressService};
+use tandem_model::{CallId, Timestamp};
 use tandem_recorder::RecordingId;
 use tandem_twiml::{RecordingSource, ScriptChange, rfc2822};
 use tandem_wire::livekit::{
     DeleteEgressRequest, EgressInfo, EgressStatus, ListEgressRequest, PauseEgressRequest,
-    StopEgressRequest,
+    StopEgressRequest, TokenPagination,
 };
 
 use crate::calls::Calls;
-use crate::endpoint::PATH_PREFIX;
 use crate::form::{Form, wrong};
 use crate::from_wire;
+use crate::page::Paging;
+use crate::path::PATH_PREFIX;
+use crate::time_filter::TimeFilter;
 use crate::to_wire::call_sid;
 
-/// Stands for the recording that runs beside a call's verbs.
-const CURRENT: &str = "Twilio.CURRENT";
+/// The most recordings that one request reads to fill its page.
+const MAX_SCANNED: usize = 50_000;
+const NANOS_PER_MILLI: u64 = 1_000_000;
 
 /// The handlers of `Recordings`.
 pub(crate) struct Recordings {
     calls: Arc<Calls>,
+    finder: CallFinder,
     egress: EgressService,
 }
 
@@ -52,8 +58,12 @@ pub(crate) struct RecordingResource {
 }
 
 impl Recordings {
-    pub(crate) fn new(calls: Arc<Calls>, egress: EgressService) -> Self {
-        Self { calls, egress }
+    pub(crate) fn new(calls: Arc<Calls>, finder: CallFinder, egress: EgressService) -> Self {
+        Self {
+            calls,
+            finder,
+            egress,
+        }
     }
 
     /// Records a live call of this node from now on.
@@ -78,18 +88,35 @@ impl Recordings {
         })
     }
 
-    /// Pauses, resumes or stops a recording.
-    pub(crate) async fn update(
+    /// Changes the recording that runs beside the verbs of a live call of this node.
+    pub(crate) async fn update_current(
+        &self,
+        context: &Context,
+        call: &str,
+        form: &mut Form,
+    ) -> Result<RecordingResource, ApiError> {
+        let id = self.current(context, call, None).await?;
+        self.update(context, id, form).await
+    }
+
+    pub(crate) async fn update_of_call(
         &self,
         context: &Context,
         call: &str,
         sid: &str,
         form: &mut Form,
     ) -> Result<RecordingResource, ApiError> {
-        let egress_id = match sid {
-            CURRENT => self.current(context, call, None).await?,
-            sid => sid.to_owned(),
-        };
+        let info = self.find_of_call(context, call, sid).await?;
+        self.update(context, info.egress_id, form).await
+    }
+
+    /// Pauses, resumes or stops a recording.
+    async fn update(
+        &self,
+        context: &Context,
+        egress_id: String,
+        form: &mut Form,
+    ) -> Result<RecordingResource, ApiError> {
         let status = form.take("Status").unwrap_or_default();
         let changed = match &*status {
             "stopped" => {
@@ -114,38 +141,178 @@ impl Recordings {
         Ok(self.resource(&changed?.message, context))
     }
 
-    /// The recordings of one call, or the latest of all calls.
+    /// The recordings of all calls, or of `CallSid`, the latest first.
     pub(crate) async fn list(
         &self,
         context: &Context,
-        call: Option<&str>,
+        paging: &Paging,
         form: &mut Form,
     ) -> Result<Value, ApiError> {
         context.caller.check(Grant::RoomRecord)?;
-        // Every list has one page.
-        form.take("PageSize");
-        let mut found = Vec::new();
-        if let Some(call) = call.map(str::to_owned).or(form.take("CallSid")) {
-            let record = self.calls.record(context, &call)?;
-            for id in CallRecordings::new(self.egress.clone(), context.project())
-                .ids(&record)
-                .await
-                .iter()
-                .rev()
-            {
-                found.push(self.egress.get_egress(context, id).await?);
+        // A deleted recording leaves nothing behind, so both values give the same list.
+        form.take_flag("IncludeSoftDeleted")?;
+        let created = TimeFilter::take(form, "DateCreated")?;
+        let found = match form.take("CallSid") {
+            Some(call) => {
+                let ids = self.ids_of_call(context, &call).await?.unwrap_or_default();
+                self.read_each(context, &ids, created, paging).await?
             }
-        } else {
-            found = self
-                .egress
-                .list_egress(context, ListEgressRequest::default())
-                .await?
-                .message
-                .items;
-            found.retain(|info| !info.sip_call_id.is_empty());
+            None => self.scan(context, created, paging).await?,
+        };
+        Ok(self.page(context, found, paging))
+    }
+
+    pub(crate) async fn list_of_call(
+        &self,
+        context: &Context,
+        call: &str,
+        paging: &Paging,
+        form: &mut Form,
+    ) -> Result<Value, ApiError> {
+        context.caller.check(Grant::RoomRecord)?;
+        let created = TimeFilter::take(form, "DateCreated")?;
+        let ids = self.ids_of_call(context, call).await?.ok_or_else(unknown)?;
+        let found = self.read_each(context, &ids, created, paging).await?;
+        Ok(self.page(context, found, paging))
+    }
+
+    fn page(&self, context: &Context, found: Vec<EgressInfo>, paging: &Paging) -> Value {
+        paging.cut(
+            "recordings",
+            found.into_iter(),
+            |info| info.egress_id.clone(),
+            |info| self.resource(info, context),
+        )
+    }
+
+    /// Reads the recordings of all calls until it knows whether another page follows.
+    async fn scan(
+        &self,
+        context: &Context,
+        created: TimeFilter,
+        paging: &Paging,
+    ) -> Result<Vec<EgressInfo>, ApiError> {
+        // Ids sort by the millisecond of their start, so the search can begin at the end of the period.
+        let too_late = created
+            .before
+            .map(|before| RecordingId::first_at(before.unix_nanos + NANOS_PER_MILLI));
+        let first = paging
+            .position(RecordingId::parse)?
+            .into_iter()
+            .chain(too_late)
+            .min();
+        let mut page_token = first.map(|id| TokenPagination { token: id.into() });
+        let mut found = Vec::new();
+        let mut scanned = 0;
+        while scanned < MAX_SCANNED {
+            let request = ListEgressRequest {
+                page_token,
+                ..ListEgressRequest::default()
+            };
+            let batch = self.egress.list_egress(context, request).await?.message;
+            let is_past_period = batch
+                .items
+                .last()
+                .is_some_and(|info| Some(started(info)) < created.since);
+            let passes = |info: &EgressInfo| {
+                !info.sip_call_id.is_empty() && created.passes(Some(started(info)))
+            };
+            scanned += batch.items.len();
+            found.extend(batch.items.into_iter().filter(passes));
+            page_token = batch.next_page_token;
+            if page_token.is_none() || is_past_period || found.len() > paging.wanted() {
+                return Ok(found);
+            }
         }
-        let recordings = Vec::from_iter(found.iter().map(|info| self.resource(info, context)));
-        Ok(json!({"recordings": recordings, "next_page_uri": null, "page": 0}))
+        Err(ApiError::invalid(format!(
+            "the next {MAX_SCANNED} recordings do not fill this page: narrow the list with DateCreated> and DateCreated<"
+        )))
+    }
+
+    /// Like [`Self::scan`], for the recordings with these ids, of which the oldest comes first.
+    async fn read_each(
+        &self,
+        context: &Context,
+        ids: &[String],
+        created: TimeFilter,
+        paging: &Paging,
+    ) -> Result<Vec<EgressInfo>, ApiError> {
+        let before = paging.position(RecordingId::parse)?.map(String::from);
+        let mut found = Vec::new();
+        for id in ids
+            .iter()
+            .rev()
+            .filter(|id| before.as_ref().is_none_or(|before| *id < before))
+        {
+            let info = self.egress.get_egress(context, id).await?;
+            found.extend(created.passes(Some(started(&info))).then_some(info));
+            if found.len() > paging.wanted() {
+                break;
+            }
+        }
+        Ok(found)
+    }
+
+    /// `None` if there is no trace of the call. Its recordings may outlive its record.
+    async fn ids_of_call(
+        &self,
+        context: &Context,
+        sid: &str,
+    ) -> Result<Option<Vec<String>>, ApiError> {
+        let Ok(id) = CallId::try_new(sid) else {
+            return Ok(None);
+        };
+        let record = match self.finder.find(context, sid).await {
+            Err(error) if is_unknown_call(&error) => None,
+            found => Some(found?),
+        };
+        let ids = CallRecordings::new(self.egress.clone(), context.project())
+            .ids_of_call(&id, record.as_ref())
+            .await;
+        Ok((record.is_some() || !ids.is_empty()).then_some(ids))
+    }
+
+    /// The call in a path narrows a request as a filter does, so the recording of another call is not found.
+    async fn find_of_call(
+        &self,
+        context: &Context,
+        call: &str,
+        sid: &str,
+    ) -> Result<EgressInfo, ApiError> {
+        let info = self.egress.get_egress(context, sid).await?;
+        let is_own = CallId::try_new(call).is_ok_and(|id| id.as_str() == info.sip_call_id);
+        // The recording of a conference also has the calls that did not start it.
+        if is_own
+            || self
+                .ids_of_call(context, call)
+                .await?
+                .is_some_and(|ids| ids.contains(&info.egress_id))
+        {
+            return Ok(info);
+        }
+        Err(ApiError::new(
+            Code::NotFound,
+            "this recording is not of this call: list the recordings of the call",
+        ))
+    }
+
+    pub(crate) async fn fetch_of_call(
+        &self,
+        context: &Context,
+        call: &str,
+        sid: &str,
+    ) -> Result<RecordingResource, ApiError> {
+        Ok(self.resource(&self.find_of_call(context, call, sid).await?, context))
+    }
+
+    pub(crate) async fn delete_of_call(
+        &self,
+        context: &Context,
+        call: &str,
+        sid: &str,
+    ) -> Result<(), ApiError> {
+        self.find_of_call(context, call, sid).await?;
+        self.delete(context, sid).await
     }
 
     pub(crate) async fn fetch(
@@ -183,9 +350,7 @@ impl Recordings {
             .unwrap_or_default();
         let account = context.caller.key();
         let path = format!("{PATH_PREFIX}Accounts/{account}/Recordings/{sid}");
-        let started = rfc2822(Timestamp {
-            unix_nanos: info.started_at.cast_unsigned(),
-        });
+        let started = rfc2822(started(info));
         let length = u64::try_from(info.ended_at - info.started_at).map(Duration::from_nanos);
         RecordingResource {
             sid,
@@ -203,6 +368,12 @@ impl Recordings {
             uri: format!("{path}.json"),
             media_url: format!("{}{path}", self.egress.base_url()),
         }
+    }
+}
+
+fn started(info: &EgressInfo) -> Timestamp {
+    Timestamp {
+        unix_nanos: info.started_at.cast_unsigned(),
     }
 }
 

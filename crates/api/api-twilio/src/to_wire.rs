@@ -1,11 +1,12 @@
 //! A call in Twilio's JSON.
 
 use serde::Serialize;
-use tandem_call_log::{CallRecord, CallState, Direction};
-use tandem_model::{AnsweredBy, CallId};
+use tandem_api_calls::CallView;
+use tandem_call_log::{CallState, Direction};
+use tandem_model::CallId;
 use tandem_twiml::rfc2822;
 
-use crate::endpoint::PATH_PREFIX;
+use crate::path::PATH_PREFIX;
 
 /// Twilio's call resource, without the fields that would always be `null`.
 #[derive(Serialize)]
@@ -21,7 +22,7 @@ pub(crate) struct CallResource {
     end_time: Option<String>,
     /// Whole seconds as a text; `None` while the call is live.
     duration: Option<String>,
-    answered_by: Option<&'static str>,
+    answered_by: Option<String>,
     api_version: &'static str,
     uri: String,
 }
@@ -47,14 +48,13 @@ impl CallResource {
         }
     }
 
-    pub(crate) fn of(record: &CallRecord, account: &str) -> Self {
-        let times = record.times;
-        let from = record.parties.from.as_str();
-        let to = record.parties.to.as_str();
+    pub(crate) fn new(call: &CallView, account: &str) -> Self {
+        let times = call.times();
+
         let seconds = times.duration().unwrap_or_default().as_secs_f64().ceil();
         Self {
-            status: status(record),
-            direction: match record.direction {
+            status: status(call),
+            direction: match call.direction() {
                 Direction::Inbound => "inbound",
                 Direction::Outbound => "outbound-api",
             },
@@ -62,8 +62,8 @@ impl CallResource {
             start_time: times.answered.map(rfc2822),
             end_time: times.ended.map(rfc2822),
             duration: times.ended.map(|_| seconds.to_string()),
-            answered_by: record.details.answered_by.map(AnsweredBy::as_str),
-            ..Self::queued(record.id.as_str(), account, from, to)
+            answered_by: Some(call.answered_by.clone()).filter(|name| !name.is_empty()),
+            ..Self::queued(&call.call_id, account, &call.from, &call.to)
         }
     }
 }
@@ -75,15 +75,15 @@ pub(crate) fn call_sid(id: &str) -> String {
         .unwrap_or_default()
 }
 
-fn status(record: &CallRecord) -> &'static str {
-    let was_answered = record.times.answered.is_some();
-    let is_dialling = record.direction == Direction::Outbound && record.times.ringing.is_none();
-    match record.state {
+pub(crate) fn status(call: &CallView) -> &'static str {
+    let was_answered = call.times().answered.is_some();
+    let is_dialling = call.direction() == Direction::Outbound && call.times().ringing.is_none();
+    match call.state() {
         CallState::Ringing if is_dialling => "queued",
         CallState::Ringing => "ringing",
         CallState::Active => "in-progress",
         CallState::Ended => {
-            tandem_twiml::end_status(was_answered, record.final_status, record.reason)
+            tandem_twiml::end_status(was_answered, call.final_status(), call.reason())
         }
     }
 }

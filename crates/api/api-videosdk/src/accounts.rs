@@ -64,7 +64,7 @@ impl Accounts {
             let spec = fields.applied_to(AccountSpec::default())?;
             let command = Command::CreateAccount(Box::new(spec));
             self.accounts
-                .write_account(&request.context, command, None)
+                .write_account(request.context, command, None)
                 .await
         };
         let answer = created.await.map_err(with_own_field_name)?;
@@ -92,9 +92,9 @@ impl Accounts {
     }
 
     pub(super) async fn get(&self, request: &RestRequest<'_>) -> Outcome<Account> {
-        let sip_account_id = request.id.to_owned();
+        let sip_account_id = request.id.to_string();
         let get = wire::GetSipAccountRequest { sip_account_id };
-        let answer = self.accounts.get_sip_account(&request.context, get).await?;
+        let answer = self.accounts.get_sip_account(request.context, get).await?;
         let account = Account::new(answer.message.account.unwrap_or_default());
         Ok(at(answer.revision, account))
     }
@@ -105,23 +105,23 @@ impl Accounts {
         body: Body<'_, AccountChange>,
     ) -> Outcome<Account> {
         let update = wire::UpdateSipAccountRequest {
-            sip_account_id: request.id.to_owned(),
+            sip_account_id: request.id.to_string(),
             action: Some(Action::Update(body.parse()?.into())),
         };
         let answer = self
             .accounts
-            .update_sip_account(&request.context, update)
+            .update_sip_account(request.context, update)
             .await
             .map_err(with_own_field_name)?;
         Ok(at(answer.revision, Account::new(answer.message)))
     }
 
     pub(super) async fn delete(&self, request: &RestRequest<'_>) -> Outcome<Message> {
-        let sip_account_id = request.id.to_owned();
+        let sip_account_id = request.id.to_string();
         let delete = wire::DeleteSipAccountRequest { sip_account_id };
         let answer = self
             .accounts
-            .delete_sip_account(&request.context, delete)
+            .delete_sip_account(request.context, delete)
             .await?;
         let message = "Account deleted successfully";
         Ok(at(answer.revision, Message { message }))
@@ -129,7 +129,7 @@ impl Accounts {
 
     pub(super) async fn presence(&self, request: &RestRequest<'_>) -> Outcome<Presence> {
         request.context.caller.check(Grant::SipRead)?;
-        let account = self.accounts.named_account(request.id)?;
+        let account = self.accounts.named_account(&request.id)?;
         Ok(Presence::new(self.accounts.presence(&account).await?).into())
     }
 
@@ -140,7 +140,7 @@ impl Accounts {
     ) -> Outcome<Presence> {
         let counts = body.parse()?;
         let set = wire::SetMessageWaitingRequest {
-            sip_account_id: request.id.to_owned(),
+            sip_account_id: request.id.to_string(),
             messages: Some(wire::MessageCounts {
                 new: counts.new.unwrap_or_default(),
                 old: counts.old.unwrap_or_default(),
@@ -150,7 +150,7 @@ impl Accounts {
         };
         let answer = self
             .accounts
-            .set_message_waiting(&request.context, set)
+            .set_message_waiting(request.context, set)
             .await?;
         Ok(Presence::new(answer.message).into())
     }

@@ -3,7 +3,7 @@
 use axum::response::{IntoResponse, Response};
 use http::StatusCode;
 use http::header::{CONTENT_TYPE, ETAG, HeaderValue, RETRY_AFTER};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use tandem_api_base::request::{Encoding, Reply};
 use tandem_api_base::time::rfc3339_millis;
 use tandem_api_base::{Answer, ApiError, Code};
@@ -52,8 +52,7 @@ pub(crate) struct Failure {
 }
 
 /// A time in UTC, with milliseconds.
-// All such texts have the same length, so their order is that of the times.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Serialize, ToSchema)]
 #[schema(format = DateTime)]
 pub(crate) struct Time(String);
 
@@ -75,13 +74,6 @@ pub(crate) fn encode<T: Serialize>(answer: Answer<T>) -> Reply {
 fn to_json(body: &impl Serialize) -> String {
     let value = serde_json::to_value(body).expect("the keys of all maps are strings");
     value.to_string()
-}
-
-/// A successful response.
-pub(crate) fn success(status: StatusCode, reply: Reply, request_id: &str) -> Response {
-    let mut response = reply.into_response();
-    *response.status_mut() = status;
-    with_request_id(response, request_id)
 }
 
 /// An error response; the SDKs show `message`.
@@ -109,7 +101,7 @@ pub fn failure(error: &ApiError, request_id: &str) -> Response {
     with_request_id(response, request_id)
 }
 
-fn with_request_id(mut response: Response, request_id: &str) -> Response {
+pub(crate) fn with_request_id(mut response: Response, request_id: &str) -> Response {
     if let Ok(id) = HeaderValue::try_from(request_id) {
         response.headers_mut().insert("x-request-id", id);
     }

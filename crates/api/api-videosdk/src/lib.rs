@@ -1,12 +1,7 @@
 //! VideoSDK's API over the same trunks, rules, calls and rooms: `/v2/sip/…` and `/v2/rooms`.
 //!
-//! ```text
-//! request ─► endpoint ─► token ─┬─► this node: resource ─► body ─► command ─► response
-//!                               └─► the leader, under the same name
-//! ```
-//!
 //! A routing rule is a dispatch rule with the trunks of its numbers; a gateway is a trunk. Both APIs share the stored
-//! objects. Read the table in `endpoints.rs` and then `serve.rs` first.
+//! objects. Read the table in `endpoints.rs` first.
 //!
 //! The doc comments of types that derive `ToSchema` or `IntoParams` appear in `/v2/openapi.json`, so they address clients.
 
@@ -15,6 +10,7 @@ mod answer;
 mod auth;
 mod body;
 mod calls;
+mod dialect;
 mod endpoints;
 mod gateways;
 mod numbers;
@@ -23,13 +19,12 @@ mod recordings;
 mod request;
 mod rooms;
 mod rules;
-mod serve;
 mod values;
 mod webhooks;
 
 pub use answer::failure;
 pub use auth::VideoSdkKeys;
-pub use request::SERVICE;
-pub use serve::VideoSdk;
+pub use dialect::VideoSdk;
+pub use endpoints::VideoSdkMethods;
 pub use webhooks::payload::call_event;
 pub use webhooks::receivers::CatalogReceivers;

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use tandem_api_base::ApiError;
 use utoipa::openapi::schema::{Array, Object, Schema};
 use utoipa::openapi::{Ref, RefOr};
@@ -129,7 +129,7 @@ impl Paging {
 }
 
 /// A page of a list.
-#[derive(Serialize, Deserialize)]
+#[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Page<T> {
     /// `None` only between nodes.
@@ -138,7 +138,7 @@ pub(crate) struct Page<T> {
     data: Vec<T>,
 }
 
-#[derive(Serialize, Deserialize, ToSchema)]
+#[derive(Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 struct PageInfo {
     current_page: usize,
@@ -148,16 +148,12 @@ struct PageInfo {
 }
 
 impl<T> Page<T> {
-    /// All items of this node, for the node that merges the lists and selects the page.
+    /// All items of this node, for a node with 0.2.0, which merges the lists and selects the page.
     pub(super) fn whole(data: Vec<T>) -> Self {
         Self {
             page_info: None,
             data,
         }
-    }
-
-    pub(super) fn into_items(self) -> Vec<T> {
-        self.data
     }
 }
 

@@ -57,7 +57,7 @@ impl Recordings {
         };
         let started = self
             .egress
-            .start_room_composite_egress(&request.context, start)
+            .start_room_composite_egress(request.context, start)
             .await?;
         let recording = Recording {
             warnings: Some(object.warn_without_effect(&IGNORED)),
@@ -79,7 +79,7 @@ impl Recordings {
             active: true,
             ..Default::default()
         };
-        let listed = self.egress.list_egress(&request.context, list).await?;
+        let listed = self.egress.list_egress(request.context, list).await?;
         let mut active = listed.message.items;
         active.retain(|egress| {
             egress.room_name == room_id
@@ -94,7 +94,7 @@ impl Recordings {
         }
         for wire::EgressInfo { egress_id, .. } in active {
             let stop = wire::StopEgressRequest { egress_id };
-            self.egress.stop_egress(&request.context, stop).await?;
+            self.egress.stop_egress(request.context, stop).await?;
         }
         let message = "Recording stopped";
         Ok(Message { message }.into())
@@ -117,11 +117,14 @@ impl Recordings {
         loop {
             let listed = self
                 .egress
-                .list_egress(&request.context, list.clone())
+                .list_egress(request.context, list.clone())
                 .await?;
             let mut items = listed.message.items;
             read += items.len();
-            items.retain(|egress| filter.session_id.is_none_or(|id| egress.room_id == id));
+            items.retain(|egress| {
+                filter.session_id.is_none_or(|id| egress.room_id == id)
+                    && filter.query.is_none_or(|room| egress.room_name == room)
+            });
             found.extend(items);
             list.page_token = listed.message.next_page_token;
             if list.page_token.is_none() || found.len() > page.end() || read >= MAX_LISTED {
@@ -131,15 +134,15 @@ impl Recordings {
     }
 
     pub(super) async fn get(&self, request: &RestRequest<'_>) -> Outcome<Recording> {
-        let info = self.egress.get_egress(&request.context, request.id).await?;
+        let info = self.egress.get_egress(request.context, &request.id).await?;
         Ok(Recording::new(info).into())
     }
 
     pub(super) async fn delete(&self, request: &RestRequest<'_>) -> Outcome<Message> {
         let delete = wire::DeleteEgressRequest {
-            egress_id: request.id.to_owned(),
+            egress_id: request.id.to_string(),
         };
-        self.egress.delete_egress(&request.context, delete).await?;
+        self.egress.delete_egress(request.context, delete).await?;
         let message = "Recording deleted";
         Ok(Message { message }.into())
     }

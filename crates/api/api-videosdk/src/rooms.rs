@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use tandem_api_base::auth::Grant;
 use tandem_api_base::call_changes::CallChanges;
 use tandem_api_base::context::Context;
-use tandem_api_base::rooms::{check_own_rooms, create_room, list_rooms, room_unreachable};
+use tandem_api_base::rooms::{create_room, list_rooms, room_unreachable};
 use tandem_api_base::{ApiError, Code, Handles};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{RoomConfig, RoomName};
@@ -50,7 +50,6 @@ impl Rooms {
         body: Body<'_, NewRoom>,
     ) -> Outcome<Room> {
         request.context.caller.check(Grant::RoomCreate)?;
-        check_own_rooms(&self.rooms)?;
         let object = body.object()?;
         object.refuse(
             &UNSUPPORTED,
@@ -82,19 +81,17 @@ impl Rooms {
 
     pub(super) async fn list(&self, request: &RestRequest<'_>) -> Outcome<Page<Room>> {
         request.context.caller.check(Grant::RoomList)?;
-        check_own_rooms(&self.rooms)?;
         let page = request.query.page()?;
         let filter = RoomFilter {
             query: request.query.get("query"),
         };
-        let rooms = list_rooms(&self.rooms, &request.context, filter.query.as_slice()).await;
+        let rooms = list_rooms(&self.rooms, request.context, filter.query.as_slice()).await;
         Ok(page.select(rooms.iter(), Room::new).into())
     }
 
     pub(super) async fn get(&self, request: &RestRequest<'_>) -> Outcome<Room> {
         request.context.caller.check(Grant::RoomList)?;
-        check_own_rooms(&self.rooms)?;
-        Ok(self.find(&request.context, request.id).await?.into())
+        Ok(self.find(request.context, &request.id).await?.into())
     }
 
     /// Ends a room for all participants.
@@ -104,11 +101,10 @@ impl Rooms {
         body: Body<'_, RoomId>,
     ) -> Outcome<Room> {
         request.context.caller.check(Grant::RoomCreate)?;
-        check_own_rooms(&self.rooms)?;
         let name = request
             .context
             .room_name("roomId", &body.parse()?.room_id)?;
-        let mut room = self.find(&request.context, name.as_str()).await?;
+        let mut room = self.find(request.context, name.as_str()).await?;
         // The room may have ended by itself during this request, which counts as success too.
         let deleted = self.rooms.delete_room(&name).await;
         let calls = deleted.map_err(room_unreachable)?.unwrap_or_default();

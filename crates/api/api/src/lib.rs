@@ -26,8 +26,9 @@ pub use config::access::{AccessConfig, ClientLimits};
 pub use config::webhooks::LiveKitWebhooks;
 pub use config::{ApiConfig, OidcConfig, Options};
 pub use error::ServeError;
-pub use methods::METHODS;
+pub use methods::{METHODS, rpc_names};
 pub use serve::{Listeners, Running, serve};
+pub use tandem_api_base::methods::{Effect, Method, ServedBy};
 pub use webhooks::notifier::NotifierOwner;
 
 pub use tandem_api_accounts::SipServers;

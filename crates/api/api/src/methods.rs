@@ -1,4 +1,4 @@
-//! All methods of this node: the list of their names, and the entry point for requests from other nodes.
+//! All methods of this node: the list of their rows, and the entry point for requests from other nodes.
 
 use std::sync::{Arc, LazyLock};
 
@@ -13,10 +13,11 @@ use tandem_api_base::forward::answer::{EventStream, Hop, LocalMethods};
 use tandem_api_base::key_lookup::KeyLookup;
 use tandem_api_base::keys::KeyRing;
 use tandem_api_base::methods::dispatcher::Dispatcher;
+use tandem_api_base::methods::{Method, Services as _};
 use tandem_api_base::request::{MethodName, Reply, Request};
 use tandem_api_livekit::LiveKitMethods;
-use tandem_api_twilio::Twilio;
-use tandem_api_videosdk::{SERVICE, VideoSdk, VideoSdkKeys};
+use tandem_api_twilio::TwilioMethods;
+use tandem_api_videosdk::{VideoSdkKeys, VideoSdkMethods};
 use tandem_control_plane::ControlPlane;
 use tandem_model::Role;
 use tandem_signalling::{DispatchService, Signalling};
@@ -27,31 +28,35 @@ use tonic::{Status, Streaming};
 
 use crate::access::callers::Callers;
 
-/// The service and the name of every method.
-pub static METHODS: LazyLock<Vec<MethodName<'static>>> = LazyLock::new(|| {
-    let parts = [
-        LiveKitMethods::METHODS,
-        DispatchService::METHODS,
-        AccountMethods::METHODS,
-        AdminMethods::METHODS,
-        ClusterMethods::METHODS,
-        CallStreams::METHODS,
-        AuditMethods::METHODS,
-    ];
-    parts
-        .into_iter()
-        .flatten()
-        .map(|method| method.name)
-        .collect()
+/// The rows of all APIs.
+pub static METHODS: LazyLock<Vec<&'static Method>> = LazyLock::new(|| {
+    [
+        LiveKitMethods::methods(),
+        DispatchService::methods(),
+        AccountMethods::methods(),
+        AdminMethods::methods(),
+        ClusterMethods::methods(),
+        CallStreams::methods(),
+        AuditMethods::methods(),
+        VideoSdkMethods::methods(),
+        TwilioMethods::methods(),
+    ]
+    .concat()
 });
+
+/// The service and the name of every method of Twirp and gRPC, with the internal ones.
+pub fn rpc_names() -> impl Iterator<Item = MethodName<'static>> {
+    METHODS
+        .iter()
+        .filter(|method| method.route.is_none())
+        .map(|method| method.name)
+}
 
 /// The methods that other nodes can call on this one.
 pub(crate) struct NodeMethods {
     pub(crate) key_ring: KeyRing,
     pub(crate) key_lookup: KeyLookup,
     pub(crate) dispatcher: Arc<Dispatcher>,
-    pub(crate) videosdk: VideoSdk,
-    pub(crate) twilio: Twilio,
     pub(crate) signalling: Signalling,
     pub(crate) plane: ControlPlane,
     pub(crate) forwarder: Forwarder,
@@ -106,13 +111,6 @@ impl LocalMethods for NodeMethods {
                         .await,
                 );
             }
-            // The REST APIs are not in the table of methods, and have service names of their own between nodes.
-            if service == SERVICE {
-                return Some(self.videosdk.serve_for_node(method, request).await);
-            }
-            if service == tandem_api_twilio::SERVICE {
-                return Some(self.twilio.serve_for_node(method, request).await);
-            }
             Some(
                 self.dispatcher
                     .serve_for_node((service, method), request)?
@@ -151,6 +149,6 @@ mod tests {
 
     #[test]
     fn each_method_is_in_one_part_of_the_table() {
-        assert_eq!(BTreeSet::from_iter(METHODS.iter()).len(), METHODS.len());
+        assert_eq!(BTreeSet::from_iter(rpc_names()).len(), rpc_names().count());
     }
 }

@@ -14,7 +14,6 @@ use tandem_api_base::commands::Commands;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::forward::answer::LocalMethods;
 use tandem_api_base::forward::service::ForwardService;
-use tandem_api_base::http_request::RequestLimits;
 use tandem_api_base::key_lookup::KeyLookup;
 use tandem_api_base::keys::{KeyLeases, KeyUses, LimitsByKey};
 use tandem_api_base::listen::grpc::serve_grpc;
@@ -24,10 +23,10 @@ use tandem_api_base::secrets::Secrets;
 use tandem_api_base::signer::SigningKeyGenerator;
 use tandem_api_base::warnings::{KnownWorkers, RuleWarnings};
 use tandem_api_calls::records::Records;
-use tandem_api_calls::{CallRecordings, EgressService};
+use tandem_api_calls::{CallFinder, CallRecordings, EgressService};
 use tandem_api_livekit::LiveKitMethods;
-use tandem_api_twilio::Twilio;
-use tandem_api_videosdk::VideoSdk;
+use tandem_api_twilio::{Twilio, TwilioMethods};
+use tandem_api_videosdk::{VideoSdk, VideoSdkKeys, VideoSdkMethods};
 use tandem_call_store::CallStore;
 use tandem_oidc::Provider;
 use tandem_signalling::{Agents, DispatchService, Signalling};
@@ -174,14 +173,16 @@ pub fn serve(
         call_streams: call_streams.clone(),
         sip_servers: sip_servers.clone(),
         capture: config.capture.clone(),
-        records: records.clone(),
+        records,
+        videosdk_keys: config.videosdk_keys.clone(),
         webhooks,
     };
-    let dispatcher = Arc::new(Dispatcher::new(&handles, of_cluster, move |handles| {
-        shared.tables(handles)
-    }));
-    let videosdk = VideoSdk::new(&handles, egress.clone(), config.videosdk_keys.clone());
-    let twilio = Twilio::new(&handles, egress.clone(), records, config.keys.clone());
+    let dispatcher = Arc::new(Dispatcher::new(
+        &handles,
+        config.timeout,
+        of_cluster,
+        move |handles| shared.tables(handles),
+    ));
 
     let provider = config.oidc.take();
     let provider = provider.map(|oidc| start_provider(oidc, &tasks));
@@ -195,17 +196,14 @@ pub fn serve(
         audit: handles.audit.clone(),
         dispatcher: Arc::clone(&dispatcher),
         egress: egress.clone(),
-        videosdk: videosdk.clone(),
-        twilio: twilio.clone(),
+        videosdk: VideoSdk::new(config.videosdk_keys.clone()),
+        twilio: Twilio::new(config.keys.clone()),
         watchers: Watchers::new(&handles, options.watch, stopping.clone()),
         call_streams,
         callers: callers.clone(),
         key_leases: handles.key_leases.clone(),
         metrics,
-        limits: RequestLimits {
-            max_body: config.max_body,
-            timeout: config.timeout,
-        },
+        max_body: config.max_body,
         readiness: Readiness::new(handles.membership.nodes, Arc::clone(&is_draining)),
         test_phone: config.test_phone,
     };
@@ -219,8 +217,6 @@ pub fn serve(
         key_ring: handles.key_ring,
         key_lookup: handles.key_lookup,
         dispatcher,
-        videosdk,
-        twilio,
         signalling,
     });
     // Weak, so that the open connections of other nodes do not keep the services alive after a shutdown.
@@ -250,6 +246,7 @@ struct SharedServices {
     sip_servers: SipServers,
     capture: Capture,
     records: CallStore,
+    videosdk_keys: VideoSdkKeys,
     webhooks: Webhooks,
 }
 
@@ -259,6 +256,7 @@ impl SharedServices {
         let recordings = CallRecordings::new(self.egress.clone(), handles.plane.project());
         let store = self.records.of_project(handles.plane.project());
         let records = Records::new(handles, store.clone(), self.capture.clone(), recordings);
+        let finder = CallFinder::new(handles, records.clone());
         vec![
             Box::new(LiveKitMethods::new(handles, self.egress.clone())),
             Box::new(DispatchService::new(handles, self.agents.clone())),
@@ -270,6 +268,18 @@ impl SharedServices {
                 store,
                 self.webhooks.clone(),
                 self.call_streams.clone(),
+            )),
+            Box::new(VideoSdkMethods::new(
+                handles,
+                finder.clone(),
+                self.egress.clone(),
+                &self.videosdk_keys,
+            )),
+            Box::new(TwilioMethods::new(
+                handles,
+                finder,
+                self.egress.clone(),
+                self.records.clone(),
             )),
         ]
     }
@@ -324,7 +334,12 @@ fn handles(
         key_ring: config.keys.ring().clone(),
         key_leases: KeyLeases::new(plane.stored_keys(), key_uses.clone()),
         key_lookup: KeyLookup::new(plane.clone(), writers.forwarder.clone(), key_limits.clone()),
-        call_scope: CallScope::new(plane.clone(), writers.forwarder.clone(), key_limits.clone()),
+        call_scope: CallScope::new(
+            plane.clone(),
+            writers.forwarder.clone(),
+            key_limits.clone(),
+            backends.recorder.handle().clone(),
+        ),
         callback_keys: config.callback_keys(plane.stored_keys()),
         key_uses,
         plane,
@@ -377,7 +392,6 @@ fn grpc_services(
         watchers: state.watchers.clone(),
         call_streams: state.call_streams.clone(),
         callers: state.callers.clone(),
-        timeout: config.timeout,
         max_message: config.max_body,
     };
     // A client that compresses does so on its whole channel, so every service accepts gzip.

@@ -88,12 +88,7 @@ impl DispatchService {
         request: wire::DeleteAgentDispatchRequest,
     ) -> Outcome<wire::AgentDispatch> {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
-        let Some(name) = room_here(&self.rooms, context, &request.room)? else {
-            return self
-                .forwarder
-                .to_room_node(context, (SERVICE, "DeleteDispatch"), &request)
-                .await;
-        };
+        let name = room_here(&self.rooms, context, &request.room)?;
         let found = self
             .dispatches(&name)
             .into_iter()
@@ -109,12 +104,7 @@ impl DispatchService {
         request: wire::ListAgentDispatchRequest,
     ) -> Outcome<wire::ListAgentDispatchResponse> {
         context.caller.check(Grant::RoomRead(&request.room))?;
-        let Some(name) = room_here(&self.rooms, context, &request.room)? else {
-            return self
-                .forwarder
-                .to_room_node(context, (SERVICE, "ListDispatch"), &request)
-                .await;
-        };
+        let name = room_here(&self.rooms, context, &request.room)?;
         let mut agent_dispatches = self.dispatches(&name);
         agent_dispatches.retain(|dispatch| {
             request.dispatch_id.is_empty() || dispatch.id == request.dispatch_id
@@ -205,11 +195,11 @@ pub(crate) fn check_deployment(deployment: &str) -> Result<(), ApiError> {
 method_table! {
     DispatchService;
     "livekit.AgentDispatchService" {
-        AnyNode "CreateDispatch" => create_dispatch,
-        AnyNode "DeleteDispatch" => delete_dispatch,
-        AnyNode "ListDispatch" => list_dispatch,
+        "CreateDispatch" => create_dispatch, AnyNode ChangesCalls [Room(room)] { needs_own_rooms: true };
+        "DeleteDispatch" => delete_dispatch, Host ChangesCalls [Room(room)] { needs_own_rooms: true };
+        "ListDispatch" => list_dispatch, Host Reads { needs_own_rooms: true };
     }
     "tandem.admin.v1.Admin" {
-        AnyNode "ListAgents" => list_agents,
+        "ListAgents" => list_agents, AnyNode Reads { needs_own_rooms: true };
     }
 }

@@ -162,6 +162,6 @@ fn resumable(ending: Ending) -> ApiError {
 method_table! {
     CallStreams;
     "tandem.admin.v1.Admin" {
-        Internal "ReadCallEvents" => read_call_events,
+        "ReadCallEvents" => read_call_events, Internal Reads;
     }
 }

@@ -3,9 +3,8 @@
 use tandem_api_base::Outcome;
 use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
-use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_api_calls::call_to_wire::unknown;
-use tandem_call_log::CallState;
+use tandem_call_log::CallRecord;
 use tandem_model::{CallId, ReasonCode};
 use tandem_wire::admin::{HangUpCallRequest, HangUpCallResponse};
 
@@ -19,20 +18,15 @@ impl CallLogService {
     ) -> Outcome<HangUpCallResponse> {
         context.caller.check(Grant::CallAdmin)?;
         let id = CallId::try_new(&request.call_id).map_err(|_| unknown())?;
-        // The id does not say which node has the call, so all other nodes are asked if this one lacks it.
-        let Some(record) = self.plane.calls().get(&id) else {
-            let asked = Request::protobuf(context, &request);
-            let reply =
-                self.forwarder
-                    .to_call_node((ADMIN_SERVICE, "HangUpCall"), &asked, unknown());
-            return Ok(reply.await?.read::<HangUpCallResponse>()?.into());
-        };
-        let was_live = record.state != CallState::Ended;
+        let was_live = self.finder.live(id.as_str()).is_some();
         // A request that is repeated after `not-copied` finds the call ended here, while a standby may still continue it.
-        let was_hung_up =
-            record.reason == Some(ReasonCode::Removed) && record.times.answered.is_some();
-        if was_live || was_hung_up {
+        let was_hung_up = |record: CallRecord| {
+            record.reason == Some(ReasonCode::Removed) && record.times.answered.is_some()
+        };
+        if was_live || self.plane.calls().get(&id).is_some_and(was_hung_up) {
             self.call_changes.hang_up(&id).await?;
+        } else {
+            self.finder.ended(context, id.as_str()).await?;
         }
         Ok(HangUpCallResponse { was_live }.into())
     }

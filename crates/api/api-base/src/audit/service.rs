@@ -60,8 +60,8 @@ impl AuditMethods {
 method_table! {
     AuditMethods;
     "tandem.admin.v1.Admin" {
-        Internal "RecordAudit" => record_audit,
-        Internal "CopyAudit" => copy_audit,
+        "RecordAudit" => record_audit, Internal ChangesCatalog;
+        "CopyAudit" => copy_audit, Internal ChangesNodes;
     }
 }
 

@@ -131,7 +131,7 @@ impl Commands {
         context: &Context,
         write: impl Future<Output = Result<Reply, ApiError>>,
     ) -> Result<Reply, ApiError> {
-        self.check_can_decide(context).await?;
+        self.check_can_decide(context)?;
         // The leadership term is noted before the method reads the catalog, so that the confirmation covers that read.
         // An error here counts only if a confirmation is needed.
         let lead = self.plane.lead().await;
@@ -154,7 +154,7 @@ impl Commands {
     /// # Errors
     /// `unauthenticated` without the grant that all writes need, so that such requests do not reach the leader. Otherwise
     /// an undecided error, with which the caller forwards the request.
-    async fn check_can_decide(&self, context: &Context) -> Result<(), ApiError> {
+    fn check_can_decide(&self, context: &Context) -> Result<(), ApiError> {
         let is_repeat = context
             .event_id
             .as_ref()
@@ -169,7 +169,6 @@ impl Commands {
         if context.caller.role() < Grant::SipAdmin.least_role() {
             return Ok(());
         }
-        self.wait_for_revision(context).await?;
         Err(ApiError::not_applied("another node leads"))
     }
 

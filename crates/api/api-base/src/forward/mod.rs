@@ -37,14 +37,13 @@ use crate::auth::REQUIRED_ROLE;
 use crate::error::{Applied, UPGRADE_NEEDED};
 use crate::missing_nodes::MissingNodes;
 use crate::request::{Encoding, MethodName, Reply, Request};
+use crate::timeouts::TimeLimit;
 use crate::{ApiError, Code};
 use leader_client::{LeaderClient, LeaderConnection};
 use message::{MAX_ANSWER_LEN, read_answer, unreachable, write_request};
 
 /// The default time limit for finding a node that decides a request.
 pub const FORWARD_TIMEOUT: Duration = Duration::from_secs(3);
-/// Methods that may change thousands of objects. While there is a leader, they get all the time that the client grants.
-const BULK_METHODS: [&str; 2] = ["Apply", "Rollback"];
 /// How much longer a write looks for a leader while the voters are far apart. An election takes 3 to 6 s there.
 const SLOW_FORWARD_FACTOR: u32 = 3;
 
@@ -88,6 +87,7 @@ impl Forwarder {
     pub async fn serve<F: Future<Output = Result<Reply, ApiError>>>(
         &self,
         method: MethodName<'_>,
+        limit: TimeLimit,
         request: Request,
         here: impl Fn(Request) -> F,
     ) -> Result<Reply, ApiError> {
@@ -105,15 +105,15 @@ impl Forwarder {
         let again = || async move { decided(here(request.clone()).await) };
         let forward =
             |node| async move { decided(self.to_any_release(node, method, request, here).await) };
-        let time_limit = self.time_limit(method, request);
+        let time_limit = self.time_limit(limit, request);
         self.plane
             .forwarding()
             .write(time_limit, first, again, forward)
             .await?
     }
 
-    fn time_limit(&self, method: MethodName<'_>, request: &Request) -> Duration {
-        let is_bulk = BULK_METHODS.contains(&method.1) && self.plane.leader() != Leader::Nobody;
+    fn time_limit(&self, limit: TimeLimit, request: &Request) -> Duration {
+        let is_bulk = limit == TimeLimit::Bulk && self.plane.leader() != Leader::Nobody;
         match request.context.time_left() {
             Some(granted) if is_bulk => granted,
             Some(_) | None if self.plane.is_slow() => SLOW_FORWARD_FACTOR * self.timeout,

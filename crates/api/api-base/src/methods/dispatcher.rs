@@ -1,33 +1,43 @@
-//! Finds the method of a request, and the node that serves it.
+//! The one pipeline for the requests of all APIs.
 //!
-//! Each crate with services provides one part of the table
-//! of methods. A request is first tried on this node. A write that only the leader can decide fails there as undecided,
-//! and the `Forwarder` then sends it to the leader.
+//! ```text
+//! client ─► time limit ─► span, metric ─┐                       ┌─► the leader, if this node cannot decide a write
+//!                                       ├─► checks ─► handler ──┤
+//! other node ───────────────────────────┘                       └─► the other nodes, if this one lacks the call or room
+//! ```
+//!
+//! A request is first tried on this node. The row of its method says which checks it gets, and where it may go from here.
 
 use std::sync::Arc;
+use std::time::Duration;
 
-use serde_json::Value;
+use bytes::Bytes;
+use futures::future::BoxFuture;
 use tandem_rooms::Cluster;
 use tandem_telemetry::instruments::ApiRequest;
 use tandem_telemetry::spans;
 
-use super::{Invocation, Method, MethodTable, ServedBy, Serving, json};
+use super::route::{RequestLine, Route};
+use super::{Effect, Invocation, Method, MethodTable, ServedBy, Serving};
 use crate::auth::Caller;
 use crate::call_scope::CallScope;
 use crate::commands::Commands;
+use crate::context::Context;
 use crate::forward::Forwarder;
+use crate::forward::other_nodes::is_unknown_call;
 use crate::projects::{PerProject, check_default};
-use crate::request::{MethodName, Reply, Request};
+use crate::request::{Encoding, MethodName, Reply, Request};
 use crate::rooms::check_own_rooms;
-use crate::traced::code_of;
-use crate::{ApiError, Code, Handles};
+use crate::timeouts::too_slow;
+use crate::traced::{code_of, traced};
+use crate::{ApiError, Handles};
 
 /// Parts of the table, of which no two have the same method.
 pub type Tables = Vec<Box<dyn MethodTable>>;
 
 /// Serves the methods of all parts of the table.
 pub struct Dispatcher {
-    rows: Vec<Row>,
+    entries: Vec<Entry>,
     /// The methods that concern the whole cluster. Only the default project can call them.
     of_cluster: Arc<Tables>,
     of_projects: PerProject<Tables>,
@@ -35,15 +45,38 @@ pub struct Dispatcher {
     forwarder: Forwarder,
     rooms: Cluster,
     scope: CallScope,
+    usual_timeout: Duration,
 }
 
-/// A method, and the part of the table that has it.
+/// A method, and the place of its row.
 #[derive(Clone, Copy)]
-struct Row {
-    method: Method,
+pub struct Entry {
+    method: &'static Method,
     is_of_cluster: bool,
     /// The position among the tables of the cluster, or among those of a project.
     table: usize,
+    row: usize,
+}
+
+impl Entry {
+    /// The description of the method.
+    #[must_use]
+    pub fn method(self) -> &'static Method {
+        self.method
+    }
+}
+
+/// The request of a client, before its body is read.
+pub struct RequestHead<'a> {
+    /// The name between nodes: that of the method, or a [`RequestLine`].
+    pub name: &'a str,
+    pub context: Context,
+    /// As [`Request::encoding`].
+    pub encoding: Result<Encoding, ApiError>,
+    /// The timeout that the client has set, if any.
+    pub timeout: Option<Duration>,
+    /// The header of W3C Trace Context; may be empty.
+    pub traceparent: &'a str,
 }
 
 impl Dispatcher {
@@ -51,143 +84,217 @@ impl Dispatcher {
     #[must_use]
     pub fn new(
         handles: &Handles,
+        usual_timeout: Duration,
         of_cluster: Tables,
         of_project: impl Fn(&Handles) -> Tables + Send + Sync + 'static,
     ) -> Self {
-        let mut rows = rows_of(&of_project(handles), false);
-        rows.extend(rows_of(&of_cluster, true));
+        let mut entries = entries_of(&of_project(handles), false);
+        entries.extend(entries_of(&of_cluster, true));
         Self {
-            rows,
+            entries,
             of_cluster: Arc::new(of_cluster),
             of_projects: PerProject::new(handles, of_project),
             commands: handles.commands.clone(),
             forwarder: handles.forwarder.clone(),
             rooms: handles.rooms.clone(),
             scope: handles.call_scope.clone(),
+            usual_timeout,
         }
     }
 
-    /// Whether clients can call the method.
+    /// Finds a method that clients can call over Twirp and gRPC.
     #[must_use]
-    pub fn exists(&self, name: MethodName<'_>) -> bool {
-        self.find_public(name).is_some()
+    pub fn find_rpc(&self, name: MethodName<'_>) -> Option<Entry> {
+        self.find(name).filter(|entry| {
+            entry.method.route.is_none() && entry.method.served_by != ServedBy::Internal
+        })
     }
 
-    /// Serves the request of a client, on this node or on the leader; `None` if the method does not exist.
-    pub fn serve(&self, name: MethodName<'_>, request: Request) -> Option<Serving<'_>> {
-        let row = self.find_public(name)?;
-        Some(Box::pin(async move {
-            let (service, method) = row.method.name;
-            let metric = ApiRequest::begin(service, method);
-            let here = |request| self.serve_here(row, request);
-            let served = self.forwarder.serve(row.method.name, request, here).await;
-            metric.answered(code_of(&served));
-            log_outcome(row.method, &served, false);
-            served
-        }))
+    pub(super) fn find_route(
+        &self,
+        service: &str,
+        line: RequestLine<'_>,
+    ) -> Option<(Entry, &'static Route)> {
+        self.entries.iter().find_map(|entry| {
+            let route = entry.method.route.as_ref()?;
+            (entry.method.name.0 == service && route.matches(line)).then_some((*entry, route))
+        })
     }
 
-    /// Serves the request of another node on this one; `None` if the method does not exist.
-    pub fn serve_for_node(&self, name: MethodName<'_>, request: Request) -> Option<Serving<'_>> {
-        let row = self.find(name)?;
-        Some(Box::pin(async move {
-            let served = self.serve_here(row, request).await;
-            log_outcome(row.method, &served, true);
-            served
-        }))
-    }
-
-    fn find(&self, name: MethodName<'_>) -> Option<Row> {
-        self.rows
+    fn find(&self, name: MethodName<'_>) -> Option<Entry> {
+        self.entries
             .iter()
-            .find(|row| row.method.name == name)
+            .find(|entry| entry.method.answers_to(name))
             .copied()
     }
 
-    fn tables(&self, row: Row, caller: &Caller) -> Result<Arc<Tables>, ApiError> {
-        if row.is_of_cluster {
+    /// Serves the request of a client, on whichever node can. Reading `body` counts towards the time limit, so that a slow
+    /// sender cannot hold the request open.
+    pub fn serve<'a>(
+        &'a self,
+        entry: Entry,
+        head: RequestHead<'a>,
+        body: BoxFuture<'a, Result<Bytes, ApiError>>,
+    ) -> Serving<'a> {
+        Box::pin(async move {
+            let timeout = entry
+                .method
+                .time_limit
+                .timeout(head.timeout, self.usual_timeout);
+            let serving = async {
+                let request = Request {
+                    context: head.context.with_timeout(timeout),
+                    encoding: head.encoding,
+                    body: body.await?,
+                };
+                traced(
+                    spans::request(head.traceparent),
+                    self.serve_anywhere(entry, head.name, request),
+                )
+                .await
+            };
+            tokio::time::timeout(timeout, serving)
+                .await
+                .unwrap_or_else(|_| Err(too_slow()))
+        })
+    }
+
+    /// Serves the request of another node on this one; `None` if the method does not exist.
+    pub fn serve_for_node<'a>(
+        &'a self,
+        name: MethodName<'a>,
+        request: Request,
+    ) -> Option<Serving<'a>> {
+        let entry = self.find(name)?;
+        Some(Box::pin(async move {
+            let served = self.serve_here(entry, name.1, request).await;
+            log_outcome(entry.method, &served, true);
+            served
+        }))
+    }
+
+    async fn serve_anywhere(
+        &self,
+        entry: Entry,
+        name: &str,
+        request: Request,
+    ) -> Result<Reply, ApiError> {
+        let (service, label) = entry.method.name;
+        let metric = ApiRequest::begin(service, label);
+        let here = |request| self.serve_here(entry, name, request);
+        let served = self
+            .forwarder
+            .serve((service, name), entry.method.time_limit, request, here)
+            .await;
+        metric.answered(code_of(&served));
+        log_outcome(entry.method, &served, false);
+        served
+    }
+
+    async fn serve_here(
+        &self,
+        entry: Entry,
+        name: &str,
+        request: Request,
+    ) -> Result<Reply, ApiError> {
+        let (service, label) = entry.method.name;
+        let context = &request.context;
+        spans::method(service, label);
+        // First, because the awaited revision may be the one that creates the caller's project.
+        self.commands.wait_for_revision(context).await?;
+        let tables = self.tables(entry, &context.caller)?;
+        self.check(entry.method, &context.caller)?;
+
+        let invocation = Invocation {
+            method: entry.method,
+            name,
+            request: &request,
+            scope: &self.scope,
+        };
+        let table = &*tables[entry.table];
+        let serving = table.serve(entry.row, invocation);
+        match entry.method.served_by {
+            ServedBy::AnyNode | ServedBy::Internal => serving.await,
+            ServedBy::Leader => self.commands.decide_here(context, serving).await,
+            ServedBy::Host => match serving.await {
+                Err(unknown) if is_unknown_call(&unknown) && !context.is_forwarded => {
+                    Box::pin(self.serve_at_host(table, entry.row, invocation, unknown)).await
+                }
+                served => served,
+            },
+        }
+    }
+
+    /// Asks the other nodes. If none has the call or room, the handler has the last word: a call may have moved here
+    /// meanwhile, or may be on record as ended.
+    async fn serve_at_host(
+        &self,
+        table: &dyn MethodTable,
+        row: usize,
+        invocation: Invocation<'_>,
+        unknown: ApiError,
+    ) -> Result<Reply, ApiError> {
+        let name = (invocation.method.name.0, invocation.name);
+        let served = self
+            .forwarder
+            .to_call_node(name, invocation.request, unknown)
+            .await;
+        if !served.as_ref().is_err_and(is_unknown_call) {
+            return served;
+        }
+        let mut request = invocation.request.clone();
+        request.context.has_no_host = true;
+        table
+            .serve(
+                row,
+                Invocation {
+                    request: &request,
+                    ..invocation
+                },
+            )
+            .await
+    }
+
+    fn tables(&self, entry: Entry, caller: &Caller) -> Result<Arc<Tables>, ApiError> {
+        if entry.is_of_cluster {
             check_default(caller)?;
             return Ok(Arc::clone(&self.of_cluster));
         }
         self.of_projects.of(caller)
     }
 
-    fn find_public(&self, name: MethodName<'_>) -> Option<Row> {
-        self.find(name)
-            .filter(|row| row.method.served_by != ServedBy::Internal)
-    }
-
-    async fn serve_here(&self, row: Row, request: Request) -> Result<Reply, ApiError> {
-        let (service, method) = row.method.name;
-        spans::method(service, method);
-        let tables = self.tables(row, &request.context.caller)?;
+    /// The checks that need no decoded request.
+    fn check(&self, method: &Method, caller: &Caller) -> Result<(), ApiError> {
         // Anonymous requests are refused later, and must not learn the external server's URL from this error.
-        if needs_own_rooms(service, method) && request.context.caller.is_known() {
+        if method.needs_own_rooms && caller.is_known() {
             check_own_rooms(&self.rooms)?;
         }
-        let is_write = row.method.served_by == ServedBy::Leader;
         // This is checked before a write is forwarded too, because each node has the limits of keys in its own
-        // configuration. Methods with a dry run are checked when they record.
-        if is_write && !matches!(method, "Apply" | "Rollback") {
-            self.commands
-                .check_key_may_change(&request.context.caller)?;
+        // configuration. Internal writes, such as audit entries, are the node's own.
+        if method.effect == Effect::ChangesCatalog && method.served_by == ServedBy::Leader {
+            self.commands.check_key_may_change(caller)?;
         }
-        // The method consumes the context. Its clone shares `is_decided`, which `decide_here` reads afterwards.
-        let write_context = is_write.then(|| request.context.clone());
-        let is_limited = !only_reads(row.method) && self.scope.limits(&request.context.caller);
-        let invocation = Invocation {
-            scope: is_limited.then_some(&self.scope),
-            call: request,
-            amend: amendment(method),
-            commands: &self.commands,
-        };
-        let serving = tables[row.table]
-            .serve(row.method.name, invocation)
-            .ok_or_else(|| ApiError::new(Code::BadRoute, "no such method"))?;
-        match write_context {
-            Some(context) => self.commands.decide_here(&context, serving).await,
-            None => serving.await,
-        }
+        Ok(())
     }
 }
 
-fn rows_of(tables: &Tables, is_of_cluster: bool) -> Vec<Row> {
-    let rows = tables.iter().enumerate().flat_map(|(position, table)| {
-        table.methods().iter().map(move |method| Row {
-            method: *method,
-            is_of_cluster,
-            table: position,
-        })
-    });
-    rows.collect()
-}
-
-/// Whether a method belongs to the server that has the rooms. `MoveParticipant` does not, because a SIP caller is moved
-/// by its gateway.
-fn needs_own_rooms(service: &str, method: &str) -> bool {
-    let is_of_rooms = matches!(
-        service,
-        "livekit.RoomService" | "livekit.AgentDispatchService" | "livekit.Egress"
-    );
-    (is_of_rooms && method != "MoveParticipant") || method == "ListAgents"
-}
-
-fn only_reads(method: Method) -> bool {
-    ["List", "Get", "Trace", "Explain"]
-        .iter()
-        .any(|verb| method.name.1.starts_with(verb))
-}
-
-/// The function that rewrites the JSON body of a method before it is decoded.
-fn amendment(method: &str) -> fn(Value) -> Value {
-    match method {
-        "CreateSIPInboundTrunk" | "CreateSIPOutboundTrunk" => json::wrap_trunk,
-        _ => |value| value,
+fn entries_of(tables: &Tables, is_of_cluster: bool) -> Vec<Entry> {
+    let mut entries = Vec::new();
+    for (table, services) in tables.iter().enumerate() {
+        for (row, method) in services.describe().into_iter().enumerate() {
+            entries.push(Entry {
+                method,
+                is_of_cluster,
+                table,
+                row,
+            });
+        }
     }
+    entries
 }
 
 /// The text of an error is left out, because it may quote the request.
-fn log_outcome(method: Method, served: &Result<Reply, ApiError>, is_forwarded: bool) {
+fn log_outcome(method: &Method, served: &Result<Reply, ApiError>, is_forwarded: bool) {
     tracing::debug!(
         method = method.name.1,
         code = code_of(served),

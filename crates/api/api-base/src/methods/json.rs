@@ -21,7 +21,7 @@ pub(crate) fn read(body: &[u8]) -> Result<Value, serde_json::Error> {
 }
 
 /// Wraps a trunk that is sent without `trunk`, as in LiveKit's own curl example.
-pub(crate) fn wrap_trunk(value: Value) -> Value {
+pub fn wrap_trunk(value: Value) -> Value {
     let is_flat = value.as_object().is_some_and(|fields| {
         !fields.contains_key("trunk") && TRUNK_FIELDS.iter().any(|name| fields.contains_key(*name))
     });

@@ -1,169 +1,108 @@
-//! The table of methods, by which Twirp, gRPC and other nodes call the same functions.
+//! The table of methods, by which Twirp, gRPC, the REST APIs and other nodes reach their handlers.
 //!
-//! Each crate with services declares its part by [`method_table!`](crate::method_table). The code that decodes a request,
-//! runs it and encodes the response is generic, so it is compiled in that crate. The [`dispatcher::Dispatcher`] sees only
-//! boxed futures.
+//! A [`Row`] describes one method, and has its handler. Each crate with services declares its rows, for Twirp and gRPC by
+//! [`method_table!`](crate::method_table). The code that decodes and encodes is generic, so it is compiled in that crate.
+//! The [`dispatcher::Dispatcher`] sees only boxed futures.
 
 pub mod dispatcher;
+mod invocation;
 mod json;
+mod method;
+pub mod rest;
+pub mod route;
 
-use bytes::Bytes;
 use futures::future::BoxFuture;
-use prost::Message;
-use serde::Serialize;
-use serde::de::DeserializeOwned;
-use serde_json::Value;
 
-use crate::call_scope::CallScope;
-use crate::commands::Commands;
-use crate::context::Context;
-use crate::request::{Encoding, MethodName, Reply, Request};
-use crate::{Answer, ApiError, Code, Outcome};
+pub use self::invocation::Invocation;
+pub use self::json::wrap_trunk;
+pub use self::method::{Effect, Method, ServedBy};
+use crate::ApiError;
+use crate::request::Reply;
 
 /// The work on one request.
 pub type Serving<'a> = BoxFuture<'a, Result<Reply, ApiError>>;
 
-/// The node that serves a method.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ServedBy {
-    /// The node that the client has asked.
-    AnyNode,
-    /// The leader, which decides all writes.
-    Leader,
-    /// The node that another node has asked. For clients, the method does not exist.
-    Internal,
+/// A method, and its handler among the services `S`.
+pub struct Row<S> {
+    pub method: Method,
+    /// Decodes the request, has its targets checked, serves it, and encodes the answer.
+    pub handler: for<'a> fn(&'a S, Invocation<'a>) -> Serving<'a>,
 }
 
-/// A row of the table.
-#[derive(Clone, Copy, Debug)]
-pub struct Method {
-    /// The full name of the service, and the name of the method.
-    pub name: MethodName<'static>,
-    /// The node that serves it.
-    pub served_by: ServedBy,
+/// A type that has the handlers for a part of the table.
+pub trait Services: Send + Sync + Sized + 'static {
+    /// Its rows. Of two REST routes that fit a request, the earlier one serves it.
+    fn rows() -> &'static [Row<Self>];
+
+    /// The methods of its rows, in the same order.
+    #[must_use]
+    fn methods() -> Vec<&'static Method> {
+        Self::rows().iter().map(|row| &row.method).collect()
+    }
 }
 
-/// A part of the table, with the services that its rows call.
+/// [`Services`] of any type.
 pub trait MethodTable: Send + Sync {
-    /// The rows of this part.
-    fn methods(&self) -> &'static [Method];
+    /// As [`Services::methods`].
+    fn describe(&self) -> Vec<&'static Method>;
 
-    /// Serves a request on this node; `None` if this part does not have the method.
-    fn serve<'a>(
-        &'a self,
-        method: MethodName<'_>,
-        invocation: Invocation<'a>,
-    ) -> Option<Serving<'a>>;
+    /// Runs the handler of the row at this position.
+    fn serve<'a>(&'a self, row: usize, invocation: Invocation<'a>) -> Serving<'a>;
 }
 
-/// Implements [`MethodTable`] for a type, with one row for each method: the [`ServedBy`], the name, and the path from
-/// the type to an `async fn(&self, &Context, Request) -> Outcome<Response>`.
+impl<S: Services> MethodTable for S {
+    fn describe(&self) -> Vec<&'static Method> {
+        S::methods()
+    }
+
+    fn serve<'a>(&'a self, row: usize, invocation: Invocation<'a>) -> Serving<'a> {
+        (S::rows()[row].handler)(self, invocation)
+    }
+}
+
+/// Implements [`Services`] for a type, with one row for each method of Twirp and gRPC:
+///
+/// ```text
+/// "TransferSIPParticipant" => calls.transfer_sip_participant,
+///     AnyNode ChangesCalls [Room(room_name)] { time_limit: UntilAnswer };
+/// ```
+///
+/// After the arrow comes the path from the type to an `async fn(&self, &Context, Request) -> Outcome<Response>`, and then
+/// the [`ServedBy`] and the [`Effect`]. The brackets have each [`Target`](crate::call_scope::Target) with the field of the
+/// request that names it. The braces have the fields of [`Method`] that differ from [`Method::new`].
 #[macro_export]
 macro_rules! method_table {
-    ($table:ty; $($service:literal { $($node:ident $name:literal => $($function:ident).+,)+ })+) => {
-        impl $table {
-            /// The rows of this part of the table.
-            pub const METHODS: &[$crate::methods::Method] = &[$($($crate::methods::Method {
-                name: ($service, $name),
-                served_by: $crate::methods::ServedBy::$node,
-            }),+),+];
-        }
+    ($table:ty; $($service:literal {$(
+        $name:literal => $($function:ident).+, $node:ident $effect:ident
+        $([$($target:ident($field:ident)),*])? $({$($option:ident: $value:expr),+})?;
+    )+})+) => {
+        impl $crate::methods::Services for $table {
+            fn rows() -> &'static [$crate::methods::Row<Self>] {
+                use std::sync::LazyLock;
 
-        impl $crate::methods::MethodTable for $table {
-            fn methods(&self) -> &'static [$crate::methods::Method] {
-                Self::METHODS
-            }
+                use $crate::methods::{Effect, Method, Row, ServedBy};
 
-            fn serve<'a>(
-                &'a self,
-                method: $crate::request::MethodName<'_>,
-                invocation: $crate::methods::Invocation<'a>,
-            ) -> Option<$crate::methods::Serving<'a>> {
-                match method {
-                    $($(($service, $name) => Some(Box::pin(invocation.run(
-                        move |context, request| async move {
-                            self.$($function).+(&context, request).await
-                        },
-                    ))),)+)+
-                    _ => None,
-                }
+                static ROWS: LazyLock<Vec<Row<$table>>> = LazyLock::new(|| vec![$($(Row {
+                    method: Method {
+                        $($($option: $value,)+)?
+                        ..Method::new(
+                            ($service, $name),
+                            ServedBy::$node,
+                            const { Effect::$effect.checked(&[$(stringify!($($field)*))?]) },
+                        )
+                    },
+                    handler: |services, invocation| Box::pin(async move {
+                        let handler = |request| services.$($function).+(invocation.context(), request);
+                        let request = invocation.decode(handler)?;
+                        $(
+                            let targets = || vec![$($crate::call_scope::Target::$target(request.$field.clone())),*];
+                            invocation.check_targets(&targets).await?;
+                        )?
+                        invocation.encode(&handler(request).await?)
+                    }),
+                }),+),+]);
+                &ROWS
             }
         }
     };
-}
-
-/// An encoded request on its way to its method.
-pub struct Invocation<'a> {
-    call: Request,
-    /// Rewrites a JSON body before it is decoded.
-    amend: fn(Value) -> Value,
-    commands: &'a Commands,
-    /// `Some` if the request may concern only the calls of its own key.
-    scope: Option<&'a CallScope>,
-}
-
-impl Invocation<'_> {
-    /// Decodes the request, waits for the revision that it names, calls `method` and encodes the response.
-    ///
-    /// # Errors
-    /// `malformed` for a request that cannot be decoded, and the errors of the wait and of the method.
-    pub async fn run<Req, Res, Fut>(
-        self,
-        method: impl FnOnce(Context, Req) -> Fut,
-    ) -> Result<Reply, ApiError>
-    where
-        Req: Message + Default + DeserializeOwned + Serialize,
-        Res: Message + Serialize,
-        Fut: Future<Output = Outcome<Res>>,
-    {
-        let Request {
-            encoding,
-            body,
-            context,
-        } = self.call;
-        let encoding = encoding?;
-        let request = encoding.read(body, self.amend)?;
-        self.commands.wait_for_revision(&context).await?;
-        if let Some(scope) = self.scope {
-            let json = serde_json::to_value(&request)
-                .map_err(|error| ApiError::invalid(error.to_string()))?;
-            Box::pin(scope.check_request(&context, &json)).await?;
-        }
-        encoding.write(&method(context, request).await?)
-    }
-}
-
-impl Encoding {
-    fn read<T: Message + Default + DeserializeOwned>(
-        self,
-        body: Bytes,
-        amend: fn(Value) -> Value,
-    ) -> Result<T, ApiError> {
-        let unreadable = |text| ApiError::new(Code::Malformed, text);
-        match self {
-            Self::Json => json::read(&body)
-                .and_then(|value| serde_json::from_value(amend(value)))
-                .map_err(|error| {
-                    unreadable("the json request could not be decoded")
-                        .with("cause", error.to_string())
-                }),
-            Self::Protobuf => {
-                T::decode(body).map_err(|_| unreadable("the protobuf request could not be decoded"))
-            }
-        }
-    }
-
-    fn write<T: Message + Serialize>(self, answer: &Answer<T>) -> Result<Reply, ApiError> {
-        let body = match self {
-            Self::Json => serde_json::to_vec(&answer.message)
-                .map_err(|error| ApiError::new(Code::Internal, error.to_string()))?,
-            Self::Protobuf => answer.message.encode_to_vec(),
-        };
-        Ok(Reply {
-            encoding: self,
-            body: body.into(),
-            revision: answer.revision,
-            warnings: answer.warnings.clone(),
-        })
-    }
 }

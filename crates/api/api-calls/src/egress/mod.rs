@@ -179,7 +179,7 @@ impl EgressService {
     ) -> Outcome {
         let stopped = self
             .recorder
-            .stop(self.changeable_id(context, &request.egress_id).await?)
+            .stop(self.permitted_id(context, &request.egress_id).await?)
             .await;
         let stopped = self.flushed(context, stopped).await?;
         self.or_other_node(context, "StopEgress", &request, stopped)
@@ -192,24 +192,11 @@ impl EgressService {
         context: &Context,
         request: wire::PauseEgressRequest,
     ) -> Outcome {
-        let id = self.changeable_id(context, &request.egress_id).await?;
+        let id = self.permitted_id(context, &request.egress_id).await?;
         let paused = self.recorder.set_paused(id, !request.resume).await;
         let paused = self.flushed(context, paused).await?;
         self.or_other_node(context, "PauseEgress", &request, paused)
             .await
-    }
-
-    /// Like [`permitted_id`], but a key with `own_calls_only` must also own the room of the recording.
-    async fn changeable_id(&self, context: &Context, id: &str) -> Result<RecordingId, ApiError> {
-        let id = self.permitted_id(context, id).await?;
-        if self.scope.limits(&context.caller)
-            && let Ok(recording) = self.recorder.get(id).await
-        {
-            self.scope
-                .check_room(context.caller.key(), &recording.room)
-                .await?;
-        }
-        Ok(id)
     }
 
     /// The outcome of a pause or a stop at this node, once a take-over cannot undo it. The outer error means that the

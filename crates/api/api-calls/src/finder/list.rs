@@ -24,8 +24,8 @@ use tandem_model::{PhoneNumber, ReasonCode, Timestamp};
 use tandem_wire::admin as wire;
 
 use super::CallFinder;
-use super::view::{CallView, Doubts};
 use crate::call_to_wire::{call_to_wire, time};
+use crate::call_view::{CallView, Doubts};
 use crate::hidden_numbers::{as_seen_by, hides_numbers};
 
 const PAGE_SIZE: PageSize = PageSize {
@@ -188,6 +188,12 @@ impl CallFinder {
         answer.next_page_token = cursor.cut_page(&mut answer.calls, limit);
         Ok(answer.into())
     }
+}
+
+/// Whether a text has the form of [`Scan::next_token`].
+#[must_use]
+pub fn is_page_token(text: &str) -> bool {
+    Cursor::read(text).is_ok()
 }
 
 fn listed(call: &StoredCall, table: Table, caller: &Caller) -> wire::Call {

@@ -4,7 +4,6 @@
 //! and in a second node's or in PostgreSQL. After a failover, two nodes may each have a record of their own.
 
 mod list;
-mod view;
 
 use std::cmp::Reverse;
 use std::time::Duration;
@@ -21,10 +20,9 @@ use tandem_control_plane::ControlPlane;
 use tandem_model::CallId;
 use tandem_wire::admin as wire;
 
-pub use self::list::{MAX_SCANNED, Scan};
-pub use self::view::CallView;
-use self::view::Doubts;
+pub use self::list::{MAX_SCANNED, Scan, is_page_token};
 use crate::call_to_wire::unknown;
+use crate::call_view::{CallView, Doubts};
 use crate::records::Records;
 
 /// How long the databases wait for the memory of other nodes. It allows for one round trip to another continent.
@@ -121,6 +119,34 @@ impl CallFinder {
         context.caller.check(Grant::SipRead)?;
         let id = CallId::try_new(&request.call_id).map_err(|_| unknown())?;
         Ok(self.recent(context, &id).ok_or_else(unknown)?.0.into())
+    }
+
+    /// The unmasked record of a call that this node carries now, for a request that changes the call.
+    #[must_use]
+    pub fn live(&self, id: &str) -> Option<CallRecord> {
+        let record = self.plane.calls().get(&CallId::try_new(id).ok()?)?;
+        (record.state != CallState::Ended).then_some(record)
+    }
+
+    /// The record of a call that is not [`live`](Self::live) here, once it is known to be live nowhere. The row of the request
+    /// must say `Host`.
+    ///
+    /// # Errors
+    /// Until then, the error that makes the dispatcher ask the other nodes. Afterwards, as [`Self::find`].
+    pub async fn ended(&self, context: &Context, id: &str) -> Result<CallView, ApiError> {
+        let call = if context.has_no_host {
+            Some(self.find(context, id).await?)
+        } else if context.is_forwarded {
+            // A node with 0.2.0 does not look for the record by itself.
+            CallId::try_new(id)
+                .ok()
+                .and_then(|id| self.recent(context, &id))
+        } else {
+            // An ended record proves nothing yet: another node may have taken the call over.
+            None
+        };
+        call.filter(|call| call.state() == CallState::Ended)
+            .ok_or_else(unknown)
     }
 
     /// A record of this node, as the requester may see it.

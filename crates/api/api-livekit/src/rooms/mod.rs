@@ -12,7 +12,6 @@ use tandem_api_base::auth::Grant;
 use tandem_api_base::call_changes::CallChanges;
 use tandem_api_base::context::Context;
 use tandem_api_base::endpoints::Endpoints;
-use tandem_api_base::forward::Forwarder;
 use tandem_api_base::messages::limits::check_metadata;
 use tandem_api_base::messages::to_wire::{participant, room};
 use tandem_api_base::rooms::{create_room, list_rooms, room_unreachable};
@@ -33,7 +32,6 @@ pub(crate) struct RoomService {
     plane: ControlPlane,
     rooms: Cluster,
     call_changes: CallChanges,
-    forwarder: Forwarder,
     secrets: Secrets,
     endpoints: Endpoints,
     pub(crate) revoker: TokenRevoker,
@@ -45,7 +43,6 @@ impl RoomService {
             plane: handles.plane.clone(),
             rooms: handles.rooms.clone(),
             call_changes: CallChanges::new(handles),
-            forwarder: handles.forwarder.clone(),
             secrets: handles.secrets.clone(),
             endpoints: handles.endpoints.clone(),
             revoker: TokenRevoker::new(handles),

@@ -22,7 +22,6 @@ use tandem_wire::{livekit as wire, livekit_rtc as rtc_wire};
 
 use super::RoomService;
 
-const SERVICE: &str = "livekit.RoomService";
 /// How long a remote method may take, unless the request has another limit.
 const RPC_TIMEOUT: Duration = Duration::from_secs(15);
 
@@ -33,12 +32,7 @@ impl RoomService {
         request: wire::MuteRoomTrackRequest,
     ) -> Outcome<wire::MuteRoomTrackResponse> {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
-        let Some(name) = room_here(&self.rooms, context, &request.room)? else {
-            return self
-                .forwarder
-                .to_room_node(context, (SERVICE, "MutePublishedTrack"), &request)
-                .await;
-        };
+        let name = room_here(&self.rooms, context, &request.room)?;
         let (info, handle) = self.participant_here(&name, &request.identity)?;
         if !request.muted && !info.kind.has_leg() {
             // The participant would not know that others hear it.
@@ -67,12 +61,7 @@ impl RoomService {
         request: wire::UpdateParticipantRequest,
     ) -> Outcome<wire::ParticipantInfo> {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
-        let Some(name) = room_here(&self.rooms, context, &request.room)? else {
-            return self
-                .forwarder
-                .to_room_node(context, (SERVICE, "UpdateParticipant"), &request)
-                .await;
-        };
+        let name = room_here(&self.rooms, context, &request.room)?;
         let (old, handle) = self.participant_here(&name, &request.identity)?;
         check_participant(
             &request.name,
@@ -109,12 +98,7 @@ impl RoomService {
         request: wire::UpdateSubscriptionsRequest,
     ) -> Outcome<wire::UpdateSubscriptionsResponse> {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
-        let Some(name) = room_here(&self.rooms, context, &request.room)? else {
-            return self
-                .forwarder
-                .to_room_node(context, (SERVICE, "UpdateSubscriptions"), &request)
-                .await;
-        };
+        let name = room_here(&self.rooms, context, &request.room)?;
         let (_, handle) = self.participant_here(&name, &request.identity)?;
         let others = request
             .participant_tracks
@@ -142,12 +126,7 @@ impl RoomService {
             let text = format!("nonce should be 16-bytes or not present, got: {nonce} bytes");
             return Err(ApiError::invalid(text).with("argument", "nonce"));
         }
-        let Some(name) = room_here(&self.rooms, context, &request.room)? else {
-            return self
-                .forwarder
-                .to_room_node(context, (SERVICE, "SendData"), &request)
-                .await;
-        };
+        let name = room_here(&self.rooms, context, &request.room)?;
         let to = request.destination_identities;
         let user = rtc_wire::UserPacket {
             payload: request.data,
@@ -192,12 +171,7 @@ impl RoomService {
     ) -> Outcome<wire::Room> {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
         check_metadata(&request.metadata)?;
-        let Some(name) = room_here(&self.rooms, context, &request.room)? else {
-            return self
-                .forwarder
-                .to_room_node(context, (SERVICE, "UpdateRoomMetadata"), &request)
-                .await;
-        };
+        let name = room_here(&self.rooms, context, &request.room)?;
         let changed = self
             .rooms
             .here()
@@ -216,12 +190,7 @@ impl RoomService {
             let text = "destination identity is required";
             return Err(ApiError::invalid(text).with("argument", "destination_identity"));
         }
-        let Some(name) = room_here(&self.rooms, context, &request.room)? else {
-            return self
-                .forwarder
-                .to_room_node(context, (SERVICE, "PerformRpc"), &request)
-                .await;
-        };
+        let name = room_here(&self.rooms, context, &request.room)?;
         let timeout = match request.response_timeout_ms {
             0 => RPC_TIMEOUT,
             ms => Duration::from_millis(ms.into()),

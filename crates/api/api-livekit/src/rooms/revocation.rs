@@ -10,6 +10,7 @@ use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::request::{ADMIN_SERVICE, Reply, Request};
 use tandem_api_base::revoked_tokens::participant_hash;
+use tandem_api_base::timeouts::TimeLimit;
 use tandem_api_base::{Answer, ApiError, Handles, Outcome};
 use tandem_catalog::{Command, TokenRevocation};
 use tandem_control_plane::ControlPlane;
@@ -45,7 +46,12 @@ impl TokenRevoker {
         };
         let asked = Request::protobuf(context, request);
         self.forwarder
-            .serve((ADMIN_SERVICE, "RevokeTokens"), asked, here)
+            .serve(
+                (ADMIN_SERVICE, "RevokeTokens"),
+                TimeLimit::Usual,
+                asked,
+                here,
+            )
             .await
             .map(drop)
     }

@@ -9,26 +9,28 @@ use self::from_wire::{
 use self::to_wire::{Call, CallAnswer, PlacedCall, PlacedCallAnswer, Status, direction};
 use tandem_api_base::auth::Grant;
 use tandem_api_base::call_changes::CallChanges;
-use tandem_api_base::forward::Forwarder;
-use tandem_api_base::forward::other_nodes::unknown_call;
-use tandem_api_base::hidden_numbers::for_role_of;
+use tandem_api_base::context::Context;
+use tandem_api_base::forward::other_nodes::{is_unknown_call, unknown_call};
+use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::rooms::{has_room, remove_caller};
 use tandem_api_base::{Answer, ApiError, Code, Handles};
-use tandem_api_calls::CallService;
-use tandem_call_log::{CallRecord, CallState};
+use tandem_api_calls::{CallFinder, CallService, CallView, MAX_SCANNED, Scan};
+use tandem_call_log::CallRecord;
 use tandem_control_plane::ControlPlane;
-use tandem_model::{CallId, DispatchRuleId, PhoneNumber, RoomName, TrunkId};
+use tandem_model::{DispatchRuleId, RoomName, Timestamp};
 use tandem_rooms::Cluster;
+use tandem_wire::admin::ListCallsRequest;
 use tandem_wire::livekit as wire;
 use utoipa::IntoParams;
 
 use crate::body::{Body, With, wrong};
 use crate::page::{Page, Query};
-use crate::request::{Outcome, RestRequest, SERVICE};
+use crate::request::{Outcome, RestRequest};
 use crate::values::Direction;
 
-/// The most calls of each node in a list, beginning with the newest.
-const MAX_LISTED: usize = 1_000;
+/// A list counts this many calls for its `total`, or one more than its pages so far have.
+const MIN_COUNTED: usize = 1_000;
+const NANOS_PER_MILLI: u64 = 1_000_000;
 
 /// The handlers of `sip/call`.
 ///
@@ -37,17 +39,17 @@ pub(crate) struct Calls {
     plane: ControlPlane,
     rooms: Cluster,
     call_changes: CallChanges,
-    forwarder: Forwarder,
+    finder: CallFinder,
     calls: CallService,
 }
 
 impl Calls {
-    pub(super) fn new(handles: &Handles) -> Self {
+    pub(super) fn new(handles: &Handles, finder: CallFinder) -> Self {
         Self {
             plane: handles.plane.clone(),
             rooms: handles.rooms.clone(),
             call_changes: CallChanges::new(handles),
-            forwarder: handles.forwarder.clone(),
+            finder,
             calls: CallService::new(handles),
         }
     }
@@ -72,7 +74,7 @@ impl Calls {
         let rule_id = rule.as_ref().map(DispatchRuleId::to_string);
         let to = create.sip_call_to.clone();
         let from = create.sip_number.clone();
-        let placed = self.calls.place_by(&request.context, create, rule).await?;
+        let placed = self.calls.place_by(request.context, create, rule).await?;
         let info = placed.message;
         let data = PlacedCall {
             id: info.sip_call_id.clone(),
@@ -100,40 +102,57 @@ impl Calls {
         request.context.caller.check(Grant::SipRead)?;
         let page = request.query.page()?;
         let filter = CallFilter::read(&request.query)?;
-        let records = self
-            .plane
-            .calls()
-            .list(tandem_call_log::CallFilter::All, MAX_LISTED);
-        let mut found: Vec<Call> = records
-            .into_iter()
-            // Before the filter, or a search would reveal a hidden number digit by digit.
-            .map(|record| for_role_of(&request.context.caller, record))
-            .filter(|record| filter.matches(record))
-            .map(|record| self.show(&record))
-            .collect();
-        // Only the asking node can select the page, after it has merged the calls of all nodes.
+        let wanted = MIN_COUNTED.max(page.end().saturating_add(1));
+        let scan = self.scan(request.context, &filter, wanted).await?;
+        let show = |call| Call::new(call, &self.plane);
         if request.context.is_forwarded {
-            return Ok(Page::whole(found).into());
+            return Ok(Page::whole(scan.calls.iter().map(show).collect()).into());
         }
-        let named = (SERVICE, request.name);
-        let forwarder = &self.forwarder;
-        for reply in forwarder.ask_other_nodes(named, &request.to_call()).await {
-            match serde_json::from_slice::<Page<Call>>(&reply.body) {
-                Ok(theirs) => found.extend(theirs.into_items()),
-                // The error itself is not logged, because it may quote a phone number.
-                Err(error) => tracing::warn!(kind = ?error.classify(), "unreadable list of calls"),
-            }
+        let mut answer = Answer::from(page.select(scan.calls.iter(), show));
+        answer.warnings.extend(scan.warnings);
+        if scan.next_token.is_some() && scan.calls.len() < wanted {
+            answer.warnings.push(format!("partial answer: the search has stopped after {MAX_SCANNED} calls: set endDate for earlier ones"));
         }
-        found.sort_by(|left, right| right.start().cmp(left.start()));
-        Ok(page.select(found.into_iter(), |call| call).into())
+        Ok(answer)
+    }
+
+    async fn scan(
+        &self,
+        context: &Context,
+        filter: &CallFilter<'_>,
+        wanted: usize,
+    ) -> Result<Scan, ApiError> {
+        let mut request = filter.to_request();
+        if filter.session_id.is_some() {
+            // Tandem has no sessions, so no call matches one.
+            return Ok(Scan::default());
+        } else if context.is_forwarded {
+            // Only 0.2.0 forwards a list, and it would show a call twice if it also got this node's copies.
+            request.node_id = self.plane.node_id();
+        } else if let Some(id) = filter.id {
+            let calls = match self.finder.find(context, id).await {
+                Err(error) if is_unknown_call(&error) => Vec::new(),
+                found => Vec::from_iter(Some(found?).filter(|call| filter.matches(call))),
+            };
+            return Ok(Scan {
+                calls,
+                ..Scan::default()
+            });
+        }
+        self.finder
+            .scan(context, request, wanted, &|call| filter.matches(call))
+            .await
     }
 
     pub(super) async fn get(&self, request: &RestRequest<'_>) -> Outcome<CallAnswer> {
-        request.context.caller.check(Grant::SipRead)?;
-        let record = self.record(request, request.id)?;
+        let call = self
+            .finder
+            .find(request.context, &request.id)
+            .await
+            .map_err(in_own_words)?;
         Ok(Answer::from(CallAnswer {
             message: None,
-            data: self.show(&record),
+            data: Call::new(&call, &self.plane),
         }))
     }
 
@@ -144,7 +163,9 @@ impl Calls {
     ) -> Outcome<CallAnswer> {
         request.context.caller.check(Grant::SipCall)?;
         let object = body.object()?;
-        let record = self.record(request, &object.read::<CallName>()?.call_id)?;
+        let record = self
+            .live(request.context, &object.read::<CallName>()?.call_id)
+            .await?;
         let wanted: CallTransfer = object.read()?;
         let (room, identity) = room_and_identity(&record)?;
         let transfer = wire::TransferSipParticipantRequest {
@@ -162,7 +183,9 @@ impl Calls {
             .await?;
         Ok(Answer::from(CallAnswer {
             message: Some("Call transferred successfully"),
-            data: self.show(&record).transferred(wanted.transfer_to),
+            data: self
+                .show(request.context, &record)
+                .transferred(wanted.transfer_to),
         }))
     }
 
@@ -172,16 +195,24 @@ impl Calls {
         body: Body<'_, CallName>,
     ) -> Outcome<CallAnswer> {
         request.context.caller.check(Grant::SipCall)?;
-        let record = self.record(request, &body.parse()?.call_id)?;
+        let id = body.parse()?.call_id;
         // Ending a call that is over succeeds, even if it ended during this request.
-        if record.state != CallState::Ended {
-            let (room, identity) = room_and_identity(&record)?;
-            let calls = remove_caller(&self.rooms, room, identity).await?;
-            self.call_changes.flush(calls).await?;
-        }
+        let call = match self.finder.live(&id) {
+            Some(record) => {
+                let (room, identity) = room_and_identity(&record)?;
+                let calls = remove_caller(&self.rooms, room, identity).await?;
+                self.call_changes.flush(calls).await?;
+                self.finder.view(request.context, &record)
+            }
+            None => self
+                .finder
+                .ended(request.context, &id)
+                .await
+                .map_err(in_own_words)?,
+        };
         Ok(Answer::from(CallAnswer {
             message: Some("Call ended successfully"),
-            data: self.show(&record).with_status(Status::Ended),
+            data: Call::new(&call, &self.plane).with_status(Status::Ended),
         }))
     }
 
@@ -193,7 +224,9 @@ impl Calls {
     ) -> Outcome<CallAnswer> {
         request.context.caller.check(Grant::SipCall)?;
         let object = body.object()?;
-        let record = self.record(request, &object.read::<CallName>()?.call_id)?;
+        let record = self
+            .live(request.context, &object.read::<CallName>()?.call_id)
+            .await?;
         let to = request
             .context
             .room_name("roomId", &object.read::<RoomSwitch>()?.room_id)?;
@@ -213,32 +246,37 @@ impl Calls {
         self.calls.move_participant(&context, move_request).await?;
         Ok(Answer::from(CallAnswer {
             message: Some("Room switched successfully"),
-            data: self.show(&record).moved(&to),
+            data: self.show(request.context, &record).moved(&to),
         }))
     }
 
-    /// This node's record of a call, without the data that the requester's role may not see.
-    fn record(&self, request: &RestRequest<'_>, id: &str) -> Result<CallRecord, ApiError> {
-        let id = CallId::try_new(id).ok();
-        let record = id.and_then(|id| self.plane.calls().get(&id));
-        let record = record.map(|record| for_role_of(&request.context.caller, record));
-        // This kind of error makes `serve.rs` pass the request on to the other nodes.
-        record.ok_or_else(|| unknown_call("Call not found"))
+    /// The record of a live call of this node. For a call of another node, the error makes the dispatcher ask that one.
+    async fn live(&self, context: &Context, id: &str) -> Result<CallRecord, ApiError> {
+        if let Some(record) = self.finder.live(id) {
+            return Ok(record);
+        }
+        self.finder.ended(context, id).await.map_err(in_own_words)?;
+        Err(ApiError::new(
+            Code::FailedPrecondition,
+            "the call has ended",
+        ))
     }
 
-    fn show(&self, record: &CallRecord) -> Call {
-        Call::new(record, &self.plane)
+    fn show(&self, context: &Context, record: &CallRecord) -> Call {
+        Call::new(&self.finder.view(context, record), &self.plane)
     }
+}
+
+/// Gives an unknown call VideoSDK's text, which programs compare.
+fn in_own_words(error: ApiError) -> ApiError {
+    if is_unknown_call(&error) {
+        return unknown_call("Call not found");
+    }
+    error
 }
 
 /// The room and identity of a caller whose call is live.
 fn room_and_identity(record: &CallRecord) -> Result<(&RoomName, &str), ApiError> {
-    if record.state == CallState::Ended {
-        return Err(ApiError::new(
-            Code::FailedPrecondition,
-            "the call has ended",
-        ));
-    }
     match (&record.room, &record.identity) {
         (Some(room), Some(identity)) => Ok((room, identity)),
         _ => Err(ApiError::new(
@@ -290,22 +328,36 @@ impl<'a> CallFilter<'a> {
         })
     }
 
-    fn matches(&self, record: &CallRecord) -> bool {
-        let verdict = record.verdict.as_ref();
-        let trunk = verdict.and_then(|verdict| verdict.trunk.as_ref());
-        let rule = verdict.and_then(|verdict| verdict.rule.as_ref());
-        let room = record.room.as_ref().map(RoomName::as_str);
-        let is = |wanted: Option<&str>, value: Option<&str>| wanted.is_none() || wanted == value;
-        let started = record.times.started.unix_nanos / 1_000_000;
-        let ends = [&record.parties.from, &record.parties.to].map(PhoneNumber::as_str);
-        let mut texts = ends.into_iter().chain(room);
-        // Tandem has no sessions, so no call matches one.
-        self.session_id.is_none()
-            && is(self.room_id, room)
-            && is(self.id, Some(record.id.as_str()))
-            && is(self.gateway_id, trunk.map(TrunkId::as_str))
-            && is(self.rule_id, rule.map(DispatchRuleId::as_str))
-            && is(self.direction, Some(direction(record).name()))
+    /// The part of this filter that the databases can apply.
+    fn to_request(&self) -> ListCallsRequest {
+        let time = |millis: u64| {
+            timestamp(Timestamp {
+                unix_nanos: millis.saturating_mul(NANOS_PER_MILLI),
+            })
+        };
+        let direction = self
+            .direction
+            .filter(|name| matches!(*name, "inbound" | "outbound"));
+        ListCallsRequest {
+            room_name: self.room_id.unwrap_or_default().to_owned(),
+            trunk_id: self.gateway_id.unwrap_or_default().to_owned(),
+            rule_id: self.rule_id.unwrap_or_default().to_owned(),
+            direction: direction.unwrap_or_default().to_owned(),
+            since: Some(time(self.start_date)),
+            until: self.end_date.checked_add(1).map(time),
+            ..ListCallsRequest::default()
+        }
+    }
+
+    fn matches(&self, call: &CallView) -> bool {
+        let is = |wanted: Option<&str>, value: &str| wanted.is_none_or(|wanted| wanted == value);
+        let started = call.times().started.unix_nanos / NANOS_PER_MILLI;
+        let mut texts = [&call.from, &call.to, &call.room_name].into_iter();
+        is(self.room_id, &call.room_name)
+            && is(self.id, &call.call_id)
+            && is(self.gateway_id, &call.trunk_id)
+            && is(self.rule_id, &call.rule_id)
+            && is(self.direction, direction(call).name())
             && (self.start_date..=self.end_date).contains(&started)
             && self.search.as_ref().is_none_or(|wanted| {
                 texts.any(|text| text.to_lowercase().contains(wanted.as_str()))

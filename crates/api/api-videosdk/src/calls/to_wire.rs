@@ -1,7 +1,8 @@
-//! Responses about calls. They also implement `Deserialize`, because a list merges those of all nodes.
+//! Responses about calls.
 
-use serde::{Deserialize, Serialize};
-use tandem_call_log::{CallRecord, CallState};
+use serde::Serialize;
+use tandem_api_calls::CallView;
+use tandem_call_log::CallState;
 use tandem_catalog::Catalog;
 use tandem_control_plane::ControlPlane;
 use tandem_model::{DispatchRuleId, RoomName, TrunkId};
@@ -9,10 +10,10 @@ use utoipa::ToSchema;
 
 use crate::answer::{Time, time};
 use crate::body::JsonObject;
-use crate::values::Direction;
+use crate::values::{Direction, non_empty};
 
 /// A SIP call. Gateways and rules that no longer exist have no name.
-#[derive(Serialize, Deserialize, ToSchema)]
+#[derive(Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Call {
     id: String,
@@ -25,7 +26,7 @@ pub(crate) struct Call {
     rule_id: Option<String>,
     rule_name: Option<Box<str>>,
     room_id: Option<String>,
-    participant_id: Option<Box<str>>,
+    participant_id: Option<String>,
     from: String,
     to: String,
     sip_call_from: String,
@@ -46,17 +47,17 @@ pub(crate) struct Call {
     transfer: Option<TransferTarget>,
 }
 
-#[derive(Serialize, Deserialize, ToSchema)]
+#[derive(Serialize, ToSchema)]
 struct StatusChange {
     status: Status,
     timestamp: Time,
 }
 
-#[derive(Serialize, Deserialize, ToSchema)]
+#[derive(Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 struct CallDetails {
     /// The `Call-ID` header.
-    sip_call_id: Box<str>,
+    sip_call_id: String,
     /// The final status of the INVITE.
     final_status: Option<u16>,
     /// Why the call was refused or ended.
@@ -66,59 +67,52 @@ struct CallDetails {
     digits: Option<u64>,
 }
 
-#[derive(Serialize, Deserialize, ToSchema)]
+#[derive(Serialize, ToSchema)]
 struct TransferTarget {
     to: String,
 }
 
 impl Call {
-    /// Shows a call of this node.
-    pub(crate) fn new(record: &CallRecord, plane: &ControlPlane) -> Self {
+    pub(crate) fn new(call: &CallView, plane: &ControlPlane) -> Self {
         let catalog = plane.catalog();
-        let verdict = record.verdict.as_ref();
-        let gateway = verdict.and_then(|verdict| verdict.trunk.as_ref());
-        let rule = verdict.and_then(|verdict| verdict.rule.as_ref());
-        let from = record.parties.from.as_str();
-        let to = record.parties.to.as_str();
+        let text = |text: &str| non_empty(text.to_owned());
+        let gateway = TrunkId::try_new(&call.trunk_id).ok();
+        let rule = DispatchRuleId::try_new(&call.rule_id).ok();
         Self {
-            id: record.id.to_string(),
-            call_id: record.id.to_string(),
-            direction: direction(record),
+            id: call.call_id.clone(),
+            call_id: call.call_id.clone(),
+            direction: direction(call),
             provider: "other".to_owned(),
-            gateway_id: gateway.map(TrunkId::to_string),
+            gateway_id: text(&call.trunk_id),
             gateway_name: gateway
-                .and_then(|id| gateway_name(&catalog, id))
+                .and_then(|id| gateway_name(&catalog, &id))
                 .map(Into::into),
-            rule_id: rule.map(DispatchRuleId::to_string),
+            rule_id: text(&call.rule_id),
             rule_name: rule
-                .and_then(|id| catalog.dispatch_rule(id))
+                .and_then(|id| catalog.dispatch_rule(&id))
                 .map(|rule| rule.spec.name.clone()),
-            room_id: record.room.as_ref().map(|room| room.as_str().to_owned()),
-            participant_id: record.identity.clone(),
-            from: from.to_owned(),
-            to: to.to_owned(),
-            sip_call_from: from.to_owned(),
-            sip_call_to: to.to_owned(),
-            status: Status::of(record),
-            start: time(record.times.started),
-            end: record.times.ended.map(time),
-            timelog: timelog(record),
-            region: plane.cluster().map(|cluster| cluster.own.region.clone()),
+            room_id: text(&call.room_name),
+            participant_id: text(&call.participant_identity),
+            from: call.from.clone(),
+            to: call.to.clone(),
+            sip_call_from: call.from.clone(),
+            sip_call_to: call.to.clone(),
+            status: Status::of(call),
+            start: time(call.times().started),
+            end: call.times().ended.map(time),
+            timelog: timelog(call),
+            region: plane.cluster().map(|_| call.region.clone()),
             metadata: JsonObject::default(),
             additional_details: CallDetails {
-                sip_call_id: record.sip_call_id.clone(),
-                final_status: record.final_status,
-                reason: record.reason.map(|reason| reason.code().to_owned()),
-                codec: record.codec.map(str::to_owned),
-                digits: record.media.map(|media| media.digits),
+                sip_call_id: call.sip_call_id.clone(),
+                final_status: call.final_status(),
+                reason: text(&call.reason),
+                codec: text(&call.codec),
+                digits: call.media.as_ref().map(|media| media.digits),
             },
             deleted: false,
             transfer: None,
         }
-    }
-
-    pub(super) fn start(&self) -> &Time {
-        &self.start
     }
 
     /// Replaces the status with that of an event, which the record does not show.
@@ -144,7 +138,7 @@ impl Call {
 }
 
 /// The status of a call. Those of transfers and room switches appear only in their responses and in webhook events.
-#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
 #[serde(rename_all = "kebab-case")]
 #[schema(as = CallStatus)]
 pub(crate) enum Status {
@@ -169,13 +163,13 @@ pub(crate) enum Status {
 }
 
 impl Status {
-    pub(crate) fn of(record: &CallRecord) -> Self {
-        match (record.state, direction(record), record.times.answered) {
+    pub(crate) fn of(call: &CallView) -> Self {
+        match (call.state(), direction(call), call.times().answered) {
             (CallState::Ringing, Direction::Inbound, _) => Self::Incoming,
             (CallState::Ringing, Direction::Outbound, _) => Self::Ringing,
             (CallState::Active, _, _) => Self::Answered,
             (CallState::Ended, _, Some(_)) => Self::Ended,
-            (CallState::Ended, direction, None) => Self::unanswered(direction, record.final_status),
+            (CallState::Ended, direction, None) => Self::unanswered(direction, call.final_status()),
         }
     }
 
@@ -191,8 +185,8 @@ impl Status {
     }
 }
 
-pub(super) fn direction(record: &CallRecord) -> Direction {
-    match record.direction {
+pub(super) fn direction(call: &CallView) -> Direction {
+    match call.direction() {
         tandem_call_log::Direction::Inbound => Direction::Inbound,
         tandem_call_log::Direction::Outbound => Direction::Outbound,
     }
@@ -203,18 +197,18 @@ fn gateway_name<'a>(catalog: &'a Catalog, id: &TrunkId) -> Option<&'a str> {
     inbound.or_else(|| catalog.outbound_trunk(id).map(|trunk| &*trunk.spec.name))
 }
 
-fn timelog(record: &CallRecord) -> Vec<StatusChange> {
+fn timelog(call: &CallView) -> Vec<StatusChange> {
     let change = |status, at| StatusChange {
         status,
         timestamp: time(at),
     };
-    let first = match direction(record) {
+    let first = match direction(call) {
         Direction::Inbound => Status::Incoming,
         Direction::Outbound => Status::Initiated,
     };
-    let mut log = vec![change(first, record.times.started)];
-    log.extend(record.times.answered.map(|at| change(Status::Answered, at)));
-    log.extend(record.times.ended.map(|at| change(Status::of(record), at)));
+    let mut log = vec![change(first, call.times().started)];
+    log.extend(call.times().answered.map(|at| change(Status::Answered, at)));
+    log.extend(call.times().ended.map(|at| change(Status::of(call), at)));
     log
 }
 

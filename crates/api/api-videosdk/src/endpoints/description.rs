@@ -1,5 +1,6 @@
 //! Assembles the OpenAPI 3.1 description from the table of endpoints and the schemas that their types derive.
 
+use tandem_api_base::methods::route::Route;
 use utoipa::openapi::path::{HttpMethod, OperationBuilder, Parameter, ParameterIn};
 use utoipa::openapi::request_body::RequestBody;
 use utoipa::openapi::security::{ApiKey, ApiKeyValue, SecurityRequirement, SecurityScheme};
@@ -8,7 +9,7 @@ use utoipa::openapi::{
 };
 use utoipa::{IntoParams, ToSchema};
 
-use super::{ENDPOINTS, Endpoint, Handler};
+use super::{SIGNATURES, routes};
 use crate::answer::Failure;
 use crate::page::Paging;
 use crate::webhooks::payload::{CallWebhook, SignatureHeaders};
@@ -54,10 +55,15 @@ struct PathId {
 pub(super) fn description() -> OpenApi {
     let mut schemas = Schemas::default();
     let mut paths = Paths::new();
-    for endpoint in ENDPOINTS {
-        let path = format!("/v2/{}", endpoint.path);
-        let methods = vec![http_method(endpoint.method)];
-        paths.add_path_operation(path, methods, operation(endpoint, &mut schemas));
+    for ((name, route), signature) in routes().zip(SIGNATURES) {
+        let signature = signature(&mut schemas);
+        let path = format!("/v2/{}", route.path);
+        let methods = vec![http_method(route.verb)];
+        paths.add_path_operation(
+            path,
+            methods,
+            operation(name, route, signature, &mut schemas),
+        );
     }
     let mut webhooks = Paths::new();
     webhooks.add_path_operation("call", vec![HttpMethod::Post], call_webhook(&mut schemas));
@@ -82,10 +88,14 @@ pub(super) fn description() -> OpenApi {
         .build()
 }
 
-fn operation(endpoint: &Endpoint, schemas: &mut Schemas) -> OperationBuilder {
-    let signature = (endpoint.signature)(schemas);
+fn operation(
+    name: &str,
+    route: &Route,
+    signature: Signature,
+    schemas: &mut Schemas,
+) -> OperationBuilder {
     let mut parameters = signature.query;
-    if endpoint.path.contains("{id}") {
+    if route.path.contains("{id}") {
         parameters.extend(PathId::into_params(|| Some(ParameterIn::Path)));
     }
     let success = Response::builder()
@@ -95,36 +105,29 @@ fn operation(endpoint: &Endpoint, schemas: &mut Schemas) -> OperationBuilder {
         .description("The request failed; `message` contains the reason.")
         .content(JSON, schemas.content::<Failure>())
         .build();
-    let mut operation = named(endpoint)
+    let mut operation = named(name, route)
         .parameters(Some(parameters))
         .request_body(signature.body.map(request_body))
-        .response(endpoint.operation.status().as_str(), success);
+        .response(route.status.as_str(), success);
     for status in FAILURE_STATUSES {
         operation = operation.response(status, failure.clone());
     }
-    match endpoint.handler {
-        Handler::Public(_) => operation,
-        Handler::Authenticated(_) => {
-            operation.security(SecurityRequirement::new(TOKEN, Vec::<String>::new()))
-        }
+    if route.is_public {
+        return operation;
     }
+    operation.security(SecurityRequirement::new(TOKEN, Vec::<String>::new()))
 }
 
 /// Names an endpoint after its operation. Ids must be unique, so the deprecated aliases get a suffix.
-fn named(endpoint: &Endpoint) -> OperationBuilder {
-    let Endpoint {
-        method,
-        path,
-        operation,
-        ..
-    } = endpoint;
-    let first = ENDPOINTS.iter().find(|other| other.operation == *operation);
-    if first.is_some_and(|first| first.method == *method && first.path == *path) {
-        return OperationBuilder::new().operation_id(Some(format!("{operation:?}")));
+fn named(operation: &str, route: &Route) -> OperationBuilder {
+    let Route { verb, path, .. } = route;
+    let first = routes().find(|(other, _)| *other == operation);
+    if first.is_some_and(|(_, first)| first.verb == *verb && first.path == *path) {
+        return OperationBuilder::new().operation_id(Some(operation));
     }
     OperationBuilder::new()
         // The path's length tells apart two endpoints that have the same operation and method.
-        .operation_id(Some(format!("{operation:?}By{method}{}", path.len())))
+        .operation_id(Some(format!("{operation}By{verb}{}", path.len())))
         .deprecated(Some(Deprecated::True))
 }
 

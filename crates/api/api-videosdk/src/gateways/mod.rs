@@ -50,7 +50,7 @@ impl Gateways {
         let spec = new.into_spec(settings, self.plane.vault())?;
         check_name(&*request.base(&self.plane).await?, &spec.name)?;
         let command = Command::CreateInboundTrunk(Box::new(spec));
-        let receipt = self.commands.execute(&request.context, command).await?;
+        let receipt = self.commands.execute(request.context, command).await?;
         let trunk =
             recorded_or_stored(&receipt, Event::inbound_trunk, None).ok_or_else(no_gateway)?;
         Ok(Answer::at(
@@ -75,7 +75,7 @@ impl Gateways {
         request.context.caller.check(Grant::SipRead)?;
         let catalog = self.plane.catalog();
         let trunk = catalog
-            .inbound_trunk(&gateway_id(request.id)?)
+            .inbound_trunk(&gateway_id(&request.id)?)
             .ok_or_else(no_gateway)?;
         Ok(Answer::at(
             catalog.revision(),
@@ -89,7 +89,7 @@ impl Gateways {
         body: Body<'_, With<InboundGatewayChange, GatewaySettings>>,
     ) -> Outcome<Gateway> {
         request.context.caller.check(Grant::SipAdmin)?;
-        let id = gateway_id(request.id)?;
+        let id = gateway_id(&request.id)?;
         let base = request.base(&self.plane).await?;
         let stored = base.inbound_trunk(&id).ok_or_else(no_gateway)?;
         let With(change, settings) = body.parse()?;
@@ -101,7 +101,7 @@ impl Gateways {
             check_name(&base, name)?;
         }
         let command = Command::UpdateInboundTrunk(id.clone(), Box::new(update));
-        let receipt = self.commands.execute(&request.context, command).await?;
+        let receipt = self.commands.execute(request.context, command).await?;
         let current = self.plane.catalog().inbound_trunk(&id).cloned();
         let trunk =
             recorded_or_stored(&receipt, Event::inbound_trunk, current).ok_or_else(no_gateway)?;
@@ -112,7 +112,7 @@ impl Gateways {
     }
 
     pub(super) async fn delete_inbound(&self, request: &RestRequest<'_>) -> Outcome<Message> {
-        let id = gateway_id(request.id)?;
+        let id = gateway_id(&request.id)?;
         let exists = request
             .base(&self.plane)
             .await?
@@ -130,7 +130,7 @@ impl Gateways {
         let With(new, settings) = body.parse()?;
         let spec = new.into_spec(settings, self.plane.vault())?;
         let command = Command::CreateOutboundTrunk(Box::new(spec));
-        let receipt = self.commands.execute(&request.context, command).await?;
+        let receipt = self.commands.execute(request.context, command).await?;
         let trunk =
             recorded_or_stored(&receipt, Event::outbound_trunk, None).ok_or_else(no_gateway)?;
         Ok(Answer::at(
@@ -155,7 +155,7 @@ impl Gateways {
         request.context.caller.check(Grant::SipRead)?;
         let catalog = self.plane.catalog();
         let trunk = catalog
-            .outbound_trunk(&gateway_id(request.id)?)
+            .outbound_trunk(&gateway_id(&request.id)?)
             .ok_or_else(no_gateway)?;
         Ok(Answer::at(
             catalog.revision(),
@@ -169,13 +169,13 @@ impl Gateways {
         body: Body<'_, With<OutboundGatewayChange, GatewaySettings>>,
     ) -> Outcome<Gateway> {
         request.context.caller.check(Grant::SipAdmin)?;
-        let id = gateway_id(request.id)?;
+        let id = gateway_id(&request.id)?;
         let base = request.base(&self.plane).await?;
         let stored = base.outbound_trunk(&id).ok_or_else(no_gateway)?;
         let With(change, settings) = body.parse()?;
         let update = change.into_update(settings, &stored.spec, self.plane.vault());
         let command = Command::UpdateOutboundTrunk(id.clone(), Box::new(update));
-        let receipt = self.commands.execute(&request.context, command).await?;
+        let receipt = self.commands.execute(request.context, command).await?;
         let current = self.plane.catalog().outbound_trunk(&id).cloned();
         let trunk =
             recorded_or_stored(&receipt, Event::outbound_trunk, current).ok_or_else(no_gateway)?;
@@ -186,7 +186,7 @@ impl Gateways {
     }
 
     pub(super) async fn delete_outbound(&self, request: &RestRequest<'_>) -> Outcome<Message> {
-        let id = gateway_id(request.id)?;
+        let id = gateway_id(&request.id)?;
         let exists = request
             .base(&self.plane)
             .await?
@@ -208,13 +208,13 @@ impl Gateways {
             return Err(no_gateway());
         }
         let command = Command::DeleteTrunk(id);
-        let receipt = self.commands.execute(&request.context, command).await?;
+        let receipt = self.commands.execute(request.context, command).await?;
         let message = "Gateway deleted successfully";
         Ok(Answer::at(receipt.revision, Message { message }))
     }
 
     fn writer(&self, request: &RestRequest<'_>) -> GatewayWriter<'_> {
-        let writer = self.secrets.writer_for(&request.context);
+        let writer = self.secrets.writer_for(request.context);
         GatewayWriter::new(writer.vault, writer.shows == ShownSecrets::All)
     }
 }

@@ -117,7 +117,7 @@ impl PhoneNumbers {
     pub(super) async fn get(&self, request: &RestRequest<'_>) -> Outcome<NumberEntry> {
         request.context.caller.check(Grant::SipRead)?;
         let catalog = self.plane.catalog();
-        let number = e164(request.id).map_err(|_| no_number())?;
+        let number = e164(&request.id).map_err(|_| no_number())?;
         if !is_known(&catalog, &number) {
             return Err(no_number());
         }
@@ -153,18 +153,18 @@ impl PhoneNumbers {
             outbound: outbound.map(|trunk| trunk.id.to_string()),
         };
         let command = Command::DetachNumber(number);
-        let receipt = self.commands.execute(&request.context, command).await?;
+        let receipt = self.commands.execute(request.context, command).await?;
         Ok(Answer::at(receipt.revision, detached))
     }
 
     pub(super) async fn release(&self, request: &RestRequest<'_>) -> Outcome<ReleasedNumber> {
         request.context.caller.check(Grant::SipAdmin)?;
-        let digits = request.id.strip_prefix(PREFIX).unwrap_or(request.id);
+        let digits = request.id.strip_prefix(PREFIX).unwrap_or(&request.id);
         let normalized = format!("+{}", digits.trim_start_matches('+'));
         let number = e164(&normalized).map_err(|_| no_number())?;
         // Releasing an unused number succeeds, so that the request can be repeated.
         let command = Command::ReleaseNumber(number);
-        let receipt = self.commands.execute(&request.context, command).await?;
+        let receipt = self.commands.execute(request.context, command).await?;
         let released = ReleasedNumber {
             message: "Phone number released successfully",
             phone_number_id: number_id(&normalized),
@@ -179,7 +179,7 @@ impl PhoneNumbers {
         body: Body<'_, NumberGatewayChange>,
     ) -> Outcome<ChangedGateway> {
         request.context.caller.check(Grant::SipAdmin)?;
-        let id = gateway_id(request.id)?;
+        let id = gateway_id(&request.id)?;
         let base = request.base(&self.plane).await?;
         let object = body.object()?;
         object.refuse(
@@ -193,7 +193,7 @@ impl PhoneNumbers {
         } else {
             return Err(no_gateway());
         };
-        let receipt = self.commands.execute(&request.context, command).await?;
+        let receipt = self.commands.execute(request.context, command).await?;
         let catalog = self.plane.catalog();
         let writer = self.writer(request);
         let inbound = catalog
@@ -210,7 +210,7 @@ impl PhoneNumbers {
     }
 
     fn writer(&self, request: &RestRequest<'_>) -> GatewayWriter<'_> {
-        let writer = self.secrets.writer_for(&request.context);
+        let writer = self.secrets.writer_for(request.context);
         GatewayWriter::new(writer.vault, writer.shows == ShownSecrets::All)
     }
 }

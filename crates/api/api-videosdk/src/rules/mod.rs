@@ -75,8 +75,8 @@ impl Rules {
 
     pub(super) async fn delete(&self, request: &RestRequest<'_>) -> Outcome<Message> {
         request.context.caller.check(Grant::SipAdmin)?;
-        let command = Command::DeleteDispatchRule(rule_id(request.id)?);
-        let receipt = match self.commands.execute(&request.context, command).await {
+        let command = Command::DeleteDispatchRule(rule_id(&request.id)?);
+        let receipt = match self.commands.execute(request.context, command).await {
             // The command is shared with LiveKit's API, so its error has LiveKit's text, which is replaced here.
             Err(error) if error.code == Code::NotFound => return Err(no_rule()),
             receipt => receipt?,
@@ -103,7 +103,7 @@ impl Rules {
             ));
         }
         let command = Command::CreateRoutingRule(direction, Box::new(rule));
-        let receipt = self.commands.execute(&request.context, command).await?;
+        let receipt = self.commands.execute(request.context, command).await?;
         let rule = recorded_or_stored(&receipt, Event::dispatch_rule, None).ok_or_else(no_rule)?;
         Ok(self.written(request, &rule, receipt.revision, form))
     }
@@ -122,7 +122,7 @@ impl Rules {
         request.context.caller.check(Grant::SipRead)?;
         let catalog = self.catalog();
         let rule = catalog
-            .dispatch_rule(&rule_id(request.id)?)
+            .dispatch_rule(&rule_id(&request.id)?)
             .ok_or_else(no_rule)?;
         Ok(Answer::at(
             catalog.revision(),
@@ -138,13 +138,13 @@ impl Rules {
         form: Form<T>,
     ) -> Outcome<T> {
         request.context.caller.check(Grant::SipAdmin)?;
-        let id = rule_id(request.id)?;
+        let id = rule_id(&request.id)?;
         let stored = request.base(&self.plane).await?.dispatch_rule(&id).cloned();
         let stored = stored.ok_or_else(no_rule)?;
         // The direction of a rule never changes, so a concurrent change cannot invalidate the update.
         let update = from_wire::change(&read()?, stored.direction(), self.plane.vault())?;
         let command = Command::UpdateRoutingRule(id.clone(), Box::new(update));
-        let receipt = self.commands.execute(&request.context, command).await?;
+        let receipt = self.commands.execute(request.context, command).await?;
         let current = self.catalog().dispatch_rule(&id).cloned();
         let rule =
             recorded_or_stored(&receipt, Event::dispatch_rule, current).ok_or_else(no_rule)?;
@@ -229,6 +229,9 @@ pub(crate) struct RuleFilter<'a> {
     /// Separated by commas.
     #[param(value_type = Option<String>)]
     rule_ids: Vec<&'a str>,
+    /// The older name of `ruleIds`.
+    #[param(value_type = Option<String>)]
+    id: Vec<&'a str>,
     gateway_id: Option<&'a str>,
     /// Separated by commas.
     #[param(value_type = Option<String>)]
@@ -240,8 +243,8 @@ impl<'a> RuleFilter<'a> {
         Self {
             search: query.search(),
             direction: query.get("type"),
-            // The older form names this parameter `id`.
-            rule_ids: [query.words("ruleIds"), query.words("id")].concat(),
+            rule_ids: query.words("ruleIds"),
+            id: query.words("id"),
             gateway_id: query.get("gatewayId"),
             room_type: query.words("roomType"),
         }
@@ -255,7 +258,9 @@ impl<'a> RuleFilter<'a> {
         let mut trunks = rule.spec.scope.trunk_ids.iter();
         self.direction
             .is_none_or(|wanted| wanted.eq_ignore_ascii_case(direction))
-            && (self.rule_ids.is_empty() || self.rule_ids.contains(&rule.id.as_str()))
+            && [&self.rule_ids, &self.id]
+                .iter()
+                .all(|ids| ids.is_empty() || ids.contains(&rule.id.as_str()))
             && self
                 .gateway_id
                 .is_none_or(|wanted| trunks.any(|id| id.as_str() == wanted))

@@ -52,7 +52,7 @@ impl Webhooks {
             None => Some(Box::new(self.signing_keys.key(vault).await?)),
         };
         let command = Command::CreateWebhook(Box::new(spec), key);
-        let receipt = self.commands.execute(&request.context, command).await?;
+        let receipt = self.commands.execute(request.context, command).await?;
         let webhook = recorded_or_stored(&receipt, Event::webhook, None).ok_or_else(no_webhook)?;
         Ok(Answer::at(receipt.revision, Webhook::new(&webhook)))
     }
@@ -74,7 +74,7 @@ impl Webhooks {
         request.context.caller.check(Grant::SipRead)?;
         let catalog = self.plane.catalog();
         let webhook = catalog
-            .webhook(&webhook_id(request.id)?)
+            .webhook(&webhook_id(&request.id)?)
             .ok_or_else(no_webhook)?;
         Ok(Answer::at(catalog.revision(), Webhook::new(webhook)))
     }
@@ -86,12 +86,12 @@ impl Webhooks {
         body: Body<'_, WebhookSettings>,
     ) -> Outcome<Webhook> {
         request.context.caller.check(Grant::SipAdmin)?;
-        let id = webhook_id(request.id)?;
+        let id = webhook_id(&request.id)?;
         let stored = request.base(&self.plane).await?.webhook(&id).cloned();
         let stored = stored.ok_or_else(no_webhook)?;
         let spec = body.parse()?.into_spec(self.plane.vault())?;
         let command = Command::ReplaceWebhook(id, Box::new(spec));
-        let receipt = self.commands.execute(&request.context, command).await?;
+        let receipt = self.commands.execute(request.context, command).await?;
         let webhook =
             recorded_or_stored(&receipt, Event::webhook, Some(stored)).ok_or_else(no_webhook)?;
         Ok(Answer::at(receipt.revision, Webhook::new(&webhook)))
@@ -99,8 +99,8 @@ impl Webhooks {
 
     pub(super) async fn delete(&self, request: &RestRequest<'_>) -> Outcome<Message> {
         request.context.caller.check(Grant::SipAdmin)?;
-        let command = Command::DeleteWebhook(webhook_id(request.id)?);
-        let receipt = self.commands.execute(&request.context, command).await?;
+        let command = Command::DeleteWebhook(webhook_id(&request.id)?);
+        let receipt = self.commands.execute(request.context, command).await?;
         let message = "Webhook deleted successfully";
         Ok(Answer::at(receipt.revision, Message { message }))
     }

@@ -1,6 +1,7 @@
 //! The request that a webhook receives.
 
 use tandem_api_base::events::event::Event;
+use tandem_api_calls::CallView;
 use tandem_call_log::{CallEvent, CallRecord, MoveStep, TransferStep};
 use tandem_control_plane::ControlPlane;
 use tandem_model::WebhookEvent;
@@ -41,8 +42,10 @@ pub(crate) struct SignatureHeaders {
 
 /// The event with the call as it was at that time; `None` if VideoSDK's API has no such event.
 pub fn call_event(event: CallEvent, record: &CallRecord, plane: &ControlPlane) -> Option<Event> {
-    let (name, status) = name_and_status(event, Status::of(record))?;
-    let call = Call::new(record, &plane.of_project(record.id.project())).with_status(status);
+    let region = plane.cluster().map_or("", |cluster| &cluster.own.region);
+    let view = CallView::unmasked(record, region);
+    let (name, status) = name_and_status(event, Status::of(&view))?;
+    let call = Call::new(&view, &plane.of_project(record.id.project())).with_status(status);
     let data = serde_json::to_value(call).expect("a call is JSON");
     Some(Event::videosdk(name, record.room.as_ref(), data).of_call(&record.id))
 }

@@ -11,18 +11,26 @@ const ADMIN: &str = "tandem.admin.v1.Admin/";
 /// All methods report errors with LiveKit's codes, which its clients, Twirp and the other nodes rely on. Two of them
 /// would mislead a gRPC client of Admin: it would renew a token that is valid, or take a conflict for a wrong request.
 #[derive(Clone, Copy)]
-pub(super) struct Codes<'a> {
-    /// `None` for LiveKit's services.
-    admin_method: Option<&'a str>,
+pub(super) struct Codes {
+    is_admin: bool,
+    conflict_code: Code,
     has_valid_token: bool,
 }
 
-impl<'a> Codes<'a> {
+impl Codes {
     /// `route` is `SERVICE/METHOD`.
-    pub(super) fn new(route: &'a str, caller: &Caller) -> Self {
+    pub(super) fn new(route: &str, caller: &Caller) -> Self {
         Self {
-            admin_method: route.strip_prefix(ADMIN),
+            is_admin: route.starts_with(ADMIN),
+            conflict_code: Code::AlreadyExists,
             has_valid_token: caller.is_known(),
+        }
+    }
+
+    pub(super) fn with_conflict_code(self, conflict_code: Code) -> Self {
+        Self {
+            conflict_code,
+            ..self
         }
     }
 
@@ -32,9 +40,9 @@ impl<'a> Codes<'a> {
     }
 
     fn code(self, error: &ApiError) -> Code {
-        let Some(method) = self.admin_method else {
+        if !self.is_admin {
             return error.code;
-        };
+        }
         let lacks_grant = error.code == Code::Unauthenticated && error.message == MISSING_GRANT;
         if lacks_grant && self.has_valid_token {
             return Code::PermissionDenied;
@@ -43,10 +51,6 @@ impl<'a> Codes<'a> {
         if error.code != Code::InvalidArgument || reason != Some("conflict") {
             return error.code;
         }
-        match method {
-            // A rollback creates nothing new. It conflicts with a later change, which must be undone first.
-            "Rollback" => Code::FailedPrecondition,
-            _ => Code::AlreadyExists,
-        }
+        self.conflict_code
     }
 }

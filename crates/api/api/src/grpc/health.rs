@@ -10,7 +10,7 @@ use tonic_health::pb::health_check_response::ServingStatus;
 use tonic_health::pb::health_server::Health;
 use tonic_health::pb::{HealthCheckRequest, HealthCheckResponse};
 
-use crate::methods::METHODS;
+use crate::methods::rpc_names;
 use crate::ready::Readiness;
 
 /// How often a watch checks for a change.
@@ -32,7 +32,7 @@ impl HealthService {
 
     async fn status(&self, service: &str) -> ServingStatus {
         // The empty name stands for the whole server.
-        if !service.is_empty() && !METHODS.iter().any(|(known, _)| *known == service) {
+        if !service.is_empty() && !rpc_names().any(|(known, _)| known == service) {
             return ServingStatus::ServiceUnknown;
         }
         if (self.is_ready)() {

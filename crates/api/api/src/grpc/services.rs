@@ -13,15 +13,12 @@ use prost::Message as _;
 use tandem_api_admin::{CallStreams, Step, Steps, Watchers};
 use tandem_api_base::context::{Context, NO_TEXT};
 use tandem_api_base::http_request::{MAX_ANONYMOUS_BODY_LEN, client_address};
-use tandem_api_base::methods::dispatcher::Dispatcher;
-use tandem_api_base::request::{Encoding, Reply, Request, WARNING};
-use tandem_api_base::timeouts::{MAX_TIMEOUT, default_timeout, too_slow};
-use tandem_api_base::traced::traced;
+use tandem_api_base::methods::dispatcher::{Dispatcher, Entry, RequestHead};
+use tandem_api_base::request::{Encoding, Reply, WARNING};
 use tandem_api_base::{ApiError, Code};
 use tandem_telemetry::spans;
 use tandem_wire::admin as admin_wire;
 use tonic::codec::CompressionEncoding::Gzip;
-use tonic::metadata::MetadataMap;
 use tonic::{Response, Status};
 use tower::service_fn;
 
@@ -48,8 +45,6 @@ pub(crate) struct Grpc {
     pub(crate) watchers: Watchers,
     pub(crate) call_streams: CallStreams,
     pub(crate) callers: Callers,
-    /// The default timeout of a request.
-    pub(crate) timeout: Duration,
     /// The longest request, in bytes.
     pub(crate) max_message: usize,
 }
@@ -80,15 +75,15 @@ pub(crate) async fn serve(
         let watch = service_fn(|request| ready(grpc.watch_calls(request)));
         return server.server_streaming(watch, request).await;
     }
-    if !route
+    let Some(entry) = route
         .split_once('/')
-        .is_some_and(|method| grpc.dispatcher.exists(method))
-    {
-        return no_method().into_http();
-    }
+        .and_then(|name| grpc.dispatcher.find_rpc(name))
+    else {
+        return Status::unimplemented("no such method").into_http();
+    };
     server
         .unary(
-            service_fn(|request| grpc.unary(route, request).boxed()),
+            service_fn(|request| grpc.unary(entry, route, request).boxed()),
             request,
         )
         .await
@@ -115,35 +110,30 @@ impl Grpc {
         })
     }
 
-    /// The timeout that the client sets, up to a limit, or the default of the method.
-    fn timeout(&self, metadata: &MetadataMap, method: &str) -> Duration {
-        let text = metadata
-            .get("grpc-timeout")
-            .and_then(|value| value.to_str().ok());
-        text.and_then(client_timeout)
-            .unwrap_or_else(|| default_timeout(method, self.timeout))
-            .min(MAX_TIMEOUT)
-    }
-
     async fn unary(
         &self,
+        entry: Entry,
         route: &str,
         request: tonic::Request<Bytes>,
     ) -> Result<Response<Bytes>, Status> {
-        let method = route.split_once('/').unwrap_or_default();
-        let timeout = self.timeout(request.metadata(), method.1);
-        let span = spans::request(spans::sent_with(request.metadata()));
-        let call = Request {
-            context: self.context(&request, route)?.with_timeout(timeout),
+        let context = self.context(&request, route)?;
+        let codes =
+            Codes::new(route, &context.caller).with_conflict_code(entry.method().conflict_code);
+        let (metadata, _, body) = request.into_parts();
+        let head = RequestHead {
+            name: entry.method().name.1,
+            context,
             encoding: Ok(Encoding::Protobuf),
-            body: request.into_inner(),
+            timeout: metadata
+                .get("grpc-timeout")
+                .and_then(|value| client_timeout(value.to_str().ok()?)),
+            traceparent: spans::sent_with(&metadata),
         };
-        let codes = Codes::new(route, &call.context.caller);
-        let served = self.dispatcher.serve(method, call).ok_or_else(no_method)?;
-        let reply = traced(span, served);
-        let reply = tokio::time::timeout(timeout, reply).await;
-        let reply = reply.unwrap_or_else(|_| Err(too_slow()));
-        reply.map(answered).map_err(|error| codes.status(error))
+        self.dispatcher
+            .serve(entry, head, Box::pin(ready(Ok(body))))
+            .await
+            .map(answered)
+            .map_err(|error| codes.status(error))
     }
 
     fn watch(&self, request: tonic::Request<Bytes>) -> Result<Response<Changes>, Status> {
@@ -213,10 +203,6 @@ fn response(step: Step) -> Result<Bytes, Status> {
         Step::End(error) => return Err(error.into()),
     };
     Ok(admin_wire::WatchResponse { change }.encode_to_vec().into())
-}
-
-fn no_method() -> Status {
-    Status::unimplemented("no such method")
 }
 
 #[cfg(test)]

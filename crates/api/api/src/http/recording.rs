@@ -16,6 +16,7 @@ use jsonwebtoken::get_current_timestamp;
 use tandem_api_base::auth::{Caller, Grant};
 use tandem_api_base::context::{Context, PROJECT};
 use tandem_api_base::http_request::{access_token, actor, header};
+use tandem_api_base::methods::rest::Dialect as _;
 use tandem_api_base::projects::admit;
 use tandem_api_base::{ApiError, Code};
 use tandem_api_calls::EgressService;
@@ -52,7 +53,7 @@ pub(super) async fn download_for_twilio(
     let download = async {
         let caller = http
             .twilio
-            .caller(header(&request.headers, "authorization"), path)?;
+            .authenticate(header(&request.headers, "authorization"), path)?;
         // The audit entry names the recording as all other entries do.
         let id = RecordingId::parse(sid)
             .map(String::from)

@@ -155,7 +155,10 @@ async fn dispatch(State(http): State<Http>, request: Request) -> Response {
     }
     .to_owned();
     if let Some(path) = path.strip_prefix("/v2/") {
-        return http.videosdk.serve(path, request, http.limits).await;
+        return http
+            .dispatcher
+            .serve_rest(&http.videosdk, path, request, http.max_body)
+            .await;
     }
     if let Some(path) = path.strip_prefix(tandem_api_twilio::PATH_PREFIX) {
         if let Some(sid) =
@@ -163,7 +166,10 @@ async fn dispatch(State(http): State<Http>, request: Request) -> Response {
         {
             return recording::download_for_twilio(http, path, sid, request.into_parts().0).await;
         }
-        return http.twilio.serve(path, request, http.limits).await;
+        return http
+            .dispatcher
+            .serve_rest(&http.twilio, path, request, http.max_body)
+            .await;
     }
     let Some(route) = path.strip_prefix("/twirp/") else {
         return StatusCode::NOT_FOUND.into_response();

@@ -4,7 +4,6 @@ use std::sync::Arc;
 use tandem_api_admin::{CallStreams, Watchers};
 use tandem_api_base::audit::Audit;
 use tandem_api_base::commands::Commands;
-use tandem_api_base::http_request::RequestLimits;
 use tandem_api_base::keys::KeyLeases;
 use tandem_api_base::methods::dispatcher::Dispatcher;
 use tandem_api_calls::EgressService;
@@ -31,7 +30,8 @@ pub(crate) struct Http {
     pub(crate) callers: Callers,
     pub(crate) key_leases: KeyLeases,
     pub(crate) metrics: MetricsPage,
-    pub(crate) limits: RequestLimits,
+    /// The longest body of a request, in bytes.
+    pub(crate) max_body: usize,
     pub(crate) readiness: Readiness,
     /// The SIP address that the page for calls offers; `None` without the page.
     pub(crate) test_phone: Option<SocketAddr>,

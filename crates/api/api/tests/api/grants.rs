@@ -2,7 +2,7 @@
 
 use http::Method;
 use serde_json::{Value, json};
-use tandem_api::METHODS;
+use tandem_api::rpc_names;
 use tandem_model::Role;
 use tandem_test_kit::TIMEOUT;
 
@@ -355,7 +355,7 @@ fn fault_for_role(reply: &Reply, needs: Needs, role: Role) -> Option<String> {
 /// Sends every method with every grant, and with none.
 async fn faults_for_role(servers: &Servers, key: &Key, role: Role) -> Vec<String> {
     let mut faults = Vec::new();
-    for (service, name) in METHODS.iter() {
+    for (service, name) in rpc_names() {
         let needs = Needs::of(name).expect("a row");
         let path = format!("/twirp/{service}/{name}");
         let reply = send(servers, Method::POST, &path, &key.with_all_grants()).await;
@@ -371,7 +371,7 @@ async fn faults_for_role(servers: &Servers, key: &Key, role: Role) -> Vec<String
 async fn every_method_against_every_kind_of_token() {
     let servers = Servers::start().await;
     let mut wrong = Vec::new();
-    for (service, name) in METHODS.iter() {
+    for (service, name) in rpc_names() {
         let needs = Needs::of(name).unwrap_or_else(|| panic!("{name} has no row: add it to ROWS"));
         let path = format!("/twirp/{service}/{name}");
         for (kind, claims) in tokens() {
@@ -383,7 +383,7 @@ async fn every_method_against_every_kind_of_token() {
     }
     assert!(wrong.is_empty(), "{wrong:#?}");
     let rows: usize = ROWS.iter().map(|(_, names)| names.len()).sum();
-    assert_eq!(rows, METHODS.len(), "a row names no method");
+    assert_eq!(rows, rpc_names().count(), "a row names no method");
     servers.stop().await;
 }
 

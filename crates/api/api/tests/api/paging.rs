@@ -77,7 +77,7 @@ async fn pages_add_up_to_the_whole_list() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_list_refuses_an_unreadable_token() {
     let servers = Servers::start().await;
-    let names = tandem_api::METHODS.iter().filter(|(service, name)| {
+    let names = tandem_api::rpc_names().filter(|(service, name)| {
         service.ends_with(".Admin") && (name.starts_with("List") || *name == "Export")
     });
     for (_, method) in names {

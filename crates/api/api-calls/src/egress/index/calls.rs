@@ -12,12 +12,13 @@ use tandem_api_base::auth::Caller;
 use tandem_api_base::context::Context;
 use tandem_api_base::{ApiError, Code};
 use tandem_call_log::CallRecord;
-use tandem_model::ProjectId;
+use tandem_model::{CallId, ProjectId};
 use tandem_wire::internal::{FindRecordingsRequest, RecordedCall};
 use tandem_wire::livekit::DeleteEgressRequest;
 
 use super::found::{Entry, Owner};
 use super::{Found, SEARCH_TIMEOUT, recorded_call};
+use crate::call_view::CallView;
 use crate::egress::EgressService;
 
 /// The longest wait for the recordings of one call. It allows for one round trip to another continent.
@@ -57,6 +58,26 @@ impl CallRecordings {
         let Some(call) = recorded_call(record) else {
             return Vec::new();
         };
+        self.ids_of(call).await
+    }
+
+    /// [`Self::ids`] for a call of any node. Without its `record`, which may have expired, the recordings of its whole room
+    /// are not found.
+    pub async fn ids_of_call(&self, id: &CallId, record: Option<&CallView>) -> Vec<String> {
+        let mut call = RecordedCall {
+            id: id.to_string(),
+            ..RecordedCall::default()
+        };
+        if let Some(record) = record {
+            call.room.clone_from(&record.room_name);
+            call.identity.clone_from(&record.participant_identity);
+            call.started_unix_nanos = record.times().started.unix_nanos;
+            call.ended_unix_nanos = record.times().ended.map(|ended| ended.unix_nanos);
+        }
+        self.ids_of(call).await
+    }
+
+    async fn ids_of(&self, call: RecordedCall) -> Vec<String> {
         let request = request(&[call]);
         let found = self.find(&request, LOOKUP_TIMEOUT).await;
         let available = found.entries.into_iter().rev().filter(Entry::is_available);

@@ -12,7 +12,7 @@ use axum::routing::{get, post};
 use axum::{Json, Router};
 use http::header::CACHE_CONTROL;
 use serde_json::{Value, json};
-use tandem_api_base::http_request::{client_address, collected};
+use tandem_api_base::http_request::{client_address, read_body, twirp_failure};
 use tandem_api_base::{ApiError, Code};
 use tandem_control_plane::Vault;
 use tandem_oidc::{Provider, SignIn};
@@ -52,10 +52,10 @@ async fn serve(
     Path(step): Path<String>,
     request: Request,
 ) -> Result<Response, ApiError> {
-    let (parts, mut body) = request.into_parts();
-    let body = match collected(&mut body, MAX_BODY_LEN).await {
+    let (parts, body) = request.into_parts();
+    let body = match read_body(body, MAX_BODY_LEN).await {
         Ok(body) => body,
-        Err(answer) => return answer,
+        Err(error) => return Ok(twirp_failure(error)),
     };
     let sign_in = service
         .sign_in

@@ -12,7 +12,7 @@ use crate::hidden_numbers::as_seen_by;
 
 /// A call of any node. It wraps Admin's message, in which nodes exchange their calls, and gives types to some fields.
 #[derive(Clone, Debug)]
-pub struct CallView(pub(super) wire::Call);
+pub struct CallView(pub(crate) wire::Call);
 
 impl CallView {
     /// A record with its hidden numbers, for the receivers of webhooks.
@@ -24,7 +24,7 @@ impl CallView {
         })
     }
 
-    pub(super) fn masked_for(self, caller: &Caller) -> Self {
+    pub(crate) fn masked_for(self, caller: &Caller) -> Self {
         Self(as_seen_by(caller, self.0))
     }
 
@@ -86,7 +86,7 @@ impl Deref for CallView {
 
 /// The ways in which a record may be worse than another node's record of the same call, the gravest first.
 #[derive(Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Doubts {
+pub(crate) struct Doubts {
     is_lost: bool,
     /// The node has concluded the end from the peer's silence, as it would after a failover.
     is_inferred: bool,
@@ -95,7 +95,7 @@ pub(super) struct Doubts {
 }
 
 impl Doubts {
-    pub(super) fn new(call: &wire::Call) -> Self {
+    pub(crate) fn new(call: &wire::Call) -> Self {
         let reason = ReasonCode::of_code(&call.reason);
         Self {
             is_lost: reason == Some(ReasonCode::NodeLost),
@@ -104,7 +104,7 @@ impl Doubts {
         }
     }
 
-    pub(super) fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         *self == Self::default()
     }
 }
