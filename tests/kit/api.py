@@ -87,9 +87,10 @@ class Api:
         """Returns the context in which sockets and processes are created. A node in a network namespace enters it."""
         return contextlib.nullcontext()
 
-    def request(self, method, path, body=None, timeout=20, grants=None, key=None):
+    def request(self, method, path, body=None, timeout=20, grants=None, key=None, authorization=None):
         """Sends a request from the node's own host, so that it also works while the host is cut off."""
-        headers = {"Authorization": f"Bearer {admin_token(key or self.key, **(grants or {}))}", "Content-Type": "application/json"}
+        authorization = authorization or f"Bearer {admin_token(key or self.key, **(grants or {}))}"
+        headers = {"Authorization": authorization, "Content-Type": "application/json"}
         connection = http.client.HTTPConnection(self.url.removeprefix("http://"), timeout=timeout)
         try:
             with self.inside():
@@ -104,6 +105,16 @@ class Api:
 
     def get(self, path):
         return self.request("GET", path)
+
+    def twilio(self, method, path, form=None):
+        """Sends a request of Twilio's API, for a path below the account."""
+        credentials = base64.b64encode(f"{self.key.name}:{self.key.secret}".encode()).decode()
+        return self.request(method, f"/2010-04-01/Accounts/{self.key.name}/{path}", form, authorization=f"Basic {credentials}")
+
+    def videosdk(self, key, method, path, body=None):
+        """Sends a request of VideoSDK's API, for a path below /v2."""
+        authorization = token(key, apikey=key.name, permissions=["allow_join"])
+        return self.request(method, f"/v2/{path}", body and json.dumps(body), authorization=authorization)
 
     def ask(self, method, body, grants=None, **options):
         """Calls a Twirp method once, such as SIP/ListSIPDispatchRule or Admin/ClusterStatus, as an administrator of the body's room."""

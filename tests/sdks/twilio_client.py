@@ -5,6 +5,7 @@ import os
 import re
 import sys
 import time
+from datetime import datetime, timedelta, timezone
 from pathlib import Path
 
 from aiohttp import web
@@ -16,6 +17,7 @@ from twilio.twiml.voice_response import Connect, VoiceResponse
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 from kit.api import Api
 from kit.sip import Phone
+from kit.wait import until
 
 URL, KEY, SECRET = (os.environ[f"LIVEKIT_{name}"] for name in ("URL", "API_KEY", "API_SECRET"))
 OWN, CUSTOMER, COLLEAGUE, PREMIUM = "+14155550100", "+14155550111", "+14155550122", "+19005550123"
@@ -167,6 +169,30 @@ async def record_conference(client, application):
     assert await asyncio.to_thread(recording.delete)
 
 
+async def record_twice(client, call):
+    """Leaves two completed recordings of a live call."""
+    for _ in range(2):
+        recording = await asyncio.to_thread(call.recordings.create)
+        await asyncio.to_thread(call.recordings(recording.sid).update, status="stopped")
+        await asyncio.to_thread(until, "the recording ends", lambda: client.recordings(recording.sid).fetch().status == "completed")
+
+
+async def delete_by_date(client, call):
+    """The usual job for a period of retention, which deletes while it reads the pages."""
+    now, day = datetime.now(timezone.utc), timedelta(days=1)
+    for recordings in (client.recordings, call.recordings):
+        assert recordings.list(date_created_before=now - day) == []
+        assert recordings.list(date_created_after=now + 2 * day) == []
+        assert len(recordings.list(date_created_after=now - day, page_size=1)) == 2
+    assert await refusal(client.recordings.list, conference_sid="CF" + "0" * 32) == (400, 20001)
+
+    other = client.calls.list(to=COLLEAGUE)[0]
+    for recording in client.recordings.stream(date_created_before=now + day, page_size=1):
+        assert await refusal(other.recordings(recording.sid).delete) == (404, 20404)
+        recording.delete()
+    assert client.recordings.list() == []
+
+
 def attach_number(client):
     [number] = client.incoming_phone_numbers.list(phone_number=OWN)
     assert number.update(voice_url="https://bot.test/voice").voice_url == "https://bot.test/voice"
@@ -180,9 +206,13 @@ async def main():
     Api(URL).api("SIP/CreateSIPOutboundTrunk", {"trunk": {"address": carrier.address, "numbers": [OWN]}})
 
     call = await place(client, application, carrier)
+    await record_twice(client, call)
     await transfer(call, application, carrier)
     await hang_up(call, application, carrier)
+    assert [one.sid for one in client.calls.list(to=CUSTOMER, status="completed")] == [call.sid]
+    await delete_by_date(client, call)
     await record_conference(client, application)
+    assert client.api.v2010.accounts(KEY).fetch().status == "active"
     await asyncio.to_thread(attach_number, client)
 
     twiml = str(VoiceResponse())

@@ -15,6 +15,7 @@ mod outbound;
 mod paging;
 mod refusals;
 mod regions;
+mod rest_lists;
 mod roles;
 mod rooms;
 mod support;
