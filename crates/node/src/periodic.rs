@@ -14,7 +14,7 @@ use tandem_rooms::Rooms;
 use tandem_rtp_io::{DropReason, Media};
 use tandem_sip_io::Snapshot;
 use tandem_sip_trace::Capture;
-use tandem_tasks::coarse_interval;
+use tandem_tasks::{coarse_interval, panic_count};
 use tandem_telemetry::instruments::{self, MetricsPage};
 use tandem_turn::{Refusal, Turn};
 use tokio::runtime::Handle;
@@ -67,6 +67,7 @@ async fn each_second(parts: NodeParts, sip: impl Fn() -> Snapshot + Send + Sync)
         // Observations take memory until they are sorted into buckets, and `/metrics` may never be requested.
         metrics.upkeep();
         instruments::tasks(Handle::current().metrics().num_alive_tasks());
+        instruments::panics(panic_count());
         nodes.set_cpu(cpu.permille());
         measure_disk(&data_dir, &nodes);
         if let Some(reloader) = &mut reloader {

@@ -37,7 +37,7 @@ use tandem_rooms::RoomMover;
 use tandem_sip_io::SipIo;
 use tandem_sip_proto::OwnPort;
 use tandem_streams::Streams;
-use tandem_tasks::{TaskGroup, coarse_interval};
+use tandem_tasks::{TaskGroup, coarse_interval, count_panics, critical_panic, supervise};
 use tandem_telemetry::{LogConfig, LogFormat, TraceExport, instruments};
 
 use self::certificates::Certificates;
@@ -59,6 +59,8 @@ use crate::periodic::{NodeParts, PERIOD, run_periodic_tasks};
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long a stopping node may copy data whose replica is down. If that is not enough, `cluster remove` refuses the node.
 const HAND_OVER_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long the node may take to shut down after a critical task has panicked.
+const PANIC_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The command that has started the node.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -82,10 +84,12 @@ pub(crate) fn run(config: &Config, managed: Option<Managed>, mode: Mode) -> Resu
         tandem_telemetry::init(&log_config(config)?).context("telemetry")?
     };
     raise_descriptor_limit();
-    let outcome = runtime.block_on(serve(config, managed, mode));
+    count_panics();
+    let node = Box::pin(serve(config, managed, mode));
+    let outcome = runtime.block_on(supervise(PANIC_TIMEOUT, node));
     // Also after a failure: the last spans may show its cause.
     logs.flush();
-    outcome
+    outcome?
 }
 
 async fn serve(config: &Config, managed: Option<Managed>, mode: Mode) -> Result<()> {
@@ -111,7 +115,10 @@ async fn serve(config: &Config, managed: Option<Managed>, mode: Mode) -> Result<
             last_calls = node.hand_over(config.sip.drain_deadline) => last_calls,
             () = signals.interrupted() => LastCalls::End,
         },
-        StopReason::Now | StopReason::ThreadLost(_) | StopReason::Refused(_) => LastCalls::End,
+        StopReason::Now
+        | StopReason::TaskLost
+        | StopReason::ThreadLost(_)
+        | StopReason::Refused(_) => LastCalls::End,
     };
     node.shut_down(last_calls).await?;
     stop.into_result()
@@ -321,6 +328,7 @@ impl Node {
                     Request::StopNow => break StopReason::Now,
                 },
                 refusal = self.joining.refused() => break StopReason::Refused(refusal),
+                _ = critical_panic() => break StopReason::TaskLost,
                 thread = self.lost_thread() => {
                     tracing::error!(thread, "a thread that carries calls has panicked: this node is shutting down");
                     break StopReason::ThreadLost(thread);
@@ -444,6 +452,8 @@ enum StopReason {
     Now,
     /// A SIP, media or WebRTC thread has panicked, and its calls are lost. Only a new process can recover.
     ThreadLost(&'static str),
+    /// A critical task has panicked. [`supervise`] returns the error.
+    TaskLost,
     /// The node is no member of its cluster and cannot return, and its last call has ended.
     Refused(JoinError),
 }

@@ -3,6 +3,7 @@
 use std::io::{self, ErrorKind};
 
 use tandem_cli::CliError;
+use tandem_tasks::CriticalPanic;
 
 /// States each cause once, and chooses the remedy by the error of the operating system.
 #[must_use]
@@ -33,6 +34,9 @@ pub fn start_error(error: &anyhow::Error) -> CliError {
             "give the node's user access to this path, or choose another; --data-dir sets storage.dir"
         }
         Some(ErrorKind::StorageFull) => "free space in storage.dir",
+        None if error.is::<CriticalPanic>() => {
+            "start the node again, and report this bug with the lines around `panicked at` in its log"
+        }
         Some(_) | None => {
             "correct this, and start the node again; `tandem config show` explains every setting"
         }

@@ -2,18 +2,23 @@
 //!
 //! At shutdown, an ordinary task (`spawn`) is aborted at once. A *graceful* task (`spawn_graceful`) gets some time to
 //! finish first.
+//!
+//! Both are *critical*: their panic stops the node. A task for one request, connection or call must be spawned as
+//! *transient* instead, so that a single peer cannot stop the node.
 
 use std::collections::HashMap;
 use std::ops::Deref;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use futures::FutureExt as _;
 use tokio::runtime::Handle;
 use tokio::task::{AbortHandle, Id, JoinError, JoinSet};
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
 use crate::lock;
+use crate::panics::{catch_panic, stop_on_panic};
 
 /// Owns tasks that stop together. Shut a group down before the groups whose tasks it uses.
 ///
@@ -97,20 +102,48 @@ impl Drop for TaskGroup {
 
 impl Spawner {
     /// Runs a task until it ends or the group shuts down. After the shutdown, the task is dropped at once.
+    ///
+    /// The task may return, but its panic stops the node.
     pub fn spawn(&self, name: &'static str, task: impl Future<Output = ()> + Send + 'static) {
-        let mut tasks = lock(&self.0.abortable);
-        if !self.0.stopping.is_cancelled() {
-            tasks.spawn(name, task, &self.0.runtime);
-        }
+        self.spawn_abortable(name, stop_on_panic(name, task).map(drop));
+    }
+
+    /// Like [`Self::spawn`], for one request, connection or call. A panic ends only this task.
+    pub fn spawn_transient(
+        &self,
+        name: &'static str,
+        task: impl Future<Output = ()> + Send + 'static,
+    ) {
+        self.spawn_abortable(name, catch_panic(name, task).map(drop));
     }
 
     /// Runs a task that the shutdown waits for. It must end soon by itself, or watch [`Self::stopping`].
+    ///
+    /// Its panic stops the node.
     pub fn spawn_graceful(
         &self,
         name: &'static str,
         task: impl Future<Output = ()> + Send + 'static,
     ) -> AbortHandle {
+        let task = stop_on_panic(name, task).map(drop);
         lock(&self.0.graceful).spawn(name, task, &self.0.runtime)
+    }
+
+    /// Like [`Self::spawn_graceful`], for one request, connection or call. A panic ends only this task.
+    pub fn spawn_transient_graceful(
+        &self,
+        name: &'static str,
+        task: impl Future<Output = ()> + Send + 'static,
+    ) -> AbortHandle {
+        let task = catch_panic(name, task).map(drop);
+        lock(&self.0.graceful).spawn(name, task, &self.0.runtime)
+    }
+
+    fn spawn_abortable(&self, name: &'static str, task: impl Future<Output = ()> + Send + 'static) {
+        let mut tasks = lock(&self.0.abortable);
+        if !self.0.stopping.is_cancelled() {
+            tasks.spawn(name, task, &self.0.runtime);
+        }
     }
 
     /// A token that is cancelled when the shutdown begins.
@@ -143,11 +176,8 @@ impl Tasks {
     }
 
     fn forget(&mut self, outcome: Result<(Id, ()), JoinError>) {
-        let id = outcome.as_ref().map_or_else(JoinError::id, |(id, ())| *id);
-        let task = self.names.remove(&id);
-        if outcome.is_err_and(|error| error.is_panic()) {
-            tracing::error!(task, "a task has panicked");
-        }
+        let id = outcome.map_or_else(|error| error.id(), |(id, ())| id);
+        self.names.remove(&id);
     }
 }
 

@@ -1,17 +1,22 @@
 //! Runs the background tasks of a node, so that each has a name and an owner, and ends at shutdown.
 //!
 //! Read [`TaskGroup`] first. [`Backoff`] spaces retries, [`coarse_sleep`] paces periodic checks, and [`lock`] takes a
-//! mutex. The SIP and media threads are not tasks, and have owners of their own.
+//! mutex. [`supervise`] ends a node whose critical task has panicked.
+//! The SIP and media threads are not tasks, and have owners of their own.
 
 mod backoff;
 mod coarse;
 mod group;
+mod panics;
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 pub use backoff::Backoff;
 pub use coarse::{coarse_deadline, coarse_interval, coarse_sleep};
 pub use group::{Spawner, TaskGroup};
+pub use panics::{
+    CriticalPanic, catch_panic, count_panics, critical_panic, panic_count, stop_on_panic, supervise,
+};
 pub use tokio_util::sync::CancellationToken;
 
 /// Locks a mutex even if a thread has panicked with it, because one panic must not make every later use of the mutex

@@ -99,6 +99,7 @@ const OBJECTS: &str = "tandem_catalog_objects";
 const PLACEMENTS: &str = "tandem_placements_total";
 const COMMITS: &str = "tandem_commits_total";
 const COMMIT_TIME: &str = "tandem_commit_seconds";
+const PANICS: &str = "tandem_panics_total";
 const TASKS: &str = "tandem_tasks";
 
 /// Time from an INVITE to its 200, from 100 µs on.
@@ -196,6 +197,10 @@ fn describe() {
     threads::describe();
     trunks::describe();
     route_sets::describe();
+    describe_counter!(
+        PANICS,
+        "Panics in this process. Each is a bug, and has usually ended one request, connection or call"
+    );
     describe_gauge!(TASKS, Unit::Count, "Asynchronous tasks in this process");
 }
 
@@ -612,6 +617,11 @@ pub fn call_placed(outcome: &'static str) {
 pub fn command_answered(outcome: &'static str, took: Duration) {
     counter!(COMMITS, "outcome" => outcome).increment(1);
     histogram!(COMMIT_TIME).record(took.as_secs_f64());
+}
+
+/// Sets the number of panics since the start of the process.
+pub fn panics(total: u64) {
+    counter!(PANICS).absolute(total);
 }
 
 /// Sets the number of live asynchronous tasks. A number that only grows indicates a leak.

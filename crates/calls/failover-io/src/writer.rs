@@ -1,12 +1,13 @@
 //! The thread that writes the copies of this node's calls to their journal on disk.
 
+use std::panic::resume_unwind;
 use std::sync::Arc;
 use std::thread::{park, park_timeout, sleep};
 use std::time::{Duration, Instant};
 
 use tandem_tasks::CancellationToken;
 use tandem_telemetry::instruments;
-use tokio::task::spawn_blocking;
+use tokio::task::{JoinError, spawn_blocking};
 
 use crate::journal::CallFile;
 use crate::{CallCopies, Replication};
@@ -29,11 +30,18 @@ pub(crate) async fn run(
         replication.copies().wake_writer()
     });
     let token = stopping.clone();
-    let thread = spawn_blocking(move || write_changes(replication.copies(), journal, &token));
-    stopping.cancelled().await;
-    drop(waker);
-    // A panic has been reported by the thread itself.
-    let _ = thread.await;
+    let mut thread = spawn_blocking(move || write_changes(replication.copies(), journal, &token));
+    let ended = tokio::select! {
+        ended = &mut thread => ended,
+        () = stopping.cancelled() => {
+            drop(waker);
+            thread.await
+        }
+    };
+    // The panic of the thread becomes that of this task, and so stops the node.
+    if let Err(Ok(panic)) = ended.map_err(JoinError::try_into_panic) {
+        resume_unwind(panic);
+    }
 }
 
 fn write_changes(copies: &CallCopies, mut journal: CallFile, stopping: &CancellationToken) {

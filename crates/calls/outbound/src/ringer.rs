@@ -90,7 +90,8 @@ impl Ringer {
     /// Runs a short task for a call, from any thread: one that cleans up after a ring, or seeks the next trunk. Shutdown
     /// aborts it.
     pub fn spawn_for_call(&self, task: impl Future<Output = ()> + Send + 'static) {
-        self.tasks.spawn("ringing", task.in_current_span());
+        self.tasks
+            .spawn_transient("ringing", task.in_current_span());
     }
 
     /// Places a call to the phones of an account. Resolves when they ring; with the answer, if the request waits for it.

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-use tandem_tasks::CancellationToken;
+use tandem_tasks::{CancellationToken, catch_panic};
 use tokio::net::UdpSocket;
 use tokio::sync::mpsc;
 use tokio::sync::mpsc::error::TrySendError;
@@ -61,7 +61,8 @@ impl Listener {
             Some(Err(TrySendError::Full(_))) => self.shared.refusals.add(Refusal::QueueFull),
             // A closed inbox belongs to an allocation that has just ended.
             Some(Err(TrySendError::Closed(_))) | None => {
-                self.receive_unallocated(datagram, source).await
+                // The listener's own task parses this datagram, which any host may have sent.
+                catch_panic("TURN request", self.receive_unallocated(datagram, source)).await;
             }
         }
     }

@@ -15,7 +15,7 @@ use tandem_rooms::{
     ChangedCall, ChangedCalls, Halt, ParticipantHandle, RecorderSink as _, Rooms, Subject,
 };
 use tandem_rtp_io::Media;
-use tandem_tasks::lock;
+use tandem_tasks::{TaskGroup, catch_panic, lock};
 use tandem_telemetry::instruments;
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
@@ -413,13 +413,21 @@ impl RecorderOwner {
     /// of the node does the rest.
     pub async fn run(mut self, stop: impl Future<Output = ()>) {
         let archive = Arc::clone(&self.recorder.archive);
-        let mut sweeps = JoinSet::new();
+        let sweeps = TaskGroup::current();
         let (found, mut found_uploads) = mpsc::channel(MAX_FOUND_UPLOADS);
-        sweeps.spawn(complete_open(Arc::clone(&archive), found));
+        sweeps.spawn(
+            "completion of recordings",
+            complete_open(Arc::clone(&archive), found),
+        );
         let publishing = Arc::clone(&archive);
-        sweeps.spawn(async move { publishing.publisher.run().await });
+        sweeps.spawn("publisher of recordings", async move {
+            publishing.publisher.run().await
+        });
         if let Some(retention) = archive.config.retention {
-            sweeps.spawn(delete_expired(Arc::clone(&archive), retention));
+            sweeps.spawn(
+                "expiry of recordings",
+                delete_expired(Arc::clone(&archive), retention),
+            );
         }
         let mut sessions = JoinSet::new();
         let mut uploads = Uploads::new(Arc::clone(&archive));
@@ -446,7 +454,7 @@ impl RecorderOwner {
                 else => break,
             }
         }
-        sweeps.shutdown().await;
+        sweeps.finish().await;
         if let Err(error) = archive.publisher.settle().await {
             tracing::debug!(%error, "the next start publishes the latest recordings");
         }
@@ -467,7 +475,9 @@ async fn run_session(session: Session) -> Recording {
 async fn complete_open(archive: Arc<Archive>, uploads: mpsc::Sender<Upload>) {
     loop {
         for id in archive.with_index(Index::open_ids).await {
-            if let Some(upload) = archive.complete(id).await {
+            // One damaged file must not stop the node after each start.
+            let completion = catch_panic("completion of a recording", archive.complete(id));
+            if let Some(upload) = completion.await.flatten() {
                 // Cannot fail, because the owner ends this task first.
                 let _ = uploads.send(upload).await;
             }

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_http_client::HttpClient;
-use tandem_tasks::{CancellationToken, coarse_interval};
+use tandem_tasks::{CancellationToken, catch_panic, coarse_interval};
 use tandem_telemetry::instruments::{self, WebhookOutcome};
 use tokio::task::JoinSet;
 use tokio::time::sleep_until;
@@ -84,7 +84,7 @@ impl Dispatcher {
             tokio::select! {
                 _ = released.changed() => {}
                 Some(joined) = self.attempts.join_next() => {
-                    let (attempt, result) = joined.expect("an attempt does not panic");
+                    let (attempt, result) = joined.expect("an attempt catches its panic");
                     self.record(attempt, result, Instant::now());
                 }
                 () = sleep_until(retry.unwrap_or(now).into()), if retry.is_some() => {}
@@ -151,7 +151,12 @@ impl Dispatcher {
                 let http = Arc::clone(&self.http);
                 let limit = self.shared.config.retries.timeout;
                 self.attempts.spawn(async move {
-                    let result = attempt.run(receivers, &http, limit).await;
+                    let result =
+                        catch_panic("webhook request", attempt.run(receivers, &http, limit))
+                            .await
+                            .unwrap_or_else(|| {
+                                Err(Failure::Temporary("the request has panicked".to_owned()))
+                            });
                     (attempt, result)
                 });
             }

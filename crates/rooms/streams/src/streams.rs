@@ -75,7 +75,8 @@ impl Streams {
             on_event,
             Arc::clone(&self.context),
         );
-        self.tasks.spawn_graceful("media stream", task.run(stop));
+        self.tasks
+            .spawn_transient_graceful("media stream", task.run(stop));
         handle
     }
 }

@@ -18,6 +18,7 @@ use tandem_dispatch::placement::{GatewayState, GatewayView};
 use tandem_failover::Batch;
 use tandem_model::{CallId, ReasonCode};
 use tandem_peers::PeerChannel;
+use tandem_tasks::stop_on_panic;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::successor_client::SuccessorClient;
 use tokio::sync::{mpsc, watch};
@@ -60,7 +61,7 @@ enum Goal {
 /// One task serves a drain and the shutdown that follows it, so that no offer is interrupted between the two.
 pub struct HandOverOwner {
     goal: watch::Sender<Goal>,
-    task: JoinSet<Vec<CallId>>,
+    task: JoinSet<Option<Vec<CallId>>>,
 }
 
 impl HandOverOwner {
@@ -84,7 +85,7 @@ impl HandOverOwner {
         };
         Self {
             goal,
-            task: JoinSet::from_iter([both]),
+            task: JoinSet::from_iter([stop_on_panic("hand-over of calls", both)]),
         }
     }
 
@@ -102,7 +103,7 @@ impl HandOverOwner {
         self.goal.send_replace(Goal::Stop { since, deadline });
         // After a panic of the task, all calls are left as copies.
         let ended = self.task.join_next().await;
-        ended.and_then(Result::ok).unwrap_or_default()
+        ended.and_then(Result::ok).flatten().unwrap_or_default()
     }
 }
 

@@ -121,7 +121,7 @@ impl Callbacks {
         name: &'static str,
         task: impl Future<Output = ()> + Send + 'static,
     ) -> PendingCallback {
-        PendingCallback(Some(self.0.tasks.spawn_graceful(name, task)))
+        PendingCallback(Some(self.0.tasks.spawn_transient_graceful(name, task)))
     }
 
     /// One request and its response. `headers` are added to the request, and are not signed.

@@ -20,9 +20,8 @@ use tandem_outbound::lines::LineDuty;
 use tandem_sip_io::{CommandSender, LookupError, LookupResult, Resolver};
 use tandem_sip_proto::Flow;
 use tandem_sip_proto::locate::Destination;
-use tandem_tasks::coarse_interval;
-use tokio::sync::{oneshot, watch};
-use tokio::task::JoinHandle;
+use tandem_tasks::{TaskGroup, coarse_interval};
+use tokio::sync::oneshot;
 
 use super::binding::registrar_at;
 use super::monitor::is_same;
@@ -45,8 +44,7 @@ const SILENT_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Owns the task that follows the catalog.
 pub struct TrunkPlanner {
-    stop: watch::Sender<bool>,
-    task: JoinHandle<()>,
+    task: TaskGroup,
 }
 
 impl TrunkPlanner {
@@ -58,7 +56,6 @@ impl TrunkPlanner {
         resolver: Resolver,
         command_sender: CommandSender<GatewayCommand>,
     ) -> Self {
-        let (stop, mut stopped) = watch::channel(false);
         let planner = PlannerTask {
             nodes,
             outbound,
@@ -70,21 +67,14 @@ impl TrunkPlanner {
             addresses: BTreeMap::new(),
             sent: Vec::new(),
         };
-        let task = tokio::spawn(async move {
-            tokio::select! {
-                () = planner.run() => {}
-                _ = stopped.wait_for(|stopped| *stopped) => {}
-            }
-        });
-        Self { stop, task }
+        let task = TaskGroup::current();
+        task.spawn("planner of trunks", planner.run());
+        Self { task }
     }
 
     /// Ends the task and waits for it.
     pub async fn shutdown(self) {
-        self.stop.send_replace(true);
-        if self.task.await.is_err() {
-            tracing::error!("the task that monitors trunks panicked");
-        }
+        self.task.finish().await;
     }
 }
 

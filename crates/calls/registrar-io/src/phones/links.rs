@@ -10,7 +10,7 @@ use std::time::Duration;
 use tandem_consensus::NodeId;
 use tandem_membership::nodes::NodeState;
 use tandem_registrar::{Batch, Member, MemberState, SHARDS};
-use tandem_tasks::coarse_interval;
+use tandem_tasks::{catch_panic, coarse_interval};
 use tandem_telemetry::{instruments, now};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::phones_client::PhonesClient;
@@ -113,7 +113,8 @@ impl PhoneRegistry {
                 if busy.insert(node) {
                     let registry = Arc::clone(self);
                     tasks.spawn(async move {
-                        registry.send_batch(node).await;
+                        // After an uncaught panic, the node would count as busy for ever.
+                        catch_panic("batch of registrations", registry.send_batch(node)).await;
                         node
                     });
                 }

@@ -69,7 +69,7 @@ impl<K: Clone + Eq + Hash, T> Lanes<K, T> {
         let (items, receiver) = mpsc::channel(MAX_QUEUED);
         // After the shutdown this drops the receiver, and the item is refused.
         let task = run(Items(receiver));
-        self.tasks.spawn("relay of SIP", task);
+        self.tasks.spawn_transient("relay of SIP", task);
         let is_queued = items.try_send(item).is_ok();
         lanes.insert(key.clone(), Lane { source, items });
         is_queued

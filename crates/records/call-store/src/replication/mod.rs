@@ -92,7 +92,7 @@ impl Records {
             );
             tasks.spawn("repair of call records", Arc::clone(&repair).run());
         }
-        tasks.spawn(
+        tasks.spawn_transient(
             "recall of the latest calls",
             recall_latest_calls(store, plane.clone()),
         );
