@@ -5,6 +5,7 @@
 //! log.
 
 use std::fmt;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 use tandem_catalog::{Catalog, Envelope};
@@ -200,7 +201,14 @@ where
     }
 
     fn decide(&mut self, catalog: &Catalog) -> Option<Envelope> {
-        match self.decide.take()?(catalog) {
+        let decide = self.decide.take()?;
+        // A request that stopped the leader would be repeated at the next one. The closure only reads the catalog, so
+        // the decider can go on. The caller gets `Unknown::Stopped`, because its channel closes.
+        let Ok(decision) = catch_unwind(AssertUnwindSafe(|| decide(catalog))) else {
+            tracing::error!("the decision of a change has panicked: nothing was changed");
+            return None;
+        };
+        match decision {
             Ok(mut envelope) => {
                 if let Some(event_id) = &self.event_id {
                     envelope.event_id = event_id.clone();

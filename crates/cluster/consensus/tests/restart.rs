@@ -39,6 +39,17 @@ async fn acknowledged_envelopes_survive_restart() {
 }
 
 #[tokio::test]
+async fn panic_in_a_decision_needs_no_restart() {
+    let dir = tempdir().expect("a directory");
+    let (consensus, owner) = open(dir.path(), Arc::default()).await.expect("opens");
+    let submitted = consensus.submit::<_, String>(|_| panic!("planted")).await;
+    assert!(submitted.is_err());
+    record(&consensus, 1..=1).await;
+    assert_eq!(consensus.catalog().revision(), Revision(1));
+    close(consensus, owner).await;
+}
+
+#[tokio::test]
 async fn catalog_from_snapshot_and_log() {
     let dir = tempdir().expect("a directory");
     with_snapshot(dir.path()).await;

@@ -19,9 +19,9 @@ use futures::future::BoxFuture;
 use openraft::async_runtime::watch::WatchReceiver;
 use tandem_catalog::{Catalog, Envelope};
 use tandem_model::{EventId, Revision};
+use tandem_tasks::TaskGroup;
 use tandem_telemetry::spans;
 use tokio::sync::{Mutex, mpsc, watch};
-use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
 use crate::backup::Backup;
@@ -69,7 +69,7 @@ pub struct Consensus {
 pub struct ConsensusOwner {
     raft: Raft,
     published: Arc<Published>,
-    tasks: Vec<JoinHandle<()>>,
+    tasks: TaskGroup,
     space: Arc<DiskSpace>,
     writer: WriterHandle,
     /// Closes when Raft has stopped.
@@ -153,22 +153,40 @@ impl Consensus {
             membership_turn: Arc::default(),
         };
         let journal = || Arc::clone(&context.journal);
-        let mut tasks = vec![
-            tokio::spawn(Decider::new(receiver, Arc::clone(&context)).run()),
-            tokio::spawn(backfill::run(Arc::clone(&context))),
-            tokio::spawn(Arc::clone(&consensus.index).maintain(journal())),
-            tokio::spawn(Arc::clone(&context.levels).store_changes()),
-            tokio::spawn(abstain_while_full(Arc::clone(&context))),
-            tokio::spawn(drive_timers(Arc::clone(&context))),
-            tokio::spawn(watermark.keep_synced()),
-        ];
+        let tasks = TaskGroup::current();
+        tasks.spawn(
+            "decider",
+            Decider::new(receiver, Arc::clone(&context)).run(),
+        );
+        tasks.spawn(
+            "backfill of the journal",
+            backfill::run(Arc::clone(&context)),
+        );
+        tasks.spawn(
+            "index of the history",
+            Arc::clone(&consensus.index).maintain(journal()),
+        );
+        tasks.spawn(
+            "writer of schema levels",
+            Arc::clone(&context.levels).store_changes(),
+        );
+        tasks.spawn(
+            "abstention on a full disk",
+            abstain_while_full(Arc::clone(&context)),
+        );
+        tasks.spawn("timers of Raft", drive_timers(Arc::clone(&context)));
+        tasks.spawn("writer of the watermark", watermark.keep_synced());
         // These tasks concern other members, which a cluster of one does not have.
         if start == Start::Member {
-            tasks.extend([
-                tokio::spawn(follow_regions(Arc::clone(&context))),
-                tokio::spawn(Arc::clone(&context.hashes).follow(journal())),
-                tokio::spawn(Supervisor::new(consensus.clone()).run()),
-            ]);
+            tasks.spawn("follower of regions", follow_regions(Arc::clone(&context)));
+            tasks.spawn(
+                "hashes of the journal",
+                Arc::clone(&context.hashes).follow(journal()),
+            );
+            tasks.spawn(
+                "supervisor of members",
+                Supervisor::new(consensus.clone()).run(),
+            );
         }
         let owner = ConsensusOwner {
             raft: context.raft.clone(),
@@ -542,11 +560,7 @@ impl ConsensusOwner {
         if let Err(error) = raft.shutdown().await {
             tracing::error!(%error, "raft did not stop cleanly");
         }
-        for task in tasks {
-            task.abort();
-            // The task was aborted or has ended; the result is irrelevant.
-            let _ = task.await;
-        }
+        tasks.finish().await;
         // The writer ends only when Raft's log is dropped.
         drop(raft);
         if !writer.join().await {
