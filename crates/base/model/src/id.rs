@@ -231,7 +231,7 @@ impl CallId {
     }
 }
 
-/// The form of a new API key's id.
+/// The form of a new API key's id and secret.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub enum ApiKeyForm {
     /// [`ApiKeyId::from_random`].

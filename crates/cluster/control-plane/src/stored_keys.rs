@@ -7,7 +7,7 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 use rand::distr::{Alphanumeric, SampleString as _};
 use tandem_catalog::ApiKeys;
-use tandem_model::{ApiKey, KeyState, ProjectId, Role, SigningKey};
+use tandem_model::{ApiKey, ApiKeyForm, KeyState, ProjectId, Role, SigningKey};
 use tandem_signing::{SigningKeyStore, Unsigned};
 use tandem_wire::internal::sign_request::Content;
 use tandem_wire::internal::{SignRequest, VerifyProofRequest};
@@ -17,6 +17,8 @@ use crate::Vault;
 
 /// Letters and digits in a secret. They have 256 bits, the size of the hash in HS256 (RFC 7518 §3.2).
 const SECRET_LEN: usize = 43;
+/// Twilio's runtime for Functions rejects an auth token of any other length. These have 190 bits.
+const TWILIO_SECRET_LEN: usize = 32;
 
 /// Uses the secrets that only other nodes have. A request gives `None` if no voter answers it.
 pub(crate) trait RemoteSecrets: Send + Sync {
@@ -49,8 +51,12 @@ impl StoredKeys {
 
     /// A random secret for a new key.
     #[must_use]
-    pub fn new_secret() -> String {
-        Alphanumeric.sample_string(&mut rand::rng(), SECRET_LEN)
+    pub fn new_secret(form: ApiKeyForm) -> String {
+        let len = match form {
+            ApiKeyForm::LiveKit => SECRET_LEN,
+            ApiKeyForm::Twilio => TWILIO_SECRET_LEN,
+        };
+        Alphanumeric.sample_string(&mut rand::rng(), len)
     }
 
     /// The keys in all states.

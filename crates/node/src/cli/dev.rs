@@ -15,8 +15,8 @@ use crate::config::sections::{
 };
 use crate::config::values::{Network, PortRange, Secret, parse_origin};
 use crate::config::{
-    Config, DEV_KEY, DEV_SECRET, DEV_TWILIO_KEY, DEV_VIDEOSDK_KEY, DEV_VIDEOSDK_SECRET,
-    SettingError,
+    Config, DEV_KEY, DEV_SECRET, DEV_TWILIO_KEY, DEV_TWILIO_SECRET, DEV_VIDEOSDK_KEY,
+    DEV_VIDEOSDK_SECRET, SettingError,
 };
 use crate::dev_certificate::{self, CERTIFICATE_FILE, KEY_FILE};
 
@@ -99,7 +99,7 @@ impl DevArgs {
         // It is the first key by name, and so the default for signatures.
         if self.twilio {
             api.keys
-                .insert(DEV_TWILIO_KEY.to_owned(), Secret::new(DEV_SECRET));
+                .insert(DEV_TWILIO_KEY.to_owned(), Secret::new(DEV_TWILIO_SECRET));
         }
         api.videosdk_keys.insert(
             DEV_VIDEOSDK_KEY.to_owned(),

@@ -49,7 +49,9 @@ pub(crate) const KEY_FILE: &str = "vault.key";
 pub const DEV_KEY: &str = "devkey";
 /// The API key of `tandem dev --twilio`, in the form of an account SID.
 pub const DEV_TWILIO_KEY: &str = "AC00000000000000000000000000000000";
-/// Secret of [`DEV_KEY`] and of [`DEV_TWILIO_KEY`].
+/// Secret of [`DEV_TWILIO_KEY`]. Twilio's runtime for Functions requires 32 characters.
+pub const DEV_TWILIO_SECRET: &str = "secret00000000000000000000000000";
+/// Secret of [`DEV_KEY`].
 pub const DEV_SECRET: &str = "secret";
 
 /// API key of `tandem dev` for the VideoSDK API.

@@ -5,10 +5,10 @@ use std::net::IpAddr;
 use tandem_control_plane::CallsWithoutTrunk;
 use tandem_wire::admin::Finding;
 
-use super::Config;
 use super::sections::Role;
+use super::{Config, DEV_TWILIO_SECRET};
 
-/// One captured token lets an attacker try shorter secrets offline. Those of `tandem dev` are shorter too.
+/// One captured token lets an attacker try shorter secrets offline. Most of those of `tandem dev` are shorter too.
 const MIN_SECRET_LEN: usize = 16;
 
 /// Returns each problem with its remedy.
@@ -35,6 +35,10 @@ pub fn warnings(config: &Config) -> Vec<Finding> {
         .collect()
 }
 
+fn is_weak(secret: &str) -> bool {
+    secret.len() < MIN_SECRET_LEN || secret == DEV_TWILIO_SECRET
+}
+
 fn weak_secrets(config: &Config) -> impl Iterator<Item = String> {
     let http = &config.http;
     let is_local = http.listen.ip().is_loopback()
@@ -42,7 +46,7 @@ fn weak_secrets(config: &Config) -> impl Iterator<Item = String> {
         && http.trusted_proxies.is_empty()
         && http.public_url.is_none();
     config.api.keys.iter().chain(&config.api.videosdk_keys)
-        .filter(move |(_, secret)| !is_local && secret.reveal().len() < MIN_SECRET_LEN)
+        .filter(move |(_, secret)| !is_local && is_weak(secret.reveal()))
         .map(|(key, _)| {
             format!(
                 "the API key {key:?} has a well-known or short secret, and other hosts can reach the API: remove the \
@@ -176,6 +180,10 @@ mod tests {
         for (file, words) in [
             (
                 "http.listen = '0.0.0.0:7880'\napi.keys.devkey = 'secret'",
+                "well-known",
+            ),
+            (
+                "http.listen = '0.0.0.0:7880'\napi.keys.twilio = 'secret00000000000000000000000000'",
                 "well-known",
             ),
             (

@@ -46,7 +46,7 @@ impl KeyService {
             ApiKeyForm::LiveKit
         };
         let spec = Box::new(from_wire::spec(request)?);
-        let drawn = StoredKeys::new_secret();
+        let drawn = StoredKeys::new_secret(form);
         let sealed = self.plane.vault().seal_api_secret(&drawn, spec.role);
         let command = KeyCommand::Create(spec, sealed, form);
         let receipt = self.execute(context, command).await?;

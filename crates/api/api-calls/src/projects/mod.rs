@@ -67,7 +67,7 @@ impl ProjectService {
             ApiKeyForm::LiveKit
         };
         let settings = from_wire::update(request.settings.unwrap_or_default())?;
-        let drawn = StoredKeys::new_secret();
+        let drawn = StoredKeys::new_secret(form);
         let sealed = self.plane.vault().seal_api_secret(&drawn, Role::Editor);
         let receipt = self
             .execute(

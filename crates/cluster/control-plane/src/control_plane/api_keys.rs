@@ -29,9 +29,10 @@ impl ControlPlane {
         actor: Actor,
         spec: ApiKeySpec,
     ) -> Result<SigningKey, ExecuteError> {
-        let secret = StoredKeys::new_secret();
+        let form = ApiKeyForm::default();
+        let secret = StoredKeys::new_secret(form);
         let sealed = self.vault().seal_api_secret(&secret, spec.role);
-        let command = KeyCommand::Create(Box::new(spec), sealed, ApiKeyForm::default());
+        let command = KeyCommand::Create(Box::new(spec), sealed, form);
         let receipt = self.execute(actor, Command::ApiKey(command)).await?;
         let Some(Event::ApiKey(created)) = receipt.envelope.events.first() else {
             unreachable!("an accepted creation records its key");

@@ -427,6 +427,7 @@ fn subaccounts_of_twilio_are_projects() {
     let [ann, bob] = ["FriendlyName=ann", "FriendlyName=bob"].map(|form| {
         let (status, account) = ask(&operator, "POST", "Accounts.json", form);
         assert_eq!(status, 201, "{account}");
+        assert_eq!(text(&account["auth_token"]).len(), 32);
         Customer {
             key: text(&account["sid"]),
             secret: text(&account["auth_token"]),
