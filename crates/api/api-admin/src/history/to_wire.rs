@@ -7,7 +7,7 @@ use tandem_api_calls::project_change;
 use tandem_catalog::{Change, Event, Origin};
 use tandem_control_plane::Vault;
 use tandem_control_plane::history::Entry;
-use tandem_model::Revision;
+use tandem_model::{PolicyTest, Revision};
 use tandem_wire::admin as wire;
 
 use crate::audit_to_wire::{audit_entry, tokens_revoked};
@@ -53,36 +53,49 @@ fn rewritten(change: &Change) -> wire::ObjectChange {
 
 /// A setting of the whole cluster. The key for webhooks is omitted, because no user sets it.
 pub(crate) fn setting(event: &Event) -> Option<wire::ObjectChange> {
-    if let Event::Joining(event) = event {
-        return Some(join_change(event));
+    match event {
+        Event::Joining(event) => Some(join_change(event)),
+        Event::Vault(event) => Some(crate::vault::history_change(event)),
+        Event::Trust(event) => Some(crate::trust_to_wire::history_entry(event)),
+        Event::ApiKey(event) => Some(keys::change::change(event)),
+        Event::Project(event) => Some(project_change(event)),
+        Event::TokensRevoked(event) => Some(tokens_revoked(event)),
+        Event::PolicyTestsSet(tests) => Some(required_tests(tests)),
+        Event::InboundTrunkCreated(_)
+        | Event::InboundTrunkUpdated(_)
+        | Event::InboundTrunkDeleted(_)
+        | Event::OutboundTrunkCreated(_)
+        | Event::OutboundTrunkUpdated(_)
+        | Event::OutboundTrunkDeleted(_)
+        | Event::RouteSetCreated(_)
+        | Event::RouteSetUpdated(_)
+        | Event::RouteSetDeleted(_)
+        | Event::DispatchRuleCreated(_)
+        | Event::DispatchRuleUpdated(_)
+        | Event::DispatchRuleDeleted(_)
+        | Event::WebhookCreated(_)
+        | Event::WebhookUpdated(_)
+        | Event::WebhookDeleted(_)
+        | Event::AccountCreated(_)
+        | Event::AccountUpdated(_)
+        | Event::AccountDeleted(_)
+        | Event::CountryRouteSet(_)
+        | Event::CountryRouteDeleted(_)
+        | Event::WebhookKeySet(_)
+        | Event::Audited(_) => None,
     }
-    if let Event::Vault(event) = event {
-        return Some(crate::vault::history_change(event));
-    }
-    if let Event::Trust(event) = event {
-        return Some(crate::trust_to_wire::history_entry(event));
-    }
-    if let Event::ApiKey(event) = event {
-        return Some(keys::change::change(event));
-    }
-    if let Event::Project(event) = event {
-        return Some(project_change(event));
-    }
-    if let Event::TokensRevoked(event) = event {
-        return Some(tokens_revoked(event));
-    }
-    let Event::PolicyTestsSet(tests) = event else {
-        return None;
-    };
+}
+
+fn required_tests(tests: &[PolicyTest]) -> wire::ObjectChange {
     let names: Vec<&str> = tests.iter().map(|test| &*test.name).collect();
-    Some(wire::ObjectChange {
+    wire::ObjectChange {
         fields: vec![wire::FieldChange {
             path: "required".to_owned(),
             before: String::new(),
             after: Value::from(names).to_string(),
         }],
         ..update("policy_tests")
-    })
+    }
 }
 
 fn update(kind: &str) -> wire::ObjectChange {
