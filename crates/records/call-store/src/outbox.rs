@@ -120,13 +120,13 @@ impl OutboxFile {
         let mut rows = Vec::new();
         let mut bytes = 0;
         for sequence in position + 1..=head {
-            let select = "SELECT iif(is_copy AND $2, x'', entries) FROM outbox WHERE sequence = $1";
+            let select = "SELECT iif(is_copy AND $2, x'', entries) AS entries FROM outbox WHERE sequence = $1";
             let found = match sqlite.query(select, &[sequence.into(), (wanted == Rows::Own).into()])
             {
                 Err(StoreError::Damaged) => Vec::new(),
                 found => found?,
             };
-            let octets = found.first().map(|row| row.blob(0));
+            let octets = found.first().map(|row| row.blob("entries"));
             bytes += octets.as_ref().map_or(0, bytes::Bytes::len);
             let message = octets.and_then(|octets| wire::CopyRecordsRequest::decode(octets).ok());
             if message.is_none() {
@@ -168,10 +168,10 @@ impl Outbox {
             .number("SELECT max(sequence) FROM outbox", &[])?;
         Ok(Positions {
             // An empty outbox has three equal positions.
-            head: last_row.unwrap_or(position(0)),
-            local: position(0),
-            postgres: position(1),
-            copied: position(2),
+            head: last_row.unwrap_or(position("local")),
+            local: position("local"),
+            postgres: position("postgres"),
+            copied: position("copied"),
         })
     }
 

@@ -99,7 +99,7 @@ impl RecordingIndex {
         let mut reader = self.store.reader(Scope::All).await;
         let read = move |sql: &mut dyn Sql| sql.query(&select, &[]);
         let rows = reader.gather(read).await;
-        rows.iter().map(|row| row.text(0).to_owned()).collect()
+        rows.iter().map(|row| row.text("id").to_owned()).collect()
     }
 
     /// The matching entries of this node's databases, in no order, and why some may be missing. It includes the copies of
@@ -131,9 +131,9 @@ impl RecordingSearch {
             Self::Parties(parties) => select_each(sql, "party = $1", parties)?,
         };
         let read = |row: &Row| IndexedRecording {
-            node_id: row.number(0),
-            origin: row.number(1),
-            json: row.text(2).to_owned(),
+            node_id: row.number("node_id"),
+            origin: row.number("origin"),
+            json: row.text("entry").to_owned(),
         };
         Ok(rows.iter().map(read).collect())
     }

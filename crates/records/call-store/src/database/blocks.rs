@@ -69,8 +69,8 @@ pub(super) fn within(
         ],
     )?;
     let blocks = rows.iter().map(|row| Block {
-        number: row.number(0),
-        last_started: row.number(1),
+        number: row.number("block"),
+        last_started: row.number("last_started_ns"),
     });
     Ok(blocks.collect())
 }

@@ -81,10 +81,10 @@ impl StoredCall {
     /// `None` if the row is damaged.
     fn read(row: &Row) -> Option<Self> {
         Some(Self {
-            record: codec::record::parse(row.blob(0))?,
-            node_id: row.number(1),
-            region: row.text(2).to_owned(),
-            origin: row.number(3),
+            record: codec::record::parse(row.blob("record"))?,
+            node_id: row.number("node_id"),
+            region: row.text("region").to_owned(),
+            origin: row.number("origin"),
         })
     }
 }
@@ -129,7 +129,7 @@ fn begin(sql: &mut dyn Sql) -> Result<(), StoreError> {
 /// Reads `started_ns, call_id`.
 fn read_key(row: &Row) -> wire::RecordKey {
     wire::RecordKey {
-        started_unix_nanos: row.number(0),
-        call_id: row.text(1).to_owned(),
+        started_unix_nanos: row.number("started_ns"),
+        call_id: row.text("call_id").to_owned(),
     }
 }

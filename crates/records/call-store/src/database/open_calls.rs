@@ -150,7 +150,7 @@ pub(crate) fn abandoned(
     silence: Silence,
 ) -> Result<Vec<AbandonedCall>, StoreError> {
     let select = format!(
-        "SELECT record, writers.process, origin, node_id, region, seen_ns FROM open_calls \
+        "SELECT record, writers.process AS process, origin, node_id, region, seen_ns FROM open_calls \
          JOIN writers ON writers.process = open_calls.process \
          WHERE writers.process <> $1 AND (origin = $2 OR seen_ns < $3) LIMIT {MAX_ABANDONED}"
     );
@@ -163,17 +163,17 @@ pub(crate) fn abandoned(
         ],
     )?;
     let calls = rows.iter().filter_map(|row| {
-        let mut record = codec::record::parse(row.blob(0))?;
+        let mut record = codec::record::parse(row.blob("record"))?;
         let seen = Timestamp {
-            unix_nanos: row.number(5),
+            unix_nanos: row.number("seen_ns"),
         };
         record.times.ended = record.times.answered.max(Some(seen));
         record.reason = Some(ReasonCode::NodeLost);
         let writer = wire::RecordWriter {
-            process: row.number(1),
-            origin: row.number(2),
-            node_id: row.number(3),
-            region: row.text(4).to_owned(),
+            process: row.number("process"),
+            origin: row.number("origin"),
+            node_id: row.number("node_id"),
+            region: row.text("region").to_owned(),
         };
         Some(AbandonedCall { writer, record })
     });

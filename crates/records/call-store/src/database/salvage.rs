@@ -39,12 +39,12 @@ pub(crate) fn salvage(damaged: &mut dyn Sql, new: &mut dyn Sql) -> Result<(), St
 }
 
 fn entry(table: Table, row: &Row) -> Option<wire::RecordEntry> {
-    let record = wire::StoredRecord::decode(row.blob(0)).ok()?;
+    let record = wire::StoredRecord::decode(row.blob("record")).ok()?;
     Some(wire::RecordEntry {
         writer: Some(wire::RecordWriter {
-            node_id: row.number(1),
-            region: row.text(2).to_owned(),
-            origin: row.number(3),
+            node_id: row.number("node_id"),
+            region: row.text("region").to_owned(),
+            origin: row.number("origin"),
             process: 0,
         }),
         change: Some(match table {

@@ -104,7 +104,7 @@ impl Scan {
         };
         Ok(rows
             .iter()
-            .filter(|row| row.number(2) == self.origin)
+            .filter(|row| row.number("origin") == self.origin)
             .filter_map(|row| self.call(table, row))
             .flatten()
             .collect())
@@ -112,8 +112,8 @@ impl Scan {
 
     /// The record and its trace; `None` if the row is damaged.
     fn call(&self, table: Table, row: &Row) -> Option<Vec<wire::RecordEntry>> {
-        let record = wire::StoredRecord::decode(row.blob(5)).ok()?;
-        let mut common = self.entry(row.number(3), row.text(4));
+        let record = wire::StoredRecord::decode(row.blob("record")).ok()?;
+        let mut common = self.entry(row.number("node_id"), row.text("region"));
         common.residency = record
             .details
             .as_ref()
@@ -129,12 +129,12 @@ impl Scan {
         }];
         let trace = wire::StoredTrace {
             call: Some(read_key(row)),
-            has_failed: row.number(7) != 0,
-            compressed: row.blob(6),
+            has_failed: row.number("has_failed") != 0,
+            compressed: row.blob("trace"),
         };
         if !trace.compressed.is_empty() {
             entries.push(wire::RecordEntry {
-                unix_nanos: row.number(8),
+                unix_nanos: row.number("written_ns"),
                 change: Some(Change::Trace(trace)),
                 ..common
             });
@@ -157,25 +157,25 @@ impl Scan {
         )?;
         self.stage = match rows.last() {
             Some(last) => Stage::Recordings {
-                after: last.text(0).to_owned(),
+                after: last.text("id").to_owned(),
             },
             None => self.first_stats(HOUR),
         };
         let entry = |row: &Row| wire::RecordEntry {
             residency: row
-                .text(7)
+                .text("residency")
                 .split_terminator(',')
                 .map(str::to_owned)
                 .collect(),
             change: Some(Change::Recording(wire::StoredRecording {
-                id: row.text(0).to_owned(),
-                room: row.text(1).to_owned(),
-                call_id: row.text(2).to_owned(),
-                started_unix_nanos: row.number(3),
-                json: row.text(4).to_owned(),
-                party: row.text(5).to_owned(),
+                id: row.text("id").to_owned(),
+                room: row.text("room").to_owned(),
+                call_id: row.text("call_id").to_owned(),
+                started_unix_nanos: row.number("started_ns"),
+                json: row.text("entry").to_owned(),
+                party: row.text("party").to_owned(),
             })),
-            ..self.entry(row.number(6), "")
+            ..self.entry(row.number("node_id"), "")
         };
         Ok(rows.iter().map(entry).collect())
     }
@@ -244,8 +244,8 @@ impl Scan {
         let rows = sql.query(&select, &[])?;
         self.stage = Stage::Done;
         let entry = |row: &Row| wire::RecordEntry {
-            unix_nanos: row.number(1),
-            change: Some(Change::DeletedOrphan(row.text(0).to_owned())),
+            unix_nanos: row.number("deleted_ns"),
+            change: Some(Change::DeletedOrphan(row.text("id").to_owned())),
             ..self.entry(0, "")
         };
         Ok(rows.iter().map(entry).collect())

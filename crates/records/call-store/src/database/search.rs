@@ -175,9 +175,9 @@ impl Search {
     }
 }
 
-/// The start and the id of the call: the two columns after those of [`StoredCall`].
+/// The start and the id of the call, by which results are sorted.
 fn position(row: &Row) -> (u64, &str) {
-    (row.number(4), row.text(5))
+    (row.number("started_ns"), row.text("call_id"))
 }
 
 #[derive(Clone, Copy)]

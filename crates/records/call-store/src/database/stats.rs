@@ -179,7 +179,7 @@ fn upsert_with_peak() -> String {
     )
 }
 
-/// In the order of [`row_values`] and [`read_row`].
+/// In the order of [`row_values`]. [`read_row`] expects the sums last, after `peak`.
 fn all_columns() -> String {
     format!("{KEY_COLUMNS}, peak, {}", SUM_COLUMNS.join(", "))
 }
@@ -203,17 +203,15 @@ fn row_values(row: &wire::StoredStatsRow) -> Vec<Value> {
 
 fn read_row(row: &Row) -> wire::StoredStatsRow {
     wire::StoredStatsRow {
-        step_seconds: row.number(0),
-        dimension: row.text(1).to_owned(),
-        start_unix_seconds: row.number(2),
-        key: row.text(3).to_owned(),
-        origin: row.number(4),
-        trunk_id: row.text(5).to_owned(),
-        direction: row.text(6).to_owned(),
-        peak: row.number(7).try_into().unwrap_or(u32::MAX),
-        sums: (8..8 + SUM_COLUMNS.len())
-            .map(|column| row.signed(column))
-            .collect(),
+        step_seconds: row.number("step_seconds"),
+        dimension: row.text("dimension").to_owned(),
+        start_unix_seconds: row.number("start_seconds"),
+        key: row.text("key").to_owned(),
+        origin: row.number("origin"),
+        trunk_id: row.text("trunk_id").to_owned(),
+        direction: row.text("direction").to_owned(),
+        peak: row.number("peak").try_into().unwrap_or(u32::MAX),
+        sums: row.signed_after("peak").collect(),
     }
 }
 
@@ -266,7 +264,7 @@ pub(super) fn next_start(
     Ok(sql
         .query_each(select, &lists)?
         .iter()
-        .map(|row| row.number(0))
+        .map(|row| row.number("start_seconds"))
         .min())
 }
 
@@ -278,7 +276,7 @@ pub(crate) fn origins(sql: &mut dyn Sql) -> Result<Vec<u64>, StoreError> {
     let origins: BTreeSet<_> = sql
         .query_each(select, &lists)?
         .iter()
-        .map(|row| row.number(0))
+        .map(|row| row.number("origin"))
         .collect();
     Ok(origins.into_iter().collect())
 }
@@ -292,7 +290,7 @@ pub(super) fn dimensions(sql: &mut dyn Sql, step: u64) -> Result<Vec<String>, St
             SELECT (SELECT min(dimension) FROM stats WHERE step_seconds = $1 AND dimension > name) FROM found WHERE name IS NOT NULL\
         ) SELECT name FROM found WHERE name IS NOT NULL";
     let rows = sql.query(select, &[step.into()])?;
-    Ok(rows.iter().map(|row| row.text(0).to_owned()).collect())
+    Ok(rows.iter().map(|row| row.text("name").to_owned()).collect())
 }
 
 /// The columns of [`dimensions`] in which every call of a project counts.
@@ -312,7 +310,8 @@ pub(crate) fn read_stats(
         .map(|sum| format!("CAST(sum({sum}) AS BIGINT)"))
         .join(", ");
     let select = format!(
-        "SELECT CAST(0 AS BIGINT), '', start_seconds, key, origin, '', '', CAST(sum(peak) AS BIGINT), {sums} FROM stats \
+        "SELECT CAST(0 AS BIGINT) AS step_seconds, '' AS dimension, start_seconds, key, origin, '' AS trunk_id, \
+         '' AS direction, CAST(sum(peak) AS BIGINT) AS peak, {sums} FROM stats \
          WHERE {SELECTION} GROUP BY start_seconds, key, origin LIMIT {MAX_ROWS}"
     );
     Ok(sum_by_step(request, select_period(sql, &select, request)?))

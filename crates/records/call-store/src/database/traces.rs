@@ -40,8 +40,8 @@ pub(crate) fn read_trace(
         "SELECT trace, has_failed, written_ns FROM traces WHERE started_ns = $1 AND call_id = $2";
     let rows = sql.query(select, &key_values(key))?;
     let kept = rows.first().filter(|row| {
-        let age = Duration::from_nanos(now.unix_nanos.saturating_sub(row.number(2)));
-        age <= retention.of_trace(row.number(1) != 0)
+        let age = Duration::from_nanos(now.unix_nanos.saturating_sub(row.number("written_ns")));
+        age <= retention.of_trace(row.number("has_failed") != 0)
     });
-    Ok(kept.and_then(|row| codec::trace::parse(&row.blob(0))))
+    Ok(kept.and_then(|row| codec::trace::parse(&row.blob("trace"))))
 }

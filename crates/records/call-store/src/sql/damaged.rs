@@ -93,14 +93,14 @@ pub(crate) fn replace_rows(
     table: &str,
     rows: Vec<Row>,
 ) -> Result<(), StoreError> {
-    let rows: Vec<_> = rows.into_iter().map(|row| row.0).collect();
+    let rows: Vec<_> = rows.into_iter().map(|row| row.values).collect();
     let Some(first) = rows.first() else {
         return Ok(());
     };
     // A file that was damaged before a migration lacks the last columns.
     let names = "SELECT name FROM pragma_table_info($1) ORDER BY cid LIMIT $2";
     let names = new.query(names, &[table.into(), (first.len() as u64).into()])?;
-    let names: Vec<_> = names.iter().map(|name| name.text(0)).collect();
+    let names: Vec<_> = names.iter().map(|name| name.text("name")).collect();
     // The damage may have changed a row so that it violates a constraint. Only that row is left out.
     let replace = format!(
         "REPLACE INTO {table} ({}) VALUES ({})",

@@ -5,6 +5,8 @@ mod damaged;
 mod postgres;
 mod sqlite;
 
+use std::sync::Arc;
+
 use bytes::Bytes;
 use tandem_model::Timestamp;
 
@@ -46,7 +48,7 @@ pub(crate) trait Sql: Send {
     /// The first column of the first row; `None` if there is no row, or if it is NULL.
     fn number(&mut self, sql: &str, parameters: &[Value]) -> Result<Option<u64>, StoreError> {
         let rows = self.query(sql, parameters)?;
-        Ok(rows.first().and_then(|row| row.optional_number(0)))
+        Ok(rows.first().and_then(|row| row.values.first()?.unsigned()))
     }
 }
 
@@ -61,6 +63,19 @@ pub(crate) enum Value {
 }
 
 impl Value {
+    fn signed(&self) -> Option<i64> {
+        if let Self::Integer(number) = self {
+            Some(*number)
+        } else {
+            None
+        }
+    }
+
+    /// A negative number reads as zero.
+    fn unsigned(&self) -> Option<u64> {
+        self.signed().map(|number| number.try_into().unwrap_or(0))
+    }
+
     /// The text, cut to a length that an index can hold.
     pub(crate) fn key(text: &str) -> Self {
         let end = text.char_indices().nth(MAX_KEY_CHARS);
@@ -100,33 +115,49 @@ impl<T: Into<Self>> From<Option<T>> for Value {
 }
 
 /// A row of a result. A column of another type reads as zero or empty, because people may change the tables.
-pub(crate) struct Row(Vec<Value>);
+///
+/// Columns are read by name, so an expression in a statement needs `AS`.
+pub(crate) struct Row {
+    /// The names of the columns, which all rows of a result share.
+    columns: Arc<[String]>,
+    values: Vec<Value>,
+}
 
 impl Row {
-    pub(crate) fn signed(&self, column: usize) -> i64 {
-        match self.0.get(column) {
-            Some(Value::Integer(number)) => *number,
-            _ => 0,
-        }
+    fn index(&self, column: &str) -> Option<usize> {
+        let index = self.columns.iter().position(|name| name == column);
+        debug_assert!(index.is_some(), "{column} is not in {:?}", self.columns);
+        index
     }
 
-    pub(crate) fn number(&self, column: usize) -> u64 {
-        self.signed(column).try_into().unwrap_or(0)
+    fn get(&self, column: &str) -> Option<&Value> {
+        self.values.get(self.index(column)?)
     }
 
-    fn optional_number(&self, column: usize) -> Option<u64> {
-        matches!(self.0.get(column), Some(Value::Integer(_))).then(|| self.number(column))
+    pub(crate) fn number(&self, column: &str) -> u64 {
+        self.get(column).and_then(Value::unsigned).unwrap_or(0)
     }
 
-    pub(crate) fn text(&self, column: usize) -> &str {
-        match self.0.get(column) {
+    /// The numbers in all columns after this one. It saves a search for each name in the many wide rows of statistics.
+    pub(crate) fn signed_after(&self, column: &str) -> impl Iterator<Item = i64> {
+        let first = self
+            .index(column)
+            .map_or(self.values.len(), |index| index + 1);
+        self.values
+            .iter()
+            .skip(first)
+            .map(|value| value.signed().unwrap_or(0))
+    }
+
+    pub(crate) fn text(&self, column: &str) -> &str {
+        match self.get(column) {
             Some(Value::Text(text)) => text,
             _ => "",
         }
     }
 
-    pub(crate) fn blob(&self, column: usize) -> Bytes {
-        match self.0.get(column) {
+    pub(crate) fn blob(&self, column: &str) -> Bytes {
+        match self.get(column) {
             Some(Value::Blob(octets)) => octets.clone(),
             _ => Bytes::new(),
         }

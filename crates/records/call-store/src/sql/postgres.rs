@@ -2,6 +2,7 @@
 
 use std::collections::HashMap;
 use std::error::Error;
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::{Bytes, BytesMut};
@@ -123,7 +124,7 @@ impl Sql for Postgres {
         let rows = self
             .server
             .wait(self.timeout, self.client.query(sql, &parameters))?;
-        rows.iter().map(row).collect()
+        read_rows(rows.iter())
     }
 
     fn execute_each(&mut self, sql: &str, lists: &[Vec<Value>]) -> Result<Vec<u64>, StoreError> {
@@ -146,7 +147,7 @@ impl Sql for Postgres {
         let lists: Vec<_> = lists.iter().map(|list| borrowed(list)).collect();
         let runs = lists.iter().map(|list| self.client.query(&statement, list));
         let results = self.server.wait(self.timeout, try_join_all(runs))?;
-        results.iter().flatten().map(row).collect()
+        read_rows(results.iter().flatten())
     }
 }
 
@@ -154,9 +155,28 @@ fn borrowed(values: &[Value]) -> Vec<&(dyn ToSql + Sync)> {
     values.iter().map(|value| value as _).collect()
 }
 
-fn row(row: &tokio_postgres::Row) -> Result<Row, StoreError> {
-    let values = (0..row.len()).map(|column| row.try_get(column));
-    Ok(Row(values.collect::<Result<_, _>>()?))
+/// All rows must come from the same statement.
+fn read_rows<'a>(
+    rows: impl Iterator<Item = &'a tokio_postgres::Row>,
+) -> Result<Vec<Row>, StoreError> {
+    let mut rows = rows.peekable();
+    let Some(first) = rows.peek() else {
+        return Ok(Vec::new());
+    };
+    let columns: Arc<[String]> = first
+        .columns()
+        .iter()
+        .map(|column| column.name().to_owned())
+        .collect();
+    rows.map(|row| {
+        Ok(Row {
+            columns: Arc::clone(&columns),
+            values: (0..row.len())
+                .map(|index| row.try_get(index))
+                .collect::<Result<_, _>>()?,
+        })
+    })
+    .collect()
 }
 
 type Failure = Box<dyn Error + Sync + Send>;

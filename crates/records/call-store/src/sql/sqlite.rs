@@ -2,6 +2,7 @@
 
 use std::fs;
 use std::path::Path;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
@@ -88,10 +89,14 @@ impl Sql for Sqlite {
 }
 
 fn rows(statement: &mut CachedStatement<'_>, parameters: &[Value]) -> Result<Vec<Row>, StoreError> {
-    let columns = statement.column_count();
+    let columns: Arc<[String]> = statement.column_names().map(str::to_owned).collect();
     let rows = statement.query_map(params_from_iter(parameters), |row| {
-        let values = (0..columns).map(|column| row.get_ref(column).map(value));
-        values.collect::<Result<_, _>>().map(Row)
+        Ok(Row {
+            columns: Arc::clone(&columns),
+            values: (0..columns.len())
+                .map(|index| row.get_ref(index).map(value))
+                .collect::<Result<_, _>>()?,
+        })
     })?;
     Ok(rows.collect::<Result<_, _>>()?)
 }
