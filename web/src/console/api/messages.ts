@@ -1,4 +1,5 @@
 // The fields of proto/tandem/admin/v1 that the console reads, in their JSON form. The proto files document them.
+// crates/base/wire/tests/console.rs compares their names and types with the descriptors.
 
 /** JSON carries 64-bit integers as text. */
 type Uint64 = string;
@@ -455,7 +456,6 @@ export interface VaultStatus {
   nodes: VaultNode[];
 }
 
-/** The response of each method of `tandem.admin.v1.Admin`. */
 export interface JoinToken {
   id: string;
   role: string;
@@ -523,6 +523,7 @@ export interface ProjectUsage {
   problems: string[];
 }
 
+/** The response of each method of `tandem.admin.v1.Admin`. */
 export interface AdminResponses {
   Apply: Plan;
   ClusterStatus: ClusterStatus;
