@@ -30,7 +30,6 @@ use crate::command::GatewayCommand;
 use crate::config::GatewayConfig;
 use crate::edge::Edge;
 use crate::login::CallSource;
-use crate::owner::Owner;
 use crate::pending_byes::PendingByes;
 use crate::phones::Phones;
 use crate::phones::lookups::{Lookups, NextStep};
@@ -42,6 +41,7 @@ use crate::sip::request::{IncomingRequest, capabilities};
 use crate::siprec::RecordingSessions;
 use crate::siprec::session::ALLOW;
 use crate::slot::Slot;
+use crate::token::Token;
 use crate::trunks::monitor::TrunkMonitor;
 
 /// The transaction user of one SIP thread, with its calls.
@@ -290,33 +290,33 @@ impl Gateway {
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
-        let owner = Owner::unpack(packed);
+        let token = Token::unpack(packed);
         // A final response proves the peer's address. That to a BYE does not count, because a stranger can provoke a
         // BYE by never confirming its call.
-        if response.status() >= 200 && !matches!(owner, Some(Owner::Bye(_))) {
+        if response.status() >= 200 && !matches!(token, Some(Token::Bye(_))) {
             self.edge.verify_source(flow.peer.ip(), now);
         }
-        match owner {
-            Some(Owner::Call(slot)) => {
+        match token {
+            Some(Token::Call(slot)) => {
                 self.context(endpoint, now).with_call(slot, |call, cx| {
                     call.handle_response(tx, response, flow, cx)
                 });
             }
-            Some(Owner::Bye(_)) => {
+            Some(Token::Bye(_)) => {
                 let login_for = |origin: &CallSource, response: &Message| {
                     origin.login_for(response, &self.services, &self.shared)
                 };
                 self.byes
                     .handle_response(packed, tx, response, login_for, endpoint, now);
             }
-            Some(Owner::TrunkTask(_)) => self
+            Some(Token::TrunkTask(_)) => self
                 .shared
                 .trunk_monitor()
                 .handle_response(packed, tx, &response, endpoint, now),
-            Some(Owner::Recording(_)) => self
+            Some(Token::Recording(_)) => self
                 .siprec
                 .handle_response(packed, tx, response, flow, endpoint, now),
-            Some(Owner::Subscription(_)) => {
+            Some(Token::Subscription(_)) => {
                 self.phones
                     .handle_notify_status(packed, response.status(), endpoint, now)
             }
@@ -332,20 +332,20 @@ impl Gateway {
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
-        match Owner::unpack(packed) {
-            Some(Owner::Call(slot)) => {
+        match Token::unpack(packed) {
+            Some(Token::Call(slot)) => {
                 self.context(endpoint, now)
                     .with_call(slot, |call, cx| call.handle_failure(tx, failure, cx));
             }
-            Some(Owner::Bye(_)) => self.byes.handle_failure(packed, tx, failure, endpoint, now),
-            Some(Owner::TrunkTask(_)) => self
+            Some(Token::Bye(_)) => self.byes.handle_failure(packed, tx, failure, endpoint, now),
+            Some(Token::TrunkTask(_)) => self
                 .shared
                 .trunk_monitor()
                 .handle_failure(packed, tx, endpoint, now),
-            Some(Owner::Recording(_)) => self
+            Some(Token::Recording(_)) => self
                 .siprec
                 .handle_failure(packed, tx, failure, endpoint, now),
-            Some(Owner::Subscription(_)) => {
+            Some(Token::Subscription(_)) => {
                 self.phones
                     .handle_notify_status(packed, failure.status(), endpoint, now)
             }
@@ -395,19 +395,19 @@ impl TransactionUser for Gateway {
                 self.context(endpoint, now)
                     .with_invited_call(tx, |call, cx| call.feed(Input::TransportFailed, cx));
             }
-            Event::Declined { owner } => {
-                if let Some(Owner::Call(slot)) = Owner::unpack(owner) {
+            Event::Declined { token } => {
+                if let Some(Token::Call(slot)) = Token::unpack(token) {
                     route::declined_answer(slot, &self.context(endpoint, now));
                 }
             }
             Event::Response {
                 tx,
-                owner,
+                token,
                 message,
                 flow,
-            } => self.route_response(owner, tx, message, flow, endpoint, now),
-            Event::ClientFailed { tx, owner, failure } => {
-                self.route_failure(owner, tx, failure, endpoint, now)
+            } => self.route_response(token, tx, message, flow, endpoint, now),
+            Event::ClientFailed { tx, token, failure } => {
+                self.route_failure(token, tx, failure, endpoint, now)
             }
         }
     }

@@ -21,7 +21,6 @@ mod forwarders;
 mod gateway;
 mod login;
 mod outbound;
-mod owner;
 mod pending_byes;
 mod phone_route;
 mod phones;
@@ -39,6 +38,7 @@ mod slot;
 mod stats;
 mod status_callbacks;
 mod test_phone;
+mod token;
 mod toll;
 mod trunks;
 

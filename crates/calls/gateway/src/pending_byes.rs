@@ -1,6 +1,6 @@
 //! BYEs that wait for their responses. Their calls are over already, or go on with another peer.
 //!
-//! Each BYE is found by its *owner*, the `u64` that the SIP stack returns with its response. Besides answering
+//! Each BYE is found by its *token*, the `u64` that the SIP stack returns with its response. Besides answering
 //! challenges, a BYE may be sent anew in two ways:
 //!
 //! - A BYE to a registered phone *follows* the phone: it is sent again when the phone registers over a new flow.
@@ -20,10 +20,10 @@ use tokio::sync::oneshot;
 use tracing::Span;
 
 use crate::login::CallSource;
-use crate::owner::Owner;
 use crate::phone_route::PhoneRoute;
 use crate::saved_call::SKIPPED_REQUESTS;
 use crate::services::Services;
+use crate::token::Token;
 
 /// Maximum number of pending BYEs. Further ones are sent, too, but challenges to them are not answered.
 const MAX_PENDING: usize = 16_384;
@@ -179,10 +179,10 @@ impl PendingBye {
     }
 }
 
-/// All pending BYEs, by their owners.
+/// All pending BYEs, by their tokens.
 pub(crate) struct PendingByes {
     services: Services,
-    by_owner: HashMap<u64, PendingBye, RandomState>,
+    by_token: HashMap<u64, PendingBye, RandomState>,
     count: u32,
     /// When the BYEs that follow their phones are examined next; `None` without any.
     follows_at: Option<Instant>,
@@ -194,7 +194,7 @@ impl PendingByes {
     pub(crate) fn new(services: Services) -> Self {
         Self {
             services,
-            by_owner: HashMap::default(),
+            by_token: HashMap::default(),
             count: 0,
             follows_at: None,
             waiters: Vec::new(),
@@ -209,18 +209,18 @@ impl PendingByes {
 
     /// Whether a BYE of this call still waits for its response.
     pub(crate) fn is_pending(&self, call: &CallId) -> bool {
-        self.by_owner.values().any(|pending| pending.call == *call)
+        self.by_token.values().any(|pending| pending.call == *call)
     }
 
-    fn remove(&mut self, owner: u64) {
-        if let Some(pending) = self.by_owner.remove(&owner) {
+    fn remove(&mut self, token: u64) {
+        if let Some(pending) = self.by_token.remove(&token) {
             pending.end(&self.services);
         }
         self.notify_waiters();
     }
 
     fn notify_waiters(&mut self) {
-        if !self.waiters.is_empty() && !self.by_owner.values().any(PendingBye::awaits_response) {
+        if !self.waiters.is_empty() && !self.by_token.values().any(PendingBye::awaits_response) {
             for waiter in self.waiters.drain(..) {
                 // The shutdown may have given up waiting.
                 let _ = waiter.send(());
@@ -228,16 +228,16 @@ impl PendingByes {
         }
     }
 
-    /// The packed owner of the next BYE. Each BYE has its own.
-    pub(crate) fn next_owner(&mut self) -> u64 {
+    /// The packed token of the next BYE. Each BYE has its own.
+    pub(crate) fn next_token(&mut self) -> u64 {
         self.count = self.count.wrapping_add(1);
-        Owner::Bye(self.count).pack()
+        Token::Bye(self.count).pack()
     }
 
-    /// Sends a BYE whose requests have an owner from [`Self::next_owner`].
+    /// Sends a BYE whose requests have a token from [`Self::next_token`].
     pub(crate) fn send(
         &mut self,
-        owner: u64,
+        token: u64,
         mut pending: PendingBye,
         bye: DialogRequest,
         endpoint: &mut Endpoint,
@@ -246,13 +246,13 @@ impl PendingByes {
         let sent = pending
             .requests
             .ask(&mut pending.dialog, bye, endpoint, now);
-        if sent.is_err() || self.by_owner.len() >= MAX_PENDING {
+        if sent.is_err() || self.by_token.len() >= MAX_PENDING {
             return pending.end(&self.services);
         }
         if pending.follower.is_some() {
             self.follows_at.get_or_insert(now + FOLLOW_INTERVAL);
         }
-        self.by_owner.insert(owner, pending);
+        self.by_token.insert(token, pending);
     }
 
     pub(crate) fn poll_timeout(&self) -> Option<Instant> {
@@ -265,14 +265,14 @@ impl PendingByes {
             return;
         }
         let given_up = self
-            .by_owner
+            .by_token
             .extract_if(|_, pending| !pending.keep_following(endpoint, now));
         for (_, pending) in given_up {
             pending.report_undelivered(&self.services);
             pending.end(&self.services);
         }
         let has_followers = self
-            .by_owner
+            .by_token
             .values()
             .any(|pending| pending.follower.is_some());
         self.follows_at = has_followers.then(|| now + FOLLOW_INTERVAL);
@@ -283,14 +283,14 @@ impl PendingByes {
     /// a first 500 it is repeated, and any other final response ends the dialog.
     pub(crate) fn handle_response(
         &mut self,
-        owner: u64,
+        token: u64,
         tx: ClientTx,
         response: Message,
         login_for: impl FnOnce(&CallSource, &Message) -> Option<Login>,
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
-        let Some(pending) = self.by_owner.get_mut(&owner) else {
+        let Some(pending) = self.by_token.get_mut(&token) else {
             return;
         };
         if let Some(origin) = &pending.origin
@@ -315,21 +315,21 @@ impl PendingByes {
         if matches!(status, 408 | 503 | 504) {
             pending.report_undelivered(&self.services);
         }
-        self.remove(owner);
+        self.remove(token);
     }
 
     /// A BYE got no response, although its transaction has repeated it.
     pub(crate) fn handle_failure(
         &mut self,
-        owner: u64,
+        token: u64,
         tx: ClientTx,
         failure: Failure,
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
         // Repetitions leave half of the room to first attempts.
-        let may_repeat = failure == Failure::Timeout && self.by_owner.len() < MAX_PENDING / 2;
-        let Some(pending) = self.by_owner.get_mut(&owner) else {
+        let may_repeat = failure == Failure::Timeout && self.by_token.len() < MAX_PENDING / 2;
+        let Some(pending) = self.by_token.get_mut(&token) else {
             return;
         };
         if pending.requests.handle_failure(tx, failure).is_none() {
@@ -344,7 +344,7 @@ impl PendingByes {
             // Already before the repetitions, because the peer has kept the call up for half a minute by now.
             pending.report_undelivered(&self.services);
             if !may_repeat || !pending.repeat_ahead(endpoint, now) {
-                return self.remove(owner);
+                return self.remove(token);
             }
         }
         self.notify_waiters();

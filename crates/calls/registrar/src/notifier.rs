@@ -1,6 +1,6 @@
 //! The notifier of RFC 6665: it keeps the subscriptions of phones, and sends a NOTIFY when the watched account changes.
 //!
-//! The *resource* of a subscription is the watched account. The *owner* of a NOTIFY is the number that the SIP endpoint
+//! The *resource* of a subscription is the watched account. The *token* of a NOTIFY is the number that the SIP endpoint
 //! returns with its response; its lower half is the id of the subscription.
 
 use std::collections::{BTreeSet, HashMap};
@@ -116,9 +116,9 @@ impl Notifier {
     }
 
     /// Handles a response to a NOTIFY, or its timeout as 408. A failure ends the subscription (RFC 6665 §4.2.2).
-    pub fn handle_response(&mut self, owner: u64, status: u16) {
-        // The upper half is the `owner_kind` that was passed to `notify`.
-        let id = owner as u32;
+    pub fn handle_response(&mut self, token: u64, status: u16) {
+        // The upper half is the `token_kind` that was passed to `notify`.
+        let id = token as u32;
         match (status, self.by_id.get_mut(&id)) {
             (..200, _) | (_, None) => {}
             (200..300, Some(subscription)) => {
@@ -130,12 +130,12 @@ impl Notifier {
         }
     }
 
-    /// Sends the notifications that are due. `owner_kind` becomes the upper half of their owner.
+    /// Sends the notifications that are due. `token_kind` becomes the upper half of their token.
     ///
     /// `presence` returns the state that a subscription may see, or the reason of RFC 6665 §4.1.3 that ends it.
     pub fn notify(
         &mut self,
-        owner_kind: u64,
+        token_kind: u64,
         presence: impl Fn(&Subscription) -> Result<Presence, &'static str>,
         endpoint: &mut Endpoint,
         now: Instant,
@@ -157,7 +157,7 @@ impl Notifier {
             };
             if let Some((request, flow)) = notify {
                 subscription.awaits_response = true;
-                endpoint.request(&request.of(owner_kind << 32 | u64::from(id)), flow, now);
+                endpoint.request(&request.of(token_kind << 32 | u64::from(id)), flow, now);
             }
             if is_last {
                 self.remove(id);

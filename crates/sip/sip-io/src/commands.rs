@@ -84,7 +84,7 @@ impl<M> CommandSender<M> {
 
     /// The sender for the thread that receives the requests of dialogs with this local tag.
     #[must_use]
-    pub fn to_owner_of(&self, local_tag: &str) -> Self {
+    pub fn to_thread_of(&self, local_tag: &str) -> Self {
         self.to_thread(self.threads.routing.of_tag(local_tag.as_bytes()))
     }
 

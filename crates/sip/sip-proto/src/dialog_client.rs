@@ -1,6 +1,6 @@
 //! Requests that we send inside a dialog.
 //!
-//! The *owner* is a number chosen by the transaction user. The endpoint repeats it in the events of each request, so
+//! The *token* is a number chosen by the transaction user. The endpoint repeats it in the events of each request, so
 //! that they can be routed back here.
 
 use std::time::{Duration, Instant};
@@ -19,10 +19,10 @@ use crate::{ClientTx, Dialog, Endpoint, Failure, Message, Method, PeerServers};
 /// be reached, stays silent for 2 s, or responds with 503 (RFC 3263 §4.3).
 ///
 /// Pass it the [`Event::Response`](crate::Event::Response)s and [`Event::ClientFailed`](crate::Event::ClientFailed)s of
-/// its owner.
+/// its token.
 #[derive(Debug)]
 pub struct DialogClient {
-    owner: u64,
+    token: u64,
     digest: Option<DigestClient>,
     /// Random; generates cnonces.
     seed: u64,
@@ -89,9 +89,9 @@ impl DialogClient {
 
     /// `seed` must be random.
     #[must_use]
-    pub fn new(owner: u64, digest: Option<DigestClient>, seed: u64) -> Self {
+    pub fn new(token: u64, digest: Option<DigestClient>, seed: u64) -> Self {
         Self {
-            owner,
+            token,
             digest,
             seed,
             open: Vec::new(),
@@ -129,8 +129,8 @@ impl DialogClient {
     /// Creates a sender with the same credentials, for another dialog with this peer or for the last request of this
     /// one.
     #[must_use]
-    pub fn successor(&self, owner: u64) -> Self {
-        Self::new(owner, self.digest.clone(), self.seed.rotate_left(7))
+    pub fn successor(&self, token: u64) -> Self {
+        Self::new(token, self.digest.clone(), self.seed.rotate_left(7))
     }
 
     /// Whether a challenge cannot be answered for lack of credentials. Set them with [`Self::log_in`].
@@ -202,7 +202,7 @@ impl DialogClient {
             .collect();
         let (outgoing, _) = dialog.request(request.method, &extra);
         let flow = flows[0];
-        let mut outgoing = outgoing.of(self.owner);
+        let mut outgoing = outgoing.of(self.token);
         // Requests that may refresh the target carry a Contact (RFC 3261 §12.2, RFC 6665 §4.4.1).
         let has_contact = matches!(
             request.method,

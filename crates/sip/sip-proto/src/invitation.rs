@@ -81,7 +81,7 @@ impl Invitation {
         &self,
         sequence: u32,
         flow: Flow,
-        owner: u64,
+        token: u64,
         features: &str,
     ) -> OutgoingRequest {
         let from = format!("{};tag={}", self.from, self.local_tag);
@@ -105,7 +105,7 @@ impl Invitation {
                 .chain(self.headers.iter().cloned())
                 .collect(),
             body: self.body.clone(),
-            owner,
+            token,
             host: self.host.clone(),
             max_forwards: None,
         }

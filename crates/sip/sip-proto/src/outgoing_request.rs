@@ -19,7 +19,7 @@ pub struct OutgoingRequest {
     /// Content type and body.
     pub body: Option<(&'static str, Bytes)>,
     /// Chosen by the user to recognise the events of this transaction.
-    pub owner: u64,
+    pub token: u64,
     /// The host name of this node in Via.
     pub host: HostName,
     /// Max-Forwards, at most 70, which is also the default.
@@ -27,7 +27,7 @@ pub struct OutgoingRequest {
 }
 
 impl OutgoingRequest {
-    /// A request without body, for owner 0.
+    /// A request without body, for token 0.
     #[must_use]
     pub fn new(
         method: Method<'static>,
@@ -39,7 +39,7 @@ impl OutgoingRequest {
             uri: uri.into(),
             headers,
             body: None,
-            owner: 0,
+            token: 0,
             host: HostName::default(),
             max_forwards: None,
         }
@@ -51,10 +51,10 @@ impl OutgoingRequest {
         self
     }
 
-    /// Sets the owner, which the events of this transaction will carry.
+    /// Sets the token, which the events of this transaction will carry.
     #[must_use]
-    pub fn of(mut self, owner: u64) -> Self {
-        self.owner = owner;
+    pub fn of(mut self, token: u64) -> Self {
+        self.token = token;
         self
     }
 

@@ -1,6 +1,6 @@
 //! Checks the health of a target by sending OPTIONS at an interval (RFC 3261 §11).
 //!
-//! The *owner* is a number chosen by the transaction user. The endpoint repeats it in the events of each request, so
+//! The *token* is a number chosen by the transaction user. The endpoint repeats it in the events of each request, so
 //! that they can be routed back here.
 
 use std::time::{Duration, Instant};
@@ -28,7 +28,7 @@ pub enum Health {
 /// do not send at once.
 ///
 /// Pass it the [`Event::Response`](crate::Event::Response)s and [`Event::ClientFailed`](crate::Event::ClientFailed)s of
-/// its owner, and the time.
+/// its token, and the time.
 #[derive(Debug)]
 pub struct Probe {
     target: Flow,
@@ -36,7 +36,7 @@ pub struct Probe {
     uri: String,
     /// The host name of this node in Via and Contact.
     host: HostName,
-    owner: u64,
+    token: u64,
     call_id: String,
     interval: Duration,
     sequence: u32,
@@ -50,14 +50,14 @@ pub struct Probe {
 }
 
 impl Probe {
-    /// Creates a probe that sends its first request within a second. Its requests carry `owner`; `call_id` must be
+    /// Creates a probe that sends its first request within a second. Its requests carry `token`; `call_id` must be
     /// globally unique and `seed` random.
     #[must_use]
     pub fn new(
         target: Flow,
         uri: String,
         interval: Duration,
-        owner: u64,
+        token: u64,
         call_id: String,
         seed: u64,
         now: Instant,
@@ -66,7 +66,7 @@ impl Probe {
             target,
             uri,
             host: HostName::default(),
-            owner,
+            token,
             call_id,
             interval,
             sequence: 0,
@@ -205,7 +205,7 @@ impl Probe {
         ];
         let headers = headers.map(|(name, value)| (name.to_owned(), value.into_bytes()));
         let request = OutgoingRequest::new(Method::Options, self.uri.clone(), headers.into());
-        let request = request.of(self.owner).with_host_name(self.host.clone());
+        let request = request.of(self.token).with_host_name(self.host.clone());
         let tx = endpoint.request(&request, self.target, now);
         self.open = Some((tx, now));
     }

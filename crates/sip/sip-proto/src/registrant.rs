@@ -1,6 +1,6 @@
 //! Registers this node at a registrar (RFC 3261 §10.2).
 //!
-//! The *owner* is a number chosen by the transaction user. The endpoint repeats it in the events of each request, so
+//! The *token* is a number chosen by the transaction user. The endpoint repeats it in the events of each request, so
 //! that they can be routed back here.
 //!
 //! A *target* is one address of the registrar. In a *take-over*, this node replaces the Contacts that other nodes have
@@ -66,12 +66,12 @@ pub enum RegistrationState {
 /// Creates, refreshes and removes one registration. Refreshes are sent after four fifths of the granted time.
 ///
 /// Pass it the [`Event::Response`](crate::Event::Response)s and [`Event::ClientFailed`](crate::Event::ClientFailed)s of
-/// its owner, and the time. If a target does not respond or answers with 408 or 5xx, the next one is tried. After the
+/// its token, and the time. If a target does not respond or answers with 408 or 5xx, the next one is tried. After the
 /// last one there is a wait of up to five minutes.
 #[derive(Debug)]
 pub struct Registrant {
     binding: Binding,
-    owner: u64,
+    token: u64,
     call_id: String,
     tag: String,
     targets: Vec<Flow>,
@@ -106,15 +106,15 @@ struct Open {
 }
 
 impl Registrant {
-    /// Creates a registration, which starts once it has targets. Its requests carry `owner`; `call_id` must be globally
+    /// Creates a registration, which starts once it has targets. Its requests carry `token`; `call_id` must be globally
     /// unique and `seed` random.
     #[must_use]
-    pub fn new(binding: Binding, owner: u64, call_id: String, seed: u64) -> Self {
+    pub fn new(binding: Binding, token: u64, call_id: String, seed: u64) -> Self {
         Self {
             digest: binding.login.clone().map(DigestClient::new),
             expires_s: binding.expires_s,
             binding,
-            owner,
+            token,
             call_id,
             tag: format!("{seed:016x}"),
             targets: Vec::new(),
@@ -475,7 +475,7 @@ impl Registrant {
             .chain(contacts)
             .map(|(name, value)| (name.to_owned(), value.into_bytes()));
         let request = OutgoingRequest::new(Method::Register, registrar.clone(), headers.collect());
-        let mut request = request.of(self.owner).with_host_name(host.clone());
+        let mut request = request.of(self.token).with_host_name(host.clone());
         let uri = request.uri.clone();
         add_credentials(self.digest.as_mut(), &mut request, &uri);
         let tx = endpoint.request(&request, flow, now);

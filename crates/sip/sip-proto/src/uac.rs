@@ -1,6 +1,6 @@
 //! Outgoing calls.
 //!
-//! The *owner* is a number chosen by the transaction user. The endpoint repeats it in the events of each request, so
+//! The *token* is a number chosen by the transaction user. The endpoint repeats it in the events of each request, so
 //! that they can be routed back here.
 //!
 //! A *target* is one address that the INVITE can be sent to; targets are tried in order. An *attempt* is one INVITE
@@ -75,13 +75,13 @@ impl Default for UacPolicy {
 /// redirections, early dialogs, reliable provisional responses (RFC 3262) and CANCEL.
 ///
 /// Pass it the [`Event::Response`](crate::Event::Response)s and [`Event::ClientFailed`](crate::Event::ClientFailed)s of
-/// its owner, and drain [`Self::poll_event`] after each method. After [`UacEvent::Answered`] or [`UacEvent::Refused`]
+/// its token, and drain [`Self::poll_event`] after each method. After [`UacEvent::Answered`] or [`UacEvent::Refused`]
 /// it can be dropped: the endpoint handles late responses. To drop it earlier, call [`Self::cancel`] first.
 pub struct Uac {
     invitation: Invitation,
     fallbacks: Fallbacks,
     policy: UacPolicy,
-    owner: u64,
+    token: u64,
     features: &'static str,
     targets: VecDeque<Flow>,
     digest: Option<DigestClient>,
@@ -122,14 +122,14 @@ struct EarlyDialog {
 }
 
 impl Uac {
-    /// Creates a call; [`Self::place`] starts it. Its requests carry `owner`; `seed` must be random.
+    /// Creates a call; [`Self::place`] starts it. Its requests carry `token`; `seed` must be random.
     ///
     /// # Errors
     /// [`InvitationError`].
     pub fn new(
         invitation: Invitation,
         policy: UacPolicy,
-        owner: u64,
+        token: u64,
         seed: u64,
     ) -> Result<Self, InvitationError> {
         invitation.check()?;
@@ -138,7 +138,7 @@ impl Uac {
             invitation,
             fallbacks: Fallbacks::default(),
             policy,
-            owner,
+            token,
             features: "",
             targets: VecDeque::new(),
             sequence: 0,
@@ -180,9 +180,9 @@ impl Uac {
         Self { sequence, ..self }
     }
 
-    /// Sets the owner of later requests.
-    pub fn set_owner(&mut self, owner: u64) {
-        self.owner = owner;
+    /// Sets the token of later requests.
+    pub fn set_token(&mut self, token: u64) {
+        self.token = token;
     }
 
     /// The Request-URI of the next INVITE.
@@ -551,7 +551,7 @@ impl Uac {
             let rack = format!("{rseq} {} INVITE", attempt.invite.sequence());
             let (prack, to) = early.dialog.request(Method::Prack, &[("RAck", &rack)]);
             let uri = prack.uri.clone();
-            let mut prack = prack.of(self.owner);
+            let mut prack = prack.of(self.token);
             add_credentials(self.digest.as_mut(), &mut prack, &uri);
             endpoint.request(&prack, to, now);
         }
@@ -698,7 +698,7 @@ impl Uac {
         let mut invite = self.fallbacks.apply(&self.invitation).invite(
             self.sequence,
             flow,
-            self.owner,
+            self.token,
             self.features,
         );
         invite.max_forwards = self.policy.max_forwards;

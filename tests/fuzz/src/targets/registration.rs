@@ -45,23 +45,23 @@ fn drain(
         match event {
             Event::Response {
                 tx,
-                owner: REGISTRANT,
+                token: REGISTRANT,
                 message,
                 ..
             } => registrant.handle_response(tx, &message, endpoint, now),
             Event::Response {
                 tx,
-                owner: PROBE,
+                token: PROBE,
                 message,
                 ..
             } => probe.handle_response(tx, &message, now),
             Event::ClientFailed {
                 tx,
-                owner: REGISTRANT,
+                token: REGISTRANT,
                 ..
             } => registrant.handle_failure(tx, endpoint, now),
             Event::ClientFailed {
-                tx, owner: PROBE, ..
+                tx, token: PROBE, ..
             } => probe.handle_failure(tx, now),
             Event::Request { .. }
             | Event::Cancelled { .. }

@@ -90,7 +90,6 @@ use crate::command::GatewayCommand;
 use crate::config::GatewayConfig;
 use crate::edge::Edge;
 use crate::facts::Facts;
-use crate::owner::Owner;
 use crate::pending_byes::PendingByes;
 use crate::phones::lookups::Lookups;
 use crate::residency::Location;
@@ -100,6 +99,7 @@ use crate::sip::headers;
 use crate::siprec::RecordingSessions;
 use crate::slot::Slot;
 use crate::status_callbacks::StatusCallbacks;
+use crate::token::Token;
 
 /// One call of this gateway.
 pub(crate) struct LiveCall {
@@ -411,7 +411,7 @@ impl LiveCall {
             state_machine: call.state_machine,
             trunk_call: call.side.trunk_series().map(TrunkSeries::begin_call),
             side: call.side,
-            requests: DialogClient::new(Owner::Call(slot).pack(), None, rand::random()),
+            requests: DialogClient::new(Token::Call(slot).pack(), None, rand::random()),
             peer: CallPeer::new(call.flow),
             facts: call.facts,
             media: call.media,

@@ -32,7 +32,7 @@ impl Mover {
     }
 
     fn post_for(&self, call: &CallId, order: HandOverOrder) {
-        post(&self.command_sender.to_owner_of(call.as_str()), order);
+        post(&self.command_sender.to_thread_of(call.as_str()), order);
     }
 }
 
@@ -78,7 +78,7 @@ impl MovableCalls for Mover {
             flow,
             Restoration::HandOver(requester),
         ));
-        let thread = self.command_sender.to_owner_of(orphan.id.as_str());
+        let thread = self.command_sender.to_thread_of(orphan.id.as_str());
         let posted = thread.post(GatewayCommand::Failover(Box::new(order)));
         posted.is_ok().then_some(outcome)
     }

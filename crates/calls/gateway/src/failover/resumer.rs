@@ -58,7 +58,7 @@ impl Resumer {
         let request = call.request.clone();
         // The caller's ACK goes to the thread of our tag. Responses with the branch of another process go to the first.
         let thread = match call.request {
-            None => Some(self.command_sender.to_owner_of(record.id.as_str())),
+            None => Some(self.command_sender.to_thread_of(record.id.as_str())),
             Some(_) => self.command_sender.to_each().next(),
         };
         if !thread.is_some_and(|thread| post(&thread, Order::EndRinging(Box::new(call)))) {
@@ -84,7 +84,7 @@ impl Resumer {
     /// Returns `false` if this node has no listener for the call's peer, or is too busy.
     fn restore(&self, mut saved: SavedCall, take_overs: u32, restoration: Restoration) -> bool {
         saved.skip_take_overs(take_overs);
-        let thread = self.command_sender.to_owner_of(saved.record.id.as_str());
+        let thread = self.command_sender.to_thread_of(saved.record.id.as_str());
         saved
             .flow_to_peer(&self.locals)
             .is_some_and(|flow| post(&thread, Order::Restore(Box::new(saved), flow, restoration)))
@@ -154,7 +154,7 @@ impl Resume for Resumer {
     }
 
     fn advise(&self, id: CallId, advice: Advice) {
-        let sender = self.command_sender.to_owner_of(id.as_str());
+        let sender = self.command_sender.to_thread_of(id.as_str());
         // If the queue is full, the attempt ends by its own timeout.
         post(&sender, Order::Advise(id, advice));
     }

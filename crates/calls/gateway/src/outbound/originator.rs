@@ -62,7 +62,7 @@ impl Originate for Originator {
     ) -> BoxFuture<'static, Result<Transferred, TransferError>> {
         let (requester, outcome) = oneshot::channel();
         // The id of a call determines its SIP thread, so no table is needed to find the call.
-        let sender = self.command_sender.to_owner_of(request.call.as_str());
+        let sender = self.command_sender.to_thread_of(request.call.as_str());
         let order = Box::new(TransferOrder { request, requester });
         let posted = sender.post(GatewayCommand::Transfer(order));
         async move {
@@ -74,7 +74,7 @@ impl Originate for Originator {
 
     fn relocate(&self, request: MoveRequest) -> BoxFuture<'static, Result<(), MoveError>> {
         let (requester, outcome) = oneshot::channel();
-        let sender = self.command_sender.to_owner_of(request.call.as_str());
+        let sender = self.command_sender.to_thread_of(request.call.as_str());
         let posted = sender.post(GatewayCommand::Move(Box::new(MoveOrder {
             request,
             requester,
@@ -88,7 +88,7 @@ impl Originate for Originator {
 
     fn change_script(&self, request: ScriptRequest) -> BoxFuture<'static, ScriptOutcome> {
         let (requester, outcome) = oneshot::channel();
-        let sender = self.command_sender.to_owner_of(request.call.as_str());
+        let sender = self.command_sender.to_thread_of(request.call.as_str());
         let order = Box::new(ScriptOrder { request, requester });
         let posted = sender.post(GatewayCommand::ChangeScript(order));
         async move {
@@ -111,7 +111,7 @@ impl Originate for Originator {
         });
         let posted = self
             .command_sender
-            .to_owner_of(call.as_str())
+            .to_thread_of(call.as_str())
             .post(GatewayCommand::SensitiveInput(order));
         async move {
             posted.map_err(|_| SensitiveInputError::Busy)?;
@@ -126,7 +126,7 @@ impl Originate for Originator {
         settlement: Settlement,
     ) -> BoxFuture<'static, Option<PlacedCall>> {
         let (requester, connected) = oneshot::channel();
-        let sender = self.command_sender.to_owner_of(call.as_str());
+        let sender = self.command_sender.to_thread_of(call.as_str());
         RingCommand::Settle(call.clone(), settlement, requester).post(&sender);
         connected.map(Result::ok).boxed()
     }
@@ -134,7 +134,7 @@ impl Originate for Originator {
     fn hang_up(&self, call: &CallId) -> Result<(), GatewayBusy> {
         let posted = self
             .command_sender
-            .to_owner_of(call.as_str())
+            .to_thread_of(call.as_str())
             .post(GatewayCommand::HangUp(call.clone()));
         posted.map_err(|_| GatewayBusy)
     }
@@ -142,7 +142,7 @@ impl Originate for Originator {
     fn save(&self, call: &CallId, change: CallChange) -> BoxFuture<'static, SaveOutcome> {
         let (requester, outcome) = oneshot::channel();
         let order = FailoverOrder(Order::Save(call.clone(), change, requester));
-        let sender = self.command_sender.to_owner_of(call.as_str());
+        let sender = self.command_sender.to_thread_of(call.as_str());
         // If the queue is full, the order is dropped with its requester, and is given again.
         let _ = sender.post(GatewayCommand::Failover(Box::new(order)));
         outcome
@@ -151,7 +151,7 @@ impl Originate for Originator {
     }
 
     fn cut_off(&self, call: &CallId, reason: ReasonCode) -> Result<(), GatewayBusy> {
-        let sender = self.command_sender.to_owner_of(call.as_str());
+        let sender = self.command_sender.to_thread_of(call.as_str());
         sender
             .post(GatewayCommand::CutOff(call.clone(), reason))
             .map_err(|_| GatewayBusy)
@@ -170,7 +170,7 @@ impl Originate for Originator {
     }
 
     fn abandon(&self, call: &CallId) {
-        let sender = self.command_sender.to_owner_of(call.as_str());
+        let sender = self.command_sender.to_thread_of(call.as_str());
         sender.reply(GatewayCommand::Abandoned(call.clone()));
     }
 
@@ -321,7 +321,7 @@ impl Originator {
         let (answer, answered) = oneshot::channel();
         let room = request.participant.room.clone();
         let identity = request.participant.identity.clone();
-        let sender = self.command_sender.to_owner_of(request.call.as_str());
+        let sender = self.command_sender.to_thread_of(request.call.as_str());
         let order = CallOrder {
             request,
             targets,

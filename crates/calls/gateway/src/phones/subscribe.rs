@@ -12,9 +12,9 @@ use super::Phones;
 use super::lookups::{Lookups, NextStep};
 use crate::auth::Authenticator;
 use crate::edge::Edge;
-use crate::owner::Owner;
 use crate::project;
 use crate::sip::request::IncomingRequest;
+use crate::token::Token;
 
 /// How often a thread with subscriptions looks for changes and expiries. This also limits the rate of NOTIFYs.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
@@ -186,18 +186,18 @@ impl Phones {
         };
         self.subscriptions
             .notifier
-            .notify(Owner::SUBSCRIPTION_KIND, presence, endpoint, now);
+            .notify(Token::SUBSCRIPTION_KIND, presence, endpoint, now);
     }
 
     /// Handles the outcome of a NOTIFY to a subscriber.
     pub(crate) fn handle_notify_status(
         &mut self,
-        owner: u64,
+        token: u64,
         status: u16,
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
-        self.subscriptions.notifier.handle_response(owner, status);
+        self.subscriptions.notifier.handle_response(token, status);
         self.notify_subscribers(endpoint, now);
     }
 }

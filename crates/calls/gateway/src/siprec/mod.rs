@@ -1,7 +1,7 @@
 //! Sends the audio of calls to an external recorder, as a session recording client (RFC 7866).
 //!
 //! A recording session never passes an input to its call, so a failing recorder cannot harm the call. Each session is
-//! found by its *owner*: an [`Owner`] packed into a `u64`, which the SIP stack returns with each response.
+//! found by its *token*: a [`Token`] packed into a `u64`, which the SIP stack returns with each response.
 
 mod metadata;
 pub(crate) mod session;
@@ -21,10 +21,10 @@ use tandem_telemetry::instruments;
 use self::session::RecordingSession;
 use crate::command::GatewayCommand;
 use crate::config::{GatewayConfig, SiprecConfig};
-use crate::owner::Owner;
 use crate::services::Services;
 use crate::sip::next_hop::MAX_TARGETS;
 use crate::sip::request::IncomingRequest;
+use crate::token::Token;
 
 const TAG_PREFIX: &str = "siprec-";
 
@@ -43,9 +43,9 @@ pub(crate) struct RecordingSessions {
     config: Arc<GatewayConfig>,
     services: Services,
     command_sender: CommandSender<GatewayCommand>,
-    by_owner: HashMap<u64, Box<RecordingSession>, RandomState>,
+    by_token: HashMap<u64, Box<RecordingSession>, RandomState>,
     /// Kept until the call ends, also after a failure: a call has one session.
-    owner_by_call: HashMap<CallId, u64, RandomState>,
+    token_by_call: HashMap<CallId, u64, RandomState>,
     deadlines: Deadlines<u64>,
     count: u32,
 }
@@ -60,8 +60,8 @@ impl RecordingSessions {
             config,
             services,
             command_sender,
-            by_owner: HashMap::default(),
-            owner_by_call: HashMap::default(),
+            by_token: HashMap::default(),
+            token_by_call: HashMap::default(),
             deadlines: Deadlines::default(),
             count: 0,
         }
@@ -74,13 +74,13 @@ impl RecordingSessions {
         config: &SiprecConfig,
         resolver: Option<&Resolver>,
     ) {
-        if self.owner_by_call.contains_key(call) {
+        if self.token_by_call.contains_key(call) {
             return;
         }
         tracing::debug!(%call, "a SIPREC session begins");
         self.count = self.count.wrapping_add(1);
-        self.owner_by_call
-            .insert(call.clone(), Owner::Recording(self.count).pack());
+        self.token_by_call
+            .insert(call.clone(), Token::Recording(self.count).pack());
         let (Some(resolver), Ok(recorder)) = (resolver, Destination::of_uri(&config.uri)) else {
             return self.report(call, Outcome::Unreachable);
         };
@@ -101,41 +101,41 @@ impl RecordingSessions {
         now: Instant,
     ) {
         let targets: Vec<_> = found.into_iter().flatten().take(MAX_TARGETS).collect();
-        let owner = self.owner_by_call.get(id).copied();
+        let token = self.token_by_call.get(id).copied();
         // `withhold` has ended the session during the look-up.
-        if call.is_some() && owner.is_none() {
+        if call.is_some() && token.is_none() {
             return;
         }
-        let (Some(call), Some(owner), Some(flow)) = (call, owner, targets.first()) else {
+        let (Some(call), Some(token), Some(flow)) = (call, token, targets.first()) else {
             return self.report(id, Outcome::Unreachable);
         };
-        let Some(mut session) = RecordingSession::new(self, call, owner, *flow) else {
+        let Some(mut session) = RecordingSession::new(self, call, token, *flow) else {
             return self.report(id, Outcome::NoPort);
         };
         if let Some(invite) = session.invite() {
             invite.place(targets, endpoint, now);
         }
-        self.by_owner.insert(owner, Box::new(session));
-        self.drive(owner, endpoint, now, |_, _| {});
+        self.by_token.insert(token, Box::new(session));
+        self.drive(token, endpoint, now, |_, _| {});
     }
 
     /// Ends the session of a call that has ended.
     pub(crate) fn end(&mut self, call: &CallId, endpoint: &mut Endpoint, now: Instant) {
-        if let Some(&owner) = self.owner_by_call.get(call) {
-            self.drive(owner, endpoint, now, |session, endpoint| {
+        if let Some(&token) = self.token_by_call.get(call) {
+            self.drive(token, endpoint, now, |session, endpoint| {
                 session.close(endpoint, now)
             });
-            self.owner_by_call.remove(call);
+            self.token_by_call.remove(call);
         }
     }
 
     /// Ends the session of a call whose audio the recorder must no longer get, and notes that in the call's record.
     pub(crate) fn withhold(&mut self, call: &CallId, endpoint: &mut Endpoint, now: Instant) {
-        let Some(&owner) = self.owner_by_call.get(call) else {
+        let Some(&token) = self.token_by_call.get(call) else {
             return;
         };
         self.services.notice(call, ReasonCode::OutsideRegions);
-        if let Some(session) = self.by_owner.get_mut(&owner) {
+        if let Some(session) = self.by_token.get_mut(&token) {
             session.withhold();
         }
         self.end(call, endpoint, now);
@@ -148,10 +148,10 @@ impl RecordingSessions {
         endpoint: &mut Endpoint,
         now: Instant,
     ) -> bool {
-        let Some(owner) = self.owner_of(request.message) else {
+        let Some(token) = self.token_of(request.message) else {
             return false;
         };
-        self.drive(owner, endpoint, now, |session, endpoint| {
+        self.drive(token, endpoint, now, |session, endpoint| {
             session.handle_request(request.tx, request.message, request.flow, endpoint, now);
         });
         true
@@ -159,27 +159,27 @@ impl RecordingSessions {
 
     pub(crate) fn handle_response(
         &mut self,
-        owner: u64,
+        token: u64,
         tx: ClientTx,
         response: Message,
         flow: Flow,
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
-        self.drive(owner, endpoint, now, |session, endpoint| {
+        self.drive(token, endpoint, now, |session, endpoint| {
             session.handle_response(tx, response, flow, endpoint, now);
         });
     }
 
     pub(crate) fn handle_failure(
         &mut self,
-        owner: u64,
+        token: u64,
         tx: ClientTx,
         failure: Failure,
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
-        self.drive(owner, endpoint, now, |session, endpoint| {
+        self.drive(token, endpoint, now, |session, endpoint| {
             session.handle_failure(tx, failure, endpoint, now);
         });
     }
@@ -189,21 +189,21 @@ impl RecordingSessions {
     }
 
     /// The session of a request from a recorder.
-    fn owner_of(&self, request: &Message) -> Option<u64> {
-        if self.by_owner.is_empty() {
+    fn token_of(&self, request: &Message) -> Option<u64> {
+        if self.by_token.is_empty() {
             return None;
         }
         let tag = str::from_utf8(request.to().ok()?.tag()?).ok()?;
-        let (owner, _) = tag.strip_prefix(TAG_PREFIX)?.split_once('-')?;
-        owner
+        let (token, _) = tag.strip_prefix(TAG_PREFIX)?.split_once('-')?;
+        token
             .parse()
             .ok()
-            .filter(|owner| self.by_owner.contains_key(owner))
+            .filter(|token| self.by_token.contains_key(token))
     }
 
     pub(crate) fn handle_timeout(&mut self, endpoint: &mut Endpoint, now: Instant) {
-        while let Some((_, owner)) = self.deadlines.pop_due(now) {
-            self.drive(owner, endpoint, now, |session, endpoint| {
+        while let Some((_, token)) = self.deadlines.pop_due(now) {
+            self.drive(token, endpoint, now, |session, endpoint| {
                 session.deadline = None;
                 if let Some(invite) = session.invite() {
                     invite.handle_timeout(endpoint, now);
@@ -215,21 +215,21 @@ impl RecordingSessions {
     /// Passes an input to a session, then sets its timer or removes it.
     fn drive(
         &mut self,
-        owner: u64,
+        token: u64,
         endpoint: &mut Endpoint,
         now: Instant,
         input: impl FnOnce(&mut RecordingSession, &mut Endpoint),
     ) {
-        let Some(session) = self.by_owner.get_mut(&owner) else {
+        let Some(session) = self.by_token.get_mut(&token) else {
             return;
         };
         input(session, endpoint);
         let outcome = session.poll_outcome(endpoint, now);
         let next = session.invite().and_then(|invite| invite.poll_timeout());
         self.deadlines
-            .set(owner, std::mem::replace(&mut session.deadline, next), next);
+            .set(token, std::mem::replace(&mut session.deadline, next), next);
         if let Some(outcome) = outcome
-            && let Some(session) = self.by_owner.remove(&owner)
+            && let Some(session) = self.by_token.remove(&token)
         {
             self.report(&session.call, outcome);
         }
@@ -249,7 +249,7 @@ impl RecordingSessions {
             let calls = self.services.plane.calls();
             calls.update(call, |record| record.notice(ReasonCode::SiprecFailed));
             // The search among ended calls is linear, so running calls skip it.
-            if !self.owner_by_call.contains_key(call) {
+            if !self.token_by_call.contains_key(call) {
                 calls.notice_after_end(call, ReasonCode::SiprecFailed);
             }
         }
@@ -268,6 +268,6 @@ enum Outcome {
 }
 
 /// Our tag in the dialog of a session.
-fn local_tag(owner: u64) -> String {
-    format!("{TAG_PREFIX}{owner}-{:x}", rand::random::<u64>())
+fn local_tag(token: u64) -> String {
+    format!("{TAG_PREFIX}{token}-{:x}", rand::random::<u64>())
 }

@@ -28,7 +28,7 @@ pub(crate) struct RecordingSession {
     /// The entry in the gateway's timers.
     pub(super) deadline: Option<Instant>,
     /// Identifies this session. The SIP stack returns it with each response or failure of a request.
-    owner: u64,
+    token: u64,
     leg: LegId,
     ports: [Arc<Reservation>; 2],
     sdp: RecordingSdp,
@@ -53,7 +53,7 @@ impl RecordingSession {
     pub(super) fn new(
         sessions: &RecordingSessions,
         call: &RecordedCall<'_>,
-        owner: u64,
+        token: u64,
         flow: Flow,
     ) -> Option<Self> {
         let config = sessions.config.siprec.as_ref()?;
@@ -96,7 +96,7 @@ impl RecordingSession {
             from: format!("<sip:tandem@{}>", host.or_ip(flow.advertised.ip())),
             to: format!("<{}>", config.uri).into(),
             call_id: format!("{:032x}", rand::random::<u128>()),
-            local_tag: sessions.command_sender.draw_tag(|| local_tag(owner)),
+            local_tag: sessions.command_sender.draw_tag(|| local_tag(token)),
             headers: headers
                 .map(|(name, value)| (name.into(), value.into()))
                 .into(),
@@ -107,11 +107,11 @@ impl RecordingSession {
             ringing: ANSWER_TIMEOUT,
             ..UacPolicy::default()
         };
-        let uac = Uac::new(invitation, policy, owner, rand::random()).ok()?;
+        let uac = Uac::new(invitation, policy, token, rand::random()).ok()?;
         Some(Self {
             call: call.id.clone(),
             deadline: None,
-            owner,
+            token,
             leg: call.leg?,
             ports,
             sdp,
@@ -236,7 +236,7 @@ impl RecordingSession {
             Stage::Inviting(uac) => uac.cancel(endpoint, now),
             Stage::Recording(dialog) => {
                 let (bye, flow) = dialog.request(Method::Bye, &[]);
-                self.stage = Stage::Closing(endpoint.request(&bye.of(self.owner), flow, now));
+                self.stage = Stage::Closing(endpoint.request(&bye.of(self.token), flow, now));
             }
             Stage::Closing(_) | Stage::Over(_) => {}
         }

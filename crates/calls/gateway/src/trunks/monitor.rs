@@ -1,7 +1,7 @@
 //! Monitors the providers of outbound trunks by OPTIONS, and registers trunks with their registrars.
 //!
 //! A *probe* sends OPTIONS to one address of a trunk at intervals, and a *registrant* keeps the trunk registered. Both
-//! are *tasks*, found by their *owner*: an [`Owner`] packed into a `u64`, which the SIP stack returns with each
+//! are *tasks*, found by their *token*: a [`Token`] packed into a `u64`, which the SIP stack returns with each
 //! response. `planner.rs` sends the *plans* that say which tasks this gateway has.
 //!
 //! A trunk that registers is a *line*. Only one gateway registers a line at a time. A *term* begins when a gateway
@@ -29,8 +29,8 @@ use tandem_telemetry::{instruments, now as wall_clock};
 use super::binding::{binding, probe_uri};
 use crate::command::TrunkPlan;
 use crate::config::GatewayConfig;
-use crate::owner::Owner;
 use crate::sip::next_hop::MAX_TARGETS;
+use crate::token::Token;
 
 /// Maximum number of OPTIONS without a response yet.
 const MAX_PENDING: usize = 64;
@@ -40,10 +40,10 @@ const RETRY_DELAY: Duration = Duration::from_millis(100);
 /// All monitored trunks, with their probes and registrations.
 pub(crate) struct TrunkMonitor {
     trunks: BTreeMap<TrunkId, MonitoredTrunk>,
-    /// Probes and registrations, by the owner of their requests.
+    /// Probes and registrations, by the token of their requests.
     tasks: HashMap<u64, Task, RandomState>,
     deadlines: Deadlines<u64>,
-    last_owner: u32,
+    last_token: u32,
     pending: usize,
     states: TrunkStates,
     lines: Arc<Lines>,
@@ -56,7 +56,7 @@ struct MonitoredTrunk {
     /// The error of a failed look-up of the trunk's addresses.
     fault: Option<Box<str>>,
     registrar: Box<str>,
-    /// The owners of its probes, in the order of its targets.
+    /// The tokens of its probes, in the order of its targets.
     probes: Vec<u64>,
     registrant: Option<u64>,
     /// The number of the term that the registrant has begun.
@@ -97,7 +97,7 @@ impl TrunkMonitor {
             trunks: BTreeMap::new(),
             tasks: HashMap::default(),
             deadlines: Deadlines::default(),
-            last_owner: 0,
+            last_token: 0,
             pending: 0,
             states: outbound.trunk_states().clone(),
             lines: Arc::clone(outbound.lines()),
@@ -154,8 +154,8 @@ impl TrunkMonitor {
         trunk: Option<&TrunkId>,
         now: Instant,
     ) -> Option<(&Flow, &[Vec<u8>])> {
-        let owner = self.trunks.get(trunk?)?.registrant?;
-        self.registrant(owner)?.registered_route(now)
+        let token = self.trunks.get(trunk?)?.registrant?;
+        self.registrant(token)?.registered_route(now)
     }
 
     /// Moves targets that are known to be down behind the others. The server with which a line is registered comes first,
@@ -170,7 +170,7 @@ impl TrunkMonitor {
             let probe = monitored
                 .probes
                 .iter()
-                .filter_map(|owner| self.probe(*owner));
+                .filter_map(|token| self.probe(*token));
             let mut probe = probe.filter(|probe| is_same(probe.target(), flow));
             let is_down = probe.any(|probe| probe.health() == Health::Down);
             (is_down, !registrar.is_some_and(|one| is_same(one, flow)))
@@ -192,12 +192,12 @@ impl TrunkMonitor {
     }
 
     pub(crate) fn handle_timeout(&mut self, endpoint: &mut Endpoint, now: Instant) {
-        while let Some((_, owner)) = self.deadlines.pop_due(now) {
-            if let Some(task) = self.tasks.get_mut(&owner) {
+        while let Some((_, token)) = self.deadlines.pop_due(now) {
+            if let Some(task) = self.tasks.get_mut(&token) {
                 task.deadline = None;
             }
             let is_full = self.pending >= MAX_PENDING;
-            self.update_task(owner, now, |work| match work {
+            self.update_task(token, now, |work| match work {
                 Work::Probe(probe) if is_full && probe.is_due(now) => {
                     probe.postpone(now + RETRY_DELAY)
                 }
@@ -209,13 +209,13 @@ impl TrunkMonitor {
 
     pub(crate) fn handle_response(
         &mut self,
-        owner: u64,
+        token: u64,
         tx: ClientTx,
         message: &Message,
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
-        self.update_task(owner, now, |work| match work {
+        self.update_task(token, now, |work| match work {
             Work::Probe(probe) => probe.handle_response(tx, message, now),
             Work::Register(registrant) => registrant.handle_response(tx, message, endpoint, now),
         });
@@ -223,12 +223,12 @@ impl TrunkMonitor {
 
     pub(crate) fn handle_failure(
         &mut self,
-        owner: u64,
+        token: u64,
         tx: ClientTx,
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
-        self.update_task(owner, now, |work| match work {
+        self.update_task(token, now, |work| match work {
             Work::Probe(probe) => probe.handle_failure(tx, now),
             Work::Register(registrant) => registrant.handle_failure(tx, endpoint, now),
         });
@@ -286,8 +286,8 @@ impl TrunkMonitor {
         let uri = probe_uri(spec);
         let mut probes = Vec::new();
         for (target, interval) in targets {
-            let is_its = |owner: &u64| {
-                let probe = self.probe(*owner);
+            let is_its = |token: &u64| {
+                let probe = self.probe(*token);
                 probe.is_some_and(|probe| {
                     is_same(probe.target(), target)
                         && probe.interval() == interval
@@ -298,24 +298,24 @@ impl TrunkMonitor {
                 probes.push(old.remove(at));
                 continue;
             }
-            let owner = self.next_owner();
+            let token = self.next_token();
 
             let host = config.host_name(spec.options.as_deref(), *target);
             let probe = Probe::new(
                 *target,
                 uri.clone(),
                 interval,
-                owner,
+                token,
                 call_id(),
                 rand::random(),
                 now,
             )
             .with_host_name(host);
-            self.insert(owner, &plan.trunk.id, Work::Probe(Box::new(probe)));
-            probes.push(owner);
+            self.insert(token, &plan.trunk.id, Work::Probe(Box::new(probe)));
+            probes.push(token);
         }
-        for owner in old {
-            self.end_probe(owner, endpoint, now);
+        for token in old {
+            self.end_probe(token, endpoint, now);
         }
         if let Some(monitored) = self.trunks.get_mut(&plan.trunk.id) {
             monitored.probes = probes;
@@ -345,7 +345,7 @@ impl TrunkMonitor {
             .registrars
             .as_ref()
             .and_then(|_| binding(spec, vault, host));
-        let is_wanted = match current.and_then(|owner| self.registrant(owner)) {
+        let is_wanted = match current.and_then(|token| self.registrant(token)) {
             // A removal cannot be taken back.
             Some(registrant) if registrant.state(now) == RegistrationState::Removing => false,
             Some(registrant) => wanted.as_ref() == Some(registrant.binding()),
@@ -353,24 +353,24 @@ impl TrunkMonitor {
         };
         // A changed binding may belong to another account at the provider, so the old one is removed and not just
         // replaced.
-        if !is_wanted && let Some(owner) = current {
-            self.update_task(owner, now, |work| work.remove_registration(endpoint, now));
+        if !is_wanted && let Some(token) = current {
+            self.update_task(token, now, |work| work.remove_registration(endpoint, now));
             // The response to its removal must not change the state of the trunk.
             self.forget_registrant(id);
         }
         let Some(binding) = wanted else { return };
-        let owner = match current.filter(|_| is_wanted) {
-            Some(owner) => owner,
+        let token = match current.filter(|_| is_wanted) {
+            Some(token) => token,
             None => {
-                let owner = self.next_owner();
+                let token = self.next_token();
                 let registrar = binding.registrar.trim_start_matches("sip:").into();
-                let registrant = Registrant::new(binding, owner, call_id(), rand::random());
-                self.insert(owner, id, Work::Register(Box::new(registrant)));
+                let registrant = Registrant::new(binding, token, call_id(), rand::random());
+                self.insert(token, id, Work::Register(Box::new(registrant)));
                 if let Some(monitored) = self.trunks.get_mut(id) {
-                    monitored.registrant = Some(owner);
+                    monitored.registrant = Some(token);
                     monitored.registrar = registrar;
                 }
-                owner
+                token
             }
         };
         let targets: Vec<Flow> = plan
@@ -382,7 +382,7 @@ impl TrunkMonitor {
             .copied()
             .collect();
         if !targets.is_empty() {
-            self.update_task(owner, now, |work| {
+            self.update_task(token, now, |work| {
                 if let Work::Register(registrant) = work {
                     registrant.set_targets(targets, now);
                 }
@@ -397,11 +397,11 @@ impl TrunkMonitor {
         };
         let is_new = monitored.term.replace(term.number) != Some(term.number);
         if is_new
-            && let Some(owner) = monitored.registrant
+            && let Some(token) = monitored.registrant
             && let Some(former) = term.former.clone()
         {
             tracing::debug!(trunk = %id, term = term.number, "this gateway takes over a registration");
-            self.update_task(owner, now, |work| {
+            self.update_task(token, now, |work| {
                 if let Work::Register(registrant) = work {
                     registrant.take_over(former, endpoint, now);
                 }
@@ -412,8 +412,8 @@ impl TrunkMonitor {
     /// Ends a registration that another gateway has replaced.
     fn abandon_registration(&mut self, id: &TrunkId, endpoint: &mut Endpoint, now: Instant) {
         let monitored = self.trunks.get(id);
-        if let Some(owner) = monitored.and_then(|monitored| monitored.registrant) {
-            self.update_task(owner, now, |work| {
+        if let Some(token) = monitored.and_then(|monitored| monitored.registrant) {
+            self.update_task(token, now, |work| {
                 if let Work::Register(registrant) = work {
                     registrant.abandon(endpoint, now);
                 }
@@ -429,13 +429,13 @@ impl TrunkMonitor {
         monitored.is_leaving = true;
         let probes = std::mem::take(&mut monitored.probes);
         let registrant = monitored.registrant;
-        for owner in probes {
-            self.end_probe(owner, endpoint, now);
+        for token in probes {
+            self.end_probe(token, endpoint, now);
         }
         // A registered trunk stays in the table until the removal of its binding is over.
         match registrant {
-            Some(owner) => {
-                self.update_task(owner, now, |work| work.remove_registration(endpoint, now))
+            Some(token) => {
+                self.update_task(token, now, |work| work.remove_registration(endpoint, now))
             }
             None => self.publish_state(id, now),
         }
@@ -448,9 +448,9 @@ impl TrunkMonitor {
         }
     }
 
-    fn end_probe(&mut self, owner: u64, endpoint: &mut Endpoint, now: Instant) {
-        if let Some(mut task) = self.tasks.remove(&owner) {
-            self.deadlines.set(owner, task.deadline, None);
+    fn end_probe(&mut self, token: u64, endpoint: &mut Endpoint, now: Instant) {
+        if let Some(mut task) = self.tasks.remove(&token) {
+            self.deadlines.set(token, task.deadline, None);
             if let Work::Probe(probe) = &mut task.work {
                 self.pending -= usize::from(probe.is_open());
                 probe.stop(endpoint, now);
@@ -458,21 +458,21 @@ impl TrunkMonitor {
         }
     }
 
-    fn insert(&mut self, owner: u64, trunk: &TrunkId, work: Work) {
+    fn insert(&mut self, token: u64, trunk: &TrunkId, work: Work) {
         let deadline = work.poll_timeout();
-        self.deadlines.set(owner, None, deadline);
+        self.deadlines.set(token, None, deadline);
         let trunk = trunk.clone();
         let task = Task {
             trunk,
             deadline,
             work,
         };
-        self.tasks.insert(owner, task);
+        self.tasks.insert(token, task);
     }
 
     /// Calls `does` on a task, then sets the task's timer and publishes the state of its trunk.
-    fn update_task(&mut self, owner: u64, now: Instant, does: impl FnOnce(&mut Work)) {
-        let Some(task) = self.tasks.get_mut(&owner) else {
+    fn update_task(&mut self, token: u64, now: Instant, does: impl FnOnce(&mut Work)) {
+        let Some(task) = self.tasks.get_mut(&token) else {
             return;
         };
         let was_open = matches!(&task.work, Work::Probe(probe) if probe.is_open());
@@ -487,12 +487,12 @@ impl TrunkMonitor {
         }
         let next = task.work.poll_timeout();
         self.deadlines
-            .set(owner, std::mem::replace(&mut task.deadline, next), next);
+            .set(token, std::mem::replace(&mut task.deadline, next), next);
         let trunk = task.trunk.clone();
         let is_over = matches!(&task.work, Work::Register(registrant)
             if registrant.state(now) == RegistrationState::Removed);
         if is_over {
-            self.tasks.remove(&owner);
+            self.tasks.remove(&token);
         }
         // Sending OPTIONS does not change the published state.
         if !is_open {
@@ -507,7 +507,7 @@ impl TrunkMonitor {
         };
         let registrant = monitored
             .registrant
-            .and_then(|owner| self.registrant(owner));
+            .and_then(|token| self.registrant(token));
         if monitored.is_leaving && registrant.is_none() {
             self.trunks.remove(id);
             return self.states.set(id, None);
@@ -521,7 +521,7 @@ impl TrunkMonitor {
         let targets = monitored
             .probes
             .iter()
-            .filter_map(|owner| self.probe(*owner));
+            .filter_map(|token| self.probe(*token));
         let state = TrunkState {
             fault: monitored.fault.clone(),
             targets: targets.map(target_state).collect(),
@@ -530,20 +530,20 @@ impl TrunkMonitor {
         self.states.set(id, Some(state));
     }
 
-    fn next_owner(&mut self) -> u64 {
-        self.last_owner = self.last_owner.wrapping_add(1);
-        Owner::TrunkTask(self.last_owner).pack()
+    fn next_token(&mut self) -> u64 {
+        self.last_token = self.last_token.wrapping_add(1);
+        Token::TrunkTask(self.last_token).pack()
     }
 
-    fn probe(&self, owner: u64) -> Option<&Probe> {
-        match &self.tasks.get(&owner)?.work {
+    fn probe(&self, token: u64) -> Option<&Probe> {
+        match &self.tasks.get(&token)?.work {
             Work::Probe(probe) => Some(probe),
             Work::Register(_) => None,
         }
     }
 
-    fn registrant(&self, owner: u64) -> Option<&Registrant> {
-        match &self.tasks.get(&owner)?.work {
+    fn registrant(&self, token: u64) -> Option<&Registrant> {
+        match &self.tasks.get(&token)?.work {
             Work::Register(registrant) => Some(registrant),
             Work::Probe(_) => None,
         }

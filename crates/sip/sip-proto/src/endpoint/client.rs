@@ -55,7 +55,7 @@ pub(super) struct Client {
     flow: Flow,
     key: Key,
     branch: Box<str>,
-    owner: u64,
+    token: u64,
     /// Whether the user still receives its events.
     reports_events: bool,
     /// Present if this is the BYE that ends an unwanted dialog.
@@ -272,7 +272,7 @@ impl Endpoint {
             flow,
             key,
             branch: branch.into(),
-            owner: request.owner,
+            token: request.token,
             reports_events: true,
             unwanted: None,
             fallbacks,
@@ -542,7 +542,7 @@ impl Endpoint {
         if let Some(client) = self.clients.get(&id).filter(|client| client.reports_events) {
             self.events.push_back(Event::Response {
                 tx: ClientTx(id),
-                owner: client.owner,
+                token: client.token,
                 message,
                 flow,
             });
@@ -553,7 +553,7 @@ impl Endpoint {
         if let Some(client) = self.clients.get(&id).filter(|client| client.reports_events) {
             self.events.push_back(Event::ClientFailed {
                 tx: ClientTx(id),
-                owner: client.owner,
+                token: client.token,
                 failure,
             });
         }

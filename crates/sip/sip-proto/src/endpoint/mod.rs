@@ -150,8 +150,8 @@ pub enum Event {
     },
     /// An unwanted 2xx was answered with ACK and BYE: another fork had answered first, or the call had been cancelled.
     Declined {
-        /// [`OutgoingRequest::owner`](crate::OutgoingRequest::owner) of the INVITE.
-        owner: u64,
+        /// [`OutgoingRequest::token`](crate::OutgoingRequest::token) of the INVITE.
+        token: u64,
     },
     /// A response to our request.
     ///
@@ -159,8 +159,8 @@ pub enum Event {
     /// [`Endpoint::acknowledge`] (RFC 3261 §13.2.2.4), or the rejection, which has been acknowledged.
     Response {
         tx: ClientTx,
-        /// [`OutgoingRequest::owner`](crate::OutgoingRequest::owner).
-        owner: u64,
+        /// [`OutgoingRequest::token`](crate::OutgoingRequest::token).
+        token: u64,
         message: Message,
         /// Where it came from.
         flow: Flow,
@@ -168,8 +168,8 @@ pub enum Event {
     /// Our request got no final response.
     ClientFailed {
         tx: ClientTx,
-        /// [`OutgoingRequest::owner`](crate::OutgoingRequest::owner).
-        owner: u64,
+        /// [`OutgoingRequest::token`](crate::OutgoingRequest::token).
+        token: u64,
         failure: Failure,
     },
 }

@@ -64,13 +64,13 @@ impl ForkingUac {
     /// Sends the INVITE to each contact, or else to the first of `targets`.
     pub fn place(
         &mut self,
-        owner: u64,
+        token: u64,
         mut targets: Vec<Flow>,
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
         for Branch { uac, flow } in &mut self.branches {
-            uac.set_owner(owner);
+            uac.set_token(token);
             let targets = flow.map_or_else(|| std::mem::take(&mut targets), |flow| vec![flow]);
             uac.place(targets, endpoint, now);
             if let Some(attempt) = uac.attempt.as_mut().filter(|_| flow.is_some()) {
@@ -282,7 +282,7 @@ impl Branch {
             redirections: 0,
             ..call.policy.clone()
         };
-        let mut uac = Uac::new(invitation, policy, call.owner, call.seed).ok()?;
+        let mut uac = Uac::new(invitation, policy, call.token, call.seed).ok()?;
         uac.fallbacks.clone_from(&call.fallbacks);
         Some(Self {
             uac,

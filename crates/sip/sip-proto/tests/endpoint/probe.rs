@@ -65,9 +65,9 @@ impl Bench {
         for event in self.rig.events() {
             match event {
                 Event::Response {
-                    tx, owner, message, ..
+                    tx, token, message, ..
                 } => {
-                    assert_eq!(owner, 9);
+                    assert_eq!(token, 9);
                     self.probe.handle_response(tx, &message, now);
                 }
                 Event::ClientFailed { tx, .. } => self.probe.handle_failure(tx, now),

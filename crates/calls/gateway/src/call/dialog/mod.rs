@@ -144,12 +144,12 @@ impl LiveCall {
         let Some(dialog) = self.side.dialog().cloned() else {
             return;
         };
-        let owner = cx.byes.next_owner();
+        let token = cx.byes.next_token();
         let span = spans::bye(self.spans.call(), "tandem");
         let mut pending = PendingBye::new(
             self.id.clone(),
             dialog,
-            self.requests.successor(owner),
+            self.requests.successor(token),
             self.profile().origin(),
             span,
         );
@@ -160,11 +160,11 @@ impl LiveCall {
             pending.insist(bye.clone());
         }
         pending.set_copy(self.failover.save_bye(&self.id, cx.services));
-        cx.byes.send(owner, pending, bye, cx.endpoint, cx.now);
+        cx.byes.send(token, pending, bye, cx.endpoint, cx.now);
     }
 
     /// Handles a response to a request in the dialog, or to the INVITE of an outbound call. The transactions of both
-    /// name the call as their owner, so both get the response, and each ignores the transactions of the other.
+    /// name the call in their token, so both get the response, and each ignores the transactions of the other.
     pub(crate) fn handle_response(
         &mut self,
         tx: ClientTx,

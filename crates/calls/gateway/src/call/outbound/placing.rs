@@ -37,13 +37,13 @@ use crate::command::orders::{CallOrder, Placed, ReferTarget};
 use crate::facts::Facts;
 use crate::login::outbound_login;
 use crate::outbound::trunk_search::TrunkSearch;
-use crate::owner::Owner;
 use crate::record::{SentInvite, steps};
 use crate::services::Services;
 use crate::sip::next_hop::is_at_trunk;
 use crate::sip::offer::reason_of;
 use crate::sip::{evidence, headers, invitation};
 use crate::slot::Slot;
+use crate::token::Token;
 use crate::{record, toll};
 
 /// Begins a call, or reports to the requester why it cannot.
@@ -233,7 +233,7 @@ pub(super) fn invite(
         max_forwards: request.limits.max_forwards,
         ..UacPolicy::default()
     };
-    // The call has no slot yet, so `send_invite` sets the owner.
+    // The call has no slot yet, so `send_invite` sets the token.
     let mut uac = Uac::new(invitation, policy, 0, rand::random())
         .map_err(|error| (ReasonCode::ProtocolError, error.to_string()))?
         .with_further_offers(offers.further);
@@ -319,7 +319,7 @@ impl Outbound {
                 media.signal(leg, Toward::Room, Some(ringback(tone)))
             });
         }
-        uac.place(Owner::Call(slot).pack(), targets, endpoint, now);
+        uac.place(Token::Call(slot).pack(), targets, endpoint, now);
         self.stage = Stage::Calling(uac);
         if let Some(attempt) = &mut self.attempt {
             attempt.begin(now);

@@ -20,10 +20,10 @@ use crate::call::{CallContext, LiveCall, Side};
 use crate::command::GatewayCommand;
 use crate::command::orders::FoundTrunk;
 use crate::outbound::trunk_search::has_untried;
-use crate::owner::Owner;
 use crate::record::{self, SentInvite};
 use crate::sip::headers;
 use crate::slot::Slot;
+use crate::token::Token;
 use crate::toll;
 
 impl Outbound {
@@ -140,7 +140,7 @@ fn send_invite(
         let addresses = targets.iter().map(|flow| flow.peer.ip().to_canonical());
         outbound.addresses = addresses.collect();
         let mut uac = ForkingUac::new(uac.after_sequence(outbound.sequence), &[]);
-        uac.place(Owner::Call(call.slot).pack(), targets, cx.endpoint, cx.now);
+        uac.place(Token::Call(call.slot).pack(), targets, cx.endpoint, cx.now);
         outbound.stage = Stage::Calling(Box::new(uac));
     }
     Ok(())

@@ -19,13 +19,13 @@ use crate::call::session_timer::SessionRefresh;
 use crate::call::{CallContext, LiveCall, Side};
 use crate::command::ReferOutcome;
 use crate::facts::Facts;
-use crate::owner::Owner;
 use crate::record::steps;
 use crate::services::Services;
 use crate::sip::headers;
 use crate::sip::offer::{outbound_media, reason_of};
 use crate::sip::outcome::{RefusedCall, failed};
 use crate::sip::remote_headers::RemoteHeaders;
+use crate::token::Token;
 
 /// Handles the next event of a call's INVITE, and returns the inputs for the state machine, which may be none. `None`
 /// if there is no event.
@@ -189,8 +189,8 @@ fn apply_answer(
     now: Instant,
     services: &Services,
 ) -> Input {
-    let owner = Owner::Call(call.slot).pack();
-    call.requests = DialogClient::new(owner, answered.digest.clone(), rand::random())
+    let token = Token::Call(call.slot).pack();
+    call.requests = DialogClient::new(token, answered.digest.clone(), rand::random())
         .after_invite(answered.tx, answered.sequence);
     let Answered {
         message,

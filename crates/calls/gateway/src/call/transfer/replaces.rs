@@ -20,7 +20,6 @@ use crate::call::outbound::responses;
 use crate::call::peer::CallPeer;
 use crate::call::session_timer::SessionRefresh;
 use crate::call::{CallContext, LiveCall, Side, authority};
-use crate::owner::Owner;
 use crate::services::Services;
 use crate::sip::dialog_tags::named_call;
 use crate::sip::offer::accept_invite;
@@ -28,6 +27,7 @@ use crate::sip::remote_headers::RemoteHeaders;
 use crate::sip::request::{IncomingRequest, Refused};
 use crate::sip::{SUPPORTED, headers};
 use crate::slot::Slot;
+use crate::token::Token;
 
 /// The parts of an INVITE that replace those of the existing call.
 struct Replacement {
@@ -249,7 +249,7 @@ fn replace(
     dismiss_peer(call, cx);
     call.transfer.end(cx.services);
     let was_answered = call.is_answered();
-    call.requests = DialogClient::new(Owner::Call(call.slot).pack(), None, rand::random());
+    call.requests = DialogClient::new(Token::Call(call.slot).pack(), None, rand::random());
     call.referral = IncomingTransfer::default();
     call.peer = CallPeer::new(invite.flow);
     call.media.replace_peer(

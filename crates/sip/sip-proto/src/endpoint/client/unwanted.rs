@@ -57,13 +57,13 @@ impl Endpoint {
     pub(super) fn decline_fork(&mut self, id: u64, success: &Message, flow: Flow, now: Instant) {
         let Some(Client {
             state_machine: StateMachine::Invite(_, invite),
-            owner,
+            token,
             ..
         }) = self.clients.get(&id).map(Box::as_ref)
         else {
             return;
         };
-        let owner = *owner;
+        let token = *token;
         let digest = invite.digest.clone();
         // A 2xx without Contact or another dialog field cannot be acknowledged. Its sender will time out.
         let Ok(dialog) = Dialog::uac(&invite.request, success, flow) else {
@@ -71,7 +71,7 @@ impl Endpoint {
         };
         let sequence = invite.request.sequence();
         self.decline_dialog(ClientTx(id), dialog, sequence, digest, now);
-        self.events.push_back(Event::Declined { owner });
+        self.events.push_back(Event::Declined { token });
     }
 
     /// Sends ACK and BYE in a dialog of the INVITE with this CSeq number.

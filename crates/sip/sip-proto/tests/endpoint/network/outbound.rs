@@ -80,8 +80,8 @@ impl Simulation {
         let mut rng = Rng(seed);
         let calls = (0..CALLS).map(|index| {
             let invitation = invitation(&mut rng, index);
-            let owner = u64::try_from(index).expect("a small number");
-            let uac = Uac::new(invitation, UacPolicy::default(), owner, seed);
+            let token = u64::try_from(index).expect("a small number");
+            let uac = Uac::new(invitation, UacPolicy::default(), token, seed);
             let begins_at = now + Duration::from_millis(rng.below(2_000));
             let cancel = Duration::from_millis(rng.below(4_000));
             Call {
@@ -174,16 +174,16 @@ impl Simulation {
         match event {
             Event::Response {
                 tx,
-                owner,
+                token,
                 message,
                 flow,
             } => {
-                let call = &mut self.calls[owner as usize];
+                let call = &mut self.calls[token as usize];
                 call.uac.handle_response(tx, message, flow, endpoint, now);
                 call.drain(now);
             }
-            Event::ClientFailed { tx, owner, failure } => {
-                let call = &mut self.calls[owner as usize];
+            Event::ClientFailed { tx, token, failure } => {
+                let call = &mut self.calls[token as usize];
                 call.uac.handle_failure(tx, failure, endpoint, now);
                 call.drain(now);
             }

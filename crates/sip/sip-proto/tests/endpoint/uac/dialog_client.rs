@@ -35,10 +35,10 @@ fn receive(
     let now = bench.rig.now;
     for event in bench.rig.events() {
         if let Event::Response {
-            tx, message, owner, ..
+            tx, message, token, ..
         } = event
         {
-            assert_eq!(owner, 43);
+            assert_eq!(token, 43);
             outcome = client.handle_response(tx, message, dialog, &mut bench.rig.endpoint, now);
         }
     }

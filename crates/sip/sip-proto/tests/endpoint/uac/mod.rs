@@ -126,19 +126,19 @@ impl Bench {
             match event {
                 Event::Response {
                     tx,
-                    owner,
+                    token,
                     message,
                     flow,
                 } => {
-                    assert_eq!(owner, 42);
+                    assert_eq!(token, 42);
                     self.uac
                         .handle_response(tx, message, flow, endpoint, self.rig.now);
                 }
                 Event::ClientFailed { tx, failure, .. } => {
                     self.uac.handle_failure(tx, failure, endpoint, self.rig.now);
                 }
-                Event::Declined { owner } => {
-                    assert_eq!(owner, 42);
+                Event::Declined { token } => {
+                    assert_eq!(token, 42);
                     self.declined += 1;
                 }
                 Event::Request { .. }

@@ -1,11 +1,11 @@
-//! The *owner* of a request of ours is the part of the gateway that has sent it. It is packed into a `u64`, which the
+//! The *token* of a request of ours names the part of the gateway that has sent it. It is packed into a `u64`, which the
 //! SIP stack returns with each response or failure, so that the gateway knows where to deliver these.
 
 use crate::slot::Slot;
 
 /// The part of the gateway that has sent a request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Owner {
+pub(crate) enum Token {
     Call(Slot),
     /// A probe or a registration of the trunk monitor.
     TrunkTask(u32),
@@ -17,9 +17,9 @@ pub(crate) enum Owner {
     Subscription(u32),
 }
 
-impl Owner {
-    // The upper half of a packed owner tells its kind. That of a call is the version of its slot, which is always odd.
-    // So all other kinds are even, and 0 is left for requests without an owner.
+impl Token {
+    // The upper half of a packed token tells its kind. That of a call is the version of its slot, which is always odd.
+    // So all other kinds are even, and 0 is left for requests without a token.
     const TRUNK_TASK_KIND: u64 = 2;
 
     const BYE_KIND: u64 = 4;
@@ -41,7 +41,7 @@ impl Owner {
         kind << 32 | u64::from(number)
     }
 
-    /// The inverse of [`Self::pack`]. `None` for a request without an owner.
+    /// The inverse of [`Self::pack`]. `None` for a request without a token.
     pub(crate) fn unpack(packed: u64) -> Option<Self> {
         let number = packed as u32;
         match packed >> 32 {
@@ -62,30 +62,30 @@ mod tests {
     use super::*;
 
     #[test]
-    fn owners_of_reused_slots() {
+    fn tokens_of_reused_slots() {
         let mut calls = SlotMap::with_key();
         let first = calls.insert(());
         calls.remove(first);
         for _ in 0..10 {
             let slot = calls.insert(());
-            let owner = Owner::unpack(Owner::Call(slot).pack());
-            assert_eq!(owner, Some(Owner::Call(slot)));
-            assert_ne!(owner, Some(Owner::Call(first)));
+            let token = Token::unpack(Token::Call(slot).pack());
+            assert_eq!(token, Some(Token::Call(slot)));
+            assert_ne!(token, Some(Token::Call(first)));
             calls.remove(slot);
         }
-        assert_eq!(Owner::unpack(0), None);
+        assert_eq!(Token::unpack(0), None);
     }
 
     #[test]
-    fn other_owners_keep_their_kind() {
+    fn other_tokens_keep_their_kind() {
         for kind in [
-            Owner::TrunkTask,
-            Owner::Bye,
-            Owner::Recording,
-            Owner::Subscription,
+            Token::TrunkTask,
+            Token::Bye,
+            Token::Recording,
+            Token::Subscription,
         ] {
-            for owner in [0, 1, u32::MAX].map(kind) {
-                assert_eq!(Owner::unpack(owner.pack()), Some(owner));
+            for token in [0, 1, u32::MAX].map(kind) {
+                assert_eq!(Token::unpack(token.pack()), Some(token));
             }
         }
     }
