@@ -1,7 +1,7 @@
 //! The retries and timeouts of the re-INVITE after a take-over.
 //!
-//! In a *take-over*, this process continues the call of a failed one, its *former owner*, and moves the peer here by a
-//! re-INVITE. The call is *contested* if the former owner is only silent, and so may still carry it. A contested
+//! In a *take-over*, this process continues the call of a failed one, its *former primary*, and moves the peer here by a
+//! re-INVITE. The call is *contested* if the former primary is only silent, and so may still carry it. A contested
 //! re-INVITE that gets no response is *recalled*: its retransmissions stop. A *probe* is an OPTIONS in the dialog,
 //! which shows whether the peer can be reached without moving it.
 
@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 /// How long the peer may take to accept the re-INVITE: five transmissions over UDP.
 const TIMEOUT: Duration = Duration::from_secs(8);
-/// How long a re-INVITE without any response is repeated while the former owner may still carry the call: four
+/// How long a re-INVITE without any response is repeated while the former primary may still carry the call: four
 /// transmissions over UDP. A later one could take the call from a region that was only cut off for a while.
 const CONTESTED_RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long the final response to a contested re-INVITE may take after a provisional one. Longer than timer B of a
@@ -18,7 +18,7 @@ const CONTESTED_TIMEOUT: Duration = Duration::from_secs(33);
 /// How long a phone may take to connect again. Browsers and softphones try within seconds, and a person whose call is
 /// silent for longer has hung up.
 const RECONNECTION_TIMEOUT: Duration = Duration::from_secs(30);
-/// How long the former owner gets to show itself after its peer has answered a probe: the time for a lost SYN, a TLS
+/// How long the former primary gets to show itself after its peer has answered a probe: the time for a lost SYN, a TLS
 /// handshake with another continent, and a question.
 const RETURN_TIMEOUT: Duration = Duration::from_secs(5);
 /// The pause before a failed re-INVITE is repeated.
@@ -80,7 +80,7 @@ impl Resumption {
         self.gives_up_at = self.last_attempt_at;
     }
 
-    /// Sends the re-INVITE only a while after the peer has answered a probe. If a partition has healed, the former owner is
+    /// Sends the re-INVITE only a while after the peer has answered a probe. If a partition has healed, the former primary is
     /// back by then, and keeps the call. Call it before the first step.
     pub fn probe_first(&mut self) {
         self.probes_at = self.invites_at.take();
@@ -105,7 +105,7 @@ impl Resumption {
         self.has_dialog = status != 481;
         match status {
             491 => self.retry_at(now + glare_wait),
-            // 500: an INVITE of the former owner is still pending at the peer (RFC 3261 §14.2).
+            // 500: an INVITE of the former primary is still pending at the peer (RFC 3261 §14.2).
             500 | 503 => self.failed(now),
             _ => self.gives_up_at = now,
         }
@@ -122,13 +122,13 @@ impl Resumption {
         self.gives_up_at = self.last_attempt_at;
     }
 
-    /// The former owner has ended, so a failure no longer leaves the call to it.
+    /// The former primary has ended, so a failure no longer leaves the call to it.
     pub fn end_contest(&mut self) {
         self.is_contested = false;
         self.gives_up_at = self.gives_up_at.min(self.last_attempt_at);
     }
 
-    /// The former owner is back. No further re-INVITE begins, but the peer may still accept a pending one.
+    /// The former primary is back. No further re-INVITE begins, but the peer may still accept a pending one.
     pub fn withdraw(&mut self, now: Instant) {
         self.last_attempt_at = now;
         if !self.is_pending {
@@ -196,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn former_owner_may_return_after_a_probe() {
+    fn former_primary_may_return_after_a_probe() {
         for has_returned in [false, true] {
             let start = Instant::now();
             let mut resumption = Resumption::new(true, start);

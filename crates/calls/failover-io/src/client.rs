@@ -46,7 +46,9 @@ async fn exchange(
                 .store(to_wire::store(term, refresh_interval, batch, vault))
                 .await?
         }
-        Request::Release { owner, term } => client.release(to_wire::source(owner, term)).await?,
+        Request::Release { primary, term } => {
+            client.release(to_wire::source(primary, term)).await?
+        }
         Request::Tell { notices, .. } => client.tell(to_wire::notices(notices)).await?,
     };
     Ok(response.map(|_| Report::default()))

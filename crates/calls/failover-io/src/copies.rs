@@ -89,17 +89,17 @@ impl CallCopies {
         self.wake();
     }
 
-    /// Notes that the peer of an orphan has accepted this process. The former owner is told to drop the call.
+    /// Notes that the peer of an orphan has accepted this process. The former primary is told to drop the call.
     pub fn confirm(&self, id: &CallId) {
         tracing::debug!(call = %id, "take-over confirmed by the peer");
         self.protocol().confirm(id);
         self.wake();
     }
 
-    /// See [`Protocol::may_former_owner_send`].
+    /// See [`Protocol::may_former_primary_send`].
     #[must_use]
-    pub fn may_former_owner_send(&self, id: &CallId) -> bool {
-        self.protocol().may_former_owner_send(id)
+    pub fn may_former_primary_send(&self, id: &CallId) -> bool {
+        self.protocol().may_former_primary_send(id)
     }
 
     /// How long after a failure calls are still continued.
@@ -113,9 +113,9 @@ impl CallCopies {
         self.protocol().note_refusal(id);
     }
 
-    /// Leaves an orphan to its former owner.
+    /// Leaves an orphan to its former primary.
     pub fn give_back(&self, id: &CallId) {
-        tracing::debug!(call = %id, "call left to its former owner");
+        tracing::debug!(call = %id, "call left to its former primary");
         self.protocol().give_back(id);
         self.wake();
     }
@@ -189,8 +189,8 @@ impl CallCopies {
     }
 
     /// See [`Protocol::adopt`].
-    pub(crate) fn adopt(&self, id: &CallId, copy: CallCopy, owner: Process) -> Option<Orphan> {
-        let orphan = self.protocol().adopt(id, copy, owner);
+    pub(crate) fn adopt(&self, id: &CallId, copy: CallCopy, primary: Process) -> Option<Orphan> {
+        let orphan = self.protocol().adopt(id, copy, primary);
         self.wake();
         orphan
     }

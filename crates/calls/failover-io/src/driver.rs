@@ -1,7 +1,7 @@
 //! The task that gives the failover protocol the time and the members, and carries out its outputs.
 //!
-//! The *owner* of a call is the process that carries it. A *witness* is a node that this one would ask to probe an
-//! owner that has fallen silent. An *orphan* is a call of a failed owner that this node tries to continue.
+//! The *primary* of a call is the process that carries it. A *witness* is a node that this one would ask to probe a
+//! primary that has fallen silent. An *orphan* is a call of a failed primary that this node tries to continue.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -25,7 +25,7 @@ use crate::{Replication, Resume, client};
 const MEMBERS_INTERVAL: Duration = Duration::from_millis(250);
 /// How long the last changes and notices may take at shutdown.
 const FLUSH_TIMEOUT: Duration = Duration::from_secs(2);
-/// How often the connections to witnesses are used, so that they are open when an owner falls silent. Also the time limit
+/// How often the connections to witnesses are used, so that they are open when a primary falls silent. Also the time limit
 /// of each such request.
 const GREETING_INTERVAL: Duration = Duration::from_secs(2);
 /// Re-INVITEs and BYEs are sent in bursts of this size, which fit into the socket buffer of a peer.
@@ -39,7 +39,7 @@ pub(crate) struct Driver {
     gateway: Arc<dyn Resume>,
     /// The protocol has at most one request of each topic open at a node.
     requests: JoinSet<Reply>,
-    /// A task for each failed owner, which passes its calls to the gateway.
+    /// A task for each failed primary, which passes its calls to the gateway.
     resuming: JoinSet<()>,
     /// The requests that keep the connections to witnesses open.
     greetings: JoinSet<()>,
@@ -233,7 +233,7 @@ impl Driver {
     }
 }
 
-/// A call of a failed owner, whose peer is sent a request.
+/// A call of a failed primary, whose peer is sent a request.
 enum Inherited {
     Orphan(Orphan),
     Lost(LostCall),

@@ -21,7 +21,7 @@ pub(crate) fn batch(sealed: Bytes, vault: &Vault) -> Result<Batch, Unopened> {
     let saved = copies.map(|(id, copy)| Ok((id, call_copy(copy)?)));
     let origin = message.origin.unwrap_or_default();
     Ok(Batch {
-        owner: Process {
+        primary: Process {
             node: origin.node,
             incarnation: origin.incarnation,
         },
@@ -54,9 +54,9 @@ pub(crate) fn store(
     request: wire::StoreCopiesRequest,
     vault: &Vault,
 ) -> Result<Request, Unopened> {
-    let (owner, term) = source(sender, request.source.unwrap_or_default());
+    let (primary, term) = source(sender, request.source.unwrap_or_default());
     let mut batch = batch(request.batch, vault)?;
-    batch.owner = owner;
+    batch.primary = primary;
     Ok(Request::Store {
         term,
         refresh_interval: Duration::from_millis(request.refresh_ms.into()),
@@ -64,22 +64,22 @@ pub(crate) fn store(
     })
 }
 
-/// The owner and its term.
+/// The primary and its term.
 pub(crate) fn source(sender: NodeId, source: wire::CopySource) -> (Process, u64) {
-    let owner = Process {
+    let primary = Process {
         node: sender,
         incarnation: source.incarnation,
     };
-    (owner, source.term)
+    (primary, source.term)
 }
 
 pub(crate) fn survey(sender: NodeId, request: wire::SurveyRequest) -> Survey {
-    let owner = Process {
+    let primary = Process {
         node: request.owner,
         incarnation: request.incarnation,
     };
     Survey {
-        owner,
+        primary,
         epochs: by_id(request.epochs).collect(),
         asker: request.asker.map(|asker| Asker {
             node: sender,

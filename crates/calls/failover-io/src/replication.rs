@@ -1,7 +1,7 @@
 //! This node's part in failover, and its answers to other nodes.
 //!
 //! A *survey* asks a node what it knows of a process and its calls, and may ask it to probe other nodes first. An
-//! *orphan* is a call that this process is taking over from its *owner*, the process that has carried it.
+//! *orphan* is a call that this process is taking over from its *primary*, the process that has carried it.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -20,7 +20,7 @@ use crate::{CallCopies, client};
 
 /// How long a restarted node waits for the other gateways. Enough for a new TLS connection to another continent.
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(2);
-/// The most nodes that one survey can have probed: more than an owner and its standbys.
+/// The most nodes that one survey can have probed: more than a primary and its standbys.
 const MAX_PROBES: usize = 16;
 
 /// The copies of calls at this node, and the surveys by which nodes find out who has a call.
@@ -63,7 +63,7 @@ impl Replication {
         process_of(&self.nodes)
     }
 
-    /// Whether another process may still carry an orphan: its owner was only silent, and the peer has not accepted this
+    /// Whether another process may still carry an orphan: its primary was only silent, and the peer has not accepted this
     /// process.
     #[must_use]
     pub fn is_contested(&self, call: &CallId) -> bool {
@@ -76,7 +76,7 @@ impl Replication {
         self.copies.protocol().must_give_back(call)
     }
 
-    /// Whether the former owner of an orphan has been heard again, or another process has the call.
+    /// Whether the former primary of an orphan has been heard again, or another process has the call.
     #[must_use]
     pub fn is_rival_back(&self, call: &CallId) -> bool {
         self.copies.protocol().is_withdrawn(call)
@@ -89,7 +89,7 @@ impl Replication {
             .into_iter()
             .filter(|id| !self.copies.is_continued(id.as_str()));
         let survey = Survey {
-            owner: self.own_process(),
+            primary: self.own_process(),
             epochs: unknown.map(|id| (id, 0)).collect(),
             ..Survey::default()
         };
@@ -118,11 +118,11 @@ impl Replication {
 
     /// Answers a survey, after this node has tried to reach the nodes that it names.
     pub(crate) async fn testify(&self, survey: Survey) -> Result<Report, StaleTerm> {
-        let owner = survey.owner;
+        let primary = survey.primary;
         let replies = self.probe(&survey).await;
         let mut report = self.handle(Request::Survey(survey))?;
         for (node, reply) in replies {
-            report.add_probe(owner, node, reply);
+            report.add_probe(primary, node, reply);
         }
         Ok(report)
     }
@@ -138,7 +138,7 @@ impl Replication {
             let time_limit =
                 self.copies
                     .protocol()
-                    .probe_timeout(survey.owner, node, member, Instant::now());
+                    .probe_timeout(survey.primary, node, member, Instant::now());
             Some(self.ask(node, survey.probe(node), time_limit))
         });
         join_all(probes).await.into_iter().flatten().collect()

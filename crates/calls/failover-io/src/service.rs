@@ -56,8 +56,8 @@ impl Standby for StandbyService {
         request: Request<wire::CopySource>,
     ) -> Result<Response<wire::CopiesReply>, Status> {
         let sender = Sender::of(&request)?;
-        let (owner, term) = from_wire::source(sender.node, request.into_inner());
-        self.handle(failover::Request::Release { owner, term })
+        let (primary, term) = from_wire::source(sender.node, request.into_inner());
+        self.handle(failover::Request::Release { primary, term })
     }
 
     async fn survey(

@@ -7,7 +7,7 @@ use tandem_model::{Region, Residency};
 use crate::journal::CallFile;
 use crate::*;
 
-const OWNER: Process = Process {
+const PRIMARY: Process = Process {
     node: 1,
     incarnation: 7,
 };
@@ -47,7 +47,7 @@ fn journal_is_encrypted_and_survives_torn_writes() {
     let dir = tempfile::tempdir().expect("a directory");
     let (path, vault) = (dir.path().join("calls"), Vault::from_key([1; 32]));
     let mut journal = CallFile::new(path.clone(), vault.clone());
-    let copies = CallCopies::new(OWNER);
+    let copies = CallCopies::new(PRIMARY);
     let [first, mut whole] = [1, 2].map(|call| {
         copies.end(&id(call - 1));
         copies.save(&id(call), saved(Residency::ANYWHERE));

@@ -16,8 +16,8 @@ pub(crate) fn batch(batch: Batch, vault: &Vault) -> Bytes {
         ended: ids(&batch.ended),
         outcomes: (!batch.outcomes.is_empty()).then(|| notices(batch.outcomes)),
         origin: Some(wire::BatchOrigin {
-            node: batch.owner.node,
-            incarnation: batch.owner.incarnation,
+            node: batch.primary.node,
+            incarnation: batch.primary.incarnation,
             version: batch.version,
             is_complete: batch.is_complete,
             line: batch.line,
@@ -50,15 +50,15 @@ pub(crate) fn store(
     vault: &Vault,
 ) -> wire::StoreCopiesRequest {
     wire::StoreCopiesRequest {
-        source: Some(source(changes.owner, term)),
+        source: Some(source(changes.primary, term)),
         batch: batch(changes, vault),
         refresh_ms: u32::try_from(refresh_interval.as_millis()).unwrap_or(u32::MAX),
     }
 }
 
-pub(crate) fn source(owner: Process, term: u64) -> wire::CopySource {
+pub(crate) fn source(primary: Process, term: u64) -> wire::CopySource {
     wire::CopySource {
-        incarnation: owner.incarnation,
+        incarnation: primary.incarnation,
         term,
     }
 }
@@ -66,8 +66,8 @@ pub(crate) fn source(owner: Process, term: u64) -> wire::CopySource {
 pub(crate) fn survey(survey: &Survey) -> wire::SurveyRequest {
     let epochs = survey.epochs.iter();
     wire::SurveyRequest {
-        owner: survey.owner.node,
-        incarnation: survey.owner.incarnation,
+        owner: survey.primary.node,
+        incarnation: survey.primary.incarnation,
         epochs: epochs.map(|(id, epoch)| (id.to_string(), *epoch)).collect(),
         asker: survey.asker.as_ref().map(|asker| wire::SurveyAsker {
             rank: asker.rank,

@@ -135,8 +135,8 @@ pub struct Observation {
     pub is_flowing: bool,
     /// Whether the agreed stream is not `sendrecv`.
     pub is_on_hold: bool,
-    /// See [`Protocol::may_former_owner_send`](crate::Protocol::may_former_owner_send).
-    pub may_former_owner_send: bool,
+    /// See [`Protocol::may_former_primary_send`](crate::Protocol::may_former_primary_send).
+    pub may_former_primary_send: bool,
     /// Whether yet another gateway may have taken the call over. An offer could take the audio away from that one.
     pub may_be_replaced: bool,
 }
@@ -243,7 +243,7 @@ impl AudioCheck {
             return self.conclude(MovedAudio::NotExpected);
         }
         let seen = observe();
-        if seen.may_former_owner_send || seen.may_be_replaced {
+        if seen.may_former_primary_send || seen.may_be_replaced {
             self.partition = Partition::Lasting;
             self.heard_after = None;
             let interval = self.awaited().map_or(IDLE_INTERVAL, |_| POLL_INTERVAL);
@@ -260,7 +260,7 @@ impl AudioCheck {
         }
         if seen.is_flowing {
             let since = *self.flowing_since.get_or_insert(now);
-            if seen.may_former_owner_send && now < since + SETTLE_TIME {
+            if seen.may_former_primary_send && now < since + SETTLE_TIME {
                 return None;
             }
             let offers = self.offers;
@@ -350,7 +350,7 @@ mod tests {
             let observe = || Observation {
                 is_flowing: flows.contains(&second),
                 is_on_hold: false,
-                may_former_owner_send: second < heals_at,
+                may_former_primary_send: second < heals_at,
                 may_be_replaced: false,
             };
             let step = check.poll_step(observe, now);
@@ -420,7 +420,7 @@ mod tests {
         let observe = || Observation {
             is_flowing: false,
             is_on_hold: false,
-            may_former_owner_send: false,
+            may_former_primary_send: false,
             may_be_replaced: false,
         };
         let mut steps = Vec::new();
@@ -452,7 +452,7 @@ mod tests {
         let observe = || Observation {
             is_flowing: false,
             is_on_hold,
-            may_former_owner_send: false,
+            may_former_primary_send: false,
             may_be_replaced,
         };
         (check.poll_step(observe, now + WAITS[0]), check.verdict())

@@ -1,7 +1,7 @@
 //! The copy of a call, and the batches in which changes of copies are stored and sent.
 //!
-//! The *owner* of a call, the process that carries it, sends batches to two kinds of *places*: its own disk, and its
-//! *standbys*, the gateways that continue the call if the owner fails. Each take-over of a call increases its *epoch*.
+//! The *primary* of a call, the process that carries it, sends batches to two kinds of *places*: its own disk, and its
+//! *standbys*, the gateways that continue the call if the primary fails. Each take-over of a call increases its *epoch*.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
@@ -33,7 +33,7 @@ pub struct Saved {
     pub outline: Bytes,
 }
 
-/// The last saved state of a call, with its history of owners.
+/// The last saved state of a call, with its history of primaries.
 #[derive(Clone, Default)]
 pub struct CallCopy {
     /// 0 until the first take-over.
@@ -79,12 +79,12 @@ impl CallCopy {
     }
 }
 
-/// Changes of an owner's calls, for its disk or a standby.
+/// Changes of a primary's calls, for its disk or a standby.
 #[derive(Clone, Default)]
 pub struct Batch {
     /// The process that has the calls.
-    pub owner: Process,
-    /// Counts the owner's changes. Of two places, that with the later version knows more.
+    pub primary: Process,
+    /// Counts the primary's changes. Of two places, that with the later version knows more.
     pub version: u64,
     /// Whether the batch replaces all earlier ones.
     pub is_first: bool,
@@ -94,7 +94,7 @@ pub struct Batch {
     pub line: Vec<NodeId>,
     /// New and changed calls.
     pub saved: Vec<(CallId, CallCopy)>,
-    /// Calls that the owner no longer has.
+    /// Calls that the primary no longer has.
     pub ended: Vec<CallId>,
     /// Only for the disk: how the take-overs of this node have ended.
     pub outcomes: Vec<Notice>,
@@ -140,7 +140,7 @@ impl Recovered {
 /// The sum of the batches that one place has received.
 #[derive(Clone, Default)]
 pub(crate) struct Contents {
-    pub(crate) owner: Process,
+    pub(crate) primary: Process,
     /// The version of the last batch. No copy here is newer.
     pub(crate) version: u64,
     /// The version of the last complete batch. A call of that time that is missing here is over.
@@ -154,7 +154,7 @@ impl Contents {
         if batch.is_first {
             *self = Self::default();
         }
-        self.owner = batch.owner;
+        self.primary = batch.primary;
         self.version = batch.version;
         if batch.is_complete {
             self.complete_version = Some(batch.version);

@@ -1,7 +1,7 @@
 //! Finds out which calls this process has lost during a pause or a partition, and keeps it from ending them.
 //!
-//! A new owner tells the former one. But after a pause, the timers of calls fire before that message is read, and during
-//! a partition it does not arrive. So the owner asks each standby that has missed its signs of life.
+//! A new primary tells the former one. But after a pause, the timers of calls fire before that message is read, and during
+//! a partition it does not arrive. So the primary asks each standby that has missed its signs of life.
 //!
 //! A *standby* is a gateway that has copies of the calls, and takes them over if this process falls silent. The *lease*
 //! is the time until which no standby can have done so; after it, calls hold back their outputs until it is renewed. A
@@ -76,7 +76,7 @@ struct Question {
     /// `None` unless the last question has failed.
     miss: Option<Miss>,
     /// Whether the node has calls of this process on its disk, and so can take them back after a restart.
-    is_former_owner: bool,
+    is_former_primary: bool,
     /// Whether the failure detector has last found the node dead.
     is_dead: bool,
     /// The earliest instant at which the node can have taken over a call.
@@ -140,7 +140,7 @@ impl Fence {
             pending: None,
             next_at: now,
             miss: None,
-            is_former_owner: false,
+            is_former_primary: false,
             is_dead: false,
             acts_from,
             may_run_at: now,
@@ -153,7 +153,7 @@ impl Fence {
     }
 
     /// Asks a crashed node whose call this process has taken over, until its next process answers.
-    pub(crate) fn doubt_former_owner(&mut self, node: NodeId) {
+    pub(crate) fn doubt_former_primary(&mut self, node: NodeId) {
         self.replaced.insert(node);
     }
 
@@ -193,13 +193,13 @@ impl Fence {
         for node in std::mem::take(&mut self.replaced) {
             self.doubt(node, own.version(), now + config.silence_timeout, now);
             if let Some(question) = self.questions.get_mut(&node) {
-                question.is_former_owner = true;
+                question.is_former_primary = true;
             }
         }
         // The calls of a removed node go to its own standby, which tells this process.
         self.questions.retain(|node, question| {
             question.follow_health(!members.may_run(*node), config, now);
-            let may_return = !question.is_dead || question.is_former_owner || question.may_resume;
+            let may_return = !question.is_dead || question.is_former_primary || question.may_resume;
             let matters = may_return && members.get(*node).is_some() && !own.is_empty();
             question.pending.is_some() || (matters && now < question.since + MAX_DOUBT)
         });
@@ -208,7 +208,7 @@ impl Fence {
     /// Sends the questions that are due.
     pub(crate) fn send_questions(
         &mut self,
-        owner: Process,
+        primary: Process,
         own: &OwnCalls,
         now: Instant,
         outputs: &mut Outputs,
@@ -232,7 +232,7 @@ impl Fence {
                 topic: Topic::Fence,
                 timeout: QUESTION_TIMEOUT,
                 request: Request::Survey(Survey {
-                    owner,
+                    primary,
                     epochs,
                     ..Survey::default()
                 }),

@@ -1,9 +1,9 @@
 //! The copies that this process holds of the calls of other processes.
 //!
-//! A `Replica` has the copies from one *owner*, the process that carries those calls. The owner's *line* lists its
-//! standbys in the order in which they take over. A *term* begins each time that the owner starts to send this node all
+//! A `Replica` has the copies from one *primary*, the process that carries those calls. The primary's *line* lists its
+//! standbys in the order in which they take over. A *term* begins each time that the primary starts to send this node all
 //! its calls; it is unrelated to Raft. A *finding* is the result of a probe round, in which this node asks other nodes,
-//! the *witnesses*, whether they reach a silent owner.
+//! the *witnesses*, whether they reach a silent primary.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -13,29 +13,29 @@ use tandem_model::{CallId, Region};
 use crate::copy::Contents;
 use crate::{Batch, CallCopy, CopyMap, LostCall, NodeId, Process, Recovered};
 
-/// The most replicas without copies that are kept. They still show which calls of their owners have ended.
+/// The most replicas without copies that are kept. They still show which calls of their primaries have ended.
 const MAX_EMPTY_REPLICAS: usize = 256;
 /// The most time between two findings that counts as witnessed. After a longer gap, this process has not been running.
 const MAX_WITNESS_GAP: Duration = Duration::from_secs(8);
 
-/// The replicas of this process. The call limit of each owner bounds them.
+/// The replicas of this process. The call limit of each primary bounds them.
 #[derive(Default)]
 pub(crate) struct HeldCopies(BTreeMap<Process, Replica>);
 
-/// The copies of one owner's calls: from that owner, or from this node's disk if the owner was its last process.
+/// The copies of one primary's calls: from that primary, or from this node's disk if the primary was its last process.
 pub(crate) struct Replica {
     contents: Contents,
     term: u64,
-    /// This node's place in the owner's line. A restarted owner comes after all of its standbys.
+    /// This node's place in the primary's line. A restarted primary comes after all of its standbys.
     rank: usize,
     refresh_interval: Duration,
-    /// The owner's last sign of life, to this node or to a witness.
+    /// The primary's last sign of life, to this node or to a witness.
     heard_at: Instant,
-    /// How long the owner had been gone before `heard_at`, when this process began.
+    /// How long the primary had been gone before `heard_at`, when this process began.
     earlier_outage: Duration,
-    /// Whether a probe round has found the owner failed since `heard_at`.
+    /// Whether a probe round has found the primary failed since `heard_at`.
     has_failed: bool,
-    /// The part of the outage in which witnesses have missed the owner too.
+    /// The part of the outage in which witnesses have missed the primary too.
     witnessed_outage: Duration,
     /// The time of the last finding, if a witness has confirmed it.
     witnessed_at: Option<Instant>,
@@ -64,19 +64,19 @@ impl HeldCopies {
         batch: Batch,
         now: Instant,
     ) -> Result<(), StaleTerm> {
-        let owner = batch.owner;
-        let current = self.0.get(&owner).map(|replica| replica.term);
+        let primary = batch.primary;
+        let current = self.0.get(&primary).map(|replica| replica.term);
         // Only a first batch can begin a term, because the others build on the batches before them.
         let begins_term = batch.is_first && current < Some(term);
         if !begins_term && current != Some(term) {
             return Err(StaleTerm);
         }
-        let replica = self.0.entry(owner).or_insert_with(|| Replica::new(now));
+        let replica = self.0.entry(primary).or_insert_with(|| Replica::new(now));
         replica.term = term;
         replica.rank = batch.line.iter().position(|node| *node == own).unwrap_or(0);
         replica.refresh_interval = refresh_interval;
         replica.contents.apply(batch);
-        replica.hear_owner(now);
+        replica.hear_primary(now);
         if begins_term {
             self.forget_oldest_empty();
         }
@@ -93,7 +93,7 @@ impl HeldCopies {
         now: Instant,
     ) -> Vec<LostCall> {
         let mut contents = recovered.contents;
-        contents.owner.node = own;
+        contents.primary.node = own;
         let copies = contents.copies.into_iter();
         contents.copies = copies
             .map(|(id, copy)| (id, copy.for_region(region)))
@@ -105,14 +105,14 @@ impl HeldCopies {
             ..Replica::new(now)
         };
         let byes = replica.take_byes();
-        self.0.insert(replica.owner(), replica);
+        self.0.insert(replica.primary(), replica);
         byes
     }
 
     /// Drops the copies of terms before this one.
-    pub(crate) fn release(&mut self, owner: Process, term: u64) {
-        if self.get(owner).is_some_and(|replica| replica.term < term) {
-            self.0.remove(&owner);
+    pub(crate) fn release(&mut self, primary: Process, term: u64) {
+        if self.get(primary).is_some_and(|replica| replica.term < term) {
+            self.0.remove(&primary);
         }
     }
 
@@ -129,12 +129,12 @@ impl HeldCopies {
         }
     }
 
-    pub(crate) fn get(&self, owner: Process) -> Option<&Replica> {
-        self.0.get(&owner)
+    pub(crate) fn get(&self, primary: Process) -> Option<&Replica> {
+        self.0.get(&primary)
     }
 
-    pub(crate) fn get_mut(&mut self, owner: Process) -> Option<&mut Replica> {
-        self.0.get_mut(&owner)
+    pub(crate) fn get_mut(&mut self, primary: Process) -> Option<&mut Replica> {
+        self.0.get_mut(&primary)
     }
 
     /// The replicas that have copies.
@@ -146,12 +146,13 @@ impl HeldCopies {
 
     /// The calls of the last process of the node `own`, while any is left.
     pub(crate) fn recovered(&self, own: NodeId) -> Option<&Replica> {
-        self.replicas().find(|replica| replica.owner().node == own)
+        self.replicas()
+            .find(|replica| replica.primary().node == own)
     }
 
     /// Drops the copies of all nodes but `own`.
     pub(crate) fn keep_only(&mut self, own: NodeId) {
-        self.0.retain(|owner, _| owner.node == own);
+        self.0.retain(|primary, _| primary.node == own);
     }
 
     /// The copy of a call with the latest epoch, and its replica.
@@ -170,7 +171,7 @@ impl HeldCopies {
         if empty.clone().count() > MAX_EMPTY_REPLICAS
             && let Some(oldest) = empty
                 .min_by_key(|replica| replica.heard_at)
-                .map(Replica::owner)
+                .map(Replica::primary)
         {
             self.0.remove(&oldest);
         }
@@ -193,8 +194,8 @@ impl Replica {
         }
     }
 
-    pub(crate) fn owner(&self) -> Process {
-        self.contents.owner
+    pub(crate) fn primary(&self) -> Process {
+        self.contents.primary
     }
 
     pub(crate) fn copies(&self) -> &CopyMap {
@@ -217,14 +218,14 @@ impl Replica {
         self.refresh_interval
     }
 
-    /// All nodes that may have copies of the owner's calls.
+    /// All nodes that may have copies of the primary's calls.
     pub(crate) fn line(&self) -> &[NodeId] {
         &self.contents.line
     }
 
     /// Adds a node that has turned out to have copies too. A former standby does not know its successors otherwise.
     pub(crate) fn add_to_line(&mut self, node: NodeId) {
-        if node != self.owner().node && !self.contents.line.contains(&node) {
+        if node != self.primary().node && !self.contents.line.contains(&node) {
             self.contents.line.push(node);
         }
     }
@@ -234,7 +235,7 @@ impl Replica {
         &self.contents.line[..self.rank]
     }
 
-    /// The time since the owner's last sign of life.
+    /// The time since the primary's last sign of life.
     pub(crate) fn outage(&self, now: Instant) -> Duration {
         self.earlier_outage + now.saturating_duration_since(self.heard_at)
     }
@@ -278,7 +279,7 @@ impl Replica {
         self.witnessed_at = is_witnessed.then_some(now);
     }
 
-    /// The outage without the time in which this node was cut off or paused itself. The owner may have worked then.
+    /// The outage without the time in which this node was cut off or paused itself. The primary may have worked then.
     pub(crate) fn witnessed_outage(&self) -> Duration {
         self.witnessed_outage
     }
@@ -292,7 +293,7 @@ impl Replica {
     }
 
     /// Ends the outage. After the next one, every call is tried again.
-    pub(crate) fn hear_owner(&mut self, now: Instant) {
+    pub(crate) fn hear_primary(&mut self, now: Instant) {
         self.heard_at = now;
         self.has_failed = false;
         self.witnessed_outage = Duration::ZERO;

@@ -1,15 +1,15 @@
 //! Decides which process has a call when gateways fail, without I/O. No step needs the log or a quorum.
 //!
-//! The *owner* of a call is the process that carries it. It sends copies to a *line* of *standbys*: one in its own
-//! region, and one in another. A standby that hears nothing from the owner asks *witnesses*, which try to reach the
-//! owner too. If they cannot, it sends the call's peer a re-INVITE, and the peer decides who has the call. Each
+//! The *primary* of a call is the process that carries it. It sends copies to a *line* of *standbys*: one in its own
+//! region, and one in another. A standby that hears nothing from the primary asks *witnesses*, which try to reach the
+//! primary too. If they cannot, it sends the call's peer a re-INVITE, and the peer decides who has the call. Each
 //! take-over increases the *epoch* of the call, and a process that learns of a later epoch drops the call.
 //!
 //! | Role | Modules |
 //! |---|---|
-//! | Owner | `own` has the calls, `line` chooses the standbys, `standbys` feeds them, `fence` finds out which calls have moved, and `end_guard` holds back their ends |
+//! | Primary | `own` has the calls, `line` chooses the standbys, `standbys` feeds them, `fence` finds out which calls have moved, and `end_guard` holds back their ends |
 //! | Standby | `held` has the copies, `probe_round` asks the witnesses, and `verdict` decides on each call |
-//! | New owner | `tombstones` remembers the take-overs, `notices` tells the other nodes, and `audio_check` makes sure that the audio follows |
+//! | New primary | `tombstones` remembers the take-overs, `notices` tells the other nodes, and `audio_check` makes sure that the audio follows |
 //!
 //! [`Protocol`] joins them; read it first.
 
@@ -62,7 +62,7 @@ pub struct Process {
 /// The timeouts of take-overs.
 #[derive(Clone, Copy, Debug)]
 pub struct Config {
-    /// How long an owner may be silent before its standby sends re-INVITEs. At least 1 s, which is the default, and the
+    /// How long a primary may be silent before its standby sends re-INVITEs. At least 1 s, which is the default, and the
     /// same on all nodes.
     pub silence_timeout: Duration,
     /// How long after a failure calls are still continued; by default a minute.

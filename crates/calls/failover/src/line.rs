@@ -1,6 +1,6 @@
 //! Chooses the *standbys* of this node: the gateways that get copies of its calls, and continue them if it fails.
 //!
-//! The *line* is the list of the standbys, in the order in which they take over. This node is the *owner* of the calls.
+//! The *line* is the list of the standbys, in the order in which they take over. This node is the *primary* of the calls.
 //! A call's *residency* is the set of regions that may have its data.
 
 use std::collections::BTreeSet;
@@ -22,7 +22,7 @@ pub(crate) struct Choice<'a> {
 impl Choice<'_> {
     /// The standbys in the order in which they take over: at most one from each region.
     ///
-    /// The first is in the owner's region, if that has another gateway. The next is in the nearest other region; it
+    /// The first is in the primary's region, if that has another gateway. The next is in the nearest other region; it
     /// gets only an outline, enough to report the end, of each call that must not be there. For such calls, the nearest
     /// allowed region follows.
     pub(crate) fn line<'r>(&self, residencies: impl Iterator<Item = &'r Residency>) -> Vec<NodeId> {

@@ -1,7 +1,7 @@
 //! The requests between nodes, and their replies.
 //!
-//! The *owner* of a call sends batches of copies to its *standbys*, which form a *line* in the order in which they take
-//! over. A *survey* asks what a node knows of an owner and its calls. Its receiver acts as a *witness* if it is also
+//! The *primary* of a call sends batches of copies to its *standbys*, which form a *line* in the order in which they take
+//! over. A *survey* asks what a node knows of a primary and its calls. Its receiver acts as a *witness* if it is also
 //! asked to probe other nodes. Each take-over increases a call's *epoch*.
 
 use std::collections::BTreeSet;
@@ -38,7 +38,7 @@ pub enum Topic {
     },
     /// The question whether a node has taken over calls of this process.
     Fence,
-    /// A standby's question about a silent owner.
+    /// A standby's question about a silent primary.
     ProbeRound {
         /// Counts the probe rounds of this process.
         number: u64,
@@ -50,11 +50,11 @@ pub enum Topic {
 /// A request from one node to another.
 #[derive(Clone)]
 pub enum Request {
-    /// Stores changes of an owner's calls.
+    /// Stores changes of a primary's calls.
     Store {
-        /// Increases each time that the owner begins to send a node all of its calls. Unrelated to Raft's terms.
+        /// Increases each time that the primary begins to send a node all of its calls. Unrelated to Raft's terms.
         term: u64,
-        /// The most time until the next batch, while the owner has calls.
+        /// The most time until the next batch, while the primary has calls.
         refresh_interval: Duration,
         /// The changes.
         batch: Batch,
@@ -62,7 +62,7 @@ pub enum Request {
     /// Drops the copies of earlier terms.
     Release {
         /// The process that has sent the copies.
-        owner: Process,
+        primary: Process,
         /// The first term that stays.
         term: u64,
     },
@@ -81,7 +81,7 @@ pub enum Request {
 #[derive(Clone, Default)]
 pub struct Survey {
     /// The process.
-    pub owner: Process,
+    pub primary: Process,
     /// The calls, each with the epoch that the requester knows.
     pub epochs: Vec<(CallId, u32)>,
     /// `None` unless the requester considers a take-over.
@@ -95,7 +95,7 @@ pub struct Survey {
 pub struct Asker {
     /// The node.
     pub node: NodeId,
-    /// Its place in the owner's line, from 0.
+    /// Its place in the primary's line, from 0.
     pub rank: u32,
     /// The term of its copies.
     pub term: u64,
@@ -107,15 +107,15 @@ pub struct Asker {
 }
 
 impl Survey {
-    /// The survey that a witness sends to one of [`Self::probes`]. The owner gets the whole question, so that a standby
+    /// The survey that a witness sends to one of [`Self::probes`]. The primary gets the whole question, so that a standby
     /// behind a broken link still learns which of its copies are obsolete.
     #[must_use]
     pub fn probe(&self, node: NodeId) -> Self {
         let mut probe = Self {
-            owner: self.owner,
+            primary: self.primary,
             ..Self::default()
         };
-        if node == self.owner.node {
+        if node == self.primary.node {
             probe.epochs.clone_from(&self.epochs);
             probe.asker.clone_from(&self.asker);
         }
@@ -126,7 +126,7 @@ impl Survey {
 /// The reply to a survey. Other requests get an empty one.
 #[derive(Clone, Default, Debug)]
 pub struct Report {
-    /// Whether the owner has answered the node's probe, or is the node.
+    /// Whether the primary has answered the node's probe, or is the node.
     pub is_alive: bool,
     /// The probed nodes that have answered.
     pub heard: Vec<NodeId>,
@@ -139,10 +139,10 @@ pub struct Report {
 }
 
 impl Report {
-    /// Adds the reply of a node that was probed for a survey about `owner`.
-    pub fn add_probe(&mut self, owner: Process, node: NodeId, reply: Self) {
+    /// Adds the reply of a node that was probed for a survey about `primary`.
+    pub fn add_probe(&mut self, primary: Process, node: NodeId, reply: Self) {
         self.heard.push(node);
-        if node == owner.node {
+        if node == primary.node {
             self.is_alive |= reply.is_alive;
             self.superseded.extend(reply.superseded);
         }

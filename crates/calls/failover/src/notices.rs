@@ -1,6 +1,6 @@
 //! Tells other nodes the outcomes of take-overs, until they have heard them.
 //!
-//! A *notice* is the outcome of one take-over: the call has moved, is lost, or stays with its owner. Each receiver has
+//! A *notice* is the outcome of one take-over: the call has moved, is lost, or stays with its primary. Each receiver has
 //! a queue, and at most one open request.
 
 use std::collections::BTreeMap;

@@ -1,6 +1,6 @@
 //! The actions that the failover protocol asks of `tandem-failover-io`, which does its I/O.
 //!
-//! The *owner* of a call is the process that carries it, and its *standbys* have copies of it. The *facts* in a copy
+//! The *primary* of a call is the process that carries it, and its *standbys* have copies of it. The *facts* in a copy
 //! are the state from which the call can be continued. Each take-over increases the call's *epoch*.
 
 use std::collections::VecDeque;
@@ -34,7 +34,7 @@ pub enum Output {
     Log(Decision),
 }
 
-/// A call that has lost its owner. Not `Debug`, because its facts contain keys.
+/// A call that has lost its primary. Not `Debug`, because its facts contain keys.
 pub struct Orphan {
     /// The call's id, which it keeps.
     pub id: CallId,
@@ -42,14 +42,14 @@ pub struct Orphan {
     pub facts: Bytes,
     /// Epochs since the facts were saved, this one included. Each of them may have sent requests.
     pub take_overs: u32,
-    /// The time since the owner's last sign of life. A call that cannot be continued has ended then.
+    /// The time since the primary's last sign of life. A call that cannot be continued has ended then.
     pub outage: Duration,
-    /// Whether the owner may only be cut off together with the peer. The peer is then probed first, and gets the re-INVITE
-    /// only if the owner does not return soon after its response.
+    /// Whether the primary may only be cut off together with the peer. The peer is then probed first, and gets the re-INVITE
+    /// only if the primary does not return soon after its response.
     pub may_be_partition: bool,
 }
 
-/// A call that is over, and whose owner could not say so.
+/// A call that is over, and whose primary could not say so.
 pub struct LostCall {
     /// The call's id.
     pub id: CallId,
@@ -102,13 +102,13 @@ pub enum Decision {
     },
     /// A standby has failed to store a batch, for the first time in a row.
     StandbyFailed(NodeId),
-    /// An owner is overdue, and witnesses are asked.
+    /// A primary is overdue, and witnesses are asked.
     Suspected(NodeId),
-    /// The owner, or a standby ahead of this one, still answers some node.
+    /// The primary, or a standby ahead of this one, still answers some node.
     Postponed(NodeId),
-    /// This node takes over calls of a failed owner, or reports them as lost.
+    /// This node takes over calls of a failed primary, or reports them as lost.
     Replaced {
-        /// The owner's node.
+        /// The primary's node.
         node: NodeId,
         /// The number of calls.
         calls: usize,

@@ -54,7 +54,7 @@ pub(crate) struct Attempt {
     pub(crate) former: Process,
     /// Whether another process may still carry the call. A failure then ends nothing.
     pub(crate) is_contested: bool,
-    /// Whether the former owner has asked for the take-over.
+    /// Whether the former primary has asked for the take-over.
     pub(crate) is_planned: bool,
     /// Whether the call has been advised to stop trying.
     pub(crate) is_withdrawn: bool,
@@ -82,7 +82,7 @@ impl Attempt {
 }
 
 impl OwnCall {
-    /// A contested call is not copied: if this process failed, its standby would take the call from a healthy owner.
+    /// A contested call is not copied: if this process failed, its standby would take the call from a healthy primary.
     pub(crate) fn is_copied(&self) -> bool {
         match self.state {
             State::Carried => true,
@@ -202,7 +202,7 @@ impl OwnCalls {
         self.backlogs.get(&place).is_some_and(VecDeque::is_empty)
     }
 
-    /// The next changes for a place, which may be none. The caller fills in the owner and its line.
+    /// The next changes for a place, which may be none. The caller fills in the primary and its line.
     pub(crate) fn next_batch(&mut self, place: CopyTarget) -> Batch {
         let mut batch = Batch {
             version: self.version,

@@ -1,8 +1,8 @@
-//! A standby's questions about an overdue owner: to that owner, to its other standbys, and to a few witnesses.
+//! A standby's questions about an overdue primary: to that primary, to its other standbys, and to a few witnesses.
 //!
-//! The *owner* is the process whose calls this standby has copies of. Its *line* lists its standbys in the order in
+//! The *primary* is the process whose calls this standby has copies of. Its *line* lists its standbys in the order in
 //! which they take over; the others are this node's *rivals*. A *witness* is a node that is asked to try to reach the
-//! owner too, so that one broken link does not look like a failure.
+//! primary too, so that one broken link does not look like a failure.
 //!
 //! `ProbeRound::begin` makes the requests, `handle_reply` collects the answers, and `conclude` gives a `Finding` as
 //! soon as they suffice.
@@ -33,13 +33,13 @@ pub(crate) struct ProbeRound {
     answers: BTreeMap<NodeId, Answer>,
     /// The nodes that must have answered, or have failed to, before any call is taken over.
     awaited: BTreeSet<NodeId>,
-    /// The nodes that have asked this one about the owner meanwhile. They may act on its answers, whatever becomes of its own
+    /// The nodes that have asked this one about the primary meanwhile. They may act on its answers, whatever becomes of its own
     /// questions to them.
     askers: BTreeSet<NodeId>,
     /// The calls that this node has said it leaves to others.
     unable: BTreeSet<CallId>,
-    /// When the request to the owner times out. One that fails earlier was refused. `None` if the owner is not asked.
-    owner_deadline: Option<Instant>,
+    /// When the request to the primary times out. One that fails earlier was refused. `None` if the primary is not asked.
+    primary_deadline: Option<Instant>,
 }
 
 enum Answer {
@@ -52,17 +52,17 @@ enum Answer {
 /// The result of a probe round.
 #[derive(Debug)]
 pub(crate) enum Finding {
-    /// The owner answers this node or a witness.
+    /// The primary answers this node or a witness.
     Alive,
     /// Another standby does not answer this node, but has asked it, or answers a witness.
     RivalAlive,
     Failed(Failure),
 }
 
-/// The circumstances of an owner's failure.
+/// The circumstances of a primary's failure.
 #[derive(Debug)]
 pub(crate) struct Failure {
-    pub(crate) owner: OwnerState,
+    pub(crate) primary: PrimaryState,
     /// The other standbys that may be running, and that no node reaches.
     pub(crate) silent: BTreeSet<NodeId>,
     /// The calls that other nodes take care of, or may.
@@ -76,8 +76,8 @@ pub(crate) struct Failure {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum OwnerState {
-    /// The owner may still carry its calls.
+pub(crate) enum PrimaryState {
+    /// The primary may still carry its calls.
     Silent,
     /// The process has ended. The node may restart, and find the calls on its disk.
     Dead,
@@ -97,7 +97,7 @@ impl ProbeRound {
         config: &Config,
         now: Instant,
     ) -> (Self, Vec<Outgoing>) {
-        let owner = replica.owner().node;
+        let primary = replica.primary().node;
         let mut survey = survey(own, replica);
         // The first re-INVITEs wait only for the standbys ahead. After them, or after a delay such as a pause of this
         // node, all can have acted.
@@ -110,22 +110,22 @@ impl ProbeRound {
         let suspects: BTreeSet<NodeId> = rivals
             .iter()
             .copied()
-            .chain([owner])
+            .chain([primary])
             .filter(|node| members.get(*node).is_some())
             .collect();
         survey
             .probes
             .extend(suspects.iter().filter(|node| members.may_run(**node)));
 
-        let witnesses = witnesses(owner, members);
+        let witnesses = witnesses(primary, members);
         let mut awaited = suspects.clone();
-        if owner == own {
+        if primary == own {
             // The disk is never synced, so it may not name the latest standbys.
             awaited.extend(&witnesses);
         } else if is_late {
             // There is no hurry any more, and a witness may be a standby that this node does not know of.
             awaited.extend(witnesses.iter().filter(|node| members.is_alive(**node)));
-        } else if members.has_ended(replica.owner()) {
+        } else if members.has_ended(replica.primary()) {
             // No witness is needed. But this node may be a former standby, and the present one is likely to be near.
             let near = witnesses.iter().filter(|node| members.is_near(**node));
             awaited.extend(near.filter(|node| members.is_alive(**node)));
@@ -140,7 +140,7 @@ impl ProbeRound {
         let pending = requests
             .iter()
             .map(|request| (request.node, Answer::Pending));
-        let to_owner = requests.iter().find(|request| request.node == owner);
+        let to_primary = requests.iter().find(|request| request.node == primary);
         let probe_round = Self {
             number,
             began_at: now,
@@ -148,7 +148,7 @@ impl ProbeRound {
             awaited,
             askers: BTreeSet::new(),
             unable: unable_calls(replica),
-            owner_deadline: to_owner.map(|request| now + request.timeout),
+            primary_deadline: to_primary.map(|request| now + request.timeout),
         };
         (probe_round, requests)
     }
@@ -188,7 +188,7 @@ impl ProbeRound {
         if self.awaited.iter().any(|node| self.is_pending(*node)) {
             return None;
         }
-        let owner = replica.owner().node;
+        let primary = replica.primary().node;
         let unanswered = self.awaited.iter().chain(replica.line()).copied();
         let unanswered = unanswered.filter(|node| self.has_missed(*node) && members.may_run(*node));
         let mut silent: BTreeSet<NodeId> = unanswered.collect();
@@ -196,16 +196,16 @@ impl ProbeRound {
         if heard.chain(&self.askers).any(|node| silent.contains(node)) {
             return Some(Finding::RivalAlive);
         }
-        let is_owner_silent = silent.remove(&owner);
+        let is_primary_silent = silent.remove(&primary);
         silent.retain(|node| replica.line().contains(node));
         let has_witness = self.reports().next().is_some();
 
-        if is_owner_silent {
+        if is_primary_silent {
             let outage = replica.outage(now);
             // The failure detector counts intervals, so that a pause of this node does not make another one silent.
-            let is_silent = outage >= config.silence_timeout && !members.is_alive(owner);
+            let is_silent = outage >= config.silence_timeout && !members.is_alive(primary);
             let wants_third_region = outage < THIRD_REGION_TIMEOUT;
-            if !is_silent || !self.is_witnessed(owner, members, wants_third_region) {
+            if !is_silent || !self.is_witnessed(primary, members, wants_third_region) {
                 return None;
             }
         } else if !silent.is_empty()
@@ -215,19 +215,19 @@ impl ProbeRound {
             // A witness may yet reach the silent standby.
             return None;
         }
-        let is_witnessed = has_witness && self.is_witnessed(owner, members, true);
-        let owner = if is_owner_silent {
-            OwnerState::Silent
-        } else if !self.has_missed(owner) || members.get(owner).is_none() {
-            OwnerState::Gone
-        } else if self.has_timed_out(owner) {
-            OwnerState::OutOfReach
+        let is_witnessed = has_witness && self.is_witnessed(primary, members, true);
+        let primary = if is_primary_silent {
+            PrimaryState::Silent
+        } else if !self.has_missed(primary) || members.get(primary).is_none() {
+            PrimaryState::Gone
+        } else if self.has_timed_out(primary) {
+            PrimaryState::OutOfReach
         } else {
-            OwnerState::Dead
+            PrimaryState::Dead
         };
         let is_cut_off = !has_witness && self.is_alone(members);
         Some(Finding::Failed(Failure {
-            owner,
+            primary,
             silent,
             claimed: self.claimed(replica),
             is_witnessed,
@@ -255,19 +255,19 @@ impl ProbeRound {
             || asked.any(|node| members.is_alive(node) && is_open(node))
     }
 
-    /// Whether a suitable node has failed to reach the owner too, or the cluster has none.
+    /// Whether a suitable node has failed to reach the primary too, or the cluster has none.
     ///
     /// Without a witness, silence may mean that this node is cut off. Between regions, a witness in this node's own
     /// region shares its broken link, so one in a third region is preferred. If no witness exists, as in a cluster of
     /// two, the peers decide alone.
-    fn is_witnessed(&self, owner: NodeId, members: &Members, wants_third_region: bool) -> bool {
+    fn is_witnessed(&self, primary: NodeId, members: &Members, wants_third_region: bool) -> bool {
         let mut agreeing = self.reports().map(|(node, _)| node);
-        let mut possible = candidates(owner, members);
-        if members.is_near(owner) {
+        let mut possible = candidates(primary, members);
+        if members.is_near(primary) {
             return agreeing.next().is_some() || possible.next().is_none();
         }
-        // The other nodes of the owner's region may be lost with it.
-        let lost = region_of(owner, members);
+        // The other nodes of the primary's region may be lost with it.
+        let lost = region_of(primary, members);
         let possible: Vec<NodeId> = possible
             .filter(|node| region_of(*node, members) != lost)
             .collect();
@@ -284,11 +284,11 @@ impl ProbeRound {
         asked.clone().any(|node| members.may_run(node)) && !asked.any(|node| members.is_alive(node))
     }
 
-    fn has_timed_out(&self, owner: NodeId) -> bool {
-        let Some(Answer::Missing(failed_at)) = self.answers.get(&owner) else {
+    fn has_timed_out(&self, primary: NodeId) -> bool {
+        let Some(Answer::Missing(failed_at)) = self.answers.get(&primary) else {
             return false;
         };
-        self.owner_deadline
+        self.primary_deadline
             .is_some_and(|deadline| *failed_at >= deadline)
     }
 
@@ -309,7 +309,7 @@ impl ProbeRound {
 fn survey(own: NodeId, replica: &Replica) -> Survey {
     let copies = replica.copies().iter();
     Survey {
-        owner: replica.owner(),
+        primary: replica.primary(),
         epochs: copies.map(|(id, copy)| (id.clone(), copy.epoch)).collect(),
         asker: Some(Asker {
             node: own,
@@ -334,7 +334,7 @@ fn unable_calls(replica: &Replica) -> BTreeSet<CallId> {
 fn request(number: u64, node: NodeId, survey: &Survey, members: &Members) -> Option<Outgoing> {
     let mut timeout = members.get(node)?.probe_timeout();
     let mut survey = survey.clone();
-    if node == survey.owner.node {
+    if node == survey.primary.node {
         survey.probes.clear();
     } else {
         survey.probes.retain(|probed| *probed != node);
@@ -349,32 +349,36 @@ fn request(number: u64, node: NodeId, survey: &Survey, members: &Members) -> Opt
 }
 
 /// At most six nodes, however large the cluster is.
-pub(crate) fn witnesses(owner: NodeId, members: &Members) -> BTreeSet<NodeId> {
-    let mut candidates: Vec<NodeId> = candidates(owner, members).collect();
-    // Within this region, the nodes that follow the owner come first: one of them is its present standby.
+pub(crate) fn witnesses(primary: NodeId, members: &Members) -> BTreeSet<NodeId> {
+    let mut candidates: Vec<NodeId> = candidates(primary, members).collect();
+    // Within this region, the nodes that follow the primary come first: one of them is its present standby.
     candidates.sort_by_key(|node| {
         let far = members.get(*node).filter(|_| !members.is_near(*node));
         let distance = far.map(|member| member.round_trip);
-        (!members.is_alive(*node), distance, node.wrapping_sub(owner))
+        (
+            !members.is_alive(*node),
+            distance,
+            node.wrapping_sub(primary),
+        )
     });
     let candidates = candidates.into_iter();
     let mut witnesses: BTreeSet<NodeId> = candidates.clone().take(NEAR_WITNESSES).collect();
-    if !members.is_near(owner) {
-        let home = region_of(owner, members);
+    if !members.is_near(primary) {
+        let home = region_of(primary, members);
         let far = candidates.filter(|node| !members.is_near(*node));
         let at_home = far.clone().filter(|node| region_of(*node, members) == home);
-        witnesses.extend(at_home.min_by_key(|node| node.wrapping_sub(owner)));
+        witnesses.extend(at_home.min_by_key(|node| node.wrapping_sub(primary)));
         let third = far.filter(|node| region_of(*node, members) != home);
         witnesses.extend(third.take(THIRD_REGION_WITNESSES));
     }
     witnesses
 }
 
-fn candidates(owner: NodeId, members: &Members) -> impl Iterator<Item = NodeId> {
+fn candidates(primary: NodeId, members: &Members) -> impl Iterator<Item = NodeId> {
     members
         .others
         .iter()
-        .filter(move |(node, member)| **node != owner && member.health != Health::Dead)
+        .filter(move |(node, member)| **node != primary && member.health != Health::Dead)
         .map(|(node, _)| *node)
 }
 
@@ -389,23 +393,23 @@ mod tests {
     use crate::members::tests::members;
     use crate::{Batch, Process};
 
-    const OWNER: Process = Process {
+    const PRIMARY: Process = Process {
         node: 11,
         incarnation: 1,
     };
 
-    /// The finding of the only standby of a silent owner. Each answer says whether the node has reached the owner.
+    /// The finding of the only standby of a silent primary. Each answer says whether the node has reached the primary.
     fn finding(own: NodeId, others: &[NodeId], answers: &[(NodeId, bool)]) -> Option<Finding> {
         let began = Instant::now();
         let config = Config::default();
         let mut members = members(own, others);
         members
             .others
-            .get_mut(&OWNER.node)
+            .get_mut(&PRIMARY.node)
             .expect("a member")
             .health = Health::Silent;
         let batch = Batch {
-            owner: OWNER,
+            primary: PRIMARY,
             is_first: true,
             line: vec![own],
             ..Batch::default()
@@ -413,9 +417,9 @@ mod tests {
         let mut held = HeldCopies::default();
         held.store(own, 1, Duration::ZERO, batch, began)
             .expect("stored");
-        let replica = held.get(OWNER).expect("a replica");
+        let replica = held.get(PRIMARY).expect("a replica");
         let (mut probe_round, _) = ProbeRound::begin(1, own, replica, &members, &config, began);
-        probe_round.handle_reply(OWNER.node, None, began);
+        probe_round.handle_reply(PRIMARY.node, None, began);
         for &(node, is_alive) in answers {
             let report = Report {
                 is_alive,

@@ -1,7 +1,7 @@
 //! Answers the surveys of other nodes.
 //!
-//! A *survey* names an owner and its calls, each with the *epoch* (which grows with each take-over) that the requester
-//! knows. It comes from the owner, which asks whether its calls have moved, or from a standby that considers a
+//! A *survey* names a primary and its calls, each with the *epoch* (which grows with each take-over) that the requester
+//! knows. It comes from the primary, which asks whether its calls have moved, or from a standby that considers a
 //! take-over.
 
 use std::cmp::Reverse;
@@ -50,13 +50,13 @@ impl From<Tombstone> for Answer {
 impl Knowledge<'_> {
     pub(crate) fn report(&self, survey: &Survey) -> Report {
         let mut report = Report {
-            is_alive: survey.owner == self.process,
+            is_alive: survey.primary == self.process,
             ..Report::default()
         };
         for (id, epoch) in &survey.epochs {
             let answer = match &survey.asker {
-                Some(asker) => self.answer_standby(survey.owner, asker, id, *epoch),
-                None => self.answer_owner(id, *epoch),
+                Some(asker) => self.answer_standby(survey.primary, asker, id, *epoch),
+                None => self.answer_primary(id, *epoch),
             };
             if matches!(answer, Answer::Lost) {
                 report.lost.push(id.clone());
@@ -71,8 +71,8 @@ impl Knowledge<'_> {
         report
     }
 
-    /// Only an accepted re-INVITE supersedes an owner, so a standby that is cut off takes nothing away.
-    fn answer_owner(&self, id: &CallId, epoch: u32) -> Answer {
+    /// Only an accepted re-INVITE supersedes a primary, so a standby that is cut off takes nothing away.
+    fn answer_primary(&self, id: &CallId, epoch: u32) -> Answer {
         let copy = self.held.latest(id).map(|(_, copy)| copy);
         match self.tombstones.after(id, epoch) {
             Some(tombstone) => tombstone.into(),
@@ -83,10 +83,10 @@ impl Knowledge<'_> {
         }
     }
 
-    fn answer_standby(&self, owner: Process, asker: &Asker, id: &CallId, epoch: u32) -> Answer {
+    fn answer_standby(&self, primary: Process, asker: &Asker, id: &CallId, epoch: u32) -> Answer {
         let call = self.own.get(id);
         let call = call.filter(|call| call.copy.epoch >= epoch && call.state != State::Superseded);
-        if owner == self.process {
+        if primary == self.process {
             let is_needed = call.is_some_and(OwnCall::is_copied)
                 && !self.standbys.is_dismissed(asker.node, self.own);
             return if is_needed {
@@ -114,8 +114,8 @@ impl Knowledge<'_> {
             // Another process that runs has taken the call over in the same epoch.
             Some((replica, copy))
                 if copy.saved_epoch == epoch
-                    && replica.owner() != owner
-                    && !self.watchdog.is_suspect(replica.owner()) =>
+                    && replica.primary() != primary
+                    && !self.watchdog.is_suspect(replica.primary()) =>
             {
                 Answer::Superseded
             }
@@ -134,7 +134,7 @@ impl Knowledge<'_> {
                 }
             }
             Some(_) | None => {
-                let replica = self.held.get(owner);
+                let replica = self.held.get(primary);
                 let has_ended =
                     replica.is_some_and(|replica| replica.is_complete_at(asker.version));
                 if has_ended {

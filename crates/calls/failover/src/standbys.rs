@@ -13,7 +13,7 @@ use crate::output::Outputs;
 use crate::own::{CopyTarget, OwnCalls};
 use crate::{Decision, Members, NodeId, Outgoing, Output, Process, Request, Topic};
 
-/// The most time between two batches while calls last. A standby suspects the owner after two missing ones.
+/// The most time between two batches while calls last. A standby suspects the primary after two missing ones.
 const REFRESH_INTERVAL: Duration = Duration::from_millis(200);
 /// How long a standby may take for one request.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
@@ -85,7 +85,7 @@ impl Standbys {
     /// Follows changes of the members and the calls, and sends the batches that are due.
     pub(crate) fn advance(
         &mut self,
-        owner: Process,
+        primary: Process,
         own: &mut OwnCalls,
         members: &Members,
         now: Instant,
@@ -95,7 +95,7 @@ impl Standbys {
         self.failures
             .retain(|node, failure| members.is_alive(*node) && now < failure.at + AVOIDANCE);
         let choice = Choice {
-            own: owner.node,
+            own: primary.node,
             members,
             current: self.feeds.keys().copied().collect(),
             avoided: self.failures.keys().copied().collect(),
@@ -103,11 +103,11 @@ impl Standbys {
         self.chosen = choice.line(own.residencies());
         self.close_needless_feeds(own);
         self.open_feeds(own, now, outputs);
-        self.send_batches(owner, own, members, now, outputs);
+        self.send_batches(primary, own, members, now, outputs);
         // A dead node has lost its copies, and a removed one cannot be reached.
         self.former.retain(|node, _| members.may_run(*node));
         if self.replaces_former(own) {
-            self.release_former(owner, own, members, now, outputs);
+            self.release_former(primary, own, members, now, outputs);
         }
     }
 
@@ -293,10 +293,10 @@ impl Standbys {
         }
     }
 
-    /// A batch without changes is the owner's sign of life.
+    /// A batch without changes is the primary's sign of life.
     fn send_batches(
         &mut self,
-        owner: Process,
+        primary: Process,
         own: &mut OwnCalls,
         members: &Members,
         now: Instant,
@@ -311,7 +311,7 @@ impl Standbys {
             }
             let region = members.get(node).and_then(|member| member.region.as_ref());
             let mut batch = own.next_batch(place);
-            batch.owner = owner;
+            batch.primary = primary;
             batch.line.clone_from(&line);
             let saved = batch.saved.into_iter();
             batch.saved = saved
@@ -339,7 +339,7 @@ impl Standbys {
 
     fn release_former(
         &mut self,
-        owner: Process,
+        primary: Process,
         own: &OwnCalls,
         members: &Members,
         now: Instant,
@@ -355,7 +355,7 @@ impl Standbys {
                 node,
                 topic: Topic::Release { term },
                 timeout: REQUEST_TIMEOUT,
-                request: Request::Release { owner, term },
+                request: Request::Release { primary, term },
             })));
         }
     }

@@ -30,11 +30,11 @@ pub enum NoticeKind {
     Moved,
     /// The call's end was reported, because the call could not be continued.
     Lost,
-    /// The call stays with its owner, but its peer may have seen the CSeq number of the re-INVITE.
+    /// The call stays with its primary, but its peer may have seen the CSeq number of the re-INVITE.
     Tried,
 }
 
-/// The last known take-over of each call. They outlast their calls, because a former owner may return at any time.
+/// The last known take-over of each call. They outlast their calls, because a former primary may return at any time.
 #[derive(Clone, Default)]
 pub(crate) struct Tombstones {
     by_call: BTreeMap<CallId, Tombstone>,
@@ -70,7 +70,7 @@ impl Tombstones {
         self.oldest_first.push_back(id.clone());
     }
 
-    /// Keeps the outcome of a take-over by this node on disk too, because the former owner may ask for it after this
+    /// Keeps the outcome of a take-over by this node on disk too, because the former primary may ask for it after this
     /// node has restarted.
     pub(crate) fn persist(&mut self, id: &CallId, tombstone: Tombstone) {
         if self.own.len() >= MAX_ON_DISK {

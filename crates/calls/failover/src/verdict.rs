@@ -1,6 +1,6 @@
-//! Decides what a standby does with one call of a failed owner.
+//! Decides what a standby does with one call of a failed primary.
 //!
-//! The *owner* is the process that has carried the call. The `Replica` has this standby's copies of its calls, and the
+//! The *primary* is the process that has carried the call. The `Replica` has this standby's copies of its calls, and the
 //! `Failure` is what other nodes, the *witnesses*, have found out about it. A call is *contested* while another process
 //! may still carry it, and is then never ended here. A *setback* is a failed re-INVITE of this standby. A copy without
 //! *facts* lacks the call's state, and serves only to report the end.
@@ -10,10 +10,10 @@ use std::time::{Duration, Instant};
 use tandem_model::CallId;
 
 use crate::held::{Replica, Setback};
-use crate::probe_round::{Failure, OwnerState};
+use crate::probe_round::{Failure, PrimaryState};
 use crate::{CallCopy, Config, Members, NodeId};
 
-/// After an outage of this length, calls are reported as lost although their owner may only be cut off.
+/// After an outage of this length, calls are reported as lost although their primary may only be cut off.
 const MAX_UNKNOWN_OUTAGE: Duration = Duration::from_secs(24 * 3600);
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -28,13 +28,13 @@ pub(crate) enum Verdict {
     Lose,
 }
 
-/// A failed owner, as one of its standbys sees it.
+/// A failed primary, as one of its standbys sees it.
 pub(crate) struct Case<'a> {
     pub(crate) replica: &'a Replica,
     pub(crate) failure: &'a Failure,
     pub(crate) members: &'a Members,
     pub(crate) config: &'a Config,
-    /// Whether an operator has removed the owner's node, and so has given its calls up.
+    /// Whether an operator has removed the primary's node, and so has given its calls up.
     pub(crate) is_removed: bool,
     pub(crate) now: Instant,
 }
@@ -47,7 +47,7 @@ impl Case<'_> {
         let setback = self.replica.setback(id);
         let is_worth_trying = match setback {
             None => true,
-            // The fault that has cost the owner may have cut this node off from the peer for a while.
+            // The fault that has cost the primary may have cut this node off from the peer for a while.
             Some(Setback::Unanswered) => !self.is_removed,
             Some(Setback::Refused) => false,
         };
@@ -63,19 +63,19 @@ impl Case<'_> {
         if can_begin || setback == Some(Setback::Refused) {
             return Verdict::TakeOver;
         }
-        // The owner's node may restart in time, and can then do more than this one.
-        if self.failure.owner == OwnerState::Dead && !self.is_too_old() {
+        // The primary's node may restart in time, and can then do more than this one.
+        if self.failure.primary == PrimaryState::Dead && !self.is_too_old() {
             return Verdict::Wait;
         }
         Verdict::Lose
     }
 
-    /// Whether the peer's first answer may only mean that a link has come back, behind which the owner has carried the call
+    /// Whether the peer's first answer may only mean that a link has come back, behind which the primary has carried the call
     /// all the time.
     pub(crate) fn may_be_partition(&self, id: &CallId) -> bool {
         self.replica.setback(id) == Some(Setback::Unanswered)
-            && self.failure.owner == OwnerState::Silent
-            && !self.members.is_near(self.replica.owner().node)
+            && self.failure.primary == PrimaryState::Silent
+            && !self.members.is_near(self.replica.primary().node)
     }
 
     /// Whether a failed re-INVITE must leave the call to another process.
@@ -85,16 +85,16 @@ impl Case<'_> {
             || (self.may_go_on_elsewhere(id, copy) && !self.is_given_up(id))
     }
 
-    /// Whether the owner's node has restarted, and may try the call itself if the first attempt fails. It may be the
+    /// Whether the primary's node has restarted, and may try the call itself if the first attempt fails. It may be the
     /// only node that reaches the peer.
     fn has_second_chance(&self, id: &CallId, copy: &CallCopy) -> bool {
         let is_first = copy.has_facts() && self.replica.setback(id).is_none();
-        let is_back = self.failure.owner == OwnerState::Gone
-            && self.members.is_alive(self.replica.owner().node);
+        let is_back = self.failure.primary == PrimaryState::Gone
+            && self.members.is_alive(self.replica.primary().node);
         is_first && is_back && !self.is_too_old()
     }
 
-    /// Whether a silent node may carry or end the call: its owner, that owner's next process, another standby, or any
+    /// Whether a silent node may carry or end the call: its primary, that primary's next process, another standby, or any
     /// node if this one hears none.
     ///
     /// A standby behind this one counts too, because it has acted if it could not reach this one.
@@ -110,8 +110,9 @@ impl Case<'_> {
             is_able || (is_unable && is_ahead)
         };
         // Bounded, because a machine that is taken away after its process has ended stays out of reach for good.
-        let may_have_restarted = self.failure.owner == OwnerState::OutOfReach && !self.is_too_old();
-        self.failure.owner == OwnerState::Silent
+        let may_have_restarted =
+            self.failure.primary == PrimaryState::OutOfReach && !self.is_too_old();
+        self.failure.primary == PrimaryState::Silent
             || may_have_restarted
             || self.failure.is_cut_off
             || self.failure.silent.iter().any(may_act)
@@ -123,7 +124,7 @@ impl Case<'_> {
     /// removal decides. A host that is silent in its own region is different, and so is a peer that has answered.
     fn is_given_up(&self, id: &CallId) -> bool {
         let mut ahead = self.replica.ahead().iter();
-        let is_host_lost = self.members.is_near(self.replica.owner().node)
+        let is_host_lost = self.members.is_near(self.replica.primary().node)
             && !ahead.any(|node| self.failure.silent.contains(node));
         let is_refused = self.replica.setback(id) == Some(Setback::Refused);
         let has_evidence = self.failure.is_witnessed && (is_host_lost || is_refused);
@@ -141,7 +142,7 @@ impl Case<'_> {
 mod tests {
     use std::collections::BTreeSet;
 
-    use super::OwnerState::{Dead, Gone, OutOfReach, Silent};
+    use super::PrimaryState::{Dead, Gone, OutOfReach, Silent};
     use super::Setback::{Refused, Unanswered};
     use super::Verdict::{Contest, Lose, TakeOver, Wait};
     use super::*;
@@ -152,17 +153,22 @@ mod tests {
     const NEAR: NodeId = 12;
     const FAR: NodeId = 21;
 
-    fn verdict(own: NodeId, state: OwnerState, setback: Option<Setback>, seconds: u64) -> Verdict {
+    fn verdict(
+        own: NodeId,
+        state: PrimaryState,
+        setback: Option<Setback>,
+        seconds: u64,
+    ) -> Verdict {
         let began = Instant::now();
         let id = CallId::from_random(1);
-        let owner = Process {
+        let primary = Process {
             node: 11,
             incarnation: 1,
         };
         let mut copy = CallCopy::default();
         copy.saved.facts = "facts".into();
         let batch = Batch {
-            owner,
+            primary,
             is_first: true,
             line: vec![own],
             saved: vec![(id.clone(), copy.clone())],
@@ -171,7 +177,7 @@ mod tests {
         let mut held = HeldCopies::default();
         held.store(own, 1, Duration::ZERO, batch, began)
             .expect("stored");
-        let replica = held.get_mut(owner).expect("a replica");
+        let replica = held.get_mut(primary).expect("a replica");
         if let Some(setback) = setback {
             replica.note_setback(&id, setback);
         }
@@ -181,7 +187,7 @@ mod tests {
         let case = Case {
             replica,
             failure: &Failure {
-                owner: state,
+                primary: state,
                 silent: BTreeSet::new(),
                 claimed: BTreeSet::new(),
                 is_witnessed: true,
@@ -197,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn only_an_ended_owner_makes_the_first_attempt_final() {
+    fn only_an_ended_primary_makes_the_first_attempt_final() {
         assert_eq!(verdict(NEAR, Silent, None, 2), Contest);
         assert_eq!(verdict(NEAR, Dead, None, 0), TakeOver);
         assert_eq!(verdict(NEAR, Gone, None, 100), Lose);
@@ -213,20 +219,20 @@ mod tests {
     }
 
     #[test]
-    fn refused_call_stays_until_its_owner_is_given_up() {
+    fn refused_call_stays_until_its_primary_is_given_up() {
         assert_eq!(verdict(FAR, Silent, Some(Refused), 40), Wait);
         assert_eq!(verdict(FAR, Silent, Some(Refused), 100), TakeOver);
     }
 
     #[test]
-    fn owner_out_of_reach_may_have_restarted() {
+    fn primary_out_of_reach_may_have_restarted() {
         assert_eq!(verdict(NEAR, OutOfReach, None, 2), Contest);
         assert_eq!(verdict(NEAR, OutOfReach, Some(Refused), 40), Wait);
         assert_eq!(verdict(FAR, OutOfReach, Some(Unanswered), 100), Lose);
     }
 
     #[test]
-    fn restarted_owner_gets_its_turn_after_the_first_attempt() {
+    fn restarted_primary_gets_its_turn_after_the_first_attempt() {
         assert_eq!(verdict(NEAR, Gone, None, 2), Contest);
         assert_eq!(verdict(NEAR, Gone, Some(Refused), 3), TakeOver);
     }

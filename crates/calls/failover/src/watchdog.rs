@@ -1,7 +1,7 @@
-//! Decides when a standby asks other nodes about an *owner*, a process whose calls it has copies of.
+//! Decides when a standby asks other nodes about a *primary*, a process whose calls it has copies of.
 //!
-//! An owner whose batches of copies are overdue becomes a *suspect*. The standby then runs *probe rounds*, with pauses
-//! between them, in which it asks the owner and a few *witnesses*, nodes that try to reach the owner too.
+//! A primary whose batches of copies are overdue becomes a *suspect*. The standby then runs *probe rounds*, with pauses
+//! between them, in which it asks the primary and a few *witnesses*, nodes that try to reach the primary too.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -13,12 +13,12 @@ use crate::{Config, Decision, Member, Members, NodeId, Output, Process};
 
 /// How long before the end of `silence_timeout` the witnesses are asked, so that their answers are there in time.
 const HEAD_START: Duration = Duration::from_millis(600);
-/// The least pause between two probe rounds about one owner. It grows to a quarter of the outage.
+/// The least pause between two probe rounds about one primary. It grows to a quarter of the outage.
 const MIN_PAUSE: Duration = Duration::from_millis(250);
 /// The longest such pause. A change of any member ends it.
 const MAX_PAUSE: Duration = Duration::from_secs(5);
 
-/// The owners that are overdue.
+/// The primaries that are overdue.
 #[derive(Default)]
 pub(crate) struct Watchdog {
     suspects: BTreeMap<Process, Suspect>,
@@ -44,11 +44,11 @@ impl Watchdog {
         let mut before = std::mem::take(&mut self.suspects);
         let mut findings = Vec::new();
         for replica in held.replicas() {
-            let owner = replica.owner();
-            let probe_round = match before.remove(&owner) {
+            let primary = replica.primary();
+            let probe_round = match before.remove(&primary) {
                 Some(Suspect::Asked(probe_round)) if !probe_round.has_expired(now) => probe_round,
                 Some(Suspect::RestsUntil(until)) if now < until => {
-                    self.suspects.insert(owner, Suspect::RestsUntil(until));
+                    self.suspects.insert(primary, Suspect::RestsUntil(until));
                     continue;
                 }
                 _ if !is_overdue(own, replica, members, config, now) => continue,
@@ -62,50 +62,50 @@ impl Watchdog {
                         config,
                         now,
                     );
-                    outputs.push_back(Output::Log(Decision::Suspected(owner.node)));
+                    outputs.push_back(Output::Log(Decision::Suspected(primary.node)));
                     outputs.extend(requests.into_iter().map(Box::new).map(Output::Send));
                     probe_round
                 }
             };
             let suspect = match probe_round.conclude(replica, members, config, now) {
                 Some(finding) => {
-                    findings.push((owner, finding));
+                    findings.push((primary, finding));
                     let pause = (replica.outage(now) / 4).clamp(MIN_PAUSE, MAX_PAUSE);
                     Suspect::RestsUntil(now + pause)
                 }
                 None => Suspect::Asked(probe_round),
             };
-            self.suspects.insert(owner, suspect);
+            self.suspects.insert(primary, suspect);
         }
         findings
     }
 
-    /// The open probe round with this number, and the owner that it is about.
+    /// The open probe round with this number, and the primary that it is about.
     pub(crate) fn probe_round(&mut self, number: u64) -> Option<(Process, &mut ProbeRound)> {
         self.suspects
             .iter_mut()
-            .find_map(|(owner, suspect)| match suspect {
+            .find_map(|(primary, suspect)| match suspect {
                 Suspect::Asked(probe_round) if probe_round.number() == number => {
-                    Some((*owner, probe_round))
+                    Some((*primary, probe_round))
                 }
                 Suspect::Asked(_) | Suspect::RestsUntil(_) => None,
             })
     }
 
-    /// Notes that another standby of an owner has asked this node about it.
-    pub(crate) fn note_asker(&mut self, owner: Process, node: NodeId) {
-        if let Some(Suspect::Asked(probe_round)) = self.suspects.get_mut(&owner) {
+    /// Notes that another standby of a primary has asked this node about it.
+    pub(crate) fn note_asker(&mut self, primary: Process, node: NodeId) {
+        if let Some(Suspect::Asked(probe_round)) = self.suspects.get_mut(&primary) {
             probe_round.note_asker(node);
         }
     }
 
-    pub(crate) fn is_suspect(&self, owner: Process) -> bool {
-        self.suspects.contains_key(&owner)
+    pub(crate) fn is_suspect(&self, primary: Process) -> bool {
+        self.suspects.contains_key(&primary)
     }
 
-    /// Drops the questions about an owner, because their answers are out of date.
-    pub(crate) fn acquit(&mut self, owner: Process) {
-        self.suspects.remove(&owner);
+    /// Drops the questions about a primary, because their answers are out of date.
+    pub(crate) fn acquit(&mut self, primary: Process) {
+        self.suspects.remove(&primary);
     }
 
     /// Asks again at once if a member has failed, returned or left.
@@ -135,11 +135,11 @@ fn is_overdue(
     config: &Config,
     now: Instant,
 ) -> bool {
-    let owner = replica.owner();
-    if owner.node == own || members.has_ended(owner) {
+    let primary = replica.primary();
+    if primary.node == own || members.has_ended(primary) {
         return true;
     }
-    let limit = match members.get(owner.node) {
+    let limit = match members.get(primary.node) {
         Some(member) => {
             let two_batches = 2 * replica.refresh_interval() + member.round_trip;
             two_batches.max(config.silence_timeout.saturating_sub(HEAD_START))

@@ -1,7 +1,7 @@
 //! The planned move of calls to other gateways, before a node stops or at an operator's request.
 //!
 //! ```text
-//! owner                          successor                      peer
+//! primary                        successor                      peer
 //!   │ ── Vacancy ──────────────────► │
 //!   │ freezes signalling and sending │
 //!   │ ── Offer, with a fresh copy ─► │ ── re-INVITE ─────────────► │
@@ -11,7 +11,7 @@
 //!   │ drops the call, without BYE
 //! ```
 //!
-//! The successor treats the copy as an [`Orphan`] whose former owner still runs. So if the reply is lost, the owner learns
+//! The successor treats the copy as an [`Orphan`] whose former primary still runs. So if the reply is lost, the primary learns
 //! of the move as it does after a pause. `plan.rs` decides which call is offered where, and `task.rs` carries that out.
 //! `request.rs` moves a single call for an operator, and `audio.rs` then asks its successor whether the audio has followed.
 
@@ -37,7 +37,7 @@ pub use request::{MoveAttempt, MoveObstacle};
 pub use service::SuccessorService;
 pub use task::HandOverOwner;
 
-/// This node's part in hand-overs, as the owner of calls and as their successor.
+/// This node's part in hand-overs, as the primary of calls and as their successor.
 pub struct HandOver {
     replication: Arc<Replication>,
     /// Unset until the gateway runs, and for good if it takes no part in failover.

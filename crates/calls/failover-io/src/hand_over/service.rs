@@ -40,7 +40,7 @@ impl SuccessorService {
         &self,
         id: &CallId,
         copy: CallCopy,
-        owner: Process,
+        primary: Process,
     ) -> Result<OfferOutcome, Status> {
         let hand_over = upgrade(&self.0)?;
         let has_room = hand_over.vacancy().is_some_and(|free| free > 0);
@@ -49,7 +49,7 @@ impl SuccessorService {
         };
         let copies = hand_over.replication.copies();
         // This node has the call from an earlier offer, or from a take-over.
-        let Some(orphan) = copies.adopt(id, copy, owner) else {
+        let Some(orphan) = copies.adopt(id, copy, primary) else {
             return Ok(OfferOutcome::Unknown);
         };
         let Some(outcome) = calls.receive(orphan) else {
@@ -82,8 +82,8 @@ impl Successor for SuccessorService {
         let Ok([(id, copy)]) = <[_; 1]>::try_from(batch.saved) else {
             return Err(Status::invalid_argument("an offer must have one call"));
         };
-        let (owner, _) = from_wire::source(sender.node, request.source.unwrap_or_default());
-        let outcome = self.take(&id, copy, owner).await?;
+        let (primary, _) = from_wire::source(sender.node, request.source.unwrap_or_default());
+        let outcome = self.take(&id, copy, primary).await?;
         Ok(Response::new(codec::to_wire(outcome)))
     }
 

@@ -1,7 +1,7 @@
 //! The state of failover in one process.
 //!
-//! The *owner* of a call carries it, and sends copies to its *standbys*. A standby that misses the owner sends a
-//! *survey* to *witnesses*, nodes that try to reach the owner too, and then takes the calls over by re-INVITE. Each
+//! The *primary* of a call carries it, and sends copies to its *standbys*. A standby that misses the primary sends a
+//! *survey* to *witnesses*, nodes that try to reach the primary too, and then takes the calls over by re-INVITE. Each
 //! take-over increases the call's *epoch*. The *adapter* is `tandem-failover-io`, which does the I/O.
 
 mod take_over;
@@ -43,7 +43,7 @@ pub struct Barrier {
     has_no_copy: bool,
 }
 
-/// One process's part in failover: as the owner of its calls, as the standby of other owners, and as a witness.
+/// One process's part in failover: as the primary of its calls, as the standby of other primaries, and as a witness.
 ///
 /// [`Self::advance`] must follow soon after each other input, and at [`Self::poll_timeout`].
 pub struct Protocol {
@@ -121,7 +121,7 @@ impl Protocol {
     /// Does all that is due.
     pub fn advance(&mut self, now: Instant) {
         if self.takes_over {
-            self.watch_owners(now);
+            self.watch_primaries(now);
         }
         if !self.config.is_clustered {
             return;
@@ -166,7 +166,7 @@ impl Protocol {
                 refresh_interval,
                 batch,
             } => self.store(term, refresh_interval, batch, now)?,
-            Request::Release { owner, term } => self.held.release(owner, term),
+            Request::Release { primary, term } => self.held.release(primary, term),
             Request::Survey(survey) => {
                 self.note_rival(&survey);
                 return Ok(self.report(&survey));
@@ -180,26 +180,27 @@ impl Protocol {
         Ok(Report::default())
     }
 
-    /// How long this node, as a witness, waits for a member that it probes for a survey about `owner`: 0.3 to 1 s.
+    /// How long this node, as a witness, waits for a member that it probes for a survey about `primary`: 0.3 to 1 s.
     ///
-    /// A witness that is a standby too has already waited since the owner's last batch was due.
+    /// A witness that is a standby too has already waited since the primary's last batch was due.
     #[must_use]
     pub fn probe_timeout(
         &self,
-        owner: Process,
+        primary: Process,
         node: NodeId,
         member: &Member,
         now: Instant,
     ) -> Duration {
         let whole = member.probe_timeout();
-        let replica = self.held.get(owner);
-        let replica = replica.filter(|replica| node == owner.node && !replica.copies().is_empty());
+        let replica = self.held.get(primary);
+        let replica =
+            replica.filter(|replica| node == primary.node && !replica.copies().is_empty());
         let waited = replica.map(|replica| {
             replica
                 .outage(now)
                 .saturating_sub(replica.refresh_interval())
         });
-        // Batches that have been missing for longer prove nothing: the owner may have chosen another standby.
+        // Batches that have been missing for longer prove nothing: the primary may have chosen another standby.
         let waited = waited.filter(|waited| *waited <= MAX_PROBE_TIMEOUT);
         whole
             .saturating_sub(waited.unwrap_or_default())
@@ -241,9 +242,9 @@ impl Protocol {
     pub fn watched(&self) -> BTreeSet<NodeId> {
         let mut watched: BTreeSet<NodeId> = self.standbys.fed().collect();
         for replica in self.held.replicas() {
-            watched.insert(replica.owner().node);
-            // They may have failed together with the owner.
-            if self.watchdog.is_suspect(replica.owner()) {
+            watched.insert(replica.primary().node);
+            // They may have failed together with the primary.
+            if self.watchdog.is_suspect(replica.primary()) {
                 watched.extend(replica.ahead());
             }
         }
@@ -251,12 +252,12 @@ impl Protocol {
         watched
     }
 
-    /// The running members that this process would ask if an owner of its copies fell silent: at most six for each owner.
+    /// The running members that this process would ask if a primary of its copies fell silent: at most six for each primary.
     #[must_use]
     pub fn witnesses(&self) -> BTreeSet<NodeId> {
         let replicas = self.held.replicas();
         replicas
-            .flat_map(|replica| witnesses(replica.owner().node, &self.members))
+            .flat_map(|replica| witnesses(replica.primary().node, &self.members))
             .filter(|node| self.members.is_alive(*node))
             .collect()
     }
@@ -296,24 +297,24 @@ impl Protocol {
         if !self.takes_over {
             return Err(StaleTerm);
         }
-        let owner = batch.owner;
-        // An owner that this node was never a standby of has no other reason to ask it.
+        let primary = batch.primary;
+        // A primary that this node was never a standby of has no other reason to ask it.
         for (id, copy) in &batch.saved {
-            self.check_owner(owner.node, id, copy);
+            self.check_primary(primary.node, id, copy);
         }
         let region = self.members.region.as_ref();
         let saved = batch.saved.into_iter();
         batch.saved = saved
-            // An owner that has just woken up still sends calls that have moved.
+            // A primary that has just woken up still sends calls that have moved.
             .filter(|(id, copy)| self.tombstones.after(id, copy.epoch).is_none())
-            // The owner may not know yet that this node has restarted in another region.
+            // The primary may not know yet that this node has restarted in another region.
             .map(|(id, copy)| (id, copy.for_region(region)))
             .collect();
         self.held
             .store(self.process.node, term, refresh_interval, batch, now)?;
-        if self.watchdog.is_suspect(owner) {
-            self.watchdog.acquit(owner);
-            self.withdraw_from(owner);
+        if self.watchdog.is_suspect(primary) {
+            self.watchdog.acquit(primary);
+            self.withdraw_from(primary);
         }
         Ok(())
     }
@@ -322,10 +323,10 @@ impl Protocol {
     fn note_rival(&mut self, survey: &Survey) {
         if let Some(asker) = &survey.asker
             && self.members.get(asker.node).is_some()
-            && let Some(replica) = self.held.get_mut(survey.owner)
+            && let Some(replica) = self.held.get_mut(survey.primary)
         {
             replica.add_to_line(asker.node);
-            self.watchdog.note_asker(survey.owner, asker.node);
+            self.watchdog.note_asker(survey.primary, asker.node);
         }
     }
 
@@ -480,7 +481,7 @@ impl Protocol {
     /// The next changes for the disk. A batch without any records that the calls still last.
     pub fn next_disk_batch(&mut self) -> Batch {
         let mut batch = Batch {
-            owner: self.process,
+            primary: self.process,
             line: self.standbys.line(),
             ..self.own.next_batch(CopyTarget::Disk)
         };

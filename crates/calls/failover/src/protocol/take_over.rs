@@ -1,6 +1,6 @@
-//! The steps of a take-over, at the new owner and at the former one.
+//! The steps of a take-over, at the new primary and at the former one.
 //!
-//! A standby takes over a call of a failed owner by sending the peer a re-INVITE, in a new *epoch*. Until the peer
+//! A standby takes over a call of a failed primary by sending the peer a re-INVITE, in a new *epoch*. Until the peer
 //! accepts, the call is an *orphan*, and the take-over an *attempt*. The attempt is *contested* while another process
 //! may still carry the call: if it fails then, the call is given back and not ended. The outcome is kept as a
 //! *tombstone*, and sent as a *notice* to the call's *parties*, the nodes that may still have the call or a copy.
@@ -62,14 +62,14 @@ impl Protocol {
         node != self.process.node && self.members.get(node).is_none()
     }
 
-    /// Notes that the peer of an orphan has accepted this process. The former owner must drop the call.
+    /// Notes that the peer of an orphan has accepted this process. The former primary must drop the call.
     pub fn confirm(&mut self, id: &CallId) {
         let Some(attempt) = self.own.get(id).and_then(OwnCall::attempt) else {
             return;
         };
         self.own.change(id, |call| call.state = State::Carried);
         if !attempt.is_planned && self.members.has_ended(attempt.former) {
-            self.fence.doubt_former_owner(attempt.former.node);
+            self.fence.doubt_former_primary(attempt.former.node);
         }
         if let Some(copy) = self.own.get(id).map(|call| call.copy.clone()) {
             self.announce(id, &copy, NoticeKind::Moved, attempt.former.node);
@@ -79,7 +79,7 @@ impl Protocol {
     /// Whether a node that has had a call may still send its audio: the node may be running, and has not received the news
     /// of the move.
     #[must_use]
-    pub fn may_former_owner_send(&self, id: &CallId) -> bool {
+    pub fn may_former_primary_send(&self, id: &CallId) -> bool {
         let mut parties = self
             .own
             .get(id)
@@ -88,7 +88,7 @@ impl Protocol {
         parties.any(|&node| self.members.may_run(node) && self.notices.is_undelivered(node, id))
     }
 
-    /// Whether the former owner of an orphan has been heard again, or another process has the call.
+    /// Whether the former primary of an orphan has been heard again, or another process has the call.
     #[must_use]
     pub fn is_withdrawn(&self, id: &CallId) -> bool {
         self.own.get(id).is_some_and(|call| {
@@ -106,7 +106,7 @@ impl Protocol {
         }
     }
 
-    /// Leaves an orphan to its former owner. Its copy stays here, until that owner returns or is given up.
+    /// Leaves an orphan to its former primary. Its copy stays here, until that primary returns or is given up.
     pub fn give_back(&mut self, id: &CallId) {
         let Some(call) = self.own.remove(id) else {
             return;
@@ -181,37 +181,37 @@ impl Protocol {
         Some(offered)
     }
 
-    /// Takes over a call that its owner has offered. The call stays there unless its peer accepts the re-INVITE.
+    /// Takes over a call that its primary has offered. The call stays there unless its peer accepts the re-INVITE.
     ///
     /// `None` if this process has the call already, knows of a later epoch, or is outside the call's residency.
-    pub fn adopt(&mut self, id: &CallId, copy: CallCopy, owner: Process) -> Option<Orphan> {
+    pub fn adopt(&mut self, id: &CallId, copy: CallCopy, primary: Process) -> Option<Orphan> {
         let is_known =
             self.own.get(id).is_some() || self.tombstones.after(id, copy.epoch).is_some();
         if is_known || !copy.saved.residency.allows(self.members.region.as_ref()) {
             return None;
         }
-        Some(self.begin_attempt(id, copy, 1, Attempt::planned(owner)))
+        Some(self.begin_attempt(id, copy, 1, Attempt::planned(primary)))
     }
 }
 
 /// The standby's side.
 impl Protocol {
-    pub(super) fn watch_owners(&mut self, now: Instant) {
+    pub(super) fn watch_primaries(&mut self, now: Instant) {
         let own = self.process.node;
         let outputs = &mut self.outputs;
         let findings =
             self.watchdog
                 .advance(own, &self.held, &self.members, &self.config, now, outputs);
-        for (owner, finding) in findings {
+        for (primary, finding) in findings {
             if let Finding::Failed(failure) = &finding {
-                self.replace_owner(owner, failure, now);
+                self.replace_primary(primary, failure, now);
                 continue;
             }
             self.outputs
-                .push_back(Output::Log(Decision::Postponed(owner.node)));
-            if let (Finding::Alive, Some(replica)) = (finding, self.held.get_mut(owner)) {
-                replica.hear_owner(now);
-                self.withdraw_from(owner);
+                .push_back(Output::Log(Decision::Postponed(primary.node)));
+            if let (Finding::Alive, Some(replica)) = (finding, self.held.get_mut(primary)) {
+                replica.hear_primary(now);
+                self.withdraw_from(primary);
             }
         }
     }
@@ -224,26 +224,26 @@ impl Protocol {
         report: Option<Report>,
         now: Instant,
     ) {
-        let Some((owner, probe_round)) = self.watchdog.probe_round(number) else {
+        let Some((primary, probe_round)) = self.watchdog.probe_round(number) else {
             return;
         };
         let Report {
             superseded, lost, ..
         } = report.clone().unwrap_or_default();
         probe_round.handle_reply(node, report, now);
-        if owner.node == self.process.node {
+        if primary.node == self.process.node {
             for id in &lost {
                 self.repeat_bye(id);
             }
         }
         for id in &superseded {
-            if let Some(replica) = self.held.get_mut(owner) {
+            if let Some(replica) = self.held.get_mut(primary) {
                 replica.remove(id);
             }
             // The copy from which this process is trying has turned out to be obsolete.
             let attempt = self.own.get(id).and_then(OwnCall::attempt);
             if attempt.is_some_and(|attempt| {
-                attempt.former == owner && attempt.is_contested && !attempt.is_planned
+                attempt.former == primary && attempt.is_contested && !attempt.is_planned
             }) {
                 self.withdraw(id);
             }
@@ -263,9 +263,9 @@ impl Protocol {
         self.outputs.extend(bye.map(Output::ReportLost));
     }
 
-    /// Stops the re-INVITEs for the calls of an owner that has been heard again.
-    pub(super) fn withdraw_from(&mut self, owner: Process) {
-        let is_meant = |attempt: Attempt| attempt.former == owner && !attempt.is_planned;
+    /// Stops the re-INVITEs for the calls of a primary that has been heard again.
+    pub(super) fn withdraw_from(&mut self, primary: Process) {
+        let is_meant = |attempt: Attempt| attempt.former == primary && !attempt.is_planned;
         let trying = self
             .own
             .iter()
@@ -288,10 +288,10 @@ impl Protocol {
             .push_back(Output::Advise(id.clone(), Advice::Withdraw));
     }
 
-    /// Decides on each call of a failed owner, and carries the verdicts out.
-    fn replace_owner(&mut self, owner: Process, failure: &Failure, now: Instant) {
-        let is_removed = self.is_removed(owner.node);
-        let Some(replica) = self.held.get_mut(owner) else {
+    /// Decides on each call of a failed primary, and carries the verdicts out.
+    fn replace_primary(&mut self, primary: Process, failure: &Failure, now: Instant) {
+        let is_removed = self.is_removed(primary.node);
+        let Some(replica) = self.held.get_mut(primary) else {
             return;
         };
         replica.note_failure(failure.is_witnessed, now);
@@ -324,14 +324,14 @@ impl Protocol {
             .map(|(id, _)| id.clone())
             .collect();
         for id in &contested {
-            self.reopen_contest(owner, id);
+            self.reopen_contest(primary, id);
         }
         let mut calls = 0;
         for (id, verdict, may_be_partition) in verdicts {
-            calls += usize::from(self.carry_out(owner, &id, verdict, may_be_partition, now));
+            calls += usize::from(self.carry_out(primary, &id, verdict, may_be_partition, now));
         }
         if calls > 0 {
-            let node = owner.node;
+            let node = primary.node;
             self.outputs
                 .push_back(Output::Log(Decision::Replaced { node, calls }));
         }
@@ -340,19 +340,19 @@ impl Protocol {
     /// Returns whether a take-over has begun, or the call was reported as lost.
     fn carry_out(
         &mut self,
-        owner: Process,
+        primary: Process,
         id: &CallId,
         verdict: Verdict,
         may_be_partition: bool,
         now: Instant,
     ) -> bool {
-        let Some(replica) = self.held.get(owner) else {
+        let Some(replica) = self.held.get(primary) else {
             return false;
         };
         let Some(mut copy) = replica.copies().get(id).cloned() else {
             return false;
         };
-        // This process may stand by for two owners of one call.
+        // This process may stand by for two primaries of one call.
         if let Some((_, latest)) = self.held.latest(id)
             && latest.epoch > copy.epoch
         {
@@ -372,14 +372,14 @@ impl Protocol {
             && (call.copy.epoch >= copy.epoch || call.state == State::Superseded)
         {
             if verdict != Verdict::Contest {
-                self.end_contest(owner, id);
+                self.end_contest(primary, id);
             }
             return false;
         }
         if verdict == Verdict::Lose {
             copy.epoch = copy.epoch.saturating_add(epochs);
-            copy.add_parties([owner.node]);
-            self.announce(id, &copy, NoticeKind::Lost, owner.node);
+            copy.add_parties([primary.node]);
+            self.announce(id, &copy, NoticeKind::Lost, primary.node);
             // A call of an earlier epoch that is still here has moved long ago.
             self.supersede(id);
             self.outputs.push_back(Output::ReportLost(LostCall {
@@ -391,7 +391,7 @@ impl Protocol {
             }));
             return true;
         }
-        let attempt = Attempt::after_failure(owner, verdict == Verdict::Contest);
+        let attempt = Attempt::after_failure(primary, verdict == Verdict::Contest);
         let orphan = Orphan {
             outage,
             may_be_partition,
@@ -406,30 +406,30 @@ impl Protocol {
         let mut copies = Vec::new();
         for replica in self.held.replicas().filter(|replica| replica.has_failed()) {
             let ids = replica.copies().keys();
-            copies.extend(ids.map(|id| (replica.owner(), id.clone())));
+            copies.extend(ids.map(|id| (replica.primary(), id.clone())));
         }
-        for (owner, id) in copies {
-            self.reopen_contest(owner, &id);
+        for (primary, id) in copies {
+            self.reopen_contest(primary, &id);
         }
     }
 
     /// Keeps a running attempt from ending its call, because a node that may continue it has gone out of reach.
-    fn reopen_contest(&mut self, owner: Process, id: &CallId) {
+    fn reopen_contest(&mut self, primary: Process, id: &CallId) {
         let Some(mut attempt) = self.own.get(id).and_then(OwnCall::attempt) else {
             return;
         };
-        if attempt.former == owner && !attempt.is_contested {
+        if attempt.former == primary && !attempt.is_contested {
             attempt.is_contested = true;
             self.own
                 .change(id, |call| call.state = State::Trying(attempt));
         }
     }
 
-    fn end_contest(&mut self, owner: Process, id: &CallId) {
+    fn end_contest(&mut self, primary: Process, id: &CallId) {
         let Some(mut attempt) = self.own.get(id).and_then(OwnCall::attempt) else {
             return;
         };
-        if attempt.former == owner && attempt.is_contested && !attempt.is_withdrawn {
+        if attempt.former == primary && attempt.is_contested && !attempt.is_withdrawn {
             attempt.is_contested = false;
             self.own
                 .change(id, |call| call.state = State::Trying(attempt));
@@ -488,7 +488,7 @@ impl Protocol {
     }
 }
 
-/// The former owner's side.
+/// The former primary's side.
 impl Protocol {
     pub(super) fn handle_notice(&mut self, from: NodeId, notice: &Notice) {
         let Notice { id, epoch, kind } = notice;
@@ -569,8 +569,8 @@ impl Protocol {
         }
     }
 
-    /// Tells a node that has sent the copy of a call if it is not the call's only owner.
-    pub(super) fn check_owner(&mut self, node: NodeId, id: &CallId, copy: &CallCopy) {
+    /// Tells a node that has sent the copy of a call if it is not the call's only primary.
+    pub(super) fn check_primary(&mut self, node: NodeId, id: &CallId, copy: &CallCopy) {
         self.correct(node, id, copy.epoch);
         // Both nodes have taken the call over in one epoch, without knowing of each other.
         let is_rival =

@@ -330,7 +330,7 @@ impl Gateway {
         let observe = || Observation {
             is_flowing: cx.now < call.heard_at + STALL_TIMEOUT,
             is_on_hold: false,
-            may_former_owner_send: cx.protocol.may_former_owner_send(id),
+            may_former_primary_send: cx.protocol.may_former_primary_send(id),
             may_be_replaced: cx.protocol.ownership(id, cx.now) != Ownership::Certain,
         };
         match check.poll_step(observe, cx.now) {

@@ -85,7 +85,7 @@ fn standby_ends_no_call_that_a_silent_one_behind_it_continues() {
 }
 
 #[test]
-fn isolated_standby_ends_no_call_that_its_restarted_owner_continues() {
+fn isolated_standby_ends_no_call_that_its_restarted_primary_continues() {
     run_seed(273);
 }
 
@@ -97,7 +97,7 @@ fn two_standbys_that_both_count_as_first_report_one_end() {
 }
 
 #[test]
-fn owner_ends_no_call_that_a_crashed_standby_has_on_its_disk() {
+fn primary_ends_no_call_that_a_crashed_standby_has_on_its_disk() {
     for seed in [718, 973] {
         run_seed(seed);
     }
@@ -111,7 +111,7 @@ fn cut_during_an_attempt_ends_no_call() {
 }
 
 #[test]
-fn paused_node_ends_no_call_that_its_restarted_owner_took_back() {
+fn paused_node_ends_no_call_that_its_restarted_primary_took_back() {
     run_seed(702);
 }
 
@@ -237,7 +237,7 @@ fn isolated_region_gives_up_no_call_of_another() {
 }
 
 #[test]
-fn restarted_owner_hangs_up_a_lost_call_behind_nat() {
+fn restarted_primary_hangs_up_a_lost_call_behind_nat() {
     let mut world = World::new(1, PAIRS);
     let id = world.start_call(31, &[], calls::Manner::Deaf);
     world.run_for(seconds(2));
@@ -252,7 +252,7 @@ fn restarted_owner_hangs_up_a_lost_call_behind_nat() {
 }
 
 #[test]
-fn refused_call_of_a_crashed_owner_ends_soon() {
+fn refused_call_of_a_crashed_primary_ends_soon() {
     let mut world = World::new(1, PAIRS);
     world.start_call(31, &[], calls::Manner::Refuses);
     world.run_for(seconds(2));

@@ -182,7 +182,7 @@ pub(crate) fn abandon(
     outage: Duration,
 ) {
     instruments::failover_call("failed");
-    // If the former owner may still be carrying the call, `end` gives the call back to it, and no loss is recorded.
+    // If the former primary may still be carrying the call, `end` gives the call back to it, and no loss is recorded.
     if services.replication.copies().end(id) == End::Report
         && let Some(record) = record
     {

@@ -1,7 +1,7 @@
 //! The copy of a call that lets another process continue it, and its wire format.
 //!
-//! The *owner* of a call is the process that carries it. The owner sends copies to *standbys*, other gateways that
-//! *take over* the call if the owner fails.
+//! The *primary* of a call is the process that carries it. The primary sends copies to *standbys*, other gateways that
+//! *take over* the call if the primary fails.
 
 mod details;
 pub(crate) mod from_wire;
@@ -30,7 +30,7 @@ use tandem_usage::CallOwner;
 
 use crate::facts::Facts;
 
-/// CSeq numbers that each take-over skips: more requests than an owner sends after it has last saved a call.
+/// CSeq numbers that each take-over skips: more requests than a primary sends after it has last saved a call.
 pub(crate) const SKIPPED_REQUESTS: u32 = 1_000;
 
 /// The facts from which another process continues an answered call.
@@ -103,12 +103,12 @@ impl SavedCall {
     }
 }
 
-/// The time at which a call was last known to be live, if its owner has been gone for `outage`. A lost call is recorded
+/// The time at which a call was last known to be live, if its primary has been gone for `outage`. A lost call is recorded
 /// as having ended then, so that nobody is billed for the time in which standbys have tried to continue it.
 pub(crate) fn last_carried(record: &CallRecord, outage: Duration) -> Timestamp {
     let outage = u64::try_from(outage.as_nanos()).unwrap_or(u64::MAX);
     let unix_nanos = tandem_telemetry::now().unix_nanos.saturating_sub(outage);
-    // The clock of the owner may have been ahead.
+    // The clock of the primary may have been ahead.
     let times = &record.times;
     Timestamp { unix_nanos }.max(times.answered.unwrap_or(times.started))
 }

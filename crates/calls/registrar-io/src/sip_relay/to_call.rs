@@ -29,7 +29,7 @@ const MISS_LIFETIME: Duration = Duration::from_secs(2);
 pub(super) enum Item {
     Message(Box<Message>, Flow),
     /// The named node has sent the phone a message of the call. That node gets the response even if the call has ended.
-    Owner(NodeId),
+    Primary(NodeId),
 }
 
 /// The task of one call's lane.
@@ -37,7 +37,7 @@ struct CallLane {
     ends: Arc<Ends>,
     call: CallId,
     /// The node that had the call last.
-    owner: Option<NodeId>,
+    primary: Option<NodeId>,
     next_search_at: Instant,
 }
 
@@ -45,12 +45,12 @@ pub(super) async fn run(ends: Arc<Ends>, call: CallId, mut items: Items<Item>) {
     let mut lane = CallLane {
         ends,
         call,
-        owner: None,
+        primary: None,
         next_search_at: Instant::now(),
     };
     while let Some(item) = items.next().await {
         match item {
-            Item::Owner(node) => lane.owner = Some(node),
+            Item::Primary(node) => lane.primary = Some(node),
             Item::Message(message, flow) => {
                 // This node then answers 481, unless it has taken the call over meanwhile.
                 if !lane.pass(&message, flow).await {
@@ -64,28 +64,28 @@ pub(super) async fn run(ends: Arc<Ends>, call: CallId, mut items: Items<Item>) {
 impl CallLane {
     /// Returns whether another node has taken the message.
     async fn pass(&mut self, message: &Message, flow: Flow) -> bool {
-        if self.pass_to_owner(message, flow).await {
+        if self.pass_to_primary(message, flow).await {
             return true;
         }
         if Instant::now() < self.next_search_at {
             return false;
         }
-        self.owner = self.search().await;
-        tracing::debug!(call = %self.call, node = self.owner, "searched for the call of a peer that has connected here");
-        let is_passed = self.pass_to_owner(message, flow).await;
+        self.primary = self.search().await;
+        tracing::debug!(call = %self.call, node = self.primary, "searched for the call of a peer that has connected here");
+        let is_passed = self.pass_to_primary(message, flow).await;
         if !is_passed {
             self.next_search_at = Instant::now() + MISS_LIFETIME;
         }
         is_passed
     }
 
-    async fn pass_to_owner(&self, message: &Message, flow: Flow) -> bool {
+    async fn pass_to_primary(&self, message: &Message, flow: Flow) -> bool {
         let plane = self.ends.nodes.plane();
-        let Some(owner) = self.owner.filter(|owner| *owner != plane.node_id()) else {
+        let Some(primary) = self.primary.filter(|primary| *primary != plane.node_id()) else {
             return false;
         };
         let relayed = wire::message(&self.call, flow, message.bytes().clone());
-        let passed = self.ends.is_accepted(owner, |mut client| async move {
+        let passed = self.ends.is_accepted(primary, |mut client| async move {
             client.pass_to_call(relayed).await
         });
         matches!(passed.await, Ok(true))

@@ -285,7 +285,7 @@ impl World {
         }
     }
 
-    /// Offers all calls of a node to another gateway. The protocol alone must tell the former owner the outcome.
+    /// Offers all calls of a node to another gateway. The protocol alone must tell the former primary the outcome.
     pub(crate) fn hand_over(&mut self, from: NodeId, to: NodeId) {
         let are_ready = self.is_awake(from) && self.is_awake(to) && self.network.connects(from, to);
         if !are_ready || !is_gateway(to) {
@@ -293,12 +293,12 @@ impl World {
         }
         for id in self.calls.ids() {
             let now = self.now;
-            let owner = self.running_mut(from).expect("a running node");
-            let process = owner.process;
-            let Some(copy) = owner.protocol.offer(&id, to) else {
+            let primary = self.running_mut(from).expect("a running node");
+            let process = primary.process;
+            let Some(copy) = primary.protocol.offer(&id, to) else {
                 continue;
             };
-            owner.gateway.freeze(&id, now);
+            primary.gateway.freeze(&id, now);
             self.with_gateway(to, |gateway, cx| {
                 if let Some(orphan) = cx.protocol.adopt(&id, copy, process) {
                     gateway.resume(&orphan, cx);
@@ -330,7 +330,7 @@ impl World {
         let seed = self.seed;
         for ((id, call), carriers) in self.calls.iter().zip(self.carriers_of_calls()) {
             let context = format!("seed {seed}, {id} at {carriers:?}: {call:?}");
-            assert!(carriers.len() <= 1, "several owners: {context}");
+            assert!(carriers.len() <= 1, "several primaries: {context}");
             if let [carrier] = carriers[..] {
                 assert!(
                     self.has_other_party(id, call),
@@ -388,7 +388,7 @@ impl World {
         }
     }
 
-    /// The calls that are on a disk, or in the memory of a process. An owner that its peer has left does not count,
+    /// The calls that are on a disk, or in the memory of a process. A primary that its peer has left does not count,
     /// nor does its disk.
     fn known_calls(&mut self) -> BTreeSet<CallId> {
         let mut known = BTreeSet::new();
@@ -411,7 +411,7 @@ impl World {
         known
     }
 
-    /// The calls in the memory of a node, as their owner or as a standby.
+    /// The calls in the memory of a node, as their primary or as a standby.
     fn claimed_at(&mut self, id: NodeId) -> BTreeSet<CallId> {
         // No epoch is later than this one, so a node claims exactly the calls that it has.
         let ids = self.calls.ids().into_iter();
@@ -673,7 +673,7 @@ impl World {
             if let Some(detector) = node.detectors.get(&probed) {
                 let timeout =
                     node.protocol
-                        .probe_timeout(survey.owner, probed, &detector.member, now);
+                        .probe_timeout(survey.primary, probed, &detector.member, now);
                 let probe = Request::Survey(survey.probe(probed));
                 self.send(
                     id,
@@ -730,13 +730,13 @@ impl World {
             return;
         }
         let testimony = node.testimonies.remove(&number).expect("a testimony");
-        let owner = testimony.survey.owner;
+        let primary = testimony.survey.primary;
         let report = node
             .protocol
             .handle_request(Request::Survey(testimony.survey), now);
         let mut report = report.expect("a report");
         for (probed, reply) in testimony.replies {
-            report.add_probe(owner, probed, reply);
+            report.add_probe(primary, probed, reply);
         }
         self.reply(id, testimony.requester, number, Some(report));
     }

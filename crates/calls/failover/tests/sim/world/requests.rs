@@ -16,7 +16,7 @@ const ENDED: u32 = u32::MAX;
 #[derive(Default)]
 pub(super) struct Requests {
     pending: Vec<Pending>,
-    /// The changes in the last copy of each call that each standby has stored, by owner and call.
+    /// The changes in the last copy of each call that each standby has stored, by primary and call.
     stored: BTreeMap<(Process, CallId), BTreeMap<Process, u32>>,
     acknowledged: usize,
 }
@@ -34,13 +34,13 @@ impl Requests {
     /// Takes a batch that a standby has stored.
     pub(super) fn note_stored(&mut self, standby: Process, batch: &Batch) {
         if batch.is_first {
-            let of_owner = self.stored.iter_mut();
-            for (_, stored) in of_owner.filter(|((owner, _), _)| *owner == batch.owner) {
+            let of_primary = self.stored.iter_mut();
+            for (_, stored) in of_primary.filter(|((primary, _), _)| *primary == batch.primary) {
                 stored.insert(standby, ENDED);
             }
         }
         let mut note = |id: &CallId, changes| {
-            let stored = self.stored.entry((batch.owner, id.clone()));
+            let stored = self.stored.entry((batch.primary, id.clone()));
             stored.or_default().insert(standby, changes);
         };
         for (id, copy) in &batch.saved {

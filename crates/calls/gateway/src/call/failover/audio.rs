@@ -180,7 +180,7 @@ pub(super) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     let observe = || Observation {
         is_flowing: history.is_flowing(),
         is_on_hold: !call.media.is_two_way(),
-        may_former_owner_send: copies.may_former_owner_send(&call.id),
+        may_former_primary_send: copies.may_former_primary_send(&call.id),
         may_be_replaced: copies.ownership(&call.id) != Ownership::Certain,
     };
     match check.audio.poll_step(observe, cx.now) {

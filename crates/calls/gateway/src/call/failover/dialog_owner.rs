@@ -1,7 +1,7 @@
 //! Keeps two processes from acting in one dialog.
 //!
 //! A call moves in two ways. It is *offered* to another gateway, which sends the peer a re-INVITE. Or a stopping process
-//! has *left* it to a later process. The new owner continues from the call's saved state, its *copy*, so the call must
+//! has *left* it to a later process. The new primary continues from the call's saved state, its *copy*, so the call must
 //! not change here meanwhile.
 
 use std::time::Instant;

@@ -195,7 +195,7 @@ fn continue_suspended(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     call.drive(cx);
 }
 
-/// Leaves a call to its former owner, which may still carry it.
+/// Leaves a call to its former primary, which may still carry it.
 pub(super) fn give_back(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     cx.services.replication.copies().give_back(&call.id);
     drop_call(call, ReasonCode::TakenOver, cx);

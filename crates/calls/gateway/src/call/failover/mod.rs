@@ -333,7 +333,7 @@ impl CallFailover {
         }
         thread.unsaved.remove_if_last(slot);
         if self.copy.exists() && self.take_over.take().is_some() {
-            // A BYE has ended the dialog during the take-over, for the former owner too.
+            // A BYE has ended the dialog during the take-over, for the former primary too.
             copies.confirm(call);
         }
         self.copy.end(call, copies);

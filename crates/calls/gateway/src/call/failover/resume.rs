@@ -1,6 +1,6 @@
 //! The re-INVITE that moves the peer of a restored call to this process (RFC 3261 §12.2, §14).
 //!
-//! This is the last step of a *take-over*: the call's *former owner*, another process, has failed or is silent, and
+//! This is the last step of a *take-over*: the call's *former primary*, another process, has failed or is silent, and
 //! `restore.rs` has rebuilt the call here. `Resumption` decides when to send and when to give up. Once a stream is
 //! agreed, the call enters its room. If the attempts fail, the call is given back if another process may still carry
 //! it, and is ended otherwise.
@@ -74,12 +74,12 @@ impl TakeOver {
         self.attempts.failed(now);
     }
 
-    /// The former owner is back.
+    /// The former primary is back.
     pub(super) fn withdraw(&mut self, now: Instant) {
         self.attempts.withdraw(now);
     }
 
-    /// The former owner has ended.
+    /// The former primary has ended.
     pub(super) fn end_contest(&mut self) {
         self.attempts.end_contest();
     }
@@ -206,14 +206,14 @@ pub(super) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     if !has_dialog && let Some(bridge) = call.failover.take_bridge() {
         bridge::leave_from_outside(bridge, cx);
     }
-    // The former owner may still carry the call, and a BYE would end it there too. Or the peer gets another attempt.
+    // The former primary may still carry the call, and a BYE would end it there too. Or the peer gets another attempt.
     if cx.services.replication.must_give_back(&call.id) {
         return fence::give_back(call, cx);
     }
     end_lost(call, has_dialog, last_carried, cx);
 }
 
-/// Ends a call on request. A call that is being taken over may still belong to its former owner, so it ends only once
+/// Ends a call on request. A call that is being taken over may still belong to its former primary, so it ends only once
 /// its peer has accepted this gateway.
 pub(crate) fn end_on_order(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<'_>) {
     match &mut call.failover.take_over {
@@ -236,7 +236,7 @@ pub(super) fn end_lost(
     fence::drop_call(call, ReasonCode::NodeLost, cx);
 }
 
-/// Enters the room only now, so that a call that has ended, or that stays with its former owner, never appears there.
+/// Enters the room only now, so that a call that has ended, or that stays with its former primary, never appears there.
 pub(super) fn complete_take_over(call: &mut LiveCall, kind: Move, cx: &mut CallContext<'_>) {
     // Not earlier: after a crash, the webhooks of this node report each call that they know as lost.
     cx.services.plane.calls().tell(&call.id, CallEvent::Resumed);
