@@ -17,8 +17,8 @@ use tandem_model::CallId;
 use tandem_tasks::lock;
 use tokio::sync::Notify;
 
-/// The maximum size of a call's saved state (its facts), so that each batch fits into a gRPC message.
-const MAX_FACTS_OCTETS: usize = 1 << 20;
+/// The maximum size of a call's saved state, so that each batch fits into a gRPC message.
+const MAX_STATE_OCTETS: usize = 1 << 20;
 
 /// The copies of this node's calls, and those that it holds for other nodes. No method waits for I/O.
 pub struct CallCopies {
@@ -57,10 +57,10 @@ impl CallCopies {
         self.config.get().is_some()
     }
 
-    /// Replaces the state of a call. It is encrypted before it leaves this process, and its facts go only to nodes
+    /// Replaces the state of a call. It is encrypted before it leaves this process, and goes only to nodes
     /// within its residency. A call with more than 1 MiB keeps its earlier state.
     pub fn save(&self, id: &CallId, saved: Saved) {
-        if saved.facts.len() > MAX_FACTS_OCTETS {
+        if saved.state.len() > MAX_STATE_OCTETS {
             tracing::warn!(call = %id, "a call is too large to be copied: shorten its attributes");
         } else if self.protocol().save(id, saved) {
             self.wake();

@@ -40,7 +40,7 @@ fn call_copy(copy: wire::CallCopy) -> Result<CallCopy, Unopened> {
         epoch: copy.epoch,
         saved_epoch: copy.saved_epoch,
         saved: Saved {
-            facts: copy.facts,
+            state: copy.facts,
             residency: Residency::from_names(&copy.residency).map_err(|_| Unopened)?,
             outline: copy.outline,
         },

@@ -10,7 +10,7 @@
 //! A gateway's *standby* is a node that has the copies of its calls. A *witness* is a node that the standby asks
 //! whether it can still reach the gateway.
 //!
-//! Only the gateway reads the *facts* in a copy: the state from which the call is continued.
+//! Only the gateway reads the *saved state* in a copy, from which the call is continued.
 
 mod client;
 mod copies;

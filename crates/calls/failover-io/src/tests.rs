@@ -18,7 +18,7 @@ fn id(number: usize) -> CallId {
 
 fn saved(residency: Residency) -> Saved {
     Saved {
-        facts: "an SRTP key".into(),
+        state: "an SRTP key".into(),
         residency,
         outline: "an outline".into(),
     }
@@ -32,7 +32,7 @@ fn outline_survives_its_encoding() {
         saved: saved(eu),
         ..CallCopy::default()
     };
-    outlined.saved.facts.clear();
+    outlined.saved.state.clear();
     let batch = Batch {
         saved: vec![(id(1), outlined.clone())],
         ..Batch::default()

@@ -35,7 +35,7 @@ fn call_copy(copy: CallCopy) -> wire::CallCopy {
     wire::CallCopy {
         epoch: copy.epoch,
         saved_epoch: copy.saved_epoch,
-        facts: copy.saved.facts,
+        facts: copy.saved.state,
         residency: copy.saved.residency.names(),
         outline: copy.saved.outline,
         parties: copy.parties,

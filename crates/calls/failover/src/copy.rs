@@ -20,13 +20,13 @@ const MAX_LAST_ENDS: usize = 8_192;
 /// Copies by the id of their call.
 pub type CopyMap = BTreeMap<CallId, CallCopy>;
 
-/// The state of a call, which only the gateway reads. Not `Debug`, because the facts contain keys.
+/// The state of a call, which only the gateway reads. Not `Debug`, because it contains keys.
 #[derive(Clone, PartialEq, Eq, Default)]
 pub struct Saved {
-    /// The call's *facts*: all that is needed to continue it, as the gateway has encoded it. Empty at a node outside
+    /// The call's *saved state*: all that is needed to continue it, as the gateway has encoded it. Empty at a node outside
     /// the residency.
-    pub facts: Bytes,
-    /// The regions that may have the facts.
+    pub state: Bytes,
+    /// The regions that may have the saved state.
     pub residency: Residency,
     /// For a call that is restricted to some regions: enough to report its end, without personal data. Empty for other
     /// calls.
@@ -51,8 +51,8 @@ pub struct CallCopy {
 impl CallCopy {
     /// Whether the call can be continued from this copy.
     #[must_use]
-    pub fn has_facts(&self) -> bool {
-        !self.saved.facts.is_empty()
+    pub fn has_state(&self) -> bool {
+        !self.saved.state.is_empty()
     }
 
     /// Whether a process has carried the call after this epoch. A take-over that still waits for the peer is copied
@@ -64,7 +64,7 @@ impl CallCopy {
     /// The part of the copy that a node of this region may have.
     pub(crate) fn for_region(mut self, region: Option<&Region>) -> Self {
         if !self.saved.residency.allows(region) {
-            self.saved.facts = Bytes::new();
+            self.saved.state = Bytes::new();
         }
         self
     }

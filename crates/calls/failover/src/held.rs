@@ -257,7 +257,7 @@ impl Replica {
     /// Whether this node cannot continue a call: its copy lacks the call's state, or the peer has not answered it. It
     /// then leaves the call to every standby that has not tried it yet.
     pub(crate) fn is_unable(&self, id: &CallId, copy: &CallCopy) -> bool {
-        !copy.has_facts() || self.setback(id) == Some(Setback::Unanswered)
+        !copy.has_state() || self.setback(id) == Some(Setback::Unanswered)
     }
 
     pub(crate) fn note_setback(&mut self, id: &CallId, setback: Setback) {

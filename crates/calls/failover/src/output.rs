@@ -1,7 +1,7 @@
 //! The actions that the failover protocol asks of `tandem-failover-io`, which does its I/O.
 //!
-//! The *primary* of a call is the process that carries it, and its *standbys* have copies of it. The *facts* in a copy
-//! are the state from which the call can be continued. Each take-over increases the call's *epoch*.
+//! The *primary* of a call is the process that carries it, and its *standbys* have copies of it. The *saved state* in a copy
+//! is all that is needed to continue the call. Each take-over increases the call's *epoch*.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
@@ -34,13 +34,13 @@ pub enum Output {
     Log(Decision),
 }
 
-/// A call that has lost its primary. Not `Debug`, because its facts contain keys.
+/// A call that has lost its primary. Not `Debug`, because its saved state contains keys.
 pub struct Orphan {
     /// The call's id, which it keeps.
     pub id: CallId,
-    /// The facts that were saved last.
-    pub facts: Bytes,
-    /// Epochs since the facts were saved, this one included. Each of them may have sent requests.
+    /// The state that was saved last.
+    pub state: Bytes,
+    /// Epochs since the state was saved, this one included. Each of them may have sent requests.
     pub take_overs: u32,
     /// The time since the primary's last sign of life. A call that cannot be continued has ended then.
     pub outage: Duration,
@@ -67,7 +67,7 @@ impl LostCall {
     /// A call that needs only a BYE, this many epochs after that of its copy. `None` if the copy is an outline.
     pub(crate) fn reported(id: CallId, copy: CallCopy, epochs: u32) -> Option<Self> {
         let epoch = copy.epoch.saturating_add(epochs);
-        copy.has_facts().then(|| Self {
+        copy.has_state().then(|| Self {
             id,
             take_overs: epoch.saturating_sub(copy.saved_epoch),
             saved: copy.saved,

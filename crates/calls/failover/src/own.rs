@@ -1,8 +1,8 @@
 //! The calls of this process, and the changes that its disk and its standbys still lack.
 //!
 //! A *place* (`CopyTarget`) is the disk or a *standby*, a gateway that continues the calls if this process fails. Each
-//! place has a *backlog*: the ids of the calls that have changed since its last batch. A call's *facts* are its saved
-//! state, and its *residency* is the set of regions that may have them.
+//! place has a *backlog*: the ids of the calls that have changed since its last batch. A call's *residency* is the
+//! set of regions that may have its saved state.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -10,7 +10,7 @@ use tandem_model::{CallId, Residency};
 
 use crate::{Batch, CallCopy, NodeId, Process, Saved};
 
-/// A batch ends after this many bytes of ids and facts.
+/// A batch ends after this many bytes of ids and saved state.
 const BATCH_OCTETS: usize = 256 << 10;
 /// The most changes that wait for a place, beyond one for each call. The place then gets all calls anew.
 const MAX_BACKLOG: usize = 65_536;
@@ -219,7 +219,7 @@ impl OwnCalls {
             // The backlog has only ids, so a batch always carries the newest state of a call.
             match self.calls.get(&id).filter(|call| call.is_copied()) {
                 Some(call) => {
-                    octets += call.copy.saved.facts.len();
+                    octets += call.copy.saved.state.len();
                     batch.saved.push((id, call.copy.clone()));
                 }
                 None => batch.ended.push(id),

@@ -3,7 +3,7 @@
 //! The *primary* is the process that has carried the call. The `Replica` has this standby's copies of its calls, and the
 //! `Failure` is what other nodes, the *witnesses*, have found out about it. A call is *contested* while another process
 //! may still carry it, and is then never ended here. A *setback* is a failed re-INVITE of this standby. A copy without
-//! *facts* lacks the call's state, and serves only to report the end.
+//! saved state serves only to report the end.
 
 use std::time::{Duration, Instant};
 
@@ -51,7 +51,7 @@ impl Case<'_> {
             Some(Setback::Unanswered) => !self.is_removed,
             Some(Setback::Refused) => false,
         };
-        let can_begin = copy.has_facts() && is_worth_trying && !self.is_too_old();
+        let can_begin = copy.has_state() && is_worth_trying && !self.is_too_old();
         if self.is_contested(id, copy) {
             return if can_begin {
                 Verdict::Contest
@@ -88,7 +88,7 @@ impl Case<'_> {
     /// Whether the primary's node has restarted, and may try the call itself if the first attempt fails. It may be the
     /// only node that reaches the peer.
     fn has_second_chance(&self, id: &CallId, copy: &CallCopy) -> bool {
-        let is_first = copy.has_facts() && self.replica.setback(id).is_none();
+        let is_first = copy.has_state() && self.replica.setback(id).is_none();
         let is_back = self.failure.primary == PrimaryState::Gone
             && self.members.is_alive(self.replica.primary().node);
         is_first && is_back && !self.is_too_old()
@@ -166,7 +166,7 @@ mod tests {
             incarnation: 1,
         };
         let mut copy = CallCopy::default();
-        copy.saved.facts = "facts".into();
+        copy.saved.state = "state".into();
         let batch = Batch {
             primary,
             is_first: true,

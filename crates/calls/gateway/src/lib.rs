@@ -10,12 +10,12 @@
 
 mod auth;
 mod call;
+mod call_info;
 mod callbacks;
 mod command;
 mod config;
 mod edge;
 mod emergency_ports;
-mod facts;
 mod failover;
 mod forwarders;
 mod gateway;

@@ -5,7 +5,7 @@ use tandem_dispatch::{Attempt, ClusterRouting};
 use tandem_model::{PinInput, ProjectId};
 use tandem_sip_proto::{Message, Uri};
 
-use crate::facts::Facts;
+use crate::call_info::CallInfo;
 use crate::sip::request::IncomingRequest;
 
 /// The project of a phone's REGISTER or SUBSCRIBE.
@@ -16,7 +16,7 @@ pub(crate) fn of_phone(request: &Message, plane: &ControlPlane) -> ProjectId {
 /// The project whose domain an INVITE names, or else the owner of its called number.
 pub(crate) fn of_invite(
     invite: IncomingRequest<'_>,
-    facts: &Facts,
+    info: &CallInfo,
     plane: &ControlPlane,
 ) -> ProjectId {
     let routing = plane.cluster_routing();
@@ -26,9 +26,9 @@ pub(crate) fn of_invite(
     let message = invite.message;
     of_domain(message, &routing).unwrap_or_else(|| {
         let call = Attempt {
-            called: &facts.called,
-            caller: &facts.caller,
-            is_private: facts.is_private,
+            called: &info.called,
+            caller: &info.caller,
+            is_private: info.is_private,
             source: invite.flow.peer.ip(),
             pin: PinInput::NotAsked,
             authenticated: None,

@@ -9,7 +9,7 @@ use tandem_model::{ProjectId, Residency};
 use tandem_outbound::OutboundRequest;
 use tandem_rooms::Cluster;
 
-use crate::facts::Facts;
+use crate::call_info::CallInfo;
 use crate::services::Services;
 
 /// Why a gateway cannot keep a call within its regions.
@@ -39,9 +39,9 @@ impl<'a> Location<'a> {
         &self,
         project: ProjectId,
         decision: &Decision,
-        facts: &Facts,
+        info: &CallInfo,
     ) -> Result<Residency, Breach> {
-        self.admit(self.of_inbound(project, decision, facts))
+        self.admit(self.of_inbound(project, decision, info))
     }
 
     /// The regions of an outbound call, if it can stay within them here. The route of its country is read here too: a call
@@ -59,9 +59,9 @@ impl<'a> Location<'a> {
         &self,
         project: ProjectId,
         decision: &Decision,
-        facts: &Facts,
+        info: &CallInfo,
     ) -> Option<Residency> {
-        self.of_inbound(project, decision, facts)
+        self.of_inbound(project, decision, info)
             .filter(|residency| self.is_within(residency))
     }
 
@@ -69,10 +69,10 @@ impl<'a> Location<'a> {
         &self,
         project: ProjectId,
         decision: &Decision,
-        facts: &Facts,
+        info: &CallInfo,
     ) -> Option<Residency> {
         let catalog = self.services.plane.catalog_of(project);
-        residency::of_decision(decision, facts.account.as_deref(), &catalog)?
+        residency::of_decision(decision, info.account.as_deref(), &catalog)?
             .intersection(&catalog.residency())
     }
 

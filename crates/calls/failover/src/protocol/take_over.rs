@@ -449,7 +449,7 @@ impl Protocol {
         copy.add_parties([attempt.former.node]);
         let orphan = Orphan {
             id: id.clone(),
-            facts: copy.saved.facts.clone(),
+            state: copy.saved.state.clone(),
             take_overs: copy.epoch.saturating_sub(copy.saved_epoch),
             outage: Duration::ZERO,
             may_be_partition: false,

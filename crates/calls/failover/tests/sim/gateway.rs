@@ -33,7 +33,7 @@ pub(crate) struct Gateway {
 }
 
 struct LiveCall {
-    facts: Facts,
+    state: SavedState,
     /// `None` once the peer has accepted this gateway.
     attempt: Option<Attempt>,
     heard_at: Instant,
@@ -57,13 +57,13 @@ struct Attempt {
 
 /// The saved state of a call.
 #[derive(Clone, Copy)]
-pub(crate) struct Facts {
+pub(crate) struct SavedState {
     pub(crate) sequence: u32,
     /// Counts the requests that have changed the call, such as a mute.
     pub(crate) changes: u32,
 }
 
-impl Facts {
+impl SavedState {
     /// `None` for an outline.
     pub(crate) fn read(octets: &[u8]) -> Option<Self> {
         let (sequence, changes) = octets.split_first_chunk()?;
@@ -76,7 +76,7 @@ impl Facts {
     fn save(self, id: &CallId, cx: &mut Context<'_>) {
         let octets = [self.sequence, self.changes].map(u32::to_be_bytes);
         let saved = Saved {
-            facts: octets.concat().into(),
+            state: octets.concat().into(),
             residency: cx.calls.get(id).residency.clone(),
             outline: "outline".into(),
         };
@@ -122,26 +122,26 @@ impl Gateway {
     }
 
     pub(crate) fn answer(&mut self, id: &CallId, cx: &mut Context<'_>) {
-        let facts = Facts {
+        let state = SavedState {
             sequence: 1,
             changes: 0,
         };
-        self.add(id, facts, None, cx);
-        facts.save(id, cx);
+        self.add(id, state, None, cx);
+        state.save(id, cx);
     }
 
     pub(crate) fn resume(&mut self, orphan: &Orphan, cx: &mut Context<'_>) {
-        let facts = Facts::read(&orphan.facts).expect("facts");
+        let state = SavedState::read(&orphan.state).expect("state");
         let attempt = Attempt {
             invites_at: (!orphan.may_be_partition).then_some(cx.now),
             gives_up_at: cx.now + ATTEMPT_TIMEOUT,
         };
-        self.add(&orphan.id, facts.skip(orphan.take_overs), Some(attempt), cx);
+        self.add(&orphan.id, state.skip(orphan.take_overs), Some(attempt), cx);
     }
 
     pub(crate) fn report_lost(&self, call: &LostCall, cx: &mut Context<'_>) {
-        if let Some(facts) = Facts::read(&call.saved.facts) {
-            self.send_bye(&call.id, facts.skip(call.take_overs), cx);
+        if let Some(state) = SavedState::read(&call.saved.state) {
+            self.send_bye(&call.id, state.skip(call.take_overs), cx);
         }
         if !call.is_reported {
             cx.calls.get(&call.id).reporters.push(self.process);
@@ -156,8 +156,8 @@ impl Gateway {
             (Advice::Withdraw, Some(attempt)) => attempt.gives_up_at = cx.now,
             (Advice::Withdraw | Advice::Uncontested, _) => {}
             (Advice::Skip(epochs), _) => {
-                call.facts = call.facts.skip(epochs);
-                call.facts.save(id, cx);
+                call.state = call.state.skip(epochs);
+                call.state.save(id, cx);
             }
         }
     }
@@ -190,10 +190,10 @@ impl Gateway {
 
     /// Changes a call for an API client, and returns the number of the change.
     pub(crate) fn change(&mut self, id: &CallId, cx: &mut Context<'_>) -> u32 {
-        let facts = &mut self.calls.get_mut(id).expect("a call").facts;
-        facts.changes += 1;
-        facts.save(id, cx);
-        facts.changes
+        let state = &mut self.calls.get_mut(id).expect("a call").state;
+        state.changes += 1;
+        state.save(id, cx);
+        state.changes
     }
 
     /// Ends a call as soon as this gateway may.
@@ -220,7 +220,13 @@ impl Gateway {
         }
     }
 
-    fn add(&mut self, id: &CallId, facts: Facts, attempt: Option<Attempt>, cx: &mut Context<'_>) {
+    fn add(
+        &mut self,
+        id: &CallId,
+        state: SavedState,
+        attempt: Option<Attempt>,
+        cx: &mut Context<'_>,
+    ) {
         let peer = cx.calls.get(id);
         let region = region_name(region_of(self.process.node));
         assert!(
@@ -229,7 +235,7 @@ impl Gateway {
             self.process
         );
         let call = LiveCall {
-            facts,
+            state,
             attempt,
             heard_at: cx.now,
             signalled_at: cx.now,
@@ -250,8 +256,8 @@ impl Gateway {
         if cx.now < attempt.gives_up_at {
             let status = match attempt.invites_at {
                 _ if !cx.network.connects(self.process.node, peer.host) => None,
-                None => peer.request(self.process, call.facts.sequence),
-                Some(at) if cx.now >= at => peer.reinvite(self.process, call.facts.sequence),
+                None => peer.request(self.process, call.state.sequence),
+                Some(at) if cx.now >= at => peer.reinvite(self.process, call.state.sequence),
                 Some(_) => None,
             };
             match status {
@@ -270,7 +276,7 @@ impl Gateway {
                     call.audio_check = (peer.sbc == Some(Sbc::Latches))
                         .then(|| AudioCheck::new(PeerAudio::Steady, max_outage, cx.now));
                     cx.protocol.confirm(id);
-                    return call.facts.save(id, cx);
+                    return call.state.save(id, cx);
                 }
                 Some(_) => cx.protocol.note_refusal(id),
             }
@@ -279,7 +285,7 @@ impl Gateway {
             cx.protocol.give_back(id);
             self.calls.remove(id);
         } else {
-            self.send_bye(id, self.calls[id].facts, cx);
+            self.send_bye(id, self.calls[id].state, cx);
             self.end(id, cx);
         }
     }
@@ -313,7 +319,7 @@ impl Gateway {
             return false;
         }
         let ownership = cx.protocol.ownership(id, cx.now);
-        let status = peer.request(self.process, call.facts.sequence);
+        let status = peer.request(self.process, call.state.sequence);
         status.is_some_and(|status| call.guard.handle_probe(status, ownership))
     }
 
@@ -338,7 +344,7 @@ impl Gateway {
                 check.handle_offer_outcome(cx.now);
                 let peer = cx.calls.get(id);
                 if cx.network.connects(self.process.node, peer.host) {
-                    peer.reinvite(self.process, call.facts.sequence);
+                    peer.reinvite(self.process, call.state.sequence);
                 }
             }
             Some(AudioStep::Report) if check.verdict() == MovedAudio::Missing => {
@@ -364,18 +370,18 @@ impl Gateway {
         if !may_end {
             return;
         }
-        let mut facts = call.facts;
+        let mut state = call.state;
         if call.guard.take().is_some() && ownership == Ownership::InDoubt {
-            facts = facts.skip(MAX_TRIED_EPOCHS);
+            state = state.skip(MAX_TRIED_EPOCHS);
         }
-        self.send_bye(id, facts, cx);
+        self.send_bye(id, state, cx);
         self.end(id, cx);
     }
 
-    fn send_bye(&self, id: &CallId, facts: Facts, cx: &mut Context<'_>) {
+    fn send_bye(&self, id: &CallId, state: SavedState, cx: &mut Context<'_>) {
         let peer = cx.calls.get(id);
         if cx.network.connects(self.process.node, peer.host) {
-            peer.bye(self.process, facts.sequence + 1);
+            peer.bye(self.process, state.sequence + 1);
         }
     }
 

@@ -66,7 +66,7 @@ impl<'a> Claimant<'a> {
             return true;
         }
         // A trunk that lists the network of an office does not vouch for the accounts there.
-        if call.facts.account.is_some() {
+        if call.info.account.is_some() {
             return false;
         }
         let source = self.flow.peer.ip().to_canonical();
@@ -121,8 +121,8 @@ pub(crate) fn owns_both(
     if replaced.id.project() != referrer.id.project() {
         return false;
     }
-    if verdict.account.is_some() || referrer.facts.account.is_some() {
-        return verdict.account.as_ref() == referrer.facts.account_id();
+    if verdict.account.is_some() || referrer.info.account.is_some() {
+        return verdict.account.as_ref() == referrer.info.account_id();
     }
     let peer = referrer.flow.peer;
     let other_peer = replaced.parties.source;
@@ -174,8 +174,8 @@ pub(super) fn is_listed(call: CallProfile<'_>, source: IpAddr, services: &Servic
             let matcher = services.plane.matcher_of(call.id.project());
             // The numbers are swapped, to find the trunk that would admit a call from the callee back to us.
             let decision = matcher.evaluate(&Attempt {
-                called: &call.facts.caller,
-                caller: &call.facts.called,
+                called: &call.info.caller,
+                caller: &call.info.called,
                 is_private: false,
                 source,
                 pin: PinInput::NotAsked,

@@ -20,7 +20,7 @@ const WINDOW: Duration = Duration::from_secs(90);
 /// Lets the media leg of an answered call listen for the rest of `WINDOW`, unless the call's record has a beep already,
 /// as it may after a take-over. By default, only outbound calls over a trunk listen.
 pub(super) fn listen(call: CallProfile<'_>, media: &CallMedia, services: &Services) {
-    let is_over_trunk = matches!(call.side, Side::Outbound(_)) && call.facts.account.is_none();
+    let is_over_trunk = matches!(call.side, Side::Outbound(_)) && call.info.account.is_none();
     if !call.media_options().beep_detection.unwrap_or(is_over_trunk) {
         return;
     }

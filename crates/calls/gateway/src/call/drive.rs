@@ -188,7 +188,7 @@ impl LiveCall {
                 .find_addresses(self.side.dialog(), self.slot, cx.node());
             next_hop::look_up(self, cx.node());
             self.peer
-                .identify_phone(self.side.dialog(), &self.facts, None, cx.services);
+                .identify_phone(self.side.dialog(), &self.info, None, cx.services);
             // The saved copy still shows the call as ringing, so a node that took over now would end it.
             if self.failover.is_saved_as_ringing() {
                 save::save_now(self, cx);
@@ -221,7 +221,7 @@ impl LiveCall {
         let is_transferring = self.transfer.poll_timeout().is_some();
         if self.hold.reported().is_some()
             || is_transferring
-            || self.facts.sensitive_inputs.is_active()
+            || self.info.sensitive_inputs.is_active()
         {
             self.agent.excuse();
         }
@@ -379,7 +379,7 @@ impl LiveCall {
             let cookie = media_cookie(self.slot, cx.command_sender);
             self.media
                 .open_leg(&options, cookie, self.peer.flow(), cx.services);
-            if self.facts.sensitive_inputs.is_active() {
+            if self.info.sensitive_inputs.is_active() {
                 self.media
                     .with_leg(cx.services, |media, leg| media.set_sensitive(leg, true));
             }
@@ -549,7 +549,7 @@ impl LiveCall {
     pub(super) fn release_account(&mut self, services: &Services) {
         self.profile()
             .report_dialog(DialogState::Terminated, services);
-        self.facts.account = None;
+        self.info.account = None;
         self.peer.forget_phone();
     }
 }

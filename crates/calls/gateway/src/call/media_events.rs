@@ -125,7 +125,7 @@ fn handle_key(call: &mut LiveCall, source: DtmfSource, key: char, cx: &mut CallC
         return;
     }
     call.agent.excuse();
-    if call.facts.sensitive_inputs.is_active()
+    if call.info.sensitive_inputs.is_active()
         || call.dtmf.is_left_from_sensitive_input(source, cx.now)
     {
         return call.participant.send_key(Key::sensitive(key), cx.services);

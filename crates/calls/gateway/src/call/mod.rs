@@ -86,10 +86,10 @@ use self::transfer::refer_in::IncomingTransfer;
 use self::transfer::refer_out::OutgoingTransfer;
 use self::wait::fallback_call::FallbackCalls;
 use crate::auth::{Authenticator, StaleCredentials};
+use crate::call_info::CallInfo;
 use crate::command::GatewayCommand;
 use crate::config::GatewayConfig;
 use crate::edge::Edge;
-use crate::facts::Facts;
 use crate::pending_byes::PendingByes;
 use crate::phones::lookups::Lookups;
 use crate::residency::Location;
@@ -110,7 +110,7 @@ pub(crate) struct LiveCall {
     /// Our requests in the dialog.
     requests: DialogClient,
     peer: CallPeer,
-    facts: Facts,
+    info: CallInfo,
     media: CallMedia,
     /// DTMF from the peer.
     dtmf: DtmfFilter,
@@ -150,7 +150,7 @@ struct NewCall {
     state_machine: Call,
     side: Side,
     flow: Flow,
-    facts: Facts,
+    info: CallInfo,
     media: CallMedia,
     session: SessionRefresh,
     began: Instant,
@@ -413,7 +413,7 @@ impl LiveCall {
             side: call.side,
             requests: DialogClient::new(Token::Call(slot).pack(), None, rand::random()),
             peer: CallPeer::new(call.flow),
-            facts: call.facts,
+            info: call.info,
             media: call.media,
 
             dtmf: DtmfFilter::default(),
@@ -445,7 +445,7 @@ impl LiveCall {
             id: &self.id,
             slot: self.slot,
             side: &self.side,
-            facts: &self.facts,
+            info: &self.info,
             flow: self.peer.flow(),
             is_answered: self.is_answered(),
             span: self.spans.call(),

@@ -69,7 +69,7 @@ fn trunk_hosts(
     let lacks_address = !is_source && !hop.host.parse().is_ok_and(is_listed);
     let lacks_name = |inbound| hop.is_secure && named_by_trunk(inbound, services).is_none();
     match call.side {
-        _ if call.facts.account.is_some() => Vec::new(),
+        _ if call.info.account.is_some() => Vec::new(),
         Side::Outbound(outbound) if lacks_address => {
             vec![first_hop(&outbound.request().dial.trunk)]
         }

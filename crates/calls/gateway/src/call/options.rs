@@ -11,7 +11,7 @@ use tandem_usage::CallOwner;
 use tracing::Span;
 
 use super::{Inbound, Side};
-use crate::facts::Facts;
+use crate::call_info::CallInfo;
 use crate::login::CallSource;
 use crate::services::Services;
 use crate::sip::header_filter::HeaderFilter;
@@ -28,7 +28,7 @@ pub(super) struct CallProfile<'a> {
     pub(super) id: &'a CallId,
     pub(super) slot: Slot,
     pub(super) side: &'a Side,
-    pub(super) facts: &'a Facts,
+    pub(super) info: &'a CallInfo,
     pub(super) flow: Flow,
     pub(super) is_answered: bool,
     /// The parent of the spans of work for this call.
@@ -39,13 +39,13 @@ impl<'a> CallProfile<'a> {
     /// The input of the matcher, which finds the trunk and the rule of an inbound call.
     pub(super) fn attempt(&self, inbound: &'a Inbound, pin: PinInput) -> Attempt<'a> {
         Attempt {
-            called: &self.facts.called,
-            caller: &self.facts.caller,
+            called: &self.info.called,
+            caller: &self.info.caller,
             source: self.flow.peer.ip(),
             pin,
             authenticated: inbound.trunk.as_ref().map(|trunk| &trunk.id),
-            is_private: self.facts.is_private,
-            account: self.facts.account_id(),
+            is_private: self.info.is_private,
+            account: self.info.account_id(),
         }
     }
 
@@ -69,7 +69,7 @@ impl<'a> CallProfile<'a> {
 
     /// The regions that may have any part of this call.
     pub(super) fn residency(&self) -> Residency {
-        self.facts.residency.clone()
+        self.info.residency.clone()
     }
 
     /// The trunk's mapping between header fields and attributes.
@@ -105,7 +105,7 @@ impl<'a> CallProfile<'a> {
             Side::Inbound(inbound) => inbound_media(
                 inbound.trunk.as_deref(),
                 &inbound.rule,
-                self.facts.account.as_deref(),
+                self.info.account.as_deref(),
             ),
             Side::Outbound(outbound) => outbound_media(&outbound.request().dial.trunk),
         }
@@ -114,7 +114,7 @@ impl<'a> CallProfile<'a> {
     /// Whether the room does not see the phone number of the peer. This also applies to calls that the peer requests.
     pub(super) fn hides_number(&self) -> bool {
         match self.side {
-            Side::Inbound(inbound) => self.facts.is_private || inbound.rule.spec.hide_phone_number,
+            Side::Inbound(inbound) => self.info.is_private || inbound.rule.spec.hide_phone_number,
             Side::Outbound(outbound) => outbound.request().participant.hide_phone_number,
         }
     }
@@ -227,7 +227,7 @@ impl<'a> CallProfile<'a> {
             Side::Inbound(inbound) => inbound.trunk.as_deref(),
             Side::Outbound(_) => None,
         };
-        self.facts.account.is_some()
+        self.info.account.is_some()
             || trunk.is_some_and(|trunk| trunk.identifies(self.flow.peer.ip()))
     }
 
@@ -235,12 +235,9 @@ impl<'a> CallProfile<'a> {
     pub(super) fn toll_policy(&self, owner: &'a CallOwner, services: &Services) -> TollPolicy<'a> {
         let catalog = services.plane.catalog_of(self.id.project());
         match self.side {
-            Side::Inbound(inbound) => TollPolicy::of_inbound(
-                inbound.trunk.as_deref(),
-                &self.facts.called,
-                owner,
-                &catalog,
-            ),
+            Side::Inbound(inbound) => {
+                TollPolicy::of_inbound(inbound.trunk.as_deref(), &self.info.called, owner, &catalog)
+            }
             Side::Outbound(outbound) => {
                 TollPolicy::of_request(outbound.request(), &catalog).with_owner(owner, &catalog)
             }
@@ -250,19 +247,19 @@ impl<'a> CallProfile<'a> {
     /// The number of the peer.
     pub(super) fn peer_number(&self) -> &'a str {
         match self.side {
-            Side::Inbound(_) => &self.facts.caller,
-            Side::Outbound(_) => &self.facts.called,
+            Side::Inbound(_) => &self.info.caller,
+            Side::Outbound(_) => &self.info.called,
         }
     }
 
-    /// The filter for header fields of the peer, whose INVITE or 200 is in the call's facts.
+    /// The filter for header fields of the peer, whose INVITE or 200 is in the `CallInfo`.
     pub(super) fn header_filter<'s>(&self, services: &'s Services) -> HeaderFilter<'s> {
         HeaderFilter::new(services.tags(), self.hidden_party())
     }
 
     /// The peer, if its number is hidden.
     pub(super) fn hidden_party(&self) -> Option<HiddenParty> {
-        let fields = self.facts.remote_headers.fields();
+        let fields = self.info.remote_headers.fields();
         self.hides_number()
             .then(|| HiddenParty::new(self.peer_number(), fields))
     }
@@ -286,7 +283,7 @@ impl<'a> CallProfile<'a> {
 
     /// Shows a call in the presence of its account, if it has one.
     pub(super) fn report_dialog(&self, state: DialogState, services: &Services) {
-        if let Some(account) = &self.facts.account {
+        if let Some(account) = &self.info.account {
             let role = match self.side {
                 Side::Inbound(_) => DialogRole::Initiator,
                 Side::Outbound(_) => DialogRole::Recipient,

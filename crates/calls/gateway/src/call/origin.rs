@@ -17,7 +17,7 @@ pub(super) const ANONYMOUS: &str = "anonymous";
 /// The origin of a call that a phone dials, which is withheld if the phone has asked for that.
 pub(super) fn dialled_by(call: CallProfile<'_>) -> CallOrigin {
     CallOrigin {
-        is_withheld: call.facts.is_private && call.facts.account.is_some(),
+        is_withheld: call.info.is_private && call.info.account.is_some(),
         forwarded: None,
         evidence: evidence_of(call),
     }
@@ -26,9 +26,9 @@ pub(super) fn dialled_by(call: CallProfile<'_>) -> CallOrigin {
 /// The evidence that a carrier has sent. `call` is the carrier's inbound call, or the call that has rung the phone of
 /// an account for it. The fields of a phone's own INVITE prove nothing, and are not passed on.
 pub(super) fn evidence_of(call: CallProfile<'_>) -> Evidence {
-    match (call.side, &call.facts.account) {
+    match (call.side, &call.info.account) {
         (Side::Inbound(_), None) => {
-            evidence::of_forwarded(&call.facts.remote_headers, call.hidden_party().as_ref())
+            evidence::of_forwarded(&call.info.remote_headers, call.hidden_party().as_ref())
         }
         (Side::Outbound(outbound), Some(_)) => outbound.request().dial.origin.evidence.clone(),
         (Side::Inbound(_), Some(_)) | (Side::Outbound(_), None) => Evidence::default(),
@@ -37,13 +37,13 @@ pub(super) fn evidence_of(call: CallProfile<'_>) -> Evidence {
 
 /// The origin of a call that passes `call` on. A call that was placed from here has no caller to pass on.
 pub(super) fn forwarded(call: CallProfile<'_>, reason: ForwardingReason) -> CallOrigin {
-    let caller = match &call.facts.account {
+    let caller = match &call.info.account {
         Some(account) => account.spec.caller_id(),
-        None => &call.facts.caller,
+        None => &call.info.caller,
     };
     let forwarded = matches!(call.side, Side::Inbound(_)).then(|| Forwarded {
         caller: known(caller).filter(|_| !call.hides_number()),
-        called: PhoneNumber::new(&call.facts.called),
+        called: PhoneNumber::new(&call.info.called),
         reason,
     });
     CallOrigin {

@@ -12,8 +12,8 @@ use tandem_sip_proto::locate::Destination;
 use tandem_sip_proto::{Dialog, Flow};
 
 use super::node::LocalNode;
+use crate::call_info::CallInfo;
 use crate::command::GatewayCommand;
-use crate::facts::Facts;
 use crate::phone_route::PhoneRoute;
 use crate::services::Services;
 use crate::slot::Slot;
@@ -58,10 +58,10 @@ impl CallPeer {
     }
 
     /// Keeps our requests to the phone of an account at that phone's host, as for its registered contact.
-    pub(super) fn begin_dialog(&mut self, dialog: Option<&mut Dialog>, facts: &Facts) {
+    pub(super) fn begin_dialog(&mut self, dialog: Option<&mut Dialog>, info: &CallInfo) {
         // A new dialog may have another phone of the account.
         self.forget_phone();
-        if facts.account.is_some()
+        if info.account.is_some()
             && let Some(dialog) = dialog
         {
             dialog.pin_to_peer();
@@ -72,18 +72,18 @@ impl CallPeer {
     pub(super) fn identify_phone(
         &mut self,
         dialog: Option<&mut Dialog>,
-        facts: &Facts,
+        info: &CallInfo,
         saved: Option<SavedPhone>,
         services: &Services,
     ) {
         if self.phone.is_none()
-            && let Some(account) = facts.account_id()
+            && let Some(account) = info.account_id()
             && let Some(dialog) = dialog
         {
             self.phone = Some(Box::new(PhoneRoute::new(
                 services,
                 account.clone(),
-                facts.residency.clone(),
+                info.residency.clone(),
                 dialog.flow(),
                 saved,
             )));

@@ -29,7 +29,7 @@ pub(super) fn begin(call: CallProfile<'_>, node: LocalNode<'_>, sessions: &mut R
 pub(super) fn is_outside(call: CallProfile<'_>, node: LocalNode<'_>) -> bool {
     let recorder = node.config.siprec.as_ref();
     let region = recorder.and_then(|recorder| recorder.region.as_ref());
-    region.is_some() && !call.facts.residency.allows(region)
+    region.is_some() && !call.info.residency.allows(region)
 }
 
 pub(super) fn recorded_call(call: CallProfile<'_>, leg: Option<LegId>) -> RecordedCall<'_> {
@@ -39,8 +39,8 @@ pub(super) fn recorded_call(call: CallProfile<'_>, leg: Option<LegId>) -> Record
         flow: call.flow,
         peer_number: (!call.hides_number()).then(|| call.peer_number()),
         own_number: match call.side {
-            Side::Inbound(_) => &call.facts.called,
-            Side::Outbound(_) => &call.facts.caller,
+            Side::Inbound(_) => &call.info.called,
+            Side::Outbound(_) => &call.info.caller,
         },
     }
 }

@@ -1,7 +1,7 @@
 //! Keeps a call's voice and keys from everybody while its peer enters a secret, such as the number of a card.
 //!
 //! Both are stopped where they enter the gateway: the audio in the media leg, and the keys in `media_events.rs`. So no room, move
-//! or later listener can undo it. The inputs are among the call's facts, and a leg that is opened after a take-over follows them
+//! or later listener can undo it. The inputs are in the `CallInfo`, and a leg that is opened after a take-over follows them
 //! before its first packet.
 
 use tandem_model::SENSITIVE_INPUT_ATTRIBUTE;
@@ -19,20 +19,20 @@ pub(super) fn change(
         return Err(SensitiveInputError::UnknownCall);
     }
     let Some(change) = change else {
-        return Ok(call.facts.sensitive_inputs.clone());
+        return Ok(call.info.sensitive_inputs.clone());
     };
     if !call.is_answered() {
         return Err(SensitiveInputError::NotAnswered);
     }
-    // A frozen call goes on at another gateway, with the facts that it was saved with.
+    // A frozen call goes on at another gateway, with the state that it was saved with.
     if call.failover.is_frozen() || call.failover.is_resuming() {
         return Err(SensitiveInputError::Busy);
     }
     if !call.participant.exists() {
         return Err(SensitiveInputError::UnknownCall);
     }
-    call.facts.sensitive_inputs.apply(change, rand::random())?;
-    let is_active = call.facts.sensitive_inputs.is_active();
+    call.info.sensitive_inputs.apply(change, rand::random())?;
+    let is_active = call.info.sensitive_inputs.is_active();
     tracing::debug!(call = %call.id, ?change, is_active, "the sensitive inputs of a call have changed");
     call.media.with_leg(cx.services, |media, leg| {
         media.set_sensitive(leg, is_active)
@@ -44,5 +44,5 @@ pub(super) fn change(
     call.participant
         .set_attributes(&[(SENSITIVE_INPUT_ATTRIBUTE, shown)], cx.services);
     call.drive(cx);
-    Ok(call.facts.sensitive_inputs.clone())
+    Ok(call.info.sensitive_inputs.clone())
 }

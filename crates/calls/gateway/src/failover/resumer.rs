@@ -1,6 +1,6 @@
 //! Receives the calls of failed processes from `tandem-failover-io`.
 //!
-//! An *orphan* is such a call, and its *facts* are the bytes that its process has saved last (see `saved_call`). An
+//! An *orphan* is such a call, and its *saved state* is the bytes that its process has saved last (see `saved_call`). An
 //! answered call is rebuilt on its SIP thread and goes on. A call that was still ringing is ended. A call that no
 //! process can continue is recorded as *lost*. `take_overs` counts the attempts to continue the call since it was
 //! saved; each may have sent requests, so CSeq skips ahead.
@@ -45,9 +45,9 @@ impl Resumer {
         }
     }
 
-    /// `None` unless the facts are those of a ringing call.
-    fn read_ringing(&self, id: &CallId, facts: Bytes) -> Option<RingingCall> {
-        from_wire::ringing(id, facts, &self.locals)
+    /// `None` unless the saved state is that of a ringing call.
+    fn read_ringing(&self, id: &CallId, state: Bytes) -> Option<RingingCall> {
+        from_wire::ringing(id, state, &self.locals)
     }
 
     fn end_ringing(&self, mut call: RingingCall, take_overs: u32) {
@@ -74,8 +74,8 @@ impl Resumer {
     }
 
     /// Hangs up a call whose end another process has reported. A call that was still ringing has no dialog, and is left alone.
-    fn send_bye(&self, id: &CallId, facts: Bytes, take_overs: u32) {
-        let saved = from_wire::call(id, facts);
+    fn send_bye(&self, id: &CallId, state: Bytes, take_overs: u32) {
+        let saved = from_wire::call(id, state);
         if !saved.is_some_and(|saved| self.restore(saved, take_overs, Restoration::Reported)) {
             tracing::debug!(call = %id, "the BYE of another process cannot be sent from here");
         }
@@ -95,15 +95,15 @@ impl Resume for Resumer {
     fn resume(&self, orphan: Orphan) {
         let Orphan {
             id,
-            facts,
+            state,
             take_overs,
             outage,
             may_be_partition,
         } = orphan;
-        if let Some(call) = self.read_ringing(&id, facts.clone()) {
+        if let Some(call) = self.read_ringing(&id, state.clone()) {
             return self.end_ringing(call, take_overs);
         }
-        let Some(saved) = from_wire::call(&id, facts) else {
+        let Some(saved) = from_wire::call(&id, state) else {
             tracing::error!(call = %id, "the copy of a call cannot be read: upgrade this node");
             return abandon(&self.services, &id, None, None, outage);
         };
@@ -127,14 +127,14 @@ impl Resume for Resumer {
             is_reported,
         } = call;
         if is_reported {
-            return self.send_bye(&id, saved.facts, take_overs);
+            return self.send_bye(&id, saved.state, take_overs);
         }
         instruments::failover_call("lost");
-        let lost = if saved.facts.is_empty() {
+        let lost = if saved.state.is_empty() {
             outline::record(&id, saved.outline).map(|record| (record, None))
-        } else if let Some(ringing) = self.read_ringing(&id, saved.facts.clone()) {
+        } else if let Some(ringing) = self.read_ringing(&id, saved.state.clone()) {
             Some((ringing.record, ringing.request))
-        } else if let Some(saved) = from_wire::call(&id, saved.facts) {
+        } else if let Some(saved) = from_wire::call(&id, saved.state) {
             let lost = (saved.record.clone(), saved.request.clone());
             if self.restore(saved, take_overs, Restoration::Lost { outage }) {
                 return;

@@ -15,29 +15,29 @@ use tandem_outbound::OutboundRequest;
 use tandem_rtp_io::LegReport;
 use tandem_sip_proto::{Flow, Message, NameAddr};
 
-use crate::facts::Facts;
+use crate::call_info::CallInfo;
 
 /// The record of a new or refused inbound call. `decision` is `None` if the matcher was not asked.
 pub(crate) fn record(
     id: &CallId,
     invite: &Message,
-    facts: &Facts,
+    info: &CallInfo,
     flow: Flow,
     decision: Option<&Decision>,
 ) -> CallRecord {
     let parties = Parties {
-        from: PhoneNumber::new(&facts.caller),
-        to: PhoneNumber::new(&facts.called),
+        from: PhoneNumber::new(&info.caller),
+        to: PhoneNumber::new(&info.called),
         source: flow.peer,
         transport: flow.transport.as_str(),
     };
     let mut details = CallDetails {
         from_uri: invite.from().ok().map(|from| texts::uri(from.uri().raw())),
         to_uri: Some(texts::uri(invite.request_uri())),
-        is_number_hidden: facts.is_private,
-        other_parties: parties::of_invite(invite, facts),
+        is_number_hidden: info.is_private,
+        other_parties: parties::of_invite(invite, info),
         country: parties.from.country(),
-        residency: facts.residency.clone(),
+        residency: info.residency.clone(),
         ..CallDetails::default()
     };
     if let Some(rule) = decision.and_then(rule_of) {
@@ -47,8 +47,8 @@ pub(crate) fn record(
         details,
         sip_call_id: String::from_utf8_lossy(invite.call_id().unwrap_or_default()).into(),
         verdict: decision.map(|decision| VerdictRecord {
-            is_private: facts.is_private,
-            account: facts.account_id().cloned(),
+            is_private: info.is_private,
+            account: info.account_id().cloned(),
             ..verdict_record(decision)
         }),
         ..begun(id, Direction::Inbound, parties)

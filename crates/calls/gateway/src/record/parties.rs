@@ -3,7 +3,7 @@
 use tandem_model::{PartyNumbers, PhoneNumber};
 use tandem_sip_proto::{Message, NameAddr};
 
-use crate::facts::Facts;
+use crate::call_info::CallInfo;
 
 /// The header fields that name people: RFC 3325, RFC 5806, RFC 7044 and RFC 3892.
 const FIELDS: [&str; 8] = [
@@ -18,9 +18,9 @@ const FIELDS: [&str; 8] = [
 ];
 
 /// The numbers count whether or not a trunk vouches for them, because the call's trace has them in any case.
-pub(super) fn of_invite(invite: &Message, facts: &Facts) -> PartyNumbers {
+pub(super) fn of_invite(invite: &Message, info: &CallInfo) -> PartyNumbers {
     // Some carriers withhold a number only by an anonymous From.
-    let is_hidden = facts.is_private || facts.caller.eq_ignore_ascii_case("anonymous");
+    let is_hidden = info.is_private || info.caller.eq_ignore_ascii_case("anonymous");
     let mut parties = PartyNumbers::default();
     let lines = invite.all_headers().filter(|(name, _)| {
         FIELDS
@@ -32,7 +32,7 @@ pub(super) fn of_invite(invite: &Message, facts: &Facts) -> PartyNumbers {
         let start = value.iter().rposition(|byte| *byte == b'<').unwrap_or(0);
         if let Ok(address) = NameAddr::parse(value[start..].trim_ascii()) {
             let number = address.uri().user_decoded();
-            if *number != *facts.called {
+            if *number != *info.called {
                 parties.add(&number, None, is_hidden);
             }
         }
@@ -40,13 +40,13 @@ pub(super) fn of_invite(invite: &Message, facts: &Facts) -> PartyNumbers {
     // A PBX may write its own user into From, and the caller's number only as the name.
     if let Ok(from) = invite.from() {
         let name = from.display_text();
-        if *name != *facts.caller && PhoneNumber::new(&name).country().is_some() {
+        if *name != *info.caller && PhoneNumber::new(&name).country().is_some() {
             parties.add(&name, None, is_hidden);
         }
     }
     // A forwarded call may be routed by its Request-URI, while To has the number that was dialled.
     if let Ok(to) = invite.to()
-        && *to.uri().user_decoded() != *facts.called
+        && *to.uri().user_decoded() != *info.called
     {
         parties.add(&to.uri().user_decoded(), None, false);
     }

@@ -14,7 +14,7 @@ const WEBHOOK_JSON: &str = "application/webhook+json";
 
 /// The facts of a call, with the names of its record. Those that would show a hidden number are empty.
 #[derive(Serialize)]
-pub(crate) struct CallInfo<'a> {
+pub(crate) struct CallToRoute<'a> {
     pub(crate) call_id: &'a str,
     pub(crate) from: &'a str,
     pub(crate) to: &'a str,
@@ -35,13 +35,13 @@ struct Body<'a> {
     id: &'a str,
     /// A string, as JSON has the 64-bit numbers of protobuf.
     created_at: String,
-    call: &'a CallInfo<'a>,
+    call: &'a CallToRoute<'a>,
 }
 
 /// Fails for a URL that HTTP cannot carry.
 pub(crate) fn unsigned(
     url: &WebhookUrl,
-    call: &CallInfo<'_>,
+    call: &CallToRoute<'_>,
     now: Timestamp,
 ) -> http::Result<UnsignedRequest> {
     let now_s = now.unix_nanos / 1_000_000_000;

@@ -123,8 +123,8 @@ mod tests {
 
     fn read_copy(id: &CallId, copy: &wire::SavedCall) -> CallRecord {
         let locals = Locals::new(&[], Advertised::default());
-        let facts = copy.encode_to_vec().into();
-        let read = saved_call::from_wire::ringing(id, facts, &locals);
+        let state = copy.encode_to_vec().into();
+        let read = saved_call::from_wire::ringing(id, state, &locals);
         read.expect("a ringing call").record
     }
 

@@ -1,4 +1,4 @@
-//! Decodes saved calls, from which this process continues the calls of another one. `facts` is the protobuf message
+//! Decodes saved calls, from which this process continues the calls of another one. `state` is the protobuf message
 //! that `to_wire.rs` has written. Each function returns `None` for a value that is damaged, or that this release does
 //! not know.
 
@@ -31,7 +31,7 @@ use tandem_usage::CallOwner;
 use tandem_wire::internal as wire;
 
 use super::{RingingCall, SavedCall, SavedScript, details};
-use crate::facts::Facts;
+use crate::call_info::CallInfo;
 use crate::record;
 use crate::sip::headers;
 use crate::sip::remote_headers::RemoteHeaders;
@@ -39,8 +39,8 @@ use crate::sip::remote_headers::RemoteHeaders;
 /// The verdicts that a saved call can have. Any other is read as the first.
 const VERDICTS: [&str; 3] = ["enter", "ask-pin", "place"];
 
-pub(crate) fn call(id: &CallId, facts: Bytes) -> Option<SavedCall> {
-    let mut call = wire::SavedCall::decode(facts).ok()?;
+pub(crate) fn call(id: &CallId, state: Bytes) -> Option<SavedCall> {
+    let mut call = wire::SavedCall::decode(state).ok()?;
     let dialog = dialog(call.dialog.take()?)?;
     let participant = call.participant.as_ref();
     let has_moved = participant.is_some_and(|participant| participant.has_moved);
@@ -66,7 +66,7 @@ pub(crate) fn call(id: &CallId, facts: Bytes) -> Option<SavedCall> {
                 .saturating_sub(record.times.started.unix_nanos),
         ),
         record,
-        facts: Facts {
+        info: CallInfo {
             caller: call.caller.into(),
             called: call.called.into(),
             route_answer: call.route_answer,
@@ -124,8 +124,8 @@ fn script(saved: wire::SavedScript) -> Option<SavedScript> {
 }
 
 /// `None` also for the copy of an answered call. An INVITE is left out if `locals` has no flow to its peer.
-pub(crate) fn ringing(id: &CallId, facts: Bytes, locals: &Locals) -> Option<RingingCall> {
-    let mut call = wire::SavedCall::decode(facts).ok()?;
+pub(crate) fn ringing(id: &CallId, state: Bytes, locals: &Locals) -> Option<RingingCall> {
+    let mut call = wire::SavedCall::decode(state).ok()?;
     let ringing = call.ringing.take()?;
     let transport = Transport::of(ringing.transport.as_bytes())?;
     let entry = optional(call.participant.take(), entry)?;

@@ -28,18 +28,18 @@ use tandem_sip_proto::{Flow, PendingInvite, SavedDialog};
 use tandem_twiml::{Cookies, Verb};
 use tandem_usage::CallOwner;
 
-use crate::facts::Facts;
+use crate::call_info::CallInfo;
 
 /// CSeq numbers that each take-over skips: more requests than a primary sends after it has last saved a call.
 pub(crate) const SKIPPED_REQUESTS: u32 = 1_000;
 
-/// The facts from which another process continues an answered call.
+/// The state from which another process continues an answered call.
 ///
 /// The code that saves, encodes and restores a call names every field, without `..`. So the compiler asks of each new piece of
 /// state whether it is saved.
 pub(crate) struct SavedCall {
     pub(crate) record: CallRecord,
-    pub(crate) facts: Facts,
+    pub(crate) info: CallInfo,
     pub(crate) dialog: SavedDialog,
     pub(crate) session: SavedSession,
     pub(crate) trust: Trust,
@@ -113,7 +113,7 @@ pub(crate) fn last_carried(record: &CallRecord, outage: Duration) -> Timestamp {
     Timestamp { unix_nanos }.max(times.answered.unwrap_or(times.started))
 }
 
-/// The facts with which another process ends a call that is not answered.
+/// The state with which another process ends a call that is not answered.
 pub(crate) struct RingingCall {
     pub(crate) record: CallRecord,
     /// `None` for an inbound call.

@@ -1,7 +1,7 @@
 //! The *outline* of a call: its Call-ID without the host, its direction, and the times of its start and answer.
 //!
-//! A call may be restricted to some regions, its *residency*. A node outside these must not keep the call's *facts*,
-//! the full saved state with its phone numbers. It keeps only the outline, which is enough to report the end of the
+//! A call may be restricted to some regions, its *residency*. A node outside these must not keep the call's saved state,
+//! which has its phone numbers. It keeps only the outline, which is enough to report the end of the
 //! call if its gateway fails.
 
 use std::net::Ipv4Addr;
@@ -16,9 +16,9 @@ use tandem_wire::internal as wire;
 use crate::record;
 use crate::services::Services;
 
-/// The state to copy: the facts of a live call, and its outline if some regions must not have them.
+/// The state to copy: the saved state of a live call, and its outline if some regions must not have that state.
 pub(crate) fn around(
-    facts: Bytes,
+    state: Bytes,
     residency: Residency,
     id: &CallId,
     services: &Services,
@@ -30,7 +30,7 @@ pub(crate) fn around(
         outline = encode(&record);
     }
     Saved {
-        facts,
+        state,
         residency,
         outline,
     }

@@ -16,7 +16,7 @@ use tandem_sip_proto::{Flow, SavedDialog};
 use tandem_wire::internal as wire;
 
 use super::{RingingCall, SavedCall, details};
-use crate::facts::Facts;
+use crate::call_info::CallInfo;
 
 /// The most octets of a room in the copy of each of its calls. Nearly all of them are the metadata of the room and of
 /// its dispatches. A larger room starts again from its rule.
@@ -26,7 +26,7 @@ const MAX_ROOM_STATE_LEN: usize = 128 << 10;
 pub(crate) fn call(call: SavedCall) -> Bytes {
     let SavedCall {
         record,
-        facts,
+        info,
         dialog,
         session,
         trust,
@@ -47,7 +47,7 @@ pub(crate) fn call(call: SavedCall) -> Bytes {
         has_login,
         script,
     } = call;
-    let Facts {
+    let CallInfo {
         dials,
         sensitive_inputs,
         caller,
@@ -67,7 +67,7 @@ pub(crate) fn call(call: SavedCall) -> Bytes {
         // Not saved: these are only needed to call the callees, which have already rung when a call is resumed.
         instance: _,
         hops_left: _,
-    } = facts;
+    } = info;
     let max_nanos = u64::try_from(max_duration.as_nanos()).unwrap_or(u64::MAX);
     let verdict = record.verdict.as_ref();
     let account = verdict.and_then(|verdict| Some(verdict.account.as_ref()?.to_string()));

@@ -19,7 +19,7 @@ use self::requests::Requests;
 use self::rooms::Instance;
 use crate::calls::{Call, Calls, Manner, Sbc};
 use crate::detector::{Detector, PROBE_INTERVAL, Probe};
-use crate::gateway::{Context, Facts, Gateway};
+use crate::gateway::{Context, Gateway, SavedState};
 use crate::network::{Network, RegionId, peers_of, region_name, region_of, round_trip};
 
 const TICK: Duration = Duration::from_millis(50);
@@ -397,7 +397,9 @@ impl World {
             let host = &self.hosts[&id];
             for (call, copy) in host.disk.copies() {
                 let accepted = self.calls.get(call).accepted_sequence;
-                if Facts::read(&copy.saved.facts).is_none_or(|facts| facts.sequence >= accepted) {
+                if SavedState::read(&copy.saved.state)
+                    .is_none_or(|state| state.sequence >= accepted)
+                {
                     here.insert(call.clone());
                 }
             }
@@ -609,7 +611,7 @@ impl World {
                     .residency
                     .allows(Some(&region_name(region_of(to))));
                 assert!(
-                    is_allowed || !copy.has_facts(),
+                    is_allowed || !copy.has_state(),
                     "seed {}: {call} is copied to {to}",
                     self.seed
                 );

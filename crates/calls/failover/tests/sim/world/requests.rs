@@ -7,7 +7,7 @@ use tandem_failover::{Barrier, Batch, Process};
 use tandem_model::{CallId, ReasonCode};
 
 use super::World;
-use crate::gateway::Facts;
+use crate::gateway::SavedState;
 
 const FLUSH_TIMEOUT: Duration = Duration::from_secs(3);
 /// The number of changes in the copy of a call that has ended.
@@ -47,7 +47,7 @@ impl Requests {
             // An outline continues no call.
             note(
                 id,
-                Facts::read(&copy.saved.facts).map_or(ENDED, |facts| facts.changes),
+                SavedState::read(&copy.saved.state).map_or(ENDED, |state| state.changes),
             );
         }
         for id in &batch.ended {

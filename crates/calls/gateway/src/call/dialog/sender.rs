@@ -58,7 +58,7 @@ impl<'a> Sender<'a> {
         if request
             .flow
             .relay()
-            .is_some_and(|node| !relay.may_carry(node, &call.facts.residency))
+            .is_some_and(|node| !relay.may_carry(node, &call.info.residency))
         {
             refuse_foreign(call.id, request, cx);
             return false;
@@ -75,7 +75,7 @@ impl<'a> Sender<'a> {
     fn authenticate_or_refuse(&self, call: CallProfile<'_>, cx: &mut CallContext<'_>) -> bool {
         let request = self.request;
         tracing::debug!(call = %call.id, "the sender of a request needs the call's password");
-        if let Some(account) = &call.facts.account {
+        if let Some(account) = &call.info.account {
             return cx.auth.verify_account_or_refuse(
                 account,
                 request,

@@ -27,7 +27,7 @@ pub(super) fn handle_order(order: HandOverOrder, cx: &mut CallContext<'_>) {
             let live = cx.calls.iter().filter(|call| call.closing.is_none());
             let described = live.map(|call| LocalCall {
                 id: call.id.clone(),
-                residency: call.facts.residency.clone(),
+                residency: call.info.residency.clone(),
                 mobility: mobility(call, cx),
                 may_reconnect: call.peer.flow().transport.is_reliable() && call.side.is_direct(),
             });

@@ -1,12 +1,12 @@
 //! Calls that outlive their gateway.
 //!
-//! The *facts* of a call are its encoded state, and its *copy* is these facts as kept for another process. In a
+//! The *copy* of a call is its saved state, as kept for another process. In a
 //! *take-over*, a process continues the call of a failed one from its copy. In a *hand-over*, a running gateway gives a
 //! call away. A *lease* is the time for which this node knows that none of its calls has been taken over. A call is
 //! *suspended* while it waits for the next lease, and *frozen* while it is being handed over.
 //!
-//! `save.rs` passes the facts of answered calls to `tandem-failover-io`, which copies them and decides on take-overs.
-//! `restore.rs` rebuilds a call from its facts, and `resume.rs` moves its peer here by re-INVITE. `fence.rs` drops the
+//! `save.rs` passes the saved state of answered calls to `tandem-failover-io`, which copies it and decides on take-overs.
+//! `restore.rs` rebuilds a call from its saved state, and `resume.rs` moves its peer here by re-INVITE. `fence.rs` drops the
 //! calls that another node has taken over, and holds back the ends of those that it may have.
 //!
 //! `in_place.rs` continues a call on its former RTP port, and `unanswered.rs` ends those that were still ringing. In a

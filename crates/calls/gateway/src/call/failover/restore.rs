@@ -33,9 +33,9 @@ use crate::call::script::CallScript;
 use crate::call::session_timer::SessionRefresh;
 use crate::call::spans::CallSpans;
 use crate::call::{CallContext, Inbound, NewCall, Side, next_hop};
+use crate::call_info::CallInfo;
 use crate::command::Restoration;
 use crate::command::orders::RoomBridge;
-use crate::facts::Facts;
 use crate::failover::resumer::abandon;
 use crate::login::outbound_login;
 use crate::saved_call::{SavedCall, last_carried};
@@ -85,7 +85,7 @@ pub(super) fn restore(
 
     let SavedCall {
         record,
-        mut facts,
+        mut info,
         dialog,
         session,
         entry,
@@ -112,8 +112,8 @@ pub(super) fn restore(
         .as_ref()
         .and_then(|verdict| verdict.account.as_ref());
     let catalog = cx.services.plane.catalog_of(record.id.project());
-    facts.account = account.and_then(|id| catalog.accounts().by_id(id.as_str()).cloned());
-    let is_account_deleted = account.is_some() && facts.account.is_none();
+    info.account = account.and_then(|id| catalog.accounts().by_id(id.as_str()).cloned());
+    let is_account_deleted = account.is_some() && info.account.is_none();
     let login = request.as_ref().filter(|_| has_login);
     let login =
         login.and_then(|request| outbound_login(request, cx.services.plane.vault()).ok()?);
@@ -159,7 +159,7 @@ pub(super) fn restore(
         ..CallFailover::default()
     };
 
-    let call = restore_call(&record, max_duration, facts, side, media, flow, cx);
+    let call = restore_call(&record, max_duration, info, side, media, flow, cx);
     if !is_reported {
         cx.services.plane.calls().resume(record);
     }
@@ -171,11 +171,11 @@ pub(super) fn restore(
         call.details = DetailsWriter::resumed();
         call.final_status = 200;
         call.peer.add_addresses(&peer_addresses);
-        call.peer.begin_dialog(call.side.dialog(), &call.facts);
+        call.peer.begin_dialog(call.side.dialog(), &call.info);
         next_hop::restore(call, &servers, &tls_names, cx.node());
         let phone = Some(phone.unwrap_or_default());
         call.peer
-            .identify_phone(call.side.dialog(), &call.facts, phone, cx.services);
+            .identify_phone(call.side.dialog(), &call.info, phone, cx.services);
         if let Some(node) = relay {
             call.peer
                 .resume_relay(call.side.dialog(), node, cx.services);
@@ -249,7 +249,7 @@ fn restore_side(saved: &SavedCall, flow: Flow, cx: &CallContext<'_>) -> Option<S
     });
     let options = trunk.and_then(|trunk| trunk.spec.options.as_deref());
     let mut rule = rule.map_or_else(blank_rule, |rule| cx.services.plane.vault().open_rule(rule));
-    let answer = &saved.facts.route_answer;
+    let answer = &saved.info.route_answer;
     // The routing callback of a rule is asked after that rule's PIN, so it has yet to be asked.
     let routing = if has_passed_pin(saved, cx) && answer.is_empty() {
         CallRouting::default()
@@ -271,7 +271,7 @@ fn restore_side(saved: &SavedCall, flow: Flow, cx: &CallContext<'_>) -> Option<S
 fn restore_call(
     record: &CallRecord,
     max_duration: Duration,
-    facts: Facts,
+    info: CallInfo,
     side: Side,
     media: CallMedia,
     flow: Flow,
@@ -302,7 +302,7 @@ fn restore_call(
         state_machine,
         side,
         flow,
-        facts,
+        info,
         media,
         session: SessionRefresh::default(),
         began,
@@ -336,7 +336,7 @@ fn restore_media(
     CallMedia::new(session, reservation, local, saved.trust)
 }
 
-/// Stands in for a rule that was deleted during the call. Room, participant and codecs come from the saved facts.
+/// Stands in for a rule that was deleted during the call. Room, participant and codecs come from the saved state.
 fn blank_rule() -> Arc<DispatchRule> {
     // A built-in rule has no settings, and only its id gives it a meaning.
     let mut rule = DispatchRule::clone(BuiltInRule::Account.rule());

@@ -1,7 +1,7 @@
 //! Saves calls, so that another process can continue or end them.
 //!
-//! The *facts* of a call are its encoded state: all of it for an answered call, and for a ringing one only as much as
-//! is needed to end it. `tandem-failover-io` keeps them as the call's *copy*. Changes are normally collected for a
+//! The whole state of an answered call is saved, and of a ringing one only as much as
+//! is needed to end it. `tandem-failover-io` keeps it as the call's *copy*. Changes are normally collected for a
 //! moment and saved by `save_due`; `save_now` does not wait.
 
 use std::sync::Arc;
@@ -26,7 +26,7 @@ use crate::phone_route::PhoneRoute;
 use crate::saved_call::{RingingCall, SavedCall, outline, to_wire};
 use crate::services::Services;
 
-/// Whether a call may have facts that its copy lacks.
+/// Whether a call may have state that its copy lacks.
 pub(super) fn may_have_news(call: &LiveCall) -> bool {
     if call.closing.is_some() || call.failover.is_frozen() {
         return false;
@@ -99,24 +99,24 @@ pub(in crate::call) fn save_now(call: &mut LiveCall, cx: &CallContext<'_>) -> bo
         return false;
     }
     let is_ringing = !call.state_machine.is_answered();
-    let facts = if is_ringing {
-        ringing_facts(&call.id, &call.side, cx.endpoint, cx.node())
+    let state = if is_ringing {
+        ringing_state(&call.id, &call.side, cx.endpoint, cx.node())
     } else {
         answered_call(call, cx.node(), cx.now).map(to_wire::call)
     };
-    let Some(facts) = facts else {
+    let Some(state) = state else {
         return false;
     };
 
     // The outline is all that a node outside the call's regions may keep: enough to report the call's end.
-    let saved = outline::around(facts, call.facts.residency.clone(), &call.id, cx.services);
+    let saved = outline::around(state, call.info.residency.clone(), &call.id, cx.services);
     let copies = cx.services.replication.copies();
     call.failover.copy.save(&call.id, saved, is_ringing, copies);
     true
 }
 
 /// `None` if the call has no record.
-fn ringing_facts(
+fn ringing_state(
     call: &CallId,
     side: &Side,
     endpoint: &Endpoint,
@@ -169,7 +169,7 @@ fn answered_call(call: &mut LiveCall, node: LocalNode<'_>, now: Instant) -> Opti
         side,
         requests,
         peer,
-        facts,
+        info,
         media,
         session,
         participant,
@@ -219,7 +219,7 @@ fn answered_call(call: &mut LiveCall, node: LocalNode<'_>, now: Instant) -> Opti
         restrictions,
         room: current_room(participant, &record, node.services),
         record,
-        facts: facts.clone(),
+        info: info.clone(),
         dialog,
         trust: media.trust(),
         has_moved: failover.has_moved,

@@ -40,9 +40,9 @@ use crate::call::media::{CallMedia, trace};
 use crate::call::session_timer::SessionRefresh;
 use crate::call::spans::{CallSpans, note_decision};
 use crate::call::{CallContext, Inbound, NewCall, Side};
+use crate::call_info::CallInfo;
 use crate::config::GatewayConfig;
 use crate::edge::call_shares::{Admission, Load, ShareRequest, TrustLevel};
-use crate::facts::Facts;
 use crate::services::Services;
 use crate::sip::header_filter::HeaderFilter;
 use crate::sip::offer::{accept_invite, inbound_media, is_from_firefox};
@@ -64,7 +64,7 @@ pub(crate) struct Intake<'a> {
     invite: &'a Message,
     flow: Flow,
     id: CallId,
-    facts: Facts,
+    info: CallInfo,
     began: Instant,
     spans: CallSpans,
 }
@@ -115,8 +115,8 @@ pub(crate) fn handle_invite(invite: IncomingRequest<'_>, cx: &mut CallContext<'_
 impl<'a> Intake<'a> {
     /// Gives an INVITE the id of its call or of its refusal.
     pub(crate) fn new(invite: IncomingRequest<'a>, cx: &CallContext<'_>) -> Self {
-        let facts = Facts::of_invite(invite.message);
-        let id = cx.new_call_id(project::of_invite(invite, &facts, &cx.services.plane));
+        let info = CallInfo::of_invite(invite.message);
+        let id = cx.new_call_id(project::of_invite(invite, &info, &cx.services.plane));
         tracing::debug!(
             call = %id,
             transport = invite.flow.transport.as_str(),
@@ -127,7 +127,7 @@ impl<'a> Intake<'a> {
             invite: invite.message,
             flow: invite.flow,
             id,
-            facts,
+            info,
             began: cx.now,
             spans: CallSpans::none(),
         }
@@ -215,7 +215,7 @@ impl Intake<'_> {
             Verdict::AskPin(rule) => (rule, true),
             Verdict::Refuse(refusal) => {
                 // A phone that has proved its account is no scanner, so it always gets a response.
-                let status = if cx.config.hide_unmatched && self.facts.account.is_none() {
+                let status = if cx.config.hide_unmatched && self.info.account.is_none() {
                     Refused::NO_RESPONSE
                 } else {
                     refusal.status()
@@ -237,8 +237,8 @@ impl Intake<'_> {
         let Some(residency) = self.check_regions(decision, cx) else {
             return;
         };
-        self.facts.residency = residency;
-        self.facts.emergency = is_emergency.then(|| Box::new(evidence::of_emergency(self.invite)));
+        self.info.residency = residency;
+        self.info.emergency = is_emergency.then(|| Box::new(evidence::of_emergency(self.invite)));
         // After a PIN, another rule may take the call.
         let policy = rule.spec.attributes.routing_policy().filter(|_| !asks_pin);
         if let Some(status) = policy.and_then(RoutingPolicy::refuses_all) {
@@ -266,7 +266,7 @@ impl Intake<'_> {
         let media = inbound_media(
             trunk.map(|trunk| &**trunk),
             rule,
-            self.facts.account.as_deref(),
+            self.info.account.as_deref(),
         );
         let offer = self.invite.session_description();
         let (session, stream) = accept_invite(&media, self.flow.transport, offer.as_deref())?;
@@ -276,9 +276,9 @@ impl Intake<'_> {
             .map_err(|_| Refused::new(400, ReasonCode::ProtocolError))?
             .with_host_name(cx.config.host_name(options, self.flow));
         let in_emergency = self
-            .facts
+            .info
             .account_id()
-            .filter(|_| self.facts.emergency.is_some());
+            .filter(|_| self.info.emergency.is_some());
         let permit = cx
             .shared
             .emergency_ports()
@@ -320,8 +320,8 @@ impl Intake<'_> {
         trunk: Option<&InboundTrunk>,
         rule: &DispatchRule,
     ) -> Vec<(Box<str>, Box<str>)> {
-        let is_hidden = self.facts.is_private || rule.spec.hide_phone_number;
-        let hidden = || HiddenParty::new(&self.facts.caller, self.invite.all_headers());
+        let is_hidden = self.info.is_private || rule.spec.hide_phone_number;
+        let hidden = || HiddenParty::new(&self.info.caller, self.invite.all_headers());
         let filter = HeaderFilter::new(services.tags(), is_hidden.then(hidden));
         let rules = header_rules(trunk, rule);
         let mut attributes = Vec::from_iter(filter.attributes(self.invite, rules.as_deref()));
@@ -341,13 +341,13 @@ impl Intake<'_> {
 
     fn attempt<'a>(&'a self, authenticated: Option<&'a TrunkId>) -> Attempt<'a> {
         Attempt {
-            called: &self.facts.called,
-            caller: &self.facts.caller,
-            is_private: self.facts.is_private,
+            called: &self.info.called,
+            caller: &self.info.caller,
+            is_private: self.info.is_private,
             source: self.flow.peer.ip(),
             pin: PinInput::NotAsked,
             authenticated,
-            account: self.facts.account_id(),
+            account: self.info.account_id(),
         }
     }
 
@@ -364,12 +364,12 @@ impl Intake<'_> {
         let trunk = decision.trunk.as_deref();
         let peer = self.flow.peer.ip();
         let trust_level = cx.edge.trust_level(peer, trunk);
-        let facts = Facts {
+        let info = CallInfo {
             from_headers: self.attributes(cx.services, trunk, rule),
             remote_headers: RemoteHeaders::of(self.invite),
-            ..self.facts
+            ..self.info
         };
-        let mut entry = record::record(&self.id, self.invite, &facts, self.flow, Some(decision));
+        let mut entry = record::record(&self.id, self.invite, &info, self.flow, Some(decision));
         prepared.media.note_offer(&mut entry, self.flow);
         if cx.stale_credentials.take(sip_call_id) {
             entry.notice(ReasonCode::StaleProof);
@@ -395,14 +395,14 @@ impl Intake<'_> {
                 pending_join: None,
             })),
             flow: self.flow,
-            facts,
+            info,
             media: prepared.media,
             session: prepared.session,
             began: self.began,
             spans: self.spans,
         };
         cx.add_call(call, |call, cx| {
-            call.peer.begin_dialog(call.side.dialog(), &call.facts);
+            call.peer.begin_dialog(call.side.dialog(), &call.info);
             let is_flood = trust_level == TrustLevel::Stranger && cx.edge.is_flood(peer, cx.now);
             cx.edge
                 .shares()
@@ -425,7 +425,7 @@ impl Intake<'_> {
     fn check_regions(&self, decision: &Decision, cx: &mut CallContext<'_>) -> Option<Residency> {
         match cx
             .location()
-            .admit_inbound(self.project(), decision, &self.facts)
+            .admit_inbound(self.project(), decision, &self.info)
         {
             Ok(residency) => Some(residency),
             Err(breach) => {
@@ -455,7 +455,7 @@ impl Intake<'_> {
         entry.details.is_number_hidden |= rule.is_some_and(|rule| rule.spec.hide_phone_number);
         match cx
             .location()
-            .of_records(self.project(), decision, &self.facts)
+            .of_records(self.project(), decision, &self.info)
         {
             Some(residency) => entry.details.residency = residency,
             None => {
@@ -511,7 +511,7 @@ impl Intake<'_> {
         let reason = refused.reason;
         self.spans.ended(status, reason, None);
         instruments::call_refused(reason.code(), status);
-        let mut entry = record::record(&self.id, self.invite, &self.facts, self.flow, decision);
+        let mut entry = record::record(&self.id, self.invite, &self.info, self.flow, decision);
         cx.services
             .capture
             .refuse(self.invite.call_id().unwrap_or_default(), self.project());
@@ -547,7 +547,7 @@ impl Intake<'_> {
             return self.remember_refused(decision, refused, cx);
         }
         let trunk = decision.and_then(|decision| decision.trunk.as_deref());
-        if self.facts.account.is_none()
+        if self.info.account.is_none()
             && cx
                 .edge
                 .hides_reason(self.project(), refused.reason, self.flow.peer.ip(), trunk)

@@ -42,7 +42,7 @@ impl LiveCall {
 
     /// Lets the phone of an account hear its room before the answer. A phone whose INVITE had no offer rings on.
     pub(super) fn pass_early_media(&mut self, cx: &mut CallContext<'_>) {
-        if self.is_answered() || self.facts.account.is_none() {
+        if self.is_answered() || self.info.account.is_none() {
             return;
         }
         let (Side::Inbound(inbound), Some(description)) = (&mut self.side, self.media.answer())
@@ -126,7 +126,7 @@ impl LiveCall {
             return check;
         }
         // A call that was taken over before it had a room is routed again.
-        self.facts.route_answer.clear();
+        self.info.route_answer.clear();
         // PINs are compared by their tags, which depend on the vault key. Tag and matcher must be of one revision,
         // because a rotation of that key changes all tags.
         let routing = cx
@@ -160,13 +160,13 @@ impl LiveCall {
             // The rule of this PIN may have other regions than the rule that has asked for it.
             match cx
                 .location()
-                .admit_inbound(self.id.project(), &decision, &self.facts)
+                .admit_inbound(self.id.project(), &decision, &self.info)
             {
                 Ok(residency) => {
                     cx.services.plane.calls().update(&self.id, |record| {
                         record.details.residency = residency.clone();
                     });
-                    self.facts.residency = residency;
+                    self.info.residency = residency;
                 }
                 Err(breach) => {
                     tracing::debug!(call = %self.id, %breach, "the rule of a PIN has other regions");
@@ -187,9 +187,9 @@ impl LiveCall {
                 inbound.trunk = decision.trunk;
                 // The rule of this PIN may hide a number that the first rule would have shown.
                 let filter = self.profile().header_filter(cx.services);
-                let from_headers = &mut self.facts.from_headers;
+                let from_headers = &mut self.info.from_headers;
                 from_headers.retain(|(name, value)| !filter.hides_attribute(name, value));
-                self.facts
+                self.info
                     .from_headers
                     .push(headers::time_attribute("lk.sip.pinEnteredTime"));
                 PinCheck::Opens
@@ -203,7 +203,7 @@ impl LiveCall {
     /// Treats the first media from an account's phone as its ACK. pyVoIP writes a random tag into its ACK, so its calls
     /// would end after 32 s. Other callers need the real ACK, which proves their address.
     pub(super) fn confirm_by_media(&mut self, cx: &mut CallContext<'_>) {
-        if self.facts.account.is_some()
+        if self.info.account.is_some()
             && self.final_status == 200
             && !self.media.session().is_offering()
             && let Some(invite) = self.side.received_invite()

@@ -142,7 +142,7 @@ pub(crate) fn handle_response(
     ) {
         Ok((answer, body)) => {
             report::answered(&call.id, &answer, duration, cx.services);
-            call.facts.route_answer = body;
+            call.info.route_answer = body;
             Some(answer)
         }
         Err(failure) => {

@@ -58,7 +58,7 @@ pub(in crate::call) fn end(call: &mut LiveCall, services: &Services) {
 
 fn future_bridge(call: &LiveCall) -> Option<Box<str>> {
     match &call.side {
-        Side::Outbound(outbound) if outbound.request.rings_in_room() => call.facts.bridge.clone(),
+        Side::Outbound(outbound) if outbound.request.rings_in_room() => call.info.bridge.clone(),
         Side::Outbound(_) | Side::Inbound(_) => None,
     }
 }

@@ -32,9 +32,9 @@ use crate::call::options::CallProfile;
 use crate::call::session_timer::SessionRefresh;
 use crate::call::spans::CallSpans;
 use crate::call::{CallContext, LiveCall, NewCall, Side, authority};
+use crate::call_info::CallInfo;
 use crate::command::ReferOutcome;
 use crate::command::orders::{CallOrder, Placed, ReferTarget};
-use crate::facts::Facts;
 use crate::login::outbound_login;
 use crate::outbound::trunk_search::TrunkSearch;
 use crate::record::{SentInvite, steps};
@@ -254,7 +254,7 @@ fn add_call(mut outbound: Outbound, media: CallMedia, flow: Flow, cx: &mut CallC
         max_duration: cx.config.max_duration_with(limits.max_call_duration),
         sends_dtmf: !request.dial.dtmf.is_empty(),
     };
-    let facts = Facts::of_outbound(request, &cx.services.plane);
+    let info = CallInfo::of_outbound(request, &cx.services.plane);
     let role = request
         .rings_in_room()
         .then_some(BranchRole::Lead)
@@ -276,7 +276,7 @@ fn add_call(mut outbound: Outbound, media: CallMedia, flow: Flow, cx: &mut CallC
         state_machine: Call::Outbound(state_machine),
         side: Side::Outbound(Box::new(outbound)),
         flow,
-        facts,
+        info,
         media,
         session: SessionRefresh::default(),
         began: cx.now,

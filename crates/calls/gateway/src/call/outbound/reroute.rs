@@ -172,7 +172,7 @@ fn change_trunk(
         call.participant.set_attributes(&changes, cx.services);
     }
     call.final_status = 0;
-    call.facts.caller = request.dial.from_number.as_str().into();
+    call.info.caller = request.dial.from_number.as_str().into();
     call.trunk_call = call.side.trunk_series().map(TrunkSeries::begin_call);
     let invite = SentInvite {
         sip_call_id: &headers::text(call.side.sip_call_id()),

@@ -17,8 +17,8 @@ use super::{Outbound, Stage, early_media};
 use crate::call::room::RoomParticipant;
 use crate::call::session_timer::SessionRefresh;
 use crate::call::{CallContext, LiveCall, Side};
+use crate::call_info::CallInfo;
 use crate::command::ReferOutcome;
-use crate::facts::Facts;
 use crate::record::steps;
 use crate::services::Services;
 use crate::sip::headers;
@@ -178,7 +178,7 @@ fn apply_progress(call: &mut LiveCall, message: &Message, services: &Services) -
         .profile()
         .header_filter(services)
         .attributes(message, None);
-    add_attributes(&known, &mut call.participant, &mut call.facts, services);
+    add_attributes(&known, &mut call.participant, &mut call.info, services);
     inputs
 }
 
@@ -198,7 +198,7 @@ fn apply_answer(
         flow,
         ..
     } = answered;
-    call.facts.remote_headers = RemoteHeaders::of(&message);
+    call.info.remote_headers = RemoteHeaders::of(&message);
     let filter = call.profile().header_filter(services);
     let mut made = filter.attributes(&message, call.profile().header_rules());
     made.extend(filter.dialog_attributes(call.side.sip_call_id(), dialog.remote_tag()));
@@ -221,8 +221,8 @@ fn apply_answer(
         }
         outbound.stage = Stage::Talking(Box::new(dialog));
     }
-    call.peer.begin_dialog(call.side.dialog(), &call.facts);
-    add_attributes(&made, &mut call.participant, &mut call.facts, services);
+    call.peer.begin_dialog(call.side.dialog(), &call.info);
+    add_attributes(&made, &mut call.participant, &mut call.info, services);
     let agreed = match message.session_description() {
         // A provisional response had the SDP answer.
         None => call.media.session().agreed().copied(),
@@ -244,12 +244,12 @@ fn apply_answer(
 fn add_attributes(
     made: &Attributes,
     participant: &mut RoomParticipant,
-    facts: &mut Facts,
+    info: &mut CallInfo,
     services: &Services,
 ) {
     if !participant.exists() {
         // A call that rings beside others may enter its room only after the answer, and takes these attributes then.
-        facts.from_headers = made.clone().into_iter().collect();
+        info.from_headers = made.clone().into_iter().collect();
     }
     let made: Vec<(&str, &str)> = made
         .iter()

@@ -10,8 +10,8 @@ use tandem_model::{BRIDGE_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, CallId};
 
 use crate::call::CallContext;
 use crate::call::room::RoomParticipant;
+use crate::call_info::CallInfo;
 use crate::command::orders::RoomBridge;
-use crate::facts::Facts;
 use crate::services::Services;
 
 /// How often the other party of an ended call is sought. It may be on its way into the room, or a failed transfer target on its way out.
@@ -47,25 +47,25 @@ pub(super) fn attributes_of_callee(bridge: &str, caller: &CallId) -> [(Box<str>,
 pub(crate) fn join(
     bridge: &str,
     participant: &mut RoomParticipant,
-    facts: &mut Facts,
+    info: &mut CallInfo,
     services: &Services,
 ) {
     participant.set_attributes(&[(BRIDGE_ATTRIBUTE, bridge)], services);
-    facts.bridge = Some(bridge.into());
+    info.bridge = Some(bridge.into());
 }
 
 /// Takes an ended call out of its bridge. `is_referring` if a REFER of its peer has no outcome yet.
 pub(super) fn leave(
     participant: &mut RoomParticipant,
-    facts: &mut Facts,
+    info: &mut CallInfo,
     is_referring: bool,
     services: &Services,
 ) {
     // In a blind transfer, phones hang up before the target is in the room. The target takes their place.
     if is_referring {
-        participant.part(facts, services);
-    } else if facts.bridge.is_some() {
+        participant.part(info, services);
+    } else if info.bridge.is_some() {
         participant.set_attributes(&[(BRIDGE_ATTRIBUTE, "")], services);
     }
-    facts.bridge = None;
+    info.bridge = None;
 }

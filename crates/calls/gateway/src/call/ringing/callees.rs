@@ -53,7 +53,7 @@ impl<'a> Callees<'a> {
             identity: record.identity?,
             codec: record.codec,
             room: record.room?,
-            bridge: call.facts.bridge.clone(),
+            bridge: call.info.bridge.clone(),
             timeout: None,
         })
     }
@@ -62,7 +62,7 @@ impl<'a> Callees<'a> {
 impl Callees<'_> {
     /// The callees of the call's rule. `None` if the dialled account or the caller's trunk no longer exists.
     pub(super) fn of_rule(self) -> Option<RingSteps> {
-        let called = &self.call.facts.called;
+        let called = &self.call.info.called;
         let mut request = match self.call.built_in_rule() {
             Some(BuiltInRule::Account) => {
                 let accounts = self.catalog.accounts();
@@ -81,7 +81,7 @@ impl Callees<'_> {
         };
         request.passes_early_media = self.hears_early_media();
         // The caller may have dialled one phone by its GRUU.
-        Some(vec![match self.call.facts.instance.as_deref() {
+        Some(vec![match self.call.info.instance.as_deref() {
             Some(instance) => RingStep::Instance(Box::new(request), instance.into()),
             None => RingStep::All(vec![request]),
         }])
@@ -98,7 +98,7 @@ impl Callees<'_> {
         }
         self.timeout = Some(policy.timeout.unwrap_or(RingPolicy::DEFAULT_TIMEOUT));
         // A member that calls its own group does not ring.
-        let mut seen: HashSet<_> = self.call.facts.account_id().into_iter().collect();
+        let mut seen: HashSet<_> = self.call.info.account_id().into_iter().collect();
         let calls = policy
             .accounts
             .iter()
@@ -133,7 +133,7 @@ impl Callees<'_> {
 
     /// Whether the caller is the phone of an account, and has nothing to hear but its own ringback.
     fn hears_early_media(&self) -> bool {
-        self.call.facts.account.is_some() && !self.call.is_answered
+        self.call.info.account.is_some() && !self.call.is_answered
     }
 
     /// The call to the number or user that the peer's phone has dialled.
@@ -156,7 +156,7 @@ impl Callees<'_> {
 
     /// The call to a number over the trunk of the peer's account, within the account's destinations and quota.
     fn outside(&self, dialled: &str) -> Option<OutboundRequest> {
-        let account = &self.call.facts.account.as_ref()?.id;
+        let account = &self.call.info.account.as_ref()?.id;
         let account = self.catalog.accounts().by_id(account.as_str())?;
         let options = Some(account.spec.options()).filter(|options| !options.is_disabled)?;
         let number = PhoneNumber::new(dialled);
@@ -171,7 +171,7 @@ impl Callees<'_> {
 
     /// The call to an emergency number of the peer's account; `None` for other numbers.
     fn emergency(&self, dialled: &str) -> Option<OutboundRequest> {
-        let account = self.call.facts.account_id()?;
+        let account = self.call.info.account_id()?;
         let account = self.catalog.accounts().by_id(account.as_str())?;
         let number = PhoneNumber::new(emergency::number(&self.catalog, account, dialled)?);
         let home = emergency::homes(&self.catalog, account).first().copied();
@@ -195,7 +195,7 @@ impl Callees<'_> {
         request.dial.origin = CallOrigin {
             evidence: self
                 .call
-                .facts
+                .info
                 .emergency
                 .as_deref()
                 .cloned()
@@ -215,7 +215,7 @@ impl Callees<'_> {
     fn over(&self, trunk: NamedTrunk) -> Option<OutboundRequest> {
         let mut request = self.request(trunk.number.clone());
         request.dial.use_trunk(trunk.with_first_number())?;
-        request.owner.account = self.call.facts.account_id().cloned();
+        request.owner.account = self.call.info.account_id().cloned();
         request.dial.origin = origin::dialled_by(self.call);
         Some(self.with_own_identity(request))
     }
@@ -249,7 +249,7 @@ impl Callees<'_> {
             self.node.services,
         );
         request.limits.ringing_timeout = self.timeout;
-        request.limits.max_forwards = self.call.facts.hops_left;
+        request.limits.max_forwards = self.call.info.hops_left;
         request.ends_with_asker = true;
         request.participant.caller_codec = self.codec.map(Box::from);
         request.participant.dialtone = None;
@@ -264,7 +264,7 @@ impl Callees<'_> {
     /// That party must have called the phone, or be an account that the phone has called. Any other dialled number is
     /// the phone's own choice, so the phone's account is shown then.
     pub(super) fn show_other_party(&self, dial: &mut Dial) {
-        if self.call.facts.account.is_none() {
+        if self.call.info.account.is_none() {
             return;
         }
         if dial.phones.is_none() {
@@ -280,7 +280,7 @@ impl Callees<'_> {
             dial.display_name
                 .clone_from(&outbound.request().dial.display_name);
         } else if self.call.built_in_rule() == Some(BuiltInRule::Account)
-            && let Some(called) = self.catalog.accounts().dialled(&self.call.facts.called)
+            && let Some(called) = self.catalog.accounts().dialled(&self.call.info.called)
         {
             dial.from_number = PhoneNumber::new(called.spec.caller_id());
             dial.display_name = Some(called.spec.name.clone()).filter(|name| !name.is_empty());
@@ -289,7 +289,7 @@ impl Callees<'_> {
 
     /// The Referred-By of a transfer by the peer (RFC 3892). Phones display it, so that of an account names the account.
     pub(super) fn referred_by(&self, written: &[u8]) -> Vec<u8> {
-        if self.call.facts.account.is_none() {
+        if self.call.info.account.is_none() {
             return written.to_vec();
         }
         let (number, _) = caller_id(self.call);
@@ -307,12 +307,12 @@ impl Callees<'_> {
 
 /// The number and the display name of a call's peer.
 fn caller_id(call: CallProfile<'_>) -> (&str, Option<Box<str>>) {
-    if call.hides_number() || call.facts.caller.is_empty() {
+    if call.hides_number() || call.info.caller.is_empty() {
         return (origin::ANONYMOUS, Some("Anonymous".into()));
     }
-    match (&call.facts.account, call.side) {
+    match (&call.info.account, call.side) {
         (Some(account), _) => (account.spec.caller_id(), Some(account.spec.name.clone())),
-        (None, Side::Outbound(_)) => (&call.facts.called, None),
+        (None, Side::Outbound(_)) => (&call.info.called, None),
         (None, Side::Inbound(inbound)) => {
             let name = inbound.dialog.remote_address().map(|from| {
                 let name = from.display_text();
@@ -321,7 +321,7 @@ fn caller_id(call: CallProfile<'_>) -> (&str, Option<Box<str>>) {
                     .take(MAX_NAME)
                     .collect()
             });
-            (&call.facts.caller, name)
+            (&call.info.caller, name)
         }
     }
 }

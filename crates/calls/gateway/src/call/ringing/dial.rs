@@ -26,7 +26,7 @@ pub(in crate::call) fn begin(
     if !dial
         .callees
         .iter()
-        .all(|_| call.facts.count_dial(cx.config.max_dials))
+        .all(|_| call.info.count_dial(cx.config.max_dials))
     {
         script::dial::handle_limit(call);
         return None;
@@ -35,7 +35,7 @@ pub(in crate::call) fn begin(
     let id = format!("{}_{:08x}", call.id, rand::random::<u32>());
     call.participant
         .set_attributes(&[(OUTLASTS_BRIDGE_ATTRIBUTE, "true")], cx.services);
-    bridge::join(&id, &mut call.participant, &mut call.facts, cx.services);
+    bridge::join(&id, &mut call.participant, &mut call.info, cx.services);
     let owner = call.script.owner(call.profile());
     let requests = Callees::of(call.profile(), cx.node())
         .filter(|_| !cx.ringing.is_looping(call.profile(), cx.calls))
@@ -113,7 +113,7 @@ fn check(
 pub(in crate::call) fn leave(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Input {
     cx.ringing.stop_dial(call.slot);
     set_ringback(call, false, cx);
-    bridge::leave(&mut call.participant, &mut call.facts, false, cx.services);
+    bridge::leave(&mut call.participant, &mut call.info, false, cx.services);
     call.participant
         .set_attributes(&[(OUTLASTS_BRIDGE_ATTRIBUTE, "")], cx.services);
     Input::SuspendWait(false)

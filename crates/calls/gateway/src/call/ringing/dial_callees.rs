@@ -64,8 +64,8 @@ impl Callees<'_> {
         caller_id: Option<&PhoneNumber>,
     ) -> Option<OutboundRequest> {
         let own = PhoneNumber::new(match self.call.side {
-            Side::Inbound(_) => &self.call.facts.called,
-            Side::Outbound(_) => &self.call.facts.caller,
+            Side::Inbound(_) => &self.call.info.called,
+            Side::Outbound(_) => &self.call.info.caller,
         });
         let mut request = match address {
             Address::Account(name) => return self.named(name),

@@ -146,7 +146,7 @@ impl Ringing {
 
     fn is_looping(&self, call: CallProfile<'_>, calls: &CallTable) -> bool {
         let is_alike = |other: &LiveCall| {
-            other.facts.caller == call.facts.caller && other.facts.called == call.facts.called
+            other.info.caller == call.info.caller && other.info.called == call.info.called
         };
         // `calls` does not return the call that is lent out, so that one is matched by its slot.
         let alike = self
@@ -208,7 +208,7 @@ fn start_rule(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Option<Input> {
     bridge::join(
         call.id.as_str(),
         &mut call.participant,
-        &mut call.facts,
+        &mut call.info,
         cx.services,
     );
     let Some(steps) = Callees::of(call.profile(), cx.node()).and_then(Callees::of_rule) else {
@@ -229,7 +229,7 @@ pub(super) fn ring_wait_fallback(
     bridge::join(
         call.id.as_str(),
         &mut call.participant,
-        &mut call.facts,
+        &mut call.info,
         cx.services,
     );
     let Some(mut request) =
@@ -256,7 +256,7 @@ pub(super) fn ring_fallback_number(
     bridge::join(
         call.id.as_str(),
         &mut call.participant,
-        &mut call.facts,
+        &mut call.info,
         cx.services,
     );
     let attributes = bridge::attributes_of_callee(call.id.as_str(), &call.id);
@@ -408,7 +408,7 @@ pub(super) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<
         let is_referring = call.referral.is_pending() || stranded.is_some();
         bridge::leave(
             &mut call.participant,
-            &mut call.facts,
+            &mut call.info,
             is_referring,
             cx.services,
         );

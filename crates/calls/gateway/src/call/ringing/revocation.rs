@@ -70,7 +70,7 @@ fn reason_to_end(call: CallProfile<'_>, catalog: &Catalog) -> Option<ReasonCode>
             .by_id(id.as_str());
         account.is_none_or(|account| account.spec.options().is_disabled)
     };
-    call.facts
+    call.info
         .account_id()
         .into_iter()
         .chain(quota_owner)

@@ -68,7 +68,7 @@ pub(in crate::call) fn referred_by_phone(
     node: LocalNode<'_>,
 ) -> Option<OutboundRequest> {
     let callees = Callees::of(call, node)?;
-    if let Some(caller) = &call.facts.account {
+    if let Some(caller) = &call.info.account {
         // Otherwise a stolen password would place calls after it was changed, from a call that began before.
         let current = &callees.catalog.accounts().by_id(caller.id.as_str())?.spec;
         let vault = node.services.plane.vault();
@@ -80,7 +80,7 @@ pub(in crate::call) fn referred_by_phone(
     }
     let uri = Uri::parse(&refer.to.uri).ok()?;
     let request = match (
-        call.facts.account_id(),
+        call.info.account_id(),
         authority::replaced_call(refer, node.services),
     ) {
         // An attended transfer by a peer without an account takes the path of `refer_in.rs`.
@@ -105,7 +105,7 @@ pub(in crate::call) fn redial(
     if replaced.times.answered.is_some() || replaced.direction == Direction::Outbound {
         return None;
     }
-    let callees = Callees::of(call, node).filter(|_| call.facts.account.is_some())?;
+    let callees = Callees::of(call, node).filter(|_| call.info.account.is_some())?;
     let request = callees.dialled_by_phone(replaced.parties.to.as_str())?;
     Some(as_target(request, &callees, refer, node))
 }
@@ -118,7 +118,7 @@ pub(in crate::call) fn call_back(
 ) -> Option<OutboundRequest> {
     let mut callees = Callees::of(call, node)?;
     callees.timeout = Some(timeout);
-    let request = callees.named(call.facts.account_id()?.as_str())?;
+    let request = callees.named(call.info.account_id()?.as_str())?;
     Some(in_place_of_referrer(request, &callees))
 }
 
@@ -299,7 +299,7 @@ fn move_to_phone(
     bridge::join(
         room.as_str(),
         &mut call.participant,
-        &mut call.facts,
+        &mut call.info,
         cx.services,
     );
     move_room::to_room(call, room, cx)

@@ -60,7 +60,7 @@ impl LiveCall {
             room_config,
             former_room: self.failover.take_room(),
             restrictions: self.failover.take_restrictions(),
-            residency: self.facts.residency.clone(),
+            residency: self.info.residency.clone(),
             replaces: entry::replaces(self.profile()),
             sink,
             at: tandem_telemetry::now(),
@@ -96,7 +96,7 @@ impl LiveCall {
         };
         entry
             .attributes
-            .extend(std::mem::take(&mut self.facts.from_headers));
+            .extend(std::mem::take(&mut self.info.from_headers));
         if let Some(stream) = self.media.stream() {
             let rate = stream.codec.sample_rate().to_string();
             entry
@@ -184,7 +184,7 @@ impl LiveCall {
         // A call that is in a bridge has rung before.
         if let Call::Inbound(call) = &mut self.state_machine
             && has_callees
-            && self.facts.bridge.is_none()
+            && self.info.bridge.is_none()
         {
             call.expect_callees();
         }

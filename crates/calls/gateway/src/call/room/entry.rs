@@ -43,13 +43,13 @@ pub(in crate::call) fn first_entry(call: CallProfile<'_>, node: LocalNode<'_>) -
         &inbound.rule,
         inbound.trunk.as_deref(),
         &attempt,
-        &call.facts.caller_host,
+        &call.info.caller_host,
         call.id,
         suffix,
         &node.services.plane.vault().pseudonym_key(),
     )
     .ok()?;
-    if let Some(account) = &call.facts.account {
+    if let Some(account) = &call.info.account {
         made.present_account(account, &inbound.rule, &attempt);
     }
     Some(made)
@@ -76,7 +76,7 @@ pub(super) fn replaces(call: CallProfile<'_>) -> Replaces {
     match call.side {
         Side::Outbound(outbound) if outbound.request().participant.may_replace => Replaces::Anybody,
         Side::Outbound(_) => Replaces::Nobody,
-        Side::Inbound(_) if call.facts.account.is_some() => Replaces::Anybody,
+        Side::Inbound(_) if call.info.account.is_some() => Replaces::Anybody,
         Side::Inbound(inbound) if has_unique_room(&inbound.rule) => Replaces::Nobody,
         Side::Inbound(inbound) => Replaces::SameOrigin(way_in(call, inbound).into()),
     }
@@ -86,7 +86,7 @@ pub(super) fn replaces(call: CallProfile<'_>) -> Replaces {
 /// call replaces only one that has come the same way, as when a caller dials again after losing its network.
 fn way_in(call: CallProfile<'_>, inbound: &Inbound) -> String {
     let trunk = inbound.trunk.as_ref().map_or("", |trunk| trunk.id.as_str());
-    let is_hidden = call.facts.is_private || inbound.rule.spec.hide_phone_number;
+    let is_hidden = call.info.is_private || inbound.rule.spec.hide_phone_number;
     // A carrier has many addresses. At an open trunk, the address is all that tells callers apart.
     let source = (!call.is_admitted()).then(|| call.flow.peer.ip());
     format!("{trunk} {is_hidden} {source:?}")

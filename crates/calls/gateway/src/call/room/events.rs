@@ -90,15 +90,15 @@ pub(crate) fn agent_joined(call: &mut LiveCall, name: &str, cx: &CallContext<'_>
 /// Narrows the regions that a call's data may be in to those that its room allows too. The call's SIPREC session has
 /// the audio of the other participants, and its failover copies have the state of the room.
 pub(crate) fn room_bound(call: &mut LiveCall, of_room: &Residency, cx: &mut CallContext<'_>) {
-    let common = call.facts.residency.intersection(of_room);
-    let Some(common) = common.filter(|common| *common != call.facts.residency) else {
+    let common = call.info.residency.intersection(of_room);
+    let Some(common) = common.filter(|common| *common != call.info.residency) else {
         return;
     };
     tracing::debug!(call = %call.id, regions = %common, "a call is bound to the regions of its room");
     cx.services.plane.calls().update(&call.id, |record| {
         record.details.residency = common.clone();
     });
-    call.facts.residency = common;
+    call.info.residency = common;
     call.failover.note_residency();
     if recording::is_outside(call.profile(), cx.node()) {
         cx.siprec.withhold(&call.id, cx.endpoint, cx.now);
@@ -116,7 +116,7 @@ pub(crate) fn follow_room(call: &mut LiveCall, checkpoint: Checkpoint, cx: &Call
         let now = tandem_telemetry::now();
         let participant = cx.cluster.reenter(
             checkpoint,
-            call.facts.residency.clone(),
+            call.info.residency.clone(),
             leg,
             audio,
             sink,

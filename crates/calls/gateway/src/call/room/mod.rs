@@ -19,7 +19,7 @@ use tandem_sip_proto::reason_phrase;
 use super::Side;
 use super::media::CallMedia;
 use super::options::CallProfile;
-use crate::facts::Facts;
+use crate::call_info::CallInfo;
 use crate::services::Services;
 
 /// The participant of a call. Outside a room, changes and messages are ignored.
@@ -106,8 +106,8 @@ impl RoomParticipant {
 
     /// For a call that is about to leave on purpose: lets the call that it is bridged with stay in the room. Calls in a
     /// bridge otherwise end together.
-    pub(super) fn part(&mut self, facts: &Facts, services: &Services) {
-        if facts.bridge.is_some() {
+    pub(super) fn part(&mut self, info: &CallInfo, services: &Services) {
+        if info.bridge.is_some() {
             self.set_attributes(&[(BRIDGED_CALL_ATTRIBUTE, "")], services);
         }
     }

@@ -27,7 +27,7 @@ pub(crate) fn on_request(
     }
     // The room's node would refuse the call too, but only after it has left its old room, and so end it.
     if let Some(region) = &request.room_region
-        && !call.facts.residency.allows(Some(region))
+        && !call.info.residency.allows(Some(region))
     {
         tracing::debug!(call = %call.id, "a move is refused: the room is outside the call's regions");
         return Err(MoveError::OutsideRegions);
@@ -146,7 +146,7 @@ fn change_room(
         room_config: None,
         former_room: None,
         restrictions: tandem_rooms::Restrictions::default(),
-        residency: call.facts.residency.clone(),
+        residency: call.info.residency.clone(),
         replaces: Replaces::Anybody,
         sink: sink.clone(),
         at: tandem_telemetry::now(),
@@ -180,7 +180,7 @@ fn change_room(
         }
     };
     let mut former = std::mem::replace(&mut call.participant, participant);
-    former.part(&call.facts, cx.services);
+    former.part(&call.info, cx.services);
     call.participant.succeed(former, cx.services);
     let calls = cx.services.plane.calls();
     calls.update(&call.id, |record| {

@@ -105,7 +105,7 @@ impl GetRemoteHeaders {
         let has = |names: &[String], name: &str| {
             names.iter().any(|other| other.eq_ignore_ascii_case(name))
         };
-        let fields = call.facts.remote_headers.to_map(call.hides_number());
+        let fields = call.info.remote_headers.to_map(call.hides_number());
         let mut headers: BTreeMap<_, _> = fields
             .iter()
             .filter_map(|(name, value)| Some((name.as_str(), filter.shown(name, value)?)))

@@ -45,7 +45,7 @@ pub(in crate::call) fn handle_failure(
 /// The other party of the call's bridge has left.
 pub(in crate::call) fn handle_bridge_end(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     // A callee that has not answered leaves the bridge, too. The outcome of its ring tells why.
-    if call.facts.bridge.is_none() || cx.ringing.involves(call.slot) {
+    if call.info.bridge.is_none() || cx.ringing.involves(call.slot) {
         return;
     }
     if call.script.running().script.is_dialling() {

@@ -16,8 +16,8 @@ const HIDDEN: &str = "anonymous";
 
 /// The calling and the called number. That of the peer is hidden if the room does not see it either.
 pub(super) fn parties(call: CallProfile<'_>) -> [&str; 2] {
-    let from = &*call.facts.caller;
-    let to = &*call.facts.called;
+    let from = &*call.info.caller;
+    let to = &*call.info.called;
     match call.side {
         Side::Inbound(_) if call.hides_number() || from.is_empty() => [HIDDEN, to],
         Side::Outbound(_) if call.hides_number() => [from, HIDDEN],
@@ -98,7 +98,7 @@ fn seconds(duration: Duration) -> u64 {
 /// The peer's `X-` header fields, as far as its room may see them.
 fn custom_headers(call: CallProfile<'_>, services: &Services) -> Fields {
     let filter = call.header_filter(services);
-    let headers = call.facts.remote_headers.to_map(false).into_iter();
+    let headers = call.info.remote_headers.to_map(false).into_iter();
     headers
         .filter(|(name, _)| name.starts_with("X-") || name.starts_with("x-"))
         .filter_map(|(name, value)| {

@@ -282,7 +282,7 @@ pub(super) fn poll_action(
     if is_revoked {
         running.script.handle_revocation();
     }
-    running.recordings.bind_to(&call.facts.residency);
+    running.recordings.bind_to(&call.info.residency);
     running.recordings.update(&mut running.script, now);
     let action = running.script.poll_action(now);
     // The `action` of a verb is asked in the same run of actions that ends its recording.

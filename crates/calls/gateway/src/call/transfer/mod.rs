@@ -80,7 +80,7 @@ fn repeat_with_sip_uri(call: &mut LiveCall, cx: &mut CallContext<'_>) -> bool {
     let Some(request) = call.transfer.repeatable() else {
         return false;
     };
-    let is_phone = call.facts.account.is_some();
+    let is_phone = call.info.account.is_some();
     let domain = call
         .side
         .dialog()
@@ -140,7 +140,7 @@ pub(super) fn handle_refer(
     cx: &mut CallContext<'_>,
 ) {
     let own = cx.endpoint.refused_networks();
-    let requested = if call.facts.count_dial(cx.config.max_dials) {
+    let requested = if call.info.count_dial(cx.config.max_dials) {
         refer_in::referred_request(
             call.profile(),
             refer.message,

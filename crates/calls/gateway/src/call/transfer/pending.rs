@@ -65,12 +65,12 @@ impl PendingTransfers {
             .chain(&mut call_back)
         {
             request.limits.transfers = transfers(call) + 1;
-            if call.facts.bridge.is_some() {
+            if call.info.bridge.is_some() {
                 let attributes = &mut request.participant.attributes;
                 attributes.insert(REFERRER_ATTRIBUTE.into(), call.id.as_str().into());
             }
         }
-        let party = call.facts.bridge.clone().map(|id| TransferredParty {
+        let party = call.info.bridge.clone().map(|id| TransferredParty {
             bridge: RoomBridge::new(room, id, call.id.clone()),
             call_back,
         });

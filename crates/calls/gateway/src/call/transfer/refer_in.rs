@@ -177,7 +177,7 @@ pub(super) fn referred_request(
     let trunk = trunk.filter(|id| first_trunk(&catalog, id).is_some());
     if !call.is_answered
         || pending::transfers(call) >= MAX_TRANSFERS
-        || (trunk.is_none() && call.facts.account.is_none())
+        || (trunk.is_none() && call.info.account.is_none())
     {
         return Err(refused());
     }
@@ -207,7 +207,7 @@ pub(super) fn referred_request(
     }
     // An account's transfers stay within its own trunk and destinations.
     let trunk = trunk
-        .filter(|_| call.facts.account.is_none())
+        .filter(|_| call.info.account.is_none())
         .ok_or(Refused::new(404, ReasonCode::NoRule))?;
     let number =
         referred_number(&refer_request).ok_or(Refused::new(400, ReasonCode::BadRequest))?;
@@ -239,7 +239,7 @@ pub(super) fn referred_request(
         node.services,
     );
     let bridge = call
-        .facts
+        .info
         .bridge
         .clone()
         .map(|bridge| (BRIDGE_ATTRIBUTE.into(), bridge));

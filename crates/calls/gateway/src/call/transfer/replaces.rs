@@ -176,7 +176,7 @@ fn authenticate_or_refuse(
     intake: &Intake<'_>,
     cx: &mut CallContext<'_>,
 ) -> bool {
-    if let Some(account) = &call.facts.account {
+    if let Some(account) = &call.info.account {
         return cx.auth.verify_account_or_refuse(
             account,
             intake.request(),
@@ -260,7 +260,7 @@ fn replace(
     );
     call.failover
         .peer_replaced(&mut call.media, cx.services, cx.now);
-    call.facts.remote_headers = RemoteHeaders::of(invite.message);
+    call.info.remote_headers = RemoteHeaders::of(invite.message);
     call.session = replacement.session;
     match &mut call.side {
         Side::Inbound(inbound) => {
@@ -271,7 +271,7 @@ fn replace(
         }
         Side::Outbound(outbound) => outbound.continue_in(dialog, cx.endpoint, cx.now),
     }
-    call.peer.begin_dialog(call.side.dialog(), &call.facts);
+    call.peer.begin_dialog(call.side.dialog(), &call.info);
     cx.calls.await_ack(invite.tx, call.slot);
     peer_changed(call, replacement.stream, cx.services);
     let capture = &cx.services.capture;

@@ -133,8 +133,8 @@ fn request(
         node.services,
     );
     request.owner = call.fallback_owner();
-    request.owner.account = call.facts.account_id().cloned();
-    request.limits.max_forwards = call.facts.hops_left;
+    request.owner.account = call.info.account_id().cloned();
+    request.limits.max_forwards = call.info.hops_left;
     request.participant.caller_codec = record.codec.map(Box::from);
     // Several callers may wait in one room, and equal identities would replace each other.
     request.participant.identity =
@@ -171,9 +171,9 @@ pub(super) fn settle(caller: &mut LiveCall, cx: &mut CallContext<'_>) {
     cx.fallback_calls.roles.remove(caller.slot);
     cx.fallback_calls.roles.remove(callee);
     let id = caller.id.as_str();
-    bridge::join(id, &mut caller.participant, &mut caller.facts, cx.services);
+    bridge::join(id, &mut caller.participant, &mut caller.info, cx.services);
     cx.with_call(callee, |callee, cx| {
-        bridge::join(id, &mut callee.participant, &mut callee.facts, cx.services)
+        bridge::join(id, &mut callee.participant, &mut callee.info, cx.services)
     });
     caller
         .participant

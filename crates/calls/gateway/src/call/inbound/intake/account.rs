@@ -61,7 +61,7 @@ impl Intake<'_> {
     /// Whether the account in From, which is not proved yet, would make an emergency call with this INVITE.
     pub(super) fn may_be_emergency(&self, cx: &CallContext<'_>) -> bool {
         let catalog = cx.services.plane.catalog_of(self.project());
-        let named = catalog.accounts().dialled(&self.facts.caller);
+        let named = catalog.accounts().dialled(&self.info.caller);
         named.is_some_and(|account| {
             let dialled = self.dialled_by(account, cx.services);
             emergency::number(&catalog, account, &dialled).is_some()
@@ -94,13 +94,13 @@ impl Intake<'_> {
         tracing::debug!(call = %self.id, account = %account.id, "an INVITE has proved its account");
         // Some phones withhold their number only by an anonymous From (RFC 3323 §4.1.1.3).
         let is_anonymous = self.written_caller().eq_ignore_ascii_case("anonymous");
-        self.facts.is_private |= is_anonymous;
+        self.info.is_private |= is_anonymous;
         // A phone can write anything into From.
-        self.facts.caller = account.spec.caller_id().into();
-        self.facts.called = self.dialled_by(&account, cx.services).into();
-        self.facts.account = Some(account);
+        self.info.caller = account.spec.caller_id().into();
+        self.info.called = self.dialled_by(&account, cx.services).into();
+        self.info.account = Some(account);
         let uri = Uri::parse(self.invite.request_uri()).ok();
-        self.facts.instance = uri.and_then(|uri| uri.param(b"gr")?).map(headers::text);
+        self.info.instance = uri.and_then(|uri| uri.param(b"gr")?).map(headers::text);
         let decision = self.decide(None, cx.services);
         self.admit(&decision, cx);
     }
@@ -126,7 +126,7 @@ impl Intake<'_> {
 
 fn origin(intake: &Intake<'_>, bindings: &[Binding], is_carrier: bool) -> SenderEvidence {
     let source = intake.flow.peer;
-    let from_host = &*intake.facts.caller_host;
+    let from_host = &*intake.info.caller_host;
     let is_dialled_domain = Uri::parse(intake.invite.request_uri())
         .is_ok_and(|uri| uri.host().eq_ignore_ascii_case(from_host.as_bytes()));
     let mut registered = bindings.iter().map(|binding| binding.flow.peer);

@@ -38,8 +38,8 @@ impl Intake<'_> {
         );
         let caller = read.caller.into();
         let called = read.called.into();
-        self.facts.caller = caller;
-        self.facts.called = called;
+        self.info.caller = caller;
+        self.info.called = called;
     }
 
     /// The user in From, which may be the user of an account or of a trunk.

@@ -13,7 +13,7 @@ use crate::call::room::entry::first_entry;
 use crate::callbacks::PendingCallback;
 use crate::command::{GatewayCommand, RouteResponse};
 use crate::routing::answer::MAX_ANSWER_LEN;
-use crate::routing::request::{self, CallInfo};
+use crate::routing::request::{self, CallToRoute};
 use crate::services::Services;
 
 /// The outcome reaches the call's thread as [`GatewayCommand::Routed`].
@@ -26,9 +26,9 @@ pub(super) fn ask(
 ) -> Result<PendingCallback, Failure> {
     let callbacks = &node.services.callbacks;
     let identity = first_entry(call, node).map(|entry| entry.identity);
-    let facts = facts(call, inbound, identity.as_deref(), node.services);
+    let to_route = call_to_route(call, inbound, identity.as_deref(), node.services);
     let signer = callbacks.keys().signer(call.id.project(), None);
-    let request = request::unsigned(url, &facts, tandem_telemetry::now())?;
+    let request = request::unsigned(url, &to_route, tandem_telemetry::now())?;
     tracing::debug!(call = %call.id, ?timeout, "the routing callback is asked");
     let slot = call.slot.number();
     let sender = node.command_sender.clone();
@@ -40,24 +40,24 @@ pub(super) fn ask(
 }
 
 /// The contents of the request. The callback learns no more of a hidden caller than the room does.
-fn facts<'a>(
+fn call_to_route<'a>(
     call: CallProfile<'a>,
     inbound: &'a Inbound,
     identity: Option<&'a str>,
     services: &Services,
-) -> CallInfo<'a> {
+) -> CallToRoute<'a> {
     let is_hidden = call.hides_number();
     let filter = call.header_filter(services);
-    let fields = call.facts.remote_headers.to_map(is_hidden).into_iter();
+    let fields = call.info.remote_headers.to_map(is_hidden).into_iter();
     let shown = fields.filter_map(|(name, value)| {
         let value = filter.shown(&name, &value)?;
         Some((name.to_ascii_lowercase(), value))
     });
-    let account = call.facts.account_id().filter(|_| !is_hidden);
-    CallInfo {
+    let account = call.info.account_id().filter(|_| !is_hidden);
+    CallToRoute {
         call_id: call.id.as_str(),
-        from: if is_hidden { "" } else { &call.facts.caller },
-        to: &call.facts.called,
+        from: if is_hidden { "" } else { &call.info.caller },
+        to: &call.info.called,
         number_is_hidden: is_hidden,
         participant_identity: identity.unwrap_or_default(),
         source_ip: (!is_hidden).then(|| call.flow.peer.ip().to_canonical()),

@@ -1,4 +1,4 @@
-//! The *facts* of a call: its caller and callee, and other values that are settled while it is set up and needed later.
+//! Information about a call: its caller and callee, and other values that are settled while it is set up and needed later.
 //! Most come from the INVITE of an inbound call, or from the request for an outbound one.
 
 use std::sync::Arc;
@@ -14,7 +14,7 @@ use crate::sip::remote_headers::RemoteHeaders;
 
 /// The parties of a call, and the values that come with them.
 #[derive(Clone, Default)]
-pub(crate) struct Facts {
+pub(crate) struct CallInfo {
     pub(crate) caller: Box<str>,
     pub(crate) called: Box<str>,
     pub(crate) caller_host: Box<str>,
@@ -43,7 +43,7 @@ pub(crate) struct Facts {
     pub(crate) sensitive_inputs: SensitiveInputs,
 }
 
-impl Facts {
+impl CallInfo {
     pub(crate) fn account_id(&self) -> Option<&AccountId> {
         self.account.as_ref().map(|account| &account.id)
     }
