@@ -86,7 +86,7 @@ impl Deref for CallView {
 
 /// The ways in which a record may be worse than another node's record of the same call, the gravest first.
 #[derive(Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Doubts {
+pub(crate) struct RecordDefects {
     is_lost: bool,
     /// The node has concluded the end from the peer's silence, as it would after a failover.
     is_inferred: bool,
@@ -94,7 +94,7 @@ pub(crate) struct Doubts {
     is_redacted: bool,
 }
 
-impl Doubts {
+impl RecordDefects {
     pub(crate) fn new(call: &wire::Call) -> Self {
         let reason = ReasonCode::of_code(&call.reason);
         Self {

@@ -25,7 +25,7 @@ use tandem_wire::admin as wire;
 
 use super::CallFinder;
 use crate::call_to_wire::{call_to_wire, time};
-use crate::call_view::{CallView, Doubts};
+use crate::call_view::{CallView, RecordDefects};
 use crate::hidden_numbers::{as_seen_by, hides_numbers};
 
 const PAGE_SIZE: PageSize = PageSize {
@@ -55,7 +55,7 @@ pub struct Scan {
 }
 
 impl CallFinder {
-    /// The first `wanted` calls of [`Self::list`] that also pass `filter`. That sees hidden numbers only masked, so a search
+    /// The latest `wanted` calls that match `request` and pass `filter`. That sees hidden numbers only masked, so a search
     /// cannot reveal one digit by digit.
     ///
     /// # Errors
@@ -72,10 +72,15 @@ impl CallFinder {
         let mut scanned = 0;
         while scanned < MAX_SCANNED {
             // One more shows whether a further page exists. The batches grow while the filter passes few calls.
-            request.limit = wanted
+            let limit = wanted
                 .saturating_add(scanned + 1)
-                .clamp(MIN_BATCH, MAX_BATCH) as u32;
-            let batch = self.list(context, request.clone()).await?.message;
+                .clamp(MIN_BATCH, MAX_BATCH);
+            request.limit = limit as u32;
+            let mut batch = self.gather(context, &request).await?;
+            sort_and_dedup(&mut batch.calls);
+            let is_last = batch.calls.len() <= limit;
+            // Strictly by time, without the quota for refused calls. Numbered pages need the same order for every limit.
+            batch.calls.truncate(limit);
             let warning =
                 |problem: &String| format!("partial answer: {}", problem.escape_default());
             scan.warnings.extend(batch.problems.iter().map(warning));
@@ -89,10 +94,10 @@ impl CallFinder {
                 cursor.advance(&call);
                 scan.calls.extend(passes.then_some(call));
             }
-            if batch.next_page_token.is_empty() {
+            if is_last {
                 return Ok(scan);
             }
-            request.page_token = batch.next_page_token;
+            request.page_token = write_token(&cursor);
         }
         scan.next_token = Some(request.page_token);
         Ok(scan)
@@ -107,8 +112,36 @@ impl CallFinder {
         context: &Context,
         request: wire::ListCallsRequest,
     ) -> Outcome<wire::ListCallsResponse> {
+        let mut answer = self.gather(context, &request).await?;
+        // Only the asking node cuts the page, after it has merged the calls of all nodes.
+        if context.is_forwarded {
+            return Ok(answer.into());
+        }
+        let cursor = Cursor::read(&request.page_token)?;
+        let limit = PAGE_SIZE.of(request.limit);
+        // Over gRPC a page must also fit into the client's largest message.
+        let longest = answer
+            .calls
+            .iter()
+            .map(|call| call.encoded_len() + CALL_OVERHEAD)
+            .max();
+        let fitting = context
+            .max_page_len
+            .zip(longest)
+            .map(|(max_len, longest)| max_len / longest);
+        let limit = fitting.map_or(limit, |fitting| fitting.clamp(1, limit));
+        answer.next_page_token = cursor.cut_page(&mut answer.calls, limit);
+        Ok(answer.into())
+    }
+
+    /// One more call than the page has, from each table of each node. They are in no order, and some are there twice.
+    async fn gather(
+        &self,
+        context: &Context,
+        request: &wire::ListCallsRequest,
+    ) -> Result<wire::ListCallsResponse, ApiError> {
         context.caller.check(Grant::SipRead)?;
-        let query = query(&request, hides_numbers(&context.caller))?;
+        let query = query(request, hides_numbers(&context.caller))?;
         let cursor = Cursor::read(&request.page_token)?;
         let limit = PAGE_SIZE.of(request.limit);
         let mut answer = wire::ListCallsResponse {
@@ -140,13 +173,12 @@ impl CallFinder {
         if has_ended_calls {
             answer.problems.extend(self.records.losses(query.since));
         }
-        // Only the asking node cuts the page, after it has merged the calls of all nodes.
         if context.is_forwarded {
-            return Ok(answer.into());
+            return Ok(answer);
         }
         // Other nodes have only copies of this one's calls.
         if request.node_id != self.plane.node_id() {
-            let asked = Request::protobuf(context, &request);
+            let asked = Request::protobuf(context, request);
             let method = (ADMIN_SERVICE, "ListCalls");
             // A busy node needs seconds for a page of an export, which would otherwise go on without its records.
             let replies = if has_ended_calls && limit > MAX_QUICK_PAGE {
@@ -174,19 +206,7 @@ impl CallFinder {
         // Every voter reports a loss.
         answer.problems.sort();
         answer.problems.dedup();
-        // Over gRPC a page must also fit into the client's largest message.
-        let longest = answer
-            .calls
-            .iter()
-            .map(|call| call.encoded_len() + CALL_OVERHEAD)
-            .max();
-        let fitting = context
-            .max_page_len
-            .zip(longest)
-            .map(|(max_len, longest)| max_len / longest);
-        let limit = fitting.map_or(limit, |fitting| fitting.clamp(1, limit));
-        answer.next_page_token = cursor.cut_page(&mut answer.calls, limit);
-        Ok(answer.into())
+        Ok(answer)
     }
 }
 
@@ -194,6 +214,14 @@ impl CallFinder {
 #[must_use]
 pub fn is_page_token(text: &str) -> bool {
     Cursor::read(text).is_ok()
+}
+
+/// Leaves the best record of each call, the latest call first.
+fn sort_and_dedup(calls: &mut Vec<wire::Call>) {
+    // A call may be listed twice: a second node has a copy, and after a partition a record of its own. The best
+    // record sorts first, and so survives `dedup_by`.
+    calls.sort_by_cached_key(|call| (Reverse(Position::of(call)), RecordDefects::new(call)));
+    calls.dedup_by(|one, other| one.call_id == other.call_id && one.started_at == other.started_at);
 }
 
 fn listed(call: &StoredCall, table: Table, caller: &Caller) -> wire::Call {
@@ -247,12 +275,7 @@ impl Cursor {
 
     /// Reduces the calls of all nodes to one page. Returns the token of the next page, which is empty after the last.
     fn cut_page(mut self, calls: &mut Vec<wire::Call>, limit: usize) -> String {
-        // A call may be listed twice: a second node has a copy, and after a partition a record of its own. The best
-        // record sorts first, and so survives `dedup_by`.
-        calls.sort_by_cached_key(|call| (Reverse(Position::of(call)), Doubts::new(call)));
-        calls.dedup_by(|one, other| {
-            one.call_id == other.call_id && one.started_at == other.started_at
-        });
+        sort_and_dedup(calls);
         if calls.len() <= limit {
             return String::new();
         }

@@ -22,7 +22,7 @@ use tandem_wire::admin as wire;
 
 pub use self::list::{MAX_SCANNED, Scan, is_page_token};
 use crate::call_to_wire::unknown;
-use crate::call_view::{CallView, Doubts};
+use crate::call_view::{CallView, RecordDefects};
 use crate::records::Records;
 
 /// How long the databases wait for the memory of other nodes. It allows for one round trip to another continent.
@@ -78,7 +78,7 @@ impl CallFinder {
             )
         });
         match here {
-            Ok(Some(call)) if Doubts::new(&call).is_empty() => Ok(CallView(call)),
+            Ok(Some(call)) if RecordDefects::new(&call).is_empty() => Ok(CallView(call)),
             here => self.best_record(context, id, here).await.map(CallView),
         }
     }
@@ -103,7 +103,7 @@ impl CallFinder {
             .flat_map(Reply::read::<wire::Call>)
             .chain(here.clone().unwrap_or_default())
             // A copy may still lack the trace, and then explains less.
-            .min_by_key(|call| (Doubts::new(call), Reverse(call.cause.len())))
+            .min_by_key(|call| (RecordDefects::new(call), Reverse(call.cause.len())))
             .ok_or_else(|| here.err().unwrap_or_else(unknown))
     }
 
@@ -157,7 +157,7 @@ impl CallFinder {
 
     fn recent(&self, context: &Context, id: &CallId) -> Option<CallView> {
         let call = self.view(context, &self.plane.calls().get(id)?);
-        (call.state() != CallState::Ended || Doubts::new(&call).is_empty()).then_some(call)
+        (call.state() != CallState::Ended || RecordDefects::new(&call).is_empty()).then_some(call)
     }
 
     /// A shortcut for bots that poll a live call through any node. It reads no database, and waits for no third node.
