@@ -92,6 +92,8 @@ async def check(lk):
     await lk.room.delete_room(api.DeleteRoomRequest(room=ROOM))
     while (await lk.egress.list_egress(api.ListEgressRequest(room_name=ROOM, active=True))).items:
         await asyncio.sleep(0.05)
+    for narrowing in ({"active": True}, {"room_name": "another"}):
+        assert not (await lk.egress.list_egress(api.ListEgressRequest(egress_id=single.egress_id, **narrowing))).items
     listed = await lk.egress.list_egress(api.ListEgressRequest(room_name=ROOM))
     files = {info.file_results[0].filename: heard(info) for info in listed.items}
     assert files == {

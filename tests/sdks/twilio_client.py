@@ -1,6 +1,7 @@
 """Twilio's own library against a node: it places, transfers, records and ends calls, writes the TwiML, and validates every signature."""
 
 import asyncio
+import json
 import os
 import re
 import sys
@@ -9,7 +10,7 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 
 from aiohttp import web
-from twilio.base.exceptions import TwilioRestException
+from twilio.base.exceptions import TwilioException, TwilioRestException
 from twilio.request_validator import RequestValidator
 from twilio.rest import Client
 from twilio.twiml.voice_response import Connect, VoiceResponse
@@ -101,6 +102,10 @@ async def refusal(request, **fields):
         await asyncio.to_thread(request, **fields)
     except TwilioRestException as error:
         return error.status, error.code
+    except TwilioException as error:
+        # A list raises only the base class, with the response as its second argument.
+        response = error.args[1]
+        return response.status_code, json.loads(response.text)["code"]
     raise AssertionError("the request has succeeded")
 
 

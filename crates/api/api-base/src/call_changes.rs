@@ -45,7 +45,7 @@ impl CallChanges {
     ///
     /// # Errors
     /// As [`Self::flush`].
-    pub async fn flush_facts(&self, call: &CallId) -> Result<(), ApiError> {
+    pub async fn flush_saved_state(&self, call: &CallId) -> Result<(), ApiError> {
         Ok(self
             .replication
             .flush(None, call, CallChange::Facts)

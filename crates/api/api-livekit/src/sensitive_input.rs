@@ -90,7 +90,7 @@ impl SensitiveInputService {
             .map_err(error)?;
         // The caller begins to type after the response, so a gateway that takes the call over must know of the input by then.
         if is_change {
-            self.call_changes.flush_facts(&call).await?;
+            self.call_changes.flush_saved_state(&call).await?;
         }
         let info = |id: Box<str>| wire::SensitiveInputInfo {
             sensitive_input_id: id.into(),

@@ -29,7 +29,7 @@ use crate::to_wire::{CallResource, call_sid};
 /// The beginning of the name of a new call's room.
 const ROOM_PREFIX: &str = "call-";
 
-/// The handlers of `Calls`.  A change of a call that is not live at this node fails with [`unknown_call`].
+/// The handlers of `Calls`. A change of a call that is not live at this node fails with [`unknown_call`].
 pub(crate) struct Calls {
     plane: ControlPlane,
     rooms: Cluster,
@@ -206,7 +206,7 @@ impl Calls {
             ScriptRefusal::Script(_) => TwilioCode::InvalidParameter.with_text(refusal.to_string()),
         })?;
         // Waits until the call's copies at other nodes have the new script, so that a take-over cannot undo the change.
-        self.call_changes.flush_facts(call).await?;
+        self.call_changes.flush_saved_state(call).await?;
         Ok(state)
     }
 

@@ -39,9 +39,13 @@ impl Form {
         &self.fields
     }
 
-    /// Refuses a field that has two different values, because a filter would apply only the last.
-    pub(crate) fn refuse_repeats(&self) -> Result<(), ApiError> {
+    /// Refuses a filter that has two values, of which only the last would apply. Also refuses an empty one, which usually
+    /// comes from an unset variable, and would select everything.
+    pub(crate) fn check_filters(&self) -> Result<(), ApiError> {
         for (name, value) in &self.fields {
+            if value.is_empty() {
+                return Err(wrong(name, value, "give it a value, or leave it out"));
+            }
             if self
                 .fields
                 .iter()

@@ -29,7 +29,6 @@ pub(crate) struct Paging {
 impl Paging {
     /// Takes [`PAGE_PARAMETERS`] from a form whose filters have not been read yet.
     pub(crate) fn read(path: &str, form: &mut Form) -> Result<Self, ApiError> {
-        form.refuse_repeats()?;
         let number = form.take_with(
             "Page",
             |text| text.parse::<u32>().ok(),
@@ -42,6 +41,7 @@ impl Paging {
         )?;
         let size = size.unwrap_or(DEFAULT_PAGE_SIZE).clamp(1, MAX_PAGE_SIZE);
         let token = form.take("PageToken");
+        form.check_filters()?;
         let query = form_urlencoded::Serializer::new(String::new())
             .extend_pairs(form.unread())
             .append_pair("PageSize", &size.to_string())

@@ -244,7 +244,11 @@ impl Recordings {
             .rev()
             .filter(|id| before.as_ref().is_none_or(|before| *id < before))
         {
-            let info = self.egress.get_egress(context, id).await?;
+            let info = match self.egress.get_egress(context, id).await {
+                // It was deleted during this request.
+                Err(error) if error.code == Code::NotFound => continue,
+                info => info?,
+            };
             found.extend(created.passes(Some(started(&info))).then_some(info));
             if found.len() > paging.wanted() {
                 break;
@@ -267,7 +271,7 @@ impl Recordings {
             found => Some(found?),
         };
         let ids = CallRecordings::new(self.egress.clone(), context.project())
-            .ids_of_call(&id, record.as_ref())
+            .ids_of_call(context, &id, record.as_ref())
             .await;
         Ok((record.is_some() || !ids.is_empty()).then_some(ids))
     }

@@ -87,6 +87,17 @@ impl JsonObject {
         }
     }
 
+    /// Refuses the first field that is not among these.
+    pub(super) fn refuse_all_but(&self, known: &[&str]) -> Result<(), ApiError> {
+        match self.0.keys().find(|name| !known.contains(&name.as_str())) {
+            Some(name) => Err(wrong(
+                &format!("{name:.80}"),
+                format!("is not supported: use only {}", known.join(", ")),
+            )),
+            None => Ok(()),
+        }
+    }
+
     /// A warning for each of these fields that is present.
     pub(super) fn warn_without_effect(&self, names: &[&str]) -> Vec<String> {
         let present = names.iter().filter(|name| self.0.contains_key(**name));

@@ -2,7 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 use tandem_api_base::auth::Grant;
-use tandem_api_base::{ApiError, Code};
+use tandem_api_base::methods::route::ignored;
+use tandem_api_base::{Answer, ApiError, Code};
 use tandem_api_calls::EgressService;
 use tandem_model::Timestamp;
 use tandem_wire::livekit as wire;
@@ -73,7 +74,10 @@ impl Recordings {
         body: Body<'_, RecordingName>,
     ) -> Outcome<Message> {
         request.context.caller.check(Grant::RoomRecord)?;
-        let RecordingName { room_id, id } = body.parse()?;
+        let object = body.object()?;
+        let RecordingName { room_id, id } = object.read()?;
+        // A misspelt `id` would end all recordings of the room.
+        object.refuse_all_but(&["roomId", "id"])?;
         let list = wire::ListEgressRequest {
             room_name: room_id.clone(),
             active: true,
@@ -128,7 +132,11 @@ impl Recordings {
             found.extend(items);
             list.page_token = listed.message.next_page_token;
             if list.page_token.is_none() || found.len() > page.end() || read >= MAX_LISTED {
-                return Ok(page.select(found.into_iter(), Recording::new).into());
+                let mut answer = Answer::from(page.select(found.into_iter(), Recording::new));
+                if filter.with_transcription == Some("true") {
+                    answer.warnings.push(ignored("withTranscription"));
+                }
+                return Ok(answer);
             }
         }
     }
@@ -175,6 +183,8 @@ pub(crate) struct RecordingFilter<'a> {
     session_id: Option<&'a str>,
     /// Another name for `roomId`.
     query: Option<&'a str>,
+    /// Has no effect, because recordings have no transcriptions.
+    with_transcription: Option<&'a str>,
 }
 
 impl<'a> RecordingFilter<'a> {
@@ -183,6 +193,7 @@ impl<'a> RecordingFilter<'a> {
             room_id: query.get("roomId"),
             session_id: query.get("sessionId"),
             query: query.get("query"),
+            with_transcription: query.get("withTranscription"),
         }
     }
 }

@@ -127,7 +127,7 @@ impl CallScripts {
             .map_err(refused)?
             .streams;
         if is_change {
-            self.call_changes.flush_facts(&call).await?;
+            self.call_changes.flush_saved_state(&call).await?;
         }
         Ok(streams)
     }

@@ -225,7 +225,7 @@ impl Dispatcher {
         }
     }
 
-    /// Asks the other nodes. If none has the call or room, the handler has the last word: a call may have moved here
+    /// Asks the other nodes. If none has the call or room, the handler runs here once more: a call may have moved here
     /// meanwhile, or may be on record as ended.
     async fn serve_at_host(
         &self,

@@ -73,7 +73,7 @@ impl CallService {
         });
         match moved.await {
             Ok(()) => {
-                self.call_changes.flush_facts(&call).await?;
+                self.call_changes.flush_saved_state(&call).await?;
                 Ok(Response {}.into())
             }
             // The call is at another gateway, which need not be the node of its room.

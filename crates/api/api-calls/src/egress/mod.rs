@@ -329,7 +329,11 @@ impl EgressService {
         request: &wire::ListEgressRequest,
     ) -> Outcome<wire::ListEgressResponse> {
         let id = self.permitted_id(context, &request.egress_id).await?;
-        let page_of = |one: Recording| page(vec![self.shown(context, &one)]);
+        let page_of = |one: Recording| {
+            let passes = (request.room_name.is_empty() || request.room_name == one.room)
+                && !(request.active && one.status.is_final());
+            page(Vec::from_iter(passes.then(|| self.shown(context, &one))))
+        };
         let own = self.recorder.get(id).await.map(page_of);
         match self
             .or_other_node(context, "ListEgress", request, own)

@@ -149,7 +149,7 @@ impl Calls {
             .finder
             .find(request.context, &request.id)
             .await
-            .map_err(in_own_words)?;
+            .map_err(with_videosdk_text)?;
         Ok(Answer::from(CallAnswer {
             message: None,
             data: Call::new(&call, &self.plane),
@@ -208,7 +208,7 @@ impl Calls {
                 .finder
                 .ended(request.context, &id)
                 .await
-                .map_err(in_own_words)?,
+                .map_err(with_videosdk_text)?,
         };
         Ok(Answer::from(CallAnswer {
             message: Some("Call ended successfully"),
@@ -255,7 +255,10 @@ impl Calls {
         if let Some(record) = self.finder.live(id) {
             return Ok(record);
         }
-        self.finder.ended(context, id).await.map_err(in_own_words)?;
+        self.finder
+            .ended(context, id)
+            .await
+            .map_err(with_videosdk_text)?;
         Err(ApiError::new(
             Code::FailedPrecondition,
             "the call has ended",
@@ -268,7 +271,7 @@ impl Calls {
 }
 
 /// Gives an unknown call VideoSDK's text, which programs compare.
-fn in_own_words(error: ApiError) -> ApiError {
+fn with_videosdk_text(error: ApiError) -> ApiError {
     if is_unknown_call(&error) {
         return unknown_call("Call not found");
     }

@@ -146,7 +146,12 @@ async fn numbers_by_name_and_digits() {
             "{query}"
         );
     }
-    for query in ["FriendlyName=a&FriendlyName=b", "PageToken=a", "Page=-1"] {
+    for query in [
+        "FriendlyName=a&FriendlyName=b",
+        "FriendlyName=",
+        "PageToken=a",
+        "Page=-1",
+    ] {
         let uri = format!("{ACCOUNT}/IncomingPhoneNumbers.json?{query}");
         assert_eq!(
             twilio(&servers, Method::GET, &uri).await.status,
@@ -285,4 +290,57 @@ async fn ended_record_does_not_hide_a_call_that_goes_on_elsewhere() {
         );
     }
     nodes.stop_all().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn refused_calls_keep_their_place_on_numbered_pages() {
+    let servers = Servers::start().await;
+    let mut sids = Vec::new();
+    for number in 0..80 {
+        let call = record(&servers, number);
+        sids.insert(0, call.id.to_sid());
+        if number < 10 {
+            add_ended(&servers, &call, ReasonCode::Cancelled);
+        } else {
+            servers
+                .plane
+                .calls()
+                .refuse(call, tandem_telemetry::now(), |record| {
+                    record.reason = Some(ReasonCode::NoTrunk)
+                });
+        }
+    }
+    for page in 0..2 {
+        let path = format!("Calls.json?PageSize=50&Page={page}");
+        assert_eq!(
+            listed(&servers, &path, "calls", "sid").await,
+            sids[page * 50..]
+        );
+    }
+    servers.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn parameters_of_videosdk_recordings() {
+    let servers = Servers::start().await;
+    let listed = servers
+        .v2(
+            Method::GET,
+            "recordings?withTranscription=true",
+            &Value::Null,
+        )
+        .await;
+    assert_eq!(
+        listed.header("tandem-warning"),
+        "withTranscription is ignored"
+    );
+    let misspelt = json!({"roomId": "r", "recordingId": "EG_1"});
+    assert_eq!(
+        servers
+            .v2(Method::POST, "recordings/end", &misspelt)
+            .await
+            .json()["field"],
+        "recordingId"
+    );
+    servers.stop().await;
 }

@@ -58,12 +58,19 @@ impl CallRecordings {
         let Some(call) = recorded_call(record) else {
             return Vec::new();
         };
-        self.ids_of(call).await
+        self.find(&request(&[call]), LOOKUP_TIMEOUT)
+            .await
+            .available_ids()
     }
 
     /// [`Self::ids`] for a call of any node. Without its `record`, which may have expired, the recordings of its whole room
     /// are not found.
-    pub async fn ids_of_call(&self, id: &CallId, record: Option<&CallView>) -> Vec<String> {
+    pub async fn ids_of_call(
+        &self,
+        context: &Context,
+        id: &CallId,
+        record: Option<&CallView>,
+    ) -> Vec<String> {
         let mut call = RecordedCall {
             id: id.to_string(),
             ..RecordedCall::default()
@@ -74,14 +81,11 @@ impl CallRecordings {
             call.started_unix_nanos = record.times().started.unix_nanos;
             call.ended_unix_nanos = record.times().ended.map(|ended| ended.unix_nanos);
         }
-        self.ids_of(call).await
-    }
-
-    async fn ids_of(&self, call: RecordedCall) -> Vec<String> {
-        let request = request(&[call]);
-        let found = self.find(&request, LOOKUP_TIMEOUT).await;
-        let available = found.entries.into_iter().rev().filter(Entry::is_available);
-        available.map(|entry| entry.recording.id.into()).collect()
+        let found = self.find(&request(&[call]), LOOKUP_TIMEOUT).await;
+        context
+            .missing_nodes
+            .add(found.incomplete_nodes.iter().copied());
+        found.available_ids()
     }
 
     /// Deletes the files and entries of all recordings that have one of these calls, and of all ended recordings of calls

@@ -58,9 +58,21 @@ struct Found {
     problems: Vec<String>,
     /// The number of nodes that have not answered.
     missing_nodes: u32,
+    /// The nodes that have not answered, or have reported a problem.
+    incomplete_nodes: Vec<u64>,
 }
 
 impl Found {
+    /// The recordings that some node serves, the oldest first.
+    fn available_ids(&self) -> Vec<String> {
+        self.entries
+            .iter()
+            .rev()
+            .filter(|entry| entry.is_available())
+            .map(|entry| entry.recording.id.into())
+            .collect()
+    }
+
     /// Where the next page begins; `None` after the last.
     fn next_page(&self) -> Option<RecordingId> {
         let last = self.entries.get(PAGE_LENGTH - 1)?;
@@ -153,8 +165,17 @@ impl ClusterIndex {
         let mut entries = merge(&replies, |node| members.contains_key(&node));
         // An erasure deletes what is found, so the answers of other nodes are checked here too.
         entries.retain(|entry| selects(request, &entry.recording));
+        let is_complete = |node: u64| {
+            replies
+                .iter()
+                .any(|reply| reply.node_id == node && reply.problems.is_empty())
+        };
         Found {
             entries,
+            incomplete_nodes: members
+                .into_keys()
+                .filter(|node| !is_complete(*node))
+                .collect(),
             problems: replies
                 .into_iter()
                 .flat_map(|reply| reply.problems)
