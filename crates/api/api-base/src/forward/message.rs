@@ -1,7 +1,6 @@
 //! Requests and answers as the nodes exchange them.
 //!
-//! The sending node has verified the client's token, and
-//! passes on its claims. The request's metadata travels as headers.
+//! The sending node has verified the client's token, and passes on its claims. The request's metadata travels as headers.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
