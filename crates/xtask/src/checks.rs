@@ -135,6 +135,7 @@ pub(crate) fn check(arguments: &[&str]) -> bool {
         }
     };
     println!("== {changes}");
+    shell::build_incrementally();
     let report = Report::new();
     if lint(&report) {
         let mut steps = affected_steps(&changes).into_iter();

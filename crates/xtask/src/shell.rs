@@ -1,9 +1,9 @@
 //! Runs other programs in the root of the repository.
 
-use std::env;
 use std::io::{self, BufRead as _, BufReader};
 use std::path::Path;
 use std::process::{Command, Stdio};
+use std::{env, fs};
 
 /// The folders into which `tests/setup` installs the programs that the checks use.
 const TOOL_FOLDERS: [&str; 3] = [
@@ -12,9 +12,22 @@ const TOOL_FOLDERS: [&str; 3] = [
     "target/tools/nextest/bin",
 ];
 
+/// While this file exists, the development builds of all tasks are incremental.
+const INCREMENTAL_MARK: &str = "target/incremental";
+
 pub(crate) fn root() -> &'static Path {
     let own = Path::new(env!("CARGO_MANIFEST_DIR"));
     own.ancestors().nth(2).expect("this crate is in crates/")
+}
+
+/// Makes this task and all later ones in this clone build incrementally. Each change between the two modes would compile
+/// the workspace again.
+pub(crate) fn build_incrementally() {
+    if let Err(error) = fs::write(root().join(INCREMENTAL_MARK), "") {
+        eprintln!(
+            "builds are not incremental, because {INCREMENTAL_MARK} cannot be written: {error}"
+        );
+    }
 }
 
 /// Builds a command from words that single spaces separate. There is no shell, and no quoting.
@@ -32,6 +45,9 @@ pub(crate) fn command(line: &str) -> Command {
     let path = env::var_os("PATH").unwrap_or_default();
     let path = env::join_paths(tools.into_iter().chain(env::split_paths(&path)));
     command.env("PATH", path.expect("no folder has a colon"));
+    if root().join(INCREMENTAL_MARK).exists() {
+        command.env("CARGO_PROFILE_DEV_INCREMENTAL", "true");
+    }
 
     // `cargo run` has described this package in the environment. The build script of ring watches these variables, so
     // ring and all that depends on it would be compiled again at each change between xtask and plain cargo.
