@@ -171,20 +171,19 @@ impl Records {
             Table::Calls => self.plane.calls().search(query, before, limit),
             Table::Refused => self.plane.calls().search_refused(query, before, limit),
         };
-        let listed: HashSet<CallId> = recent
+        let listed = recent
             .iter()
             .filter(|record| !record.is_end_estimated())
-            .map(|record| record.id.clone())
+            .map(|record| record.id.to_string())
             .collect();
         let mut calls = match reader {
             Some(reader) => {
                 reader
-                    .search(Search::new(table, query, before, limit))
+                    .search(Search::new(table, query, before, limit).skipping(listed))
                     .await
             }
             None => Vec::new(),
         };
-        calls.retain(|call| !listed.contains(&call.record.id));
         calls.extend(recent.into_iter().map(|record| self.own(record)));
         calls
     }

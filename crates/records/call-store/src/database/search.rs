@@ -4,6 +4,7 @@
 //! by such a key therefore runs once for each block, the latest first, until no block can have a later match.
 
 use std::cmp::Reverse;
+use std::collections::HashSet;
 
 use tandem_call_log::{CallPosition, CallQuery, CallState, Direction};
 use tandem_model::{ProjectId, Timestamp};
@@ -31,6 +32,7 @@ pub struct Search {
     ended_since: u64,
     started_until: u64,
     limit: usize,
+    skipped_ids: HashSet<String>,
 }
 
 impl Search {
@@ -71,6 +73,7 @@ impl Search {
             ended_since: query.since.map_or(0, |since| since.unix_nanos),
             started_until: until.map_or(u64::MAX, |until| until.unix_nanos),
             limit,
+            skipped_ids: HashSet::new(),
         }
     }
 
@@ -94,7 +97,15 @@ impl Search {
             ended_since: 0,
             started_until: u64::MAX,
             limit: 1,
+            skipped_ids: HashSet::new(),
         }
+    }
+
+    /// Leaves out calls that the requester has already, without decoding their records. They still count towards the limit.
+    #[must_use]
+    pub fn skipping(mut self, ids: HashSet<String>) -> Self {
+        self.skipped_ids = ids;
+        self
     }
 
     /// Leaves out the calls of all other projects.
@@ -147,6 +158,7 @@ impl Search {
                 self.merge(&mut found, sql.query(&select, &filter.parameters)?);
             }
         }
+        found.retain(|row| !self.skipped_ids.contains(row.text("call_id")));
         Ok(found.iter().filter_map(StoredCall::read).collect())
     }
 
