@@ -72,7 +72,7 @@ groups:
         annotations:
           summary: The disk of {{ $labels.instance }} is full or has failed.
           description: >-
-            Free space, and changes resume. After another fault, replace the disk and restart the node. A voter then
+            Free space, and changes resume. After another error, replace the disk and restart the node. A voter then
             needs `tandem cluster promote ID`. See "Replace a disk" in docs/replicated-log.md.
       - alert: TandemNodeCutOff
         expr: tandem_staleness_seconds > 5
@@ -237,7 +237,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The media or WebRTC threads of {{ $labels.instance }} are nearly full.
-          description: The node refuses new calls at `limits.thread_load`, by default 70 %. Add cores or a gateway.
+          description: The node rejects new calls at `limits.thread_load`, by default 70 %. Add cores or a gateway.
       - alert: TandemMediaStalls
         expr: rate(tandem_rtp_stalls_total[5m]) > 0.1
         for: 5m

@@ -348,7 +348,7 @@ async function botRule() {
   await field("Stream format").selectOption("pcm");
   await field("Sample rate").fill("16000");
   assert.equal(await field("Voice URL").isVisible(), false);
-  await page.getByText("Callback, refusal and weights").click();
+  await page.getByText("Callback, rejection and weights").click();
   await field("Callback URL").fill("https://crm.example/route");
   await field("Agents by weight").fill("old=9,new=1");
   await inspect("bot-rule-editor");
@@ -431,7 +431,7 @@ async function faults() {
     status.members[2].notice = "it has another vault key than the leader";
     await route.fulfill({json: status});
   });
-  await see("Refuses changes");
+  await see("Rejects changes");
   await see("The journal of node 1 differs: run tandem cluster repair --keep NODE.");
   await see(/^Differs$/);
   await see("1,500 ms behind node");

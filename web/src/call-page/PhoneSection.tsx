@@ -88,7 +88,7 @@ export function PhoneSection() {
         </Form>
         <Failure error={dialling.error} />
         {state === "ringing" && <small>The call rings until an agent or a person in its room has audio.</small>}
-        {state === "connected" && <Keypad label="Keys of the phone" onKey={(key) => call!.press(key)} />}
+        {state === "connected" && <Keypad label="Dial pad of the phone" onKey={(key) => call!.press(key)} />}
         {state === "ended" && <small>{call!.outcome}</small>}
         <Speaker audio={call?.audio.value} />
       </Card>

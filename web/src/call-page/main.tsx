@@ -83,7 +83,7 @@ function DialCard() {
         </div>
         <small id="test-hint">No phone at hand? The test phone answers over SIP and returns your voice.</small>
       </Form>
-      <Keypad label="Keys" onKey={(key) => logFailure(sendKey(key))} />
+      <Keypad label="Dial pad" onKey={(key) => logFailure(sendKey(key))} />
     </Card>
   );
 }

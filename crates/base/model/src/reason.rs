@@ -159,7 +159,7 @@ reasons! {
     /// The requested session timer is too short.
     SessionTooShort = "session-too-short", "The peer requested a session timer below 90 seconds.", "Raise the peer's session interval to Min-SE.";
     /// The provider's certificate is not trusted.
-    TrunkUntrusted = "trunk-untrusted", "The provider's certificate is not trusted, or does not contain the trunk's address.", "Set the trunk's address to a name in the certificate, and sip.tls.ca to the authority that signed it.";
+    TrunkUntrusted = "trunk-untrusted", "The provider's certificate is not trusted, or does not contain the trunk's address.", "Set the trunk's address to a name in the certificate, and sip.tls.ca to the CA that signed it.";
     /// The TLS handshake with the provider failed.
     TrunkTlsFailed = "trunk-tls-failed", "The TLS handshake with the provider failed.", "Check that the port speaks TLS 1.2 or 1.3, and that the provider accepts this node's certificate if it requires one.";
     /// The two sides do not agree on media encryption, or on its cipher suites.
@@ -209,7 +209,7 @@ reasons! {
     /// The room requested an agent while no worker could take the job.
     NoAgentWorker = "no-agent-worker", "No worker was available for the agent of the room.", "Start a worker with the rule's agent name; tandem agent list shows the workers.";
     /// A worker did not bring its agent into the room, or lost it.
-    AgentFailed = "agent-failed", "A worker declined the job, stayed silent, failed, or did not bring its agent into the room.", "Read the worker's log; tandem agent jobs shows the fault while the call lasts.";
+    AgentFailed = "agent-failed", "A worker declined the job, stayed silent, failed, or did not bring its agent into the room.", "Read the worker's log; tandem agent jobs shows the error while the call lasts.";
     /// A participant has ended the call by `lk.sip.EndCall`.
     EndRequested = "end-requested", "A participant ended or refused the call with lk.sip.EndCall.", "None: the application chose this.";
     /// An audio track of the room has end-to-end encryption.
@@ -263,7 +263,7 @@ reasons! {
     /// The voice URL did not respond in time with a status of 2xx and at most 64 KiB.
     VoiceUrlFailed = "voice-url-failed", "The voice URL did not respond in time with a status of 2xx and at most 64 KiB.", "Check that the application runs at the URL, and look into its log.";
     /// The TwiML of the call is malformed, or has a DTD.
-    TwimlInvalid = "twiml-invalid", "The TwiML of the call is malformed, or has a DTD.", "Search the gateway's log for the call's id, which names the fault.";
+    TwimlInvalid = "twiml-invalid", "The TwiML of the call is malformed, or has a DTD.", "Search the gateway's log for the call's id, which names the error.";
     /// The TwiML of the call has redirected too often in a row.
     TwimlLoop = "twiml-loop", "The TwiML of the call has redirected too often in a row.", "Remove the loop of Redirect verbs.";
     /// The TwiML of the call has a verb or an attribute that is not supported, or has a wrong value.
@@ -277,7 +277,7 @@ reasons! {
     /// The routing callback has not responded in time.
     RouteLate = "route-late", "The routing callback has not responded in time. The call has followed its rule.", "Make the server faster, or raise tandem.route.timeout.";
     /// The answer of the routing callback is too large or wrong.
-    RouteBadAnswer = "route-bad-answer", "The answer of the routing callback is too large or wrong. The call has followed its rule.", "Compare the answer with the guide; the call's record names the fault.";
+    RouteBadAnswer = "route-bad-answer", "The answer of the routing callback is too large or wrong. The call has followed its rule.", "Compare the answer with the guide; the call's record names the error.";
     /// The routing callback has refused the call.
     RefusedByCallback = "refused-by-callback", "The routing callback has refused the call.", "Nothing, if the application has meant it.";
     /// The dispatch rule refuses its calls.
@@ -299,9 +299,9 @@ reasons! {
     /// One call has dialled too many numbers.
     TooManyDials = "too-many-dials", "The call has dialled as many numbers as one call may.", "Shorten its TwiML, or raise sip.outbound.max_dials.";
     /// The file of a Play verb could not be fetched or decoded, and was left out.
-    PromptFailed = "prompt-failed", "The file of a Play verb could not be fetched or decoded, and was left out.", "Serve WAV or MP3 of at most 16 MiB and 10 minutes within 15 s. The gateway's log names the fault under the call's id.";
+    PromptFailed = "prompt-failed", "The file of a Play verb could not be fetched or decoded, and was left out.", "Serve WAV or MP3 of at most 16 MiB and 10 minutes within 15 s. The gateway's log names the error under the call's id.";
     /// The speech service has failed, so the built-in voice has spoken.
-    SpeechFailed = "speech-failed", "The speech service has failed, so the built-in voice has spoken.", "Check speech.url and speech.api_key. The gateway's log names the fault.";
+    SpeechFailed = "speech-failed", "The speech service has failed, so the built-in voice has spoken.", "Check speech.url and speech.api_key. The gateway's log names the error.";
     /// The recording that the TwiML or the request of the call has asked for could not begin.
     RecordingFailed = "recording-failed", "The recording that the TwiML or the request of the call has asked for could not begin.", "Search the gateway's log for the call's id, and check recordings.dir.";
     /// An agent that has spoken has left the peer without an answer.

@@ -10,7 +10,7 @@ macro_rules! kinds {
 
         #[cfg(test)]
         const TABLE: &str = concat!(
-            "| Pool | Owner of a unit | Size at each node | Refusal |\n|---|---|---|---|\n",
+            "| Pool | Owner of a unit | Size at each node | Rejection |\n|---|---|---|---|\n",
             $("| ", $unit, " | ", $owner, " | ", $size, " | ", $refusal, " |\n",)+
         );
     };

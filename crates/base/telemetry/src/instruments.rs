@@ -255,7 +255,7 @@ fn describe_clients() {
     describe_counter!(
         SCRIPT_ERRORS,
         Unit::Count,
-        "Faults of voice URLs, TwiML and the streams of calls, by reason"
+        "Errors of voice URLs, TwiML and the streams of calls, by reason"
     );
     describe_counter!(SIPREC_SESSIONS, Unit::Count, "SIPREC sessions, by outcome");
     describe_gauge!(AGENT_WORKERS, Unit::Count, "Agent workers of all nodes");
@@ -267,7 +267,7 @@ fn describe_clients() {
     describe_counter!(
         AGENT_JOB_ERRORS,
         Unit::Count,
-        "Jobs that were delayed or interrupted, by fault"
+        "Jobs that were delayed or interrupted, by error"
     );
     describe_counter!(
         WEBRTC_LIMITED,

@@ -25,7 +25,7 @@ pub struct TestArgs {
     paths: Vec<PathBuf>,
     #[command(flatten)]
     draft: DraftArgs,
-    /// If the tests pass, let the cluster refuse every change that fails one; replaces the tests required so far
+    /// If the tests pass, let the cluster reject every change that fails one; replaces the tests required so far
     #[arg(long, conflicts_with = "files")]
     require: bool,
     /// Run the tests that the cluster requires

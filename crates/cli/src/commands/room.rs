@@ -80,7 +80,7 @@ pub enum RoomCommand {
 pub struct CreateArgs {
     /// Name of the room
     name: String,
-    /// Refuse further participants
+    /// Reject further participants
     #[arg(long, value_name = "COUNT")]
     max_participants: Option<u32>,
     /// Close the room if nobody joins within this time, such as 10m

@@ -23,7 +23,7 @@ const KEYS: &[Column<VaultKey>] = &[
 
 const NODES: &[Column<VaultNode>] = &[
     ("NODE", |node| Cell::text(&node.node_id)),
-    ("SEALS WITH", |node| Cell::text(&node.key_id)),
+    ("ENCRYPTS WITH", |node| Cell::text(&node.key_id)),
     ("CONFIGURED", |node| Cell::text(&node.configured_key_id)),
     ("PROBLEM", |node| Cell::text(&node.error)),
 ];
@@ -35,7 +35,7 @@ const WIDE_NODES: &[Column<VaultNode>] = &[("HAS", |node| Cell::text(&node.key_i
 pub enum VaultCommand {
     /// Show the ids of the vault keys, and which node has which
     Status(View),
-    /// Replace the vault key on all nodes, and seal all secrets again
+    /// Replace the vault key on all nodes, and encrypt all secrets again
     Rotate(Common),
 }
 
@@ -86,14 +86,14 @@ fn summary(rotated: &RotateVaultKeyResponse) -> String {
         ..
     } = rotated;
     format!(
-        "vault key {key_id} replaces {former_key_id} from revision {revision} on; all secrets are sealed again\n\
+        "vault key {key_id} replaces {former_key_id} from revision {revision} on; all secrets are encrypted again\n\
          next: on a voter, print the new key with `tandem vault export {key_id} --config FILE`, and keep it safe; new backups need it\n"
     )
 }
 
 fn status(output: &Output, status: &GetVaultStatusResponse) -> String {
     let counts = status.secrets.unwrap_or_default();
-    let mut secrets = format!("secrets: {} sealed with the key in use", counts.current);
+    let mut secrets = format!("secrets: {} encrypted with the key in use", counts.current);
     if counts.earlier > 0 {
         secrets += &format!(", {} with an earlier key", counts.earlier);
     }

@@ -105,7 +105,7 @@ pub enum VaultEvent {
         /// The new PIN tags of the required policy tests that enter a PIN, in their order.
         test_tags: Vec<PinTag>,
     },
-    /// Secrets were sealed with the key in use.
+    /// Secrets were encrypted with the key in use.
     SecretsResealed {
         /// The new sealed form of each.
         secrets: Vec<(SecretId, Sealed)>,

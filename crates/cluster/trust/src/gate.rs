@@ -149,7 +149,7 @@ impl Pass {
             )),
             // A member repeats the request on a new connection.
             PeerStatus::Outdated => Err(Status::unavailable(
-                "the authority of this connection's certificate has been replaced",
+                "the CA of this connection's certificate has been replaced",
             )),
             PeerStatus::Refused(refusal) => Err(refused(&refusal)),
         }

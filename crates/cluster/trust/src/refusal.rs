@@ -12,7 +12,7 @@ pub enum Refusal {
     NoCertificate,
     /// No accepted authority has signed the certificate.
     #[error(
-        "the peer's certificate is of another authority: the peer belongs to another cluster, or the authority has been replaced"
+        "the peer's certificate is of another CA: the peer belongs to another cluster, or the CA has been replaced"
     )]
     OtherAuthority,
     /// A certificate of `[cluster.tls]` is not accepted.

@@ -20,7 +20,7 @@ pub enum MediaEvent {
     Latched(SocketAddr),
     /// The source of the first packet that does not belong to the peer. Such packets are dropped.
     Foreign(SocketAddr),
-    /// The peer pressed a key, reported as an RFC 4733 event.
+    /// The peer sent a DTMF digit, reported as an RFC 4733 event.
     Digit(char),
     /// A DTMF tone was detected in the peer's audio; see [`LegConfig::detects_dtmf`](crate::LegConfig::detects_dtmf).
     /// The same key may also arrive as [`Self::Digit`].

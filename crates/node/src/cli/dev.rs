@@ -46,7 +46,7 @@ pub struct DevArgs {
     /// Send webhooks in LiveKit's form to this URL; repeat for several
     #[arg(long, value_name = "URL")]
     pub webhook_url: Vec<ReceiverUrl>,
-    /// Trust only this authority, in PEM, for the TLS of webhooks, callbacks and media streams
+    /// Trust only this CA, in PEM, for the TLS of webhooks, callbacks and media streams
     #[arg(long, value_name = "FILE")]
     pub webhook_ca: Option<PathBuf>,
     /// Port for Twirp, health and metrics; 0 picks a free one

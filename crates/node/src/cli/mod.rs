@@ -30,7 +30,7 @@ pub use self::serve::ServeArgs;
 use self::vault::VaultCommand;
 pub use tandem_cli::CliError;
 
-/// A SIP platform in one binary: trunks, dispatch rules, rooms
+/// An event-sourced SIP platform in one binary: trunks, dispatch rules, rooms
 #[derive(Debug, Parser)]
 #[command(name = "tandem", version)]
 pub struct Cli {
@@ -66,7 +66,7 @@ pub enum ClientCommand {
     /// Commands from `status` to `import`.
     #[command(flatten)]
     Admin(AdminCommand),
-    /// Show, rotate and export the key that seals secrets
+    /// Show, rotate and export the key that encrypts secrets
     #[command(subcommand)]
     Vault(VaultCommand),
     /// Back up everything that a running cluster has recorded, or verify a backup

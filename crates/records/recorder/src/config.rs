@@ -40,7 +40,7 @@ impl RecorderConfig {
     }
 }
 
-/// Sequences of DTMF keys that control all recordings of a room. An empty one is never recognised; equal ones toggle.
+/// Sequences of DTMF digits that control all recordings of a room. An empty one is never recognised; equal ones toggle.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct PauseKeys {
     pub pause: String,

@@ -1,5 +1,5 @@
 //! The hidden participant through which a recording hears its room. It puts each *voice*, the audio of one track, into
-//! the channels that the `Layout` chooses, and follows the DTMF keys that pause and resume the recording.
+//! the channels that the `Layout` chooses, and follows the DTMF digits that pause and resume the recording.
 
 use std::sync::{Mutex, MutexGuard};
 use std::time::Instant;

@@ -67,7 +67,7 @@ pub enum CaError {
         source: io::Error,
     },
     /// The file has no certificate.
-    #[error("{} has no certificate: add the certificates of the authorities, in PEM", .0.display())]
+    #[error("{} has no certificate: add the certificates of the CAs, in PEM", .0.display())]
     Empty(PathBuf),
 }
 

@@ -44,7 +44,7 @@ pub struct Config {
     pub max_queue_delay: Duration,
     /// The most messages a second from an unknown source; [`REQUESTS_PER_STRANGER`] by default.
     pub requests_per_stranger: u32,
-    /// The most TCP and TLS connections; 4,096 by default. Beyond that, the stranger with the most loses one.
+    /// The most TCP and TLS connections; 4,096 by default. Beyond that, the unknown source with the most loses one.
     pub max_connections: usize,
     /// The most TCP and TLS connections from an unknown source; 512 by default.
     pub max_connections_per_source: usize,

@@ -39,7 +39,7 @@ const QUALITIES: Options = [
 ];
 const STATUSES: Options = [
   ["2", "2xx Answered"],
-  ["4", "4xx Refused"],
+  ["4", "4xx Rejected"],
   ["403", "403 Forbidden"],
   ["404", "404 Not Found"],
   ["408", "408 Timeout"],

@@ -14,5 +14,5 @@ export async function explainInvite(call: Call) {
   const {request_uri, fields, next_hop, dtmf_method} = await admin("ExplainInvite", call);
   const lines = [["Request-URI", request_uri], ...fields.map(({name, value}) => [name, value])];
   const facts = Object.fromEntries(lines.map(([name, value]) => [name, <code>{value}</code>]));
-  return <Facts facts={{...facts, "Sent to": next_hop, Keys: dtmf_method}} />;
+  return <Facts facts={{...facts, "Sent to": next_hop, DTMF: dtmf_method}} />;
 }

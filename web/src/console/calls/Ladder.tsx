@@ -50,7 +50,7 @@ function describe({kind, codec, local, remote, direction, is_encrypted, numbers}
     withheld: `No audio is sent to ${remote}`,
     latched: `Audio arrives from ${remote}`,
     foreign: `Packets from ${remote} are dropped`,
-    key: "The peer pressed a key",
+    key: "The peer sent a DTMF digit",
     closed: `Audio ended: ${numbers?.packets_received} packets received, ${numbers?.packets_sent} sent`,
     "after-end": `${remote} still sends audio`,
   };

@@ -75,7 +75,7 @@ const REGIONS: Setting = {
   label: "Regions",
   type: "list",
   unset: "Any region",
-  hint: "One in each line. No part of a call leaves them, and other gateways refuse it.",
+  hint: "One in each line. No part of a call leaves them, and other gateways reject it.",
 };
 
 const DESTINATIONS: Setting = {
@@ -216,7 +216,7 @@ const TWILIO: Setting[] = [
   },
 ];
 
-const ROUTE = {parent: "attributes", group: "Callback, refusal and weights"};
+const ROUTE = {parent: "attributes", group: "Callback, rejection and weights"};
 const ROUTING: Setting[] = [
   {
     ...ROUTE,
@@ -225,7 +225,7 @@ const ROUTING: Setting[] = [
     hint: "Decides each call. Without its answer, this rule applies.",
   },
   {...ROUTE, name: "tandem.route.timeout", label: "Callback timeout", hint: "From 100ms to 10s. 2s by default."},
-  {...ROUTE, name: "tandem.route.refuse", label: "Refuse with", hint: "A SIP status, such as 486 or 603."},
+  {...ROUTE, name: "tandem.route.refuse", label: "Reject with", hint: "A SIP status, such as 486 or 603."},
   {
     ...ROUTE,
     name: "tandem.route.agents",
@@ -308,7 +308,7 @@ const PROFILE_SETTINGS: Setting[] = [
   {
     ...PROFILE,
     name: "dtmf_method",
-    label: "Send keys as",
+    label: "Send DTMF as",
     options: {"": "Default", rfc4733: "Telephone events", info: "INFO", tones: "Tones"},
   },
 ];
@@ -449,7 +449,7 @@ export const OUTBOUND_TRUNK: Kind = {
       label: "Longest wait for a turn",
       type: "duration",
       unset: "60s",
-      hint: "Calls above the rate wait this long. 0s refuses them.",
+      hint: "Calls above the rate wait this long. 0s rejects them.",
     },
     {
       group: "Health checks",

@@ -56,7 +56,7 @@ function NodeCard({member, ownId}: {member: Member; ownId: string}) {
     Uptime: current && current.uptime_s && age(Number(current.uptime_s) * 1000),
     "Last report": load ? `${age(Number(load.heard_ms))} ago` : "Never",
     "Certificate expires": certificate && dateAndTime(certificate.expires_at),
-    Authority: certificate && (certificate.authority === "files" ? "Files of [cluster.tls]" : certificate.authority),
+    CA: certificate && (certificate.authority === "files" ? "Files of [cluster.tls]" : certificate.authority),
     Address: member.http,
     Version: load?.version,
   };
@@ -125,7 +125,7 @@ function Cluster({status: {members, leader_id, term, revision, node_id}}: {statu
 }
 
 const WriteState = ({canWrite}: {canWrite: boolean}) =>
-  canWrite ? <Badge tone="success">Accepts changes</Badge> : <Badge tone="danger">Refuses changes</Badge>;
+  canWrite ? <Badge tone="success">Accepts changes</Badge> : <Badge tone="danger">Rejects changes</Badge>;
 
 export function ClusterPage() {
   return (

@@ -11,7 +11,7 @@ const DRAIN = {
   method: "Drain",
   handsOver: false,
   icon: Pause,
-  effect: "The node refuses new calls and rooms. Its current ones continue.",
+  effect: "The node rejects new calls and rooms. Its current ones continue.",
 } as const;
 const HAND_OVER = {
   verb: "Hand over",
@@ -19,7 +19,7 @@ const HAND_OVER = {
   handsOver: true,
   icon: ArrowRightLeft,
   effect:
-    "The node refuses new calls and rooms, and moves its current ones to other nodes. Calls that cannot move stay.",
+    "The node rejects new calls and rooms, and moves its current ones to other nodes. Calls that cannot move stay.",
 } as const;
 const UNDRAIN = {
   verb: "Undrain",

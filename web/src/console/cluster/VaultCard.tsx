@@ -20,7 +20,7 @@ function KeyState({node, inUse}: {node: VaultNode; inUse: string}) {
 const columns = (inUse: string): Column<VaultNode>[] => [
   {title: "Node", cell: (node) => <strong>{node.node_id}</strong>},
   {title: "State", cell: (node) => <KeyState node={node} inUse={inUse} />},
-  {title: "Seals with", cell: (node) => keyId(node.key_id), optional: true},
+  {title: "Encrypts with", cell: (node) => keyId(node.key_id), optional: true},
   {title: "Configured key", cell: (node) => keyId(node.configured_key_id), optional: true},
 ];
 
@@ -33,7 +33,7 @@ async function rotate() {
 function RotateButton() {
   const dialog = (close: () => void) => (
     <Confirm title="Rotate the vault key?" verb="Rotate" onConfirm={rotate} onClose={close}>
-      <p>All secrets are sealed with a new key. Calls go on, and no node restarts.</p>
+      <p>All secrets are encrypted with a new key. Calls go on, and no node restarts.</p>
       <p>
         Later backups need the new key. Print it on a node with <code>tandem vault export</code>, and keep it safe.
       </p>
@@ -51,7 +51,7 @@ function Vault({status: {key_id, resealing, keys, nodes}}: {status: VaultStatus}
   const facts = {
     "Key in use": keyId(key_id),
     "Last rotation": inUse.used_since ? dateAndTime(inUse.used_since) : "Never",
-    Secrets: resealing && <Badge tone="primary">Being sealed again</Badge>,
+    Secrets: resealing && <Badge tone="primary">Being encrypted again</Badge>,
     "Earlier keys": earlier.map(({id, state}) => (state === "lost" ? `${id} (lost)` : id)).join(", "),
   };
   return (

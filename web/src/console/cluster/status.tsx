@@ -60,7 +60,7 @@ export function ClusterAlerts() {
   return (
     <>
       {!status.can_write && (
-        <Alert tone="danger" title="Changes are refused" announce>
+        <Alert tone="danger" title="Changes are rejected" announce>
           <Sentence clause={status.write_obstacle} /> {!status.leader_id && "Changes need a majority of the voters. "}
           Calls are routed by revision {status.revision}.
         </Alert>

@@ -31,7 +31,7 @@ function UsageDialog({id, onClose}: {id: string; onClose(): void}) {
       <Loaded query={query}>
         {({month, inbound, outbound, problems}) => (
           <>
-            {problems.length > 0 && <Alert tone="warning">The figures may be too low: {problems.join("; ")}.</Alert>}
+            {problems.length > 0 && <Alert tone="warning">The statistics may be too low: {problems.join("; ")}.</Alert>}
             <p>
               Answered calls in {month}: {inbound.calls} inbound with {inbound.minutes} min, and {outbound.calls}{" "}
               outbound with {outbound.minutes} min.

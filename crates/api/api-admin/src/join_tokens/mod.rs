@@ -131,7 +131,7 @@ impl JoinTokenService {
 
     fn no_authority(&self) -> ApiError {
         let text = if self.membership.nodes.plane().cluster().is_some() {
-            "this cluster has no authority of its own, which a join token pins: create one with `tandem cluster authority rotate`"
+            "this cluster has no CA of its own, which a join token pins: create one with `tandem cluster authority rotate`"
         } else {
             "this node is not part of a cluster: start the first node of one with `tandem serve --init`"
         };

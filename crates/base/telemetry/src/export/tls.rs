@@ -93,7 +93,7 @@ fn system_roots() -> Result<RootCertStore, VariableError> {
     if roots.is_empty() {
         return Err(VariableError::new(
             "OTEL_EXPORTER_OTLP_CERTIFICATE",
-            "is not set, and this machine has no authorities: set it, or install ca-certificates",
+            "is not set, and this machine has no CA certificates: set it, or install ca-certificates",
         ));
     }
     Ok(roots)

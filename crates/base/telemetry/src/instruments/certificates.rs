@@ -17,7 +17,7 @@ pub(super) fn describe() {
     describe_gauge!(
         AUTHORITY,
         Unit::Count,
-        "1 for the authority of that certificate, or for `files`; 0 for its former ones"
+        "1 for the CA of that certificate, or for `files`; 0 for its former ones"
     );
     describe_gauge!(
         PUBLIC_EXPIRY,

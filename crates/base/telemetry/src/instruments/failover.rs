@@ -8,7 +8,7 @@ const COPIES: &str = "tandem_failover_copies";
 const PROTECTED: &str = "tandem_failover_protected";
 
 pub(super) fn describe() {
-    describe_counter!(TAKE_OVERS, Unit::Count, "Take-overs of calls, by outcome");
+    describe_counter!(TAKE_OVERS, Unit::Count, "Failovers of calls, by outcome");
     describe_gauge!(COPIES, Unit::Count, "Copies of calls, by holder");
     describe_gauge!(PROTECTED, "1 while calls are copied to this place");
 }

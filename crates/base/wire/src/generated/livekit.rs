@@ -4926,7 +4926,7 @@ pub mod sip_client {
                 .insert(GrpcMethod::new("livekit.SIP", "TransferSIPParticipant"));
             self.inner.unary(req, path, codec).await
         }
-        /// Keeps the voice of an answered call from everybody, and its keys from all who may not receive SC_CALL_INPUT.
+        /// Keeps the voice of an answered call from everybody, and its DTMF digits from all who may not receive SC_CALL_INPUT.
         pub async fn start_sip_sensitive_input(
             &mut self,
             request: impl tonic::IntoRequest<super::StartSipSensitiveInputRequest>,

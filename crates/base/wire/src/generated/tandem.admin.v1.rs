@@ -4144,7 +4144,7 @@ pub mod admin_client {
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ListSIPPresence"));
             self.inner.unary(req, path, codec).await
         }
-        /// Sets the message counts that an account's phones show. Nodes share them, but do not store them on disk.
+        /// Sets the message counts that an account's phones show.
         pub async fn set_message_waiting(
             &mut self,
             request: impl tonic::IntoRequest<super::SetMessageWaitingRequest>,
@@ -5255,7 +5255,7 @@ pub mod admin_client {
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "GetVaultStatus"));
             self.inner.unary(req, path, codec).await
         }
-        /// Replaces the vault key on all nodes, and seals all secrets again.
+        /// Replaces the vault key on all nodes, and encrypts all secrets again.
         pub async fn rotate_vault_key(
             &mut self,
             request: impl tonic::IntoRequest<super::RotateVaultKeyRequest>,
@@ -5280,7 +5280,7 @@ pub mod admin_client {
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "RotateVaultKey"));
             self.inner.unary(req, path, codec).await
         }
-        /// Begins to replace the authority that signs the certificates of nodes, unless that is under way.
+        /// Begins to replace the CA that signs the certificates of nodes, unless that is under way.
         pub async fn rotate_authority(
             &mut self,
             request: impl tonic::IntoRequest<super::RotateAuthorityRequest>,

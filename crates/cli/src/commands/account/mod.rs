@@ -178,7 +178,7 @@ pub struct AccountFilter {
 /// Counts of voice messages.
 #[derive(Debug, Args)]
 pub struct MessageArgs {
-    /// Unheard messages; 0 turns the lamp off
+    /// Unheard messages; 0 turns the message waiting indicator (MWI) off
     #[arg(long, value_name = "COUNT")]
     new: u32,
     /// Heard messages

@@ -64,8 +64,8 @@ struct CallOptions {
     #[arg(long = "header", value_name = "NAME:VALUE", value_parser = pair)]
     #[serde(serialize_with = "map")]
     headers: Vec<(String, String)>,
-    /// Keys to dial after the answer; w pauses
-    #[arg(long, value_name = "KEYS")]
+    /// DTMF digits to dial after the answer; w pauses
+    #[arg(long, value_name = "DIGITS")]
     dtmf: Option<String>,
     /// Media settings over those of the trunk, such as '{"beep_detection": false}'
     #[arg(long, value_name = "JSON", value_parser = json_object)]

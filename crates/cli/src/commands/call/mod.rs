@@ -34,10 +34,10 @@ use crate::view::View;
 /// Commands for calls.
 #[derive(Debug, Subcommand)]
 pub enum CallCommand {
-    /// Search the calls of all nodes, latest first; export or follow them
+    /// Search the call records (CDRs) of all nodes, latest first; export or follow them
     #[command(alias = "ls")]
     List(Box<list::ListArgs>),
-    /// Show the record of a call: facts, verdict, attempts, transfers and audio quality
+    /// Show the record (CDR) of a call: parties, routing, attempts, transfers and audio quality
     #[command(alias = "get")]
     Show {
         /// Id of the call
@@ -66,7 +66,7 @@ pub enum CallCommand {
         #[command(flatten)]
         common: Common,
     },
-    /// Keep the voice and the keys of a call from its room, as for the number of a card
+    /// Keep the voice and the DTMF digits of a call from its room, as for the number of a card
     #[command(subcommand)]
     SensitiveInput(sensitive_input::SensitiveInputCommand),
     /// Move a live call to another gateway, to test whether its carrier follows a failover

@@ -22,20 +22,20 @@ const POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// Commands for the cluster's authority.
 #[derive(Debug, Subcommand)]
 pub enum AuthorityCommand {
-    /// Replace the authority, and the key and certificate of every node, while the cluster runs
+    /// Replace the CA, and the key and certificate of every node, while the cluster runs
     Rotate(Common),
 }
 
 pub(super) fn run(command: &AuthorityCommand, out: &mut dyn Write) -> Result<(), CliError> {
     let AuthorityCommand::Rotate(common) = command;
-    let status = Progress::during("replacing the authority", || rotate(&common.connection))?;
+    let status = Progress::during("replacing the CA", || rotate(&common.connection))?;
     let behind = status.members.iter().filter(|member| {
         let certificate = member.certificate.as_ref();
         certificate.is_none_or(|certificate| certificate.authority != status.authority)
     });
     let away: Vec<u64> = behind.map(|member| member.node_id).collect();
     let mut text = format!(
-        "the authority is now {}; certificates of earlier ones are refused\n",
+        "the CA is now {}; certificates of earlier ones are refused\n",
         status.authority
     );
     if !away.is_empty() {

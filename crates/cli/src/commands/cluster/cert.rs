@@ -26,7 +26,7 @@ const CA: &str = "ca";
 /// Commands for certificates.
 #[derive(Debug, Subcommand)]
 pub enum CertCommand {
-    /// Create an authority: ca.pem and ca.key
+    /// Create a certificate authority (CA): ca.pem and ca.key
     Ca {
         /// Directory for the files
         #[arg(long, value_name = "DIR", default_value = ".")]
@@ -35,12 +35,12 @@ pub enum CertCommand {
         #[command(flatten)]
         output: Output,
     },
-    /// Create a certificate and key for a node, signed by the authority in --dir
+    /// Create a certificate and key for a node, signed by the CA in --dir
     Node {
         /// Name of the node; the files are NAME.pem and NAME.key
         #[arg(value_name = "NAME")]
         name: String,
-        /// Directory of the authority and of the new files
+        /// Directory of the CA and of the new files
         #[arg(long, value_name = "DIR", default_value = ".")]
         dir: PathBuf,
         /// Host name or address to add to the certificate, for other tools; nodes do not check it
@@ -82,11 +82,10 @@ fn authority() -> CertificateParams {
     params
 }
 
-/// Creates a node's certificate and key, signed by the authority in `dir`.
+/// Creates a node's certificate and key, signed by the CA in `dir`.
 fn node(dir: &Path, name: &str, hosts: &[String]) -> Result<(String, String), CliError> {
     if name == CA {
-        let text =
-            format!("{name:?} is reserved for the authority: choose another name for the node");
+        let text = format!("{name:?} is reserved for the CA: choose another name for the node");
         return Err(CliError::Input(text));
     }
     let file = dir.join(format!("{CA}.key"));
@@ -94,7 +93,7 @@ fn node(dir: &Path, name: &str, hosts: &[String]) -> Result<(String, String), Cl
         let file = file.display();
         let dir = dir.display();
         CliError::Input(format!(
-            "{file}: {error}: create the authority first, with `tandem cluster cert ca --dir {dir}`"
+            "{file}: {error}: create the CA first, with `tandem cluster cert ca --dir {dir}`"
         ))
     })?;
     let ca = KeyPair::from_pem(&pem).map_err(|error| {

@@ -87,7 +87,7 @@ pub enum ClusterCommand {
     /// Create the certificates that nodes need to trust each other
     #[command(subcommand)]
     Cert(CertCommand),
-    /// Replace the authority that signs the certificates of nodes
+    /// Replace the CA that signs the certificates of nodes
     #[command(subcommand)]
     Authority(AuthorityCommand),
     /// Show the members with roles, regions, leader, lag, round trip, clock skew, version, uptime and free disk
@@ -112,7 +112,7 @@ pub enum ClusterCommand {
     TransferLeader(MemberArgs),
     /// Keep one of several journals that differ; the other nodes save theirs and replace it at their next start
     Repair(RepairArgs),
-    /// Make a node refuse new calls and rooms, while its current ones continue or move to other nodes
+    /// Make a node reject new calls and rooms, while its current ones continue or move to other nodes
     Drain(DrainArgs),
     /// Let a drained node take calls and rooms again
     Undrain(NodeArgs),

@@ -29,7 +29,7 @@ pub(super) struct Settings {
     /// Ids of the trunks that its calls may use; accounts allows registered phones
     #[arg(long, value_name = "IDS", value_delimiter = ',', help_heading = LIMITS)]
     allowed_trunks: Option<Vec<String>>,
-    /// Refuse its changes and backups, whatever its role
+    /// Reject its changes and backups, whatever its role
     #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true", help_heading = LIMITS)]
     deny_changes: Option<bool>,
     /// Let it change only the calls that it has placed, and those of rules that name it

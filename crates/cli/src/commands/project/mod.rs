@@ -35,7 +35,7 @@ pub enum ProjectCommand {
     Get(GetArgs),
     /// Change a project's name, domain, reserved numbers, carriers, regions or limits
     Update(Box<UpdateArgs>),
-    /// Refuse a project's new calls and requests; live calls go on
+    /// Reject a project's new calls and requests; live calls go on
     Suspend(StateArgs),
     /// End a suspension
     Resume(StateArgs),

@@ -53,5 +53,5 @@ fn render(invite: &ExplainInviteResponse) -> String {
     }
     let next_hop = plain(&invite.next_hop);
     let keys = plain(&invite.dtmf_method);
-    format!("{text}\nSent to {next_hop}. Keys are sent by {keys}.\n")
+    format!("{text}\nSent to {next_hop}. DTMF is sent by {keys}.\n")
 }

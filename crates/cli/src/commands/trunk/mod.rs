@@ -222,7 +222,7 @@ pub struct OutboundOptions {
     /// The provider's SIP server
     #[arg(long, value_name = "HOST[:PORT]")]
     address: Option<String>,
-    /// How long a call above --calls-per-second waits for its turn, 60s by default; 0s refuses it
+    /// How long a call above --calls-per-second waits for its turn, 60s by default; 0s rejects it
     #[arg(long, value_name = "DURATION")]
     max_queue_time: Option<String>,
     /// Send OPTIONS to each server this often, such as 30s; 0s stops that

@@ -50,7 +50,7 @@ pub(super) struct ProfileOptions {
     #[arg(long, value_name = "STYLE")]
     #[serde(skip_serializing_if = "Option::is_none")]
     forwarding: Option<String>,
-    /// Send keys by rfc4733, info or tones
+    /// Send DTMF by rfc4733, info or tones
     #[arg(long, value_name = "METHOD")]
     #[serde(skip_serializing_if = "Option::is_none")]
     dtmf_method: Option<String>,

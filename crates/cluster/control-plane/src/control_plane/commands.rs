@@ -163,7 +163,7 @@ impl ControlPlane {
     }
 
     /// Whether the command may be the one that made the recorded envelope. The vault key may have been rotated between
-    /// a request and its repeat, so the secrets of both are first sealed with the key in use.
+    /// a request and its repeat, so the secrets of both are first encrypted with the key in use.
     fn may_have_led_to(&self, command: &Command, recorded: &Envelope) -> bool {
         let vault = self.vault();
         // A catalog without objects, so that resealing does not replace the secrets of either side by stored ones.

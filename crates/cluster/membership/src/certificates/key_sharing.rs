@@ -54,7 +54,7 @@ pub(crate) async fn send_newest_key(
     };
     let missing = |cause: &str| MembershipError::KeyMissing {
         node,
-        key: "the key of the cluster's authority",
+        key: "the key of the cluster's CA",
         cause: cause.to_owned(),
     };
     let key = trust.authority_key(newest.id).ok_or_else(|| {

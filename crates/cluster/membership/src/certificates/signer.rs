@@ -17,7 +17,7 @@ const ACTOR: &str = "tandem";
 #[derive(Debug, thiserror::Error)]
 pub enum IssueError {
     /// This node is no voter, or has not received the key yet. Try again, or at another voter.
-    #[error("this node does not have the key of the cluster's authority")]
+    #[error("this node does not have the key of the cluster's CA")]
     NoAuthorityKey,
     /// The node has been removed, or this node's log is behind.
     #[error("node {0} is not a member of the cluster: let it join with a token")]

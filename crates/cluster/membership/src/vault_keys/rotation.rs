@@ -213,7 +213,7 @@ async fn reseal(plane: &ControlPlane) -> Result<(), ExecuteError> {
         });
         plane.execute(Actor::new(ACTOR), command).await?;
         if is_last {
-            tracing::info!(%key, "all secrets are sealed with the new vault key");
+            tracing::info!(%key, "all secrets are encrypted with the new vault key");
             break;
         }
     }

@@ -76,7 +76,7 @@ impl Default for Cluster {
 #[serde(default, deny_unknown_fields)]
 #[schemars(extend("required" = ["ca", "cert", "key"]))]
 pub struct Tls {
-    /// Certificate of the authority that signed every node's certificate.
+    /// Certificate of the CA that signed every node's certificate.
     #[schemars(length(min = 1))]
     pub ca: PathBuf,
     /// This node's certificate.

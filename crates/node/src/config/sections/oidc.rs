@@ -57,7 +57,7 @@ pub struct Oidc {
     /// The claim of the ID token with a person's groups: its name, or a path such as `realm_access.roles`.
     #[schemars(length(min = 1))]
     groups_claim: String,
-    /// PEM file with the authorities of the provider's certificate; without it, the public ones.
+    /// PEM file with the CAs of the provider's certificate; without it, the public ones.
     #[schemars(length(min = 1))]
     ca: Option<PathBuf>,
     /// The groups of each role. A person has the highest role of their groups, and without one cannot sign in.

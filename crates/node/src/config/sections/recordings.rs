@@ -47,10 +47,10 @@ pub struct Recordings {
     pub retention: Duration,
     /// Played to recorded callers: `recording` or a name in `[sounds]`; empty for none.
     pub announcement: String,
-    /// DTMF keys that pause the recordings of a room, such as `*7`; empty for none.
+    /// DTMF digits that pause the recordings of a room, such as `*7`; empty for none.
     #[serde(deserialize_with = "dtmf_keys")]
     pub pause_keys: String,
-    /// DTMF keys that resume the recordings; by default the same as `pause_keys`.
+    /// DTMF digits that resume the recordings; by default the same as `pause_keys`.
     #[serde(deserialize_with = "dtmf_keys")]
     pub resume_keys: String,
     /// The URL under which clients reach the HTTP port, for links to recordings; by default its address.

@@ -41,7 +41,7 @@ pub struct Webhooks {
     /// Timeout of one attempt.
     #[serde(with = "Between::<{ SECOND / 10 }, { 2 * MINUTE }>")]
     pub timeout: Duration,
-    /// Authority that signs the certificates of the endpoints, in PEM; by default the authorities of the web.
+    /// CA that signs the certificates of the endpoints, in PEM; by default the public CAs.
     #[schemars(length(min = 1))]
     pub ca: Option<PathBuf>,
     /// Networks besides the public ones that URLs of API clients may lead to: webhooks of VideoSDK's API, callbacks, media

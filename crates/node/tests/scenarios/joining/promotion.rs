@@ -19,7 +19,7 @@ fn no_vote_without_the_keys() {
     hosts.tandem("cluster authority rotate");
     let key = authority_key(&hosts, 2);
     fs::create_dir(&key).expect("a learner gets no key");
-    expect_no_vote(&hosts, "the key of the cluster's authority");
+    expect_no_vote(&hosts, "the key of the cluster's CA");
     fs::remove_dir(&key).expect("removed");
 
     let ring = hosts.data(2).join("vault.keys");

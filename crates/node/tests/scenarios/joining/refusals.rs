@@ -111,5 +111,5 @@ fn single_node_admits_nobody() {
             &token,
         ],
     );
-    hosts.expect_refusal(2, "is no member of a cluster that has its own authority");
+    hosts.expect_refusal(2, "is no member of a cluster that has its own CA");
 }

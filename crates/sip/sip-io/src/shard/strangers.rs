@@ -3,7 +3,7 @@
 //! There are three kinds of sources:
 //!
 //! - A *listed* source is one whose address the operator has named. It is always served at once.
-//! - Any other *known* source is served at once too, unless it exceeds the rate for strangers. It is then *demoted* for
+//! - Any other *known* source is served at once too, unless it exceeds the rate for unknown sources. It is then *demoted* for
 //!   a second, and waits in their queue.
 //! - A *stranger* always waits in the queue, where the sources take turns. Beyond its rate, its datagrams are dropped
 //!   and its connection is closed.
@@ -325,7 +325,7 @@ impl<T: TransactionUser> Shard<T> {
         {
             tracing::debug!(
                 connection = id,
-                "a SIP connection exceeds the rate for strangers"
+                "a SIP connection exceeds the rate for unknown sources"
             );
             self.strangers.closed_connections += 1;
             self.close(id, Failure::Unreachable, now);

@@ -94,7 +94,7 @@ pub enum TlsError {
         source: rustls::Error,
     },
     /// A file of authorities has no valid certificate.
-    #[error("{file}: {fault}: use a file with the certificates of the authorities to trust", file = .file.display())]
+    #[error("{file}: {fault}: use a file with the certificates of the CAs to trust", file = .file.display())]
     Authorities {
         /// The path of the file.
         file: PathBuf,

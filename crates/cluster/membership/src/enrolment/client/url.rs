@@ -71,7 +71,7 @@ impl ClusterUrl {
     fn read_hint(&self, status: StatusCode, body: &[u8]) -> Result<Authority, JoinError> {
         if status == StatusCode::NOT_FOUND {
             return Err(JoinError::Untrusted(format!(
-                "{self} is no member of a cluster that has its own authority: check --join, start the first node with \
+                "{self} is no member of a cluster that has its own CA: check --join, start the first node with \
                  `tandem serve --init`, or convert the cluster with `tandem cluster authority rotate`"
             )));
         }

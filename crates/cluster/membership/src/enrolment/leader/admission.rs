@@ -89,7 +89,7 @@ impl Admission {
         let token = joining.authenticate(application)?;
         if is_superseded(token, self.authority()) {
             return Err(JoinError::Refused(format!(
-                "the join token {} pins an authority that has been replaced: create another with `tandem cluster token create`",
+                "the join token {} pins a CA that has been replaced: create another with `tandem cluster token create`",
                 token.id
             )));
         }

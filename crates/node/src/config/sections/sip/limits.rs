@@ -24,10 +24,10 @@ pub struct SipLimits {
     /// Maximum concurrent transactions of each signalling thread; further requests get 503.
     #[schemars(range(min = 1, max = 10_000_000))]
     pub transactions: usize,
-    /// Maximum concurrent TCP connections; beyond that, the stranger with the most loses one.
+    /// Maximum concurrent TCP connections; beyond that, the unknown source with the most loses one.
     #[schemars(range(min = 1, max = 10_000_000))]
     pub connections: usize,
-    /// Maximum concurrent TCP connections of a stranger; at most `connections`.
+    /// Maximum concurrent TCP connections of an unknown source; at most `connections`.
     #[schemars(range(min = 1, max = 10_000_000))]
     pub connections_per_source: usize,
     /// How long a message may take on TCP from its first byte to its last.
@@ -67,10 +67,10 @@ impl Default for SipLimits {
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct PerSource {
-    /// Messages a second from a stranger, which may save up those of 10 s.
+    /// Messages a second from an unknown source, which may save up those of 10 s.
     #[schemars(range(min = 2, max = 1_000_000))]
     pub requests_per_second: u32,
-    /// Calls of a stranger that ring or wait for their ACK.
+    /// Calls of an unknown source that ring or wait for their ACK.
     #[schemars(range(min = 1, max = 1_000_000))]
     pub unconfirmed_calls: usize,
     /// Calls at once over open trunks; by default, nine tenths of `limits.calls`.

@@ -97,10 +97,10 @@ pub struct SipTls {
     /// Key of this certificate.
     #[schemars(length(min = 1))]
     pub key: PathBuf,
-    /// Authority that signs the certificates of callers; without it, callers need none.
+    /// CA that signs the certificates of callers; without it, callers need none.
     #[schemars(length(min = 1))]
     pub client_ca: Option<PathBuf>,
-    /// Authority that signs the certificates of called servers; by default the authorities of the web.
+    /// CA that signs the certificates of called servers; by default the public CAs.
     #[schemars(length(min = 1))]
     pub ca: Option<PathBuf>,
     /// Further certificates, selected by the server name that a caller requests (SNI); other callers receive `cert`.

@@ -87,9 +87,9 @@ pub struct Sip {
     pub websocket_origins: Vec<String>,
     /// Limits on messages, transactions and connections.
     pub limits: SipLimits,
-    /// Whether a refusal shows its reason to strangers, which are peers that no trunk lists.
+    /// Whether a rejection shows its reason to unknown sources, which are peers that no trunk lists.
     pub refusals: Refusals,
-    /// Networks that count like the `allowed_addresses` of a trunk for limits and refusals. They admit no call.
+    /// Networks that count like the `allowed_addresses` of a trunk for limits and rejections. They admit no call.
     #[serde(deserialize_with = "distinct")]
     pub trusted_networks: Vec<Network>,
     /// Networks of TCP proxies. Each of their connections must begin with a PROXY header, whose client then counts as the peer.
