@@ -15,6 +15,13 @@ use crate::tasks::suite;
 
 /// Nextest's filter for the tests that read pages of the documentation.
 const GUIDE_TESTS: &str = "test(/documented_|guide_|every_page_|reference_is_current/)";
+/// The pages whose code blocks `tests/book/walkthrough` runs.
+const WALKTHROUGH_PAGES: &[&str] = &[
+    "README.md",
+    "docs/tutorials/",
+    "docs/recipes/",
+    "docs/event-sourcing.md",
+];
 /// Nextest's filter that leaves out the tests that the step `tidy` has run already.
 const NOT_TIDY: &str = "not package(=tandem-tests)";
 
@@ -154,7 +161,7 @@ fn affected_steps(changes: &Changes) -> Vec<Step> {
     let mut steps = Vec::new();
     // The empty prefix matches every page of the documentation.
     if changes.touch_pages(&[""]) {
-        steps.extend([book(), selected("guides", GUIDE_TESTS)]);
+        steps.extend([suite("book"), selected("guides", GUIDE_TESTS)]);
     }
     if changes.touch_pages(&["docs/"]) || changes.touch(&["crates/", "proto/"]) {
         steps.push(suite("references"));
@@ -177,7 +184,7 @@ fn affected_steps(changes: &Changes) -> Vec<Step> {
         .map(|(name, _)| step(name))
         .collect();
     for (pages, step) in [
-        (&["README.md", "docs/tutorials/"][..], suite("tutorials")),
+        (WALKTHROUGH_PAGES, suite("tutorials")),
         (&["docs/compatibility.md"], suite("compatibility")),
         (
             &["docs/providers/", "examples/"],
@@ -273,8 +280,8 @@ fn run_tests(report: &Report) {
     report.run(&step("peers").with_arguments(one_at_a_time));
     // These mostly wait for calls.
     report.run_side_by_side(&[
-        &["phones", "releases"].map(suite),
-        &["bots", "guests", "sipp", "tutorials"].map(suite),
+        &["phones", "bots", "releases"].map(suite),
+        &["guests", "sipp", "tutorials"].map(suite),
     ]);
     // Each of these needs more than one core at times. `packages` links the binary again, so it comes last.
     let alone = [
@@ -291,8 +298,8 @@ fn run_tests(report: &Report) {
 /// The checks that make no calls.
 fn check_files(report: &Report) {
     let workflows = "actionlint .github/workflows/ci.yml .github/workflows/nightly.yml .github/workflows/release.yml";
-    report.run_each(&[Step::new("workflows", workflows), book()]);
-    report.run_each(&["proto", "compatibility", "references"].map(suite));
+    report.run(&Step::new("workflows", workflows));
+    report.run_each(&["book", "proto", "compatibility", "references"].map(suite));
     check_dependencies(report);
     report.run(&Step::new(
         "doc tests",
@@ -337,10 +344,6 @@ fn check_dependencies(report: &Report) {
 
 fn format() -> Step {
     Step::new("format", "cargo fmt --all --check")
-}
-
-fn book() -> Step {
-    Step::new("book", "tests/book/build")
 }
 
 fn rust_tests(name: &'static str) -> Step {

@@ -80,7 +80,7 @@ const GROUPS: &[Group] = &[
             Task::script(
                 "test lifecycle",
                 "tests/lifecycle/run",
-                "Keys and the authority are replaced under calls, and gateways join and vanish; needs root or sudo",
+                "Keys and the CA are replaced under calls, and gateways join and vanish; needs root or sudo",
             ),
             Task::script(
                 "test public",
@@ -105,7 +105,12 @@ const GROUPS: &[Group] = &[
             Task::script(
                 "test tutorials",
                 "tests/book/walkthrough",
-                "Runs the code blocks of the README and the tutorials in order",
+                "Runs the code blocks of the README, the tutorials and the recipes in order",
+            ),
+            Task::script(
+                "test book",
+                "tests/book/browse",
+                "The book's links hold, its search finds the field's terms, and its diagrams are drawn",
             ),
             Task::script(
                 "test references",
@@ -245,7 +250,7 @@ const GROUPS: &[Group] = &[
             Task::script(
                 "long lifecycle",
                 "tests/lifecycle/run --long",
-                "Five rounds of new keys and authorities under calls, and of twenty gateways; needs root or sudo",
+                "Five rounds of new keys and CAs under calls, and of twenty gateways; needs root or sudo",
             ),
             Task::script(
                 "long first-word",

@@ -1,0 +1,106 @@
+// The checks of tests/book/browse. If SCREENSHOTS names a folder, a picture of each diagram is written there.
+import {readFileSync, readdirSync} from "node:fs";
+import {createRequire} from "node:module";
+
+const BOOK = new URL("../../target/book/", import.meta.url);
+const TIMEOUT = 120_000;
+/** A reader looks at this many results before trying another word. */
+const RESULTS_READ = 3;
+/** The terms that must lead to each page. Add those of a new feature. */
+const TERMS = {
+  "docs/event-sourcing": ["event-sourced", "event sourcing"],
+  "docs/failover": ["failover"],
+  "docs/grpc": ["gRPC"],
+  "docs/high-availability": ["high availability"],
+  "docs/not-built": ["fax", "SMS"],
+  "docs/projects": ["multi-tenant", "projects"],
+  "docs/providers/index": ["SIP trunk"],
+  "docs/recipes/block-caller": ["blocklist"],
+  "docs/recipes/call-forwarding": ["call forwarding"],
+  "docs/recipes/cold-transfer": ["cold transfer"],
+  "docs/recipes/dtmf": ["DTMF"],
+  "docs/recipes/ivr": ["IVR"],
+  "docs/recipes/ring-group": ["hunt group"],
+  "docs/recipes/voicemail": ["voicemail"],
+  "docs/recipes/warm-transfer": ["warm transfer"],
+  "docs/records": ["CDR", "GDPR"],
+  "docs/regions": ["destination_country"],
+  "docs/ringing": ["BLF"],
+  "docs/sbc": ["SBC"],
+  "docs/tutorials/first-call": ["quickstart"],
+  "loadtest/sipp/index": ["load test"],
+};
+
+const {chromium} = createRequire(new URL("../../target/tools/node/", import.meta.url))("playwright-core");
+const browser = await chromium.launch({executablePath: process.env.CHROMIUM});
+const page = await browser.newPage({offline: true});
+page.setDefaultTimeout(TIMEOUT);
+
+/** Types a term into the search bar, and returns the links of the first results. */
+async function search(term) {
+  const bar = page.locator("#mdbook-searchbar");
+  await bar.fill(term);
+  // mdBook searches when a key is released.
+  await bar.press("End");
+  await page.locator("#mdbook-searchresults-header", {hasText: `'${term}'`}).waitFor();
+  const links = await page.locator("#mdbook-searchresults a").evaluateAll((all) => all.map((link) => link.getAttribute("href")));
+  return links.slice(0, RESULTS_READ).map((link) => link.replace(/\?[^#]*/, ""));
+}
+
+async function* missedTerms() {
+  for (const [name, terms] of Object.entries(TERMS)) {
+    for (const term of terms) {
+      const results = await search(term);
+      if (!results.some((link) => link.startsWith(`${name}.html`))) yield `"${term}" should find ${name}, but finds: ${results.join(" ")}`;
+    }
+  }
+}
+
+function* pagesWithDiagrams(folder) {
+  for (const entry of readdirSync(folder, {withFileTypes: true})) {
+    const file = new URL(entry.name, folder);
+    if (entry.isDirectory()) yield* pagesWithDiagrams(new URL(`${file}/`));
+    else if (entry.name.endsWith(".html") && readFileSync(file, "utf8").includes("language-mermaid")) yield file.href;
+  }
+}
+
+async function* brokenDiagrams() {
+  const pages = [...pagesWithDiagrams(BOOK)];
+  if (pages.length === 0) yield "no page has a diagram";
+  for (const url of pages) {
+    const name = url.slice(BOOK.href.length);
+    const failed = new Promise((resolve) => page.once("pageerror", resolve));
+    await page.goto(url);
+    const drawn = page.locator(".language-mermaid").last().waitFor({state: "detached"});
+    const error = await Promise.race([failed, drawn]);
+    page.removeAllListeners("pageerror");
+    if (error) yield `${name}: ${error.message}`;
+    if (!process.env.SCREENSHOTS) continue;
+    for (const [index, diagram] of (await page.locator(".diagram").all()).entries()) {
+      await diagram.screenshot({path: `${process.env.SCREENSHOTS}/${name.replaceAll("/", "-")}-${index}.png`});
+    }
+  }
+}
+
+/** Prints the result as tests/kit/runner.py does. */
+async function test(name, mistakes) {
+  const start = Date.now();
+  let result = "ok";
+  for await (const mistake of mistakes) {
+    console.log(mistake);
+    result = "FAILED";
+    process.exitCode = 1;
+  }
+  console.log(`test ${name} ... ${result} (${((Date.now() - start) / 1000).toFixed(1)} s)`);
+}
+
+// The first search loads the index.
+await page.goto(`${BOOK}index.html?search=Tandem`);
+await page.locator("#mdbook-searchresults a").first().waitFor();
+if (process.env.SEARCH) {
+  for (const term of process.env.SEARCH.split(",")) console.log(`${term}: ${(await search(term)).join(" ")}`);
+} else {
+  await test("search", missedTerms());
+  await test("diagrams", brokenDiagrams());
+}
+await browser.close();
