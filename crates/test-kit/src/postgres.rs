@@ -1,6 +1,7 @@
 //! Debian's PostgreSQL server, for one test.
 
 use std::fs::{self, Permissions};
+use std::net::TcpStream;
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
@@ -15,6 +16,8 @@ pub struct PostgresServer {
     dir: TempDir,
     port: u16,
     process: Option<Child>,
+    /// PgBouncer and its port.
+    pooler: Option<(Child, u16)>,
 }
 
 impl PostgresServer {
@@ -33,6 +36,7 @@ impl PostgresServer {
             dir: tempfile::tempdir().expect("a folder"),
             port: free_port(),
             process: None,
+            pooler: None,
         };
         fs::set_permissions(server.dir.path(), Permissions::from_mode(0o777)).expect("permitted");
         let mut initdb = server.command("initdb");
@@ -59,7 +63,58 @@ impl PostgresServer {
     /// The value of `records.postgres_url`.
     #[must_use]
     pub fn url(&self) -> String {
-        format!("postgres://tandem@127.0.0.1:{}/postgres", self.port)
+        let port = self.pooler.as_ref().map_or(self.port, |(_, port)| *port);
+        format!("postgres://tandem@127.0.0.1:{port}/postgres")
+    }
+
+    /// Puts PgBouncer in transaction mode at [`Self::url`]. All its clients share one session.
+    #[must_use]
+    pub fn with_pooler(mut self) -> Self {
+        let port = free_port();
+        let settings = format!(
+            "[databases]\npostgres = host=127.0.0.1 port={} user=tandem\n[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = {port}\n\
+             unix_socket_dir =\nauth_type = any\npool_mode = transaction\ndefault_pool_size = 1\n",
+            self.port
+        );
+        fs::write(self.dir.path().join("pool.ini"), settings).expect("written");
+        let pooler = self
+            .command("/usr/sbin/pgbouncer")
+            .args(["-q", "pool.ini"])
+            .spawn();
+        self.pooler = Some((pooler.expect("started"), port));
+        wait_until("Debian's pgbouncer listens", || {
+            TcpStream::connect(("127.0.0.1", port)).is_ok()
+        });
+        self
+    }
+
+    /// Makes a standby that has the present state, and gets no later change.
+    pub fn make_standby(&self) {
+        let copied = self
+            .command("pg_basebackup")
+            .args([
+                "--no-sync",
+                "-c",
+                "fast",
+                "-D",
+                "standby",
+                "-d",
+                &self.url(),
+            ])
+            .status();
+        assert!(
+            copied.is_ok_and(|status| status.success()),
+            "pg_basebackup has failed"
+        );
+    }
+
+    /// Replaces the server with its standby, at the same port.
+    pub fn fail_over(&mut self) {
+        self.stop();
+        let data = self.dir.path().join("data");
+        fs::remove_dir_all(&data).expect("removed");
+        fs::rename(self.dir.path().join("standby"), data).expect("a standby");
+        self.resume();
     }
 
     /// Runs a statement, and returns its rows as psql prints them without alignment.
@@ -119,6 +174,10 @@ impl PostgresServer {
 
 impl Drop for PostgresServer {
     fn drop(&mut self) {
+        if let Some((mut pooler, _)) = self.pooler.take() {
+            let _ = pooler.kill();
+            let _ = pooler.wait();
+        }
         self.stop();
     }
 }

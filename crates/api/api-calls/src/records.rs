@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use tandem_api_base::auth::Caller;
 use tandem_api_base::context::Context;
+use tandem_api_base::time::rfc3339;
 use tandem_api_base::{ApiError, Code, Handles};
 use tandem_call_log::{CallFilter, CallKey, CallPosition, CallQuery, CallRecord, CallState};
 use tandem_call_store::{
@@ -254,8 +255,15 @@ impl Records {
 
     /// Why records since a time are missing for good.
     pub fn losses(&self, since: Option<Timestamp>) -> Vec<String> {
-        self.outboxes
-            .lost_records(since.unwrap_or(Timestamp { unix_nanos: 0 }))
+        let since = since.unwrap_or(Timestamp { unix_nanos: 0 });
+        let mut losses = self.outboxes.lost_records(since);
+        if let Some(until) = self.store.lost_until().filter(|until| *until >= since) {
+            losses.push(format!(
+                "PostgreSQL has gone back to an earlier state, and call records from before {} are missing: ask for a later period",
+                rfc3339(Some(until))
+            ));
+        }
+        losses
     }
 
     pub(crate) fn region(&self) -> &str {

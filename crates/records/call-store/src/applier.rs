@@ -16,6 +16,7 @@ use crate::database::{self, Sweep};
 use crate::local::LocalFile;
 use crate::outbox::{OutboxFile, Rows, is_for_all_databases};
 use crate::progress::{Progress, Storage};
+use crate::replay::Replayer;
 use crate::sql::{Server, Sql};
 use crate::{Retention, StoreError};
 
@@ -40,14 +41,17 @@ pub(crate) enum Target {
         /// Whether it also takes the entries that other nodes have meant for PostgreSQL.
         is_only_database: bool,
     },
-    Postgres(Box<Server>),
+    Postgres {
+        server: Box<Server>,
+        replayer: Box<Replayer>,
+    },
 }
 
 impl Target {
     fn place(&self) -> Storage {
         match self {
             Self::Local { .. } => Storage::Local,
-            Self::Postgres(_) => Storage::Postgres,
+            Self::Postgres { .. } => Storage::Postgres,
         }
     }
 
@@ -55,7 +59,7 @@ impl Target {
     fn takes(&self, entry: &wire::RecordEntry) -> bool {
         match self {
             _ if is_for_all_databases(entry) => true,
-            Self::Postgres(_) => entry.is_for_postgres,
+            Self::Postgres { .. } => entry.is_for_postgres,
             Self::Local { origin, .. } if is_stats_of(entry, *origin) => false,
             Self::Local {
                 region,
@@ -70,11 +74,22 @@ impl Target {
         }
     }
 
+    fn write(
+        &mut self,
+        sql: &mut dyn Sql,
+        entries: Vec<wire::RecordEntry>,
+    ) -> Result<(), StoreError> {
+        match self {
+            Self::Local { .. } => database::apply(sql, &entries),
+            Self::Postgres { replayer, .. } => replayer.write(sql, entries),
+        }
+    }
+
     fn open(&self, must_repair: bool) -> Result<Box<dyn Sql>, StoreError> {
         match self {
             Self::Local { file, origin, .. } if must_repair => Ok(Box::new(file.repair(*origin)?)),
             Self::Local { file, origin, .. } => Ok(Box::new(file.for_writing(*origin)?)),
-            Self::Postgres(server) => {
+            Self::Postgres { server, .. } => {
                 let mut postgres = server.connect(WRITE_TIMEOUT)?;
                 database::migrate(&mut postgres)?;
                 Ok(Box::new(postgres))
@@ -177,11 +192,13 @@ impl Applier {
     }
 
     /// Applies the next rows of the outbox. Returns whether more rows wait, because one read is limited in size.
-    fn apply(&self, sql: &mut dyn Sql) -> Result<bool, StoreError> {
+    fn apply(&mut self, sql: &mut dyn Sql) -> Result<bool, StoreError> {
         let place = self.target.place();
         let state = self.progress.state();
         let head = state.positions.head;
         if state.position(place) >= head {
+            // PostgreSQL may have lost earlier entries meanwhile.
+            self.target.write(sql, Vec::new())?;
             return Ok(false);
         }
         // Not passed on as damage, which would make this thread repair the database.
@@ -194,9 +211,7 @@ impl Applier {
             entries.append(&mut row.entries);
         }
         entries.retain(|entry| self.target.takes(entry));
-        if !entries.is_empty() {
-            database::apply(sql, &entries)?;
-        }
+        self.target.write(sql, entries)?;
         // First, so that a request which has waited for these entries sees no earlier failure.
         self.report(Ok(()));
         self.progress.advance(|positions| match place {

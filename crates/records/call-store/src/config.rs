@@ -1,12 +1,14 @@
 //! The settings of the store.
 
 use std::fmt;
+use std::io;
 use std::path::PathBuf;
 use std::time::Duration;
 
 use tandem_model::Region;
 
 use crate::StoreError;
+use crate::sql::remove_file;
 
 pub(crate) const DAY: Duration = Duration::from_secs(24 * 60 * 60);
 
@@ -33,6 +35,16 @@ impl StoreConfig {
             retention: Retention::default(),
             max_outage: Duration::from_secs(60),
         }
+    }
+
+    /// Deletes the node's own records. The store must be closed. Other files in the folder stay.
+    ///
+    /// # Errors
+    /// A file cannot be deleted.
+    pub fn delete_files(&self) -> io::Result<()> {
+        ["replicas.json", "outbox.db", "replay.db", "calls.db"]
+            .into_iter()
+            .try_for_each(|name| remove_file(&self.dir.join(name)))
     }
 }
 

@@ -25,6 +25,11 @@ pub enum StoreError {
     /// Entries still wait in the outbox.
     #[error("the database is behind: try again later")]
     Behind,
+    /// PostgreSQL lacks records that it has had, as after a failover.
+    #[error(
+        "the server has lost its latest records, which are being written again: try again later"
+    )]
+    WentBack,
     /// Any other failure, in the words of the database.
     #[error("{0}")]
     Other(String),

@@ -20,6 +20,7 @@ mod period;
 mod progress;
 mod reader;
 mod recordings;
+mod replay;
 mod replication;
 mod sql;
 mod stats;

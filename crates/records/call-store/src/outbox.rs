@@ -192,7 +192,7 @@ impl Outbox {
             })
             .collect();
         let saved = [positions.local, positions.postgres, positions.copied];
-        self.sqlite.script("BEGIN IMMEDIATE")?;
+        self.sqlite.begin()?;
         self.sqlite.execute(
             "DELETE FROM outbox WHERE sequence <= $1",
             vec![positions.tail().into()],
@@ -203,7 +203,7 @@ impl Outbox {
             "REPLACE INTO positions VALUES (1, $1, $2, $3)",
             saved.map(Value::from).into(),
         )?;
-        self.sqlite.script("COMMIT")?;
+        self.sqlite.commit()?;
         Ok(positions.head + rows.len() as u64)
     }
 
@@ -213,8 +213,7 @@ impl Outbox {
 
     /// The bytes of the entries that wait.
     pub(crate) fn size(&mut self) -> Result<u64, StoreError> {
-        let select = "SELECT (page_count - freelist_count) * page_size FROM pragma_page_count, pragma_freelist_count, pragma_page_size";
-        Ok(self.sqlite.number(select, &[])?.unwrap_or(0))
+        self.sqlite.used_bytes()
     }
 
     /// Whether a long wait has left much free space in the file.

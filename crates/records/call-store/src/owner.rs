@@ -20,7 +20,8 @@ use crate::local::LocalFile;
 use crate::outbox::OutboxFile;
 use crate::progress::{Progress, State};
 use crate::reader::Databases;
-use crate::sql::Server;
+use crate::replay::Replayer;
+use crate::sql::{Server, random_id};
 use crate::writer::{Command, Writer};
 use crate::{CallStore, Copies, StoreConfig};
 
@@ -118,16 +119,18 @@ impl StoreOwner {
         let mut appliers = vec![spawn("records-sqlite", move || {
             local.run(&local_woken, &is_running)
         })?];
-        if let Some(postgres) = server
-            .clone()
-            .map(Box::new)
-            .map(Target::Postgres)
-            .map(applier)
-        {
+        if let Some(server) = &server {
+            let replayer = Replayer::new(&config.dir, config.retention, Arc::clone(&progress));
+            let postgres = applier(Target::Postgres {
+                server: Box::new(server.clone()),
+                replayer: Box::new(replayer),
+            });
             let is_running = running.subscribe();
             appliers.push(spawn("records-pg", move || {
                 postgres.run(&postgres_woken, &is_running)
             })?);
+        } else {
+            Replayer::discard_log(&config.dir);
         }
 
         let databases = Databases::new(
@@ -169,29 +172,26 @@ impl StoreOwner {
 
     /// Writes all records and traces to the outbox. The databases and the sender of copies then get `limit` to take them,
     /// and the rest waits for the next start.
-    pub async fn shutdown(self, limit: Duration) {
+    /// Returns whether the databases and the replica were done in time, as far as they work.
+    pub async fn shutdown(self, limit: Duration) -> bool {
         let (done, drained) = oneshot::channel();
         self.tell_writer(Command::Drain(done)).await;
         // These waits fail only if a thread has panicked, which it has reported itself.
         let _ = drained.await;
         self.store.wake_appliers();
-        self.store.progress.wait(limit, State::is_drained).await;
+        let is_drained = self.store.progress.wait(limit, State::is_drained).await;
         self.tell_writer(Command::Stop).await;
         drop(self.running);
         self.store.wake_appliers();
         let threads = self.appliers.into_iter().chain([self.writer]);
         let _ = spawn_blocking(move || threads.map(JoinHandle::join).count()).await;
+        is_drained
     }
 
     async fn tell_writer(&self, command: Command) {
         let commands = self.store.commands.clone();
         let _ = spawn_blocking(move || commands.send(command).is_ok()).await;
     }
-}
-
-/// Below 2^63, because databases have only signed integers.
-fn random_id() -> u64 {
-    rand::random::<u64>() >> 1
 }
 
 fn spawn(name: &str, work: impl FnOnce() + Send + 'static) -> io::Result<JoinHandle<()>> {

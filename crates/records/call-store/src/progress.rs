@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use tandem_model::Timestamp;
 use tandem_telemetry::instruments;
 use tokio::sync::watch;
 
@@ -50,6 +51,8 @@ pub(crate) struct State {
     pub(crate) is_backlogged: bool,
     /// Whether the sender of copies waits for a replica, or cannot read the outbox.
     pub(crate) is_copying_stalled: bool,
+    /// PostgreSQL has lost some records from before this time, for good.
+    pub(crate) lost_until: Option<Timestamp>,
 }
 
 impl State {
@@ -136,6 +139,11 @@ impl Progress {
         self.state.send_if_modified(|state| {
             std::mem::replace(&mut state.is_copying_stalled, is_stalled) != is_stalled
         });
+    }
+
+    pub(crate) fn set_lost_until(&self, time: Option<Timestamp>) {
+        self.state
+            .send_if_modified(|state| std::mem::replace(&mut state.lost_until, time) != time);
     }
 
     /// Tells the operator when a storage begins to fail, and when it works again.

@@ -78,6 +78,12 @@ impl CallStore {
         &self.author.writer.region
     }
 
+    /// The time before which PostgreSQL lacks records for good, because it has gone back further than a node could replay.
+    #[must_use]
+    pub fn lost_until(&self) -> Option<Timestamp> {
+        self.progress.state().lost_until
+    }
+
     /// A reader that sees all calls which have ended here so far, unless a database needs more than a second for them.
     pub async fn reader(&self, scope: Scope) -> Reader {
         // The reader names a database that fails, and one that is only slow has all but the latest calls.

@@ -13,6 +13,7 @@ use tandem_wire::internal::record_entry::Change;
 use tokio::sync::oneshot;
 
 use crate::StoreError;
+use crate::database::is_erasure;
 use crate::entries::{Circumstances, Entries};
 use crate::intake::Intake;
 use crate::outbox::{Outbox, OutboxFile, Positions};
@@ -121,7 +122,7 @@ impl Writer {
         // regular flush tries again, because each attempt may wait for a lock.
         if !append.is_copy && self.failure().is_none() {
             // An erasure cleans the files only of what has come before it.
-            self.flush(has_erasure(&append.entries));
+            self.flush(append.entries.iter().any(is_erasure));
         }
         let written = match self.failure() {
             Some(error) => Err(error),
@@ -167,12 +168,6 @@ impl Writer {
 fn count_records(entries: &[wire::RecordEntry]) -> u64 {
     let is_record = |entry: &&wire::RecordEntry| matches!(entry.change, Some(Change::Ended(_)));
     entries.iter().filter(is_record).count() as u64
-}
-
-fn has_erasure(entries: &[wire::RecordEntry]) -> bool {
-    entries
-        .iter()
-        .any(|entry| matches!(entry.change, Some(Change::ErasedNumber(_))))
 }
 
 /// The outbox, which is opened again after each error.
@@ -235,7 +230,7 @@ impl OpenFile {
         let head = self.outbox()?.write(entries, is_copy, positions)?;
         self.saved = Some(Positions { head, ..positions });
         self.progress.advance(|positions| positions.head = head);
-        if has_erasure(entries) {
+        if entries.iter().any(is_erasure) {
             self.erasure = Some(head);
         }
         // The entries are on disk, so a failure of the upkeep must not make the caller repeat them.

@@ -89,7 +89,7 @@ impl<'a> Batch<'a> {
             }
             Some(Change::Stats(stats)) => self.copied_stats.extend(&stats.rows),
             Some(Change::ErasedCall(key)) => self.tombstones.push(key_values(key)),
-            // `database::apply` erases a number after the batch. An entry without a change is only a heartbeat.
+            // `database::write` erases a number after the batch. An entry without a change is only a heartbeat.
             Some(Change::ErasedNumber(_)) | None => {}
         }
     }

@@ -11,8 +11,12 @@ use super::{StoredCall, Table, key_values, read_key};
 use crate::StoreError;
 use crate::sql::{Dialect, Sql, Value};
 
+pub(crate) fn is_erasure(entry: &wire::RecordEntry) -> bool {
+    erased_number(entry).is_some()
+}
+
 /// The phone number that this entry erases.
-pub(super) fn number(entry: &wire::RecordEntry) -> Option<&str> {
+pub(crate) fn erased_number(entry: &wire::RecordEntry) -> Option<&str> {
     let Some(Change::ErasedNumber(number)) = &entry.change else {
         return None;
     };
@@ -71,13 +75,18 @@ pub(crate) fn calls_of_number(
     Ok(rows.iter().filter_map(StoredCall::read).collect())
 }
 
-pub(super) fn erase(sql: &mut dyn Sql, number: &str) -> Result<(), StoreError> {
-    let keys: Vec<_> = keys_of_number(sql, number)?
-        .iter()
-        .map(key_values)
-        .collect();
+/// Returns the erased calls.
+pub(super) fn erase(sql: &mut dyn Sql, number: &str) -> Result<Vec<wire::RecordKey>, StoreError> {
+    let keys = keys_of_number(sql, number)?;
     tracing::debug!(calls = keys.len(), dialect = ?sql.dialect(), "the calls of a number are erased");
-    delete(sql, &keys)
+    delete(sql, &Vec::from_iter(keys.iter().map(key_values)))?;
+    Ok(keys)
+}
+
+/// All erased calls that are within the retention.
+pub(crate) fn tombstones(sql: &mut dyn Sql) -> Result<Vec<wire::RecordKey>, StoreError> {
+    let rows = sql.query("SELECT started_ns, call_id FROM erased_calls", &[])?;
+    Ok(rows.iter().map(read_key).collect())
 }
 
 /// Applies the tombstones of another database.

@@ -21,7 +21,9 @@ use tandem_call_log::CallRecord;
 use tandem_wire::internal as wire;
 
 use self::batch::Batch;
-pub(crate) use self::erasure::{calls_of_number, keys_of_number};
+pub(crate) use self::erasure::{
+    calls_of_number, erased_number, is_erasure, keys_of_number, tombstones,
+};
 pub use self::open_calls::AbandonedCall;
 pub(crate) use self::open_calls::{Silence, abandoned, stored_keys};
 pub(crate) use self::retention::Sweep;
@@ -33,7 +35,7 @@ pub(crate) use self::stats::{
     origins, read_copied_stats, read_stats, stats_of_origin, sum_by_step,
 };
 pub(crate) use self::traces::read_trace;
-use crate::sql::{Dialect, Row, Sql, Value};
+use crate::sql::{Row, Sql, Value, empty_write_ahead_log};
 use crate::{StoreError, codec};
 
 /// The most deleted *orphans* that each database lists, the latest ones. These are recordings that were deleted while
@@ -94,36 +96,34 @@ fn key_values(key: &wire::RecordKey) -> Vec<Value> {
     vec![key.started_unix_nanos.into(), key.call_id.as_str().into()]
 }
 
-/// Applies entries of the outbox in their order, all or none.
-pub(crate) fn apply(sql: &mut dyn Sql, entries: &[wire::RecordEntry]) -> Result<(), StoreError> {
-    begin(sql)?;
-    let mut has_erased = false;
-    // An erasure removes what came before it, and keeps what comes after.
-    for part in entries.split_inclusive(|entry| erasure::number(entry).is_some()) {
-        Batch::of(part).write(sql)?;
-        if let Some(number) = part.last().and_then(erasure::number) {
-            erasure::erase(sql, number)?;
-            has_erased = true;
-        }
+/// Applies entries of the outbox to the node's own database, all or none.
+pub(crate) fn apply(sqlite: &mut dyn Sql, entries: &[wire::RecordEntry]) -> Result<(), StoreError> {
+    if entries.is_empty() {
+        return Ok(());
     }
-    sql.script("COMMIT")?;
-    if has_erased && sql.dialect() == Dialect::Sqlite {
-        // The write-ahead log still has the pages with the erased number, so it is emptied. While a reader needs them,
-        // the entries count as not applied.
-        let is_busy = sql.number("PRAGMA wal_checkpoint(TRUNCATE)", &[])? == Some(1);
-        if is_busy {
-            return Err(StoreError::Locked);
-        }
+    sqlite.begin()?;
+    write(sqlite, entries)?;
+    sqlite.commit()?;
+    if entries.iter().any(is_erasure) {
+        empty_write_ahead_log(sqlite)?;
     }
     Ok(())
 }
 
-fn begin(sql: &mut dyn Sql) -> Result<(), StoreError> {
-    sql.script(match sql.dialect() {
-        // A transaction that has begun by reading cannot wait for the lock that writing needs.
-        Dialect::Sqlite => "BEGIN IMMEDIATE",
-        Dialect::Postgres => "BEGIN",
-    })
+/// Writes entries in their order, within a transaction. Returns the calls that they have erased by a number.
+pub(crate) fn write(
+    sql: &mut dyn Sql,
+    entries: &[wire::RecordEntry],
+) -> Result<Vec<wire::RecordKey>, StoreError> {
+    let mut erased = Vec::new();
+    // An erasure removes what came before it, and keeps what comes after.
+    for part in entries.split_inclusive(is_erasure) {
+        Batch::of(part).write(sql)?;
+        if let Some(number) = part.last().and_then(erased_number) {
+            erased.extend(erasure::erase(sql, number)?);
+        }
+    }
+    Ok(erased)
 }
 
 /// Reads `started_ns, call_id`.

@@ -4,7 +4,7 @@ use crate::StoreError;
 use crate::sql::{Dialect, Sql};
 
 /// A migration only adds tables, indexes and columns with a default, because older nodes go on using the database.
-const SQLITE: [&str; 6] = [
+const SQLITE: &[&str] = &[
     include_str!("../../migrations/sqlite/1.sql"),
     include_str!("../../migrations/sqlite/2.sql"),
     include_str!("../../migrations/sqlite/3.sql"),
@@ -12,13 +12,14 @@ const SQLITE: [&str; 6] = [
     include_str!("../../migrations/sqlite/5.sql"),
     include_str!("../../migrations/sqlite/6.sql"),
 ];
-const POSTGRES: [&str; 6] = [
+const POSTGRES: &[&str] = &[
     include_str!("../../migrations/postgres/1.sql"),
     include_str!("../../migrations/postgres/2.sql"),
     include_str!("../../migrations/postgres/3.sql"),
     include_str!("../../migrations/postgres/4.sql"),
     include_str!("../../migrations/postgres/5.sql"),
     include_str!("../../migrations/postgres/6.sql"),
+    include_str!("../../migrations/postgres/7.sql"),
 ];
 
 /// The key of the advisory lock under which nodes migrate one at a time: "tandem" in ASCII.
@@ -26,7 +27,7 @@ const MIGRATION_LOCK: u64 = 0x7461_6e64_656d;
 
 /// Runs the migrations that the database lacks.
 pub(crate) fn migrate(sql: &mut dyn Sql) -> Result<(), StoreError> {
-    super::begin(sql)?;
+    sql.begin()?;
     let migrations = match sql.dialect() {
         Dialect::Sqlite => SQLITE,
         Dialect::Postgres => {
@@ -43,5 +44,5 @@ pub(crate) fn migrate(sql: &mut dyn Sql) -> Result<(), StoreError> {
             sql.execute("INSERT INTO migrations VALUES ($1)", vec![version.into()])?;
         }
     }
-    sql.script("COMMIT")
+    sql.commit()
 }

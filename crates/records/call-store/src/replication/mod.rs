@@ -128,8 +128,10 @@ impl Records {
     }
 
     /// Writes the last records, and gives the databases and the replica `limit` to take them.
-    pub async fn shutdown(self, limit: Duration) {
-        self.owner.shutdown(limit).await;
+    /// Returns whether the databases and the replica were done in time, as far as they work.
+    pub async fn shutdown(self, limit: Duration) -> bool {
+        let is_drained = self.owner.shutdown(limit).await;
         self.tasks.finish().await;
+        is_drained
     }
 }

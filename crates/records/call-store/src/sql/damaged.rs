@@ -107,14 +107,14 @@ pub(crate) fn replace_rows(
         names.join(", "),
         placeholders(first.len())
     );
-    new.script("BEGIN IMMEDIATE")?;
+    new.begin()?;
     for row in rows {
         match new.execute(&replace, row) {
             Ok(_) | Err(StoreError::Other(_)) => {}
             Err(error) => return Err(error),
         }
     }
-    new.script("COMMIT")
+    new.commit()
 }
 
 /// The readable rows of a table, some at a time.

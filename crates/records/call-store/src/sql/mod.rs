@@ -12,7 +12,7 @@ use tandem_model::Timestamp;
 
 pub(crate) use self::damaged::{DamagedFile, Rows, copy_table, replace_rows};
 pub(crate) use self::postgres::{Postgres, Server};
-pub(crate) use self::sqlite::{Sqlite, check_space};
+pub(crate) use self::sqlite::{Sqlite, check_space, empty_write_ahead_log, remove_file};
 use crate::StoreError;
 
 /// The most characters of a text that is indexed. PostgreSQL refuses keys of about 2,700 bytes.
@@ -27,6 +27,11 @@ pub(crate) enum Dialect {
 /// A connection. Statements name their parameters `$1`, `$2` and so on.
 pub(crate) trait Sql: Send {
     fn dialect(&self) -> Dialect;
+
+    /// Begins a transaction that may write. Dropping the connection rolls it back.
+    fn begin(&mut self) -> Result<(), StoreError>;
+
+    fn commit(&mut self) -> Result<(), StoreError>;
 
     /// Runs statements without parameters.
     fn script(&mut self, sql: &str) -> Result<(), StoreError>;
@@ -168,4 +173,9 @@ impl Row {
 pub(crate) fn placeholders(count: usize) -> String {
     let names: Vec<String> = (1..=count).map(|number| format!("${number}")).collect();
     names.join(", ")
+}
+
+/// Below 2^63, because databases have only signed integers.
+pub(crate) fn random_id() -> u64 {
+    rand::random::<u64>() >> 1
 }

@@ -1,18 +1,20 @@
 //! A connection to PostgreSQL. The runtime does its I/O, and the calling thread waits.
+//!
+//! It keeps no state in the session, because a pooler in transaction mode, such as PgBouncer, lends the session to other
+//! clients between two transactions. So statements are unnamed, and each transaction sets its own time limits.
 
-use std::collections::HashMap;
 use std::error::Error;
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::{Bytes, BytesMut};
-use futures::future::try_join_all;
+use futures::future::{try_join, try_join_all};
 use tokio::runtime::Handle;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio_postgres::config::SslMode;
 use tokio_postgres::types::{FromSql, IsNull, ToSql, Type, to_sql_checked};
-use tokio_postgres::{Client, NoTls, Statement};
+use tokio_postgres::{Client, NoTls};
 use tokio_postgres_rustls::MakeRustlsConnect;
 
 use super::{Dialect, Row, Sql, Value};
@@ -20,6 +22,8 @@ use crate::StoreError;
 
 /// How long a new connection may take. With TLS and a password it needs six round trips.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
+/// How much longer than the server's own limit the node waits. The server's error says more.
+const TIMEOUT_MARGIN: Duration = Duration::from_secs(1);
 
 /// The settings and the runtime for new connections.
 #[derive(Clone)]
@@ -34,20 +38,13 @@ impl Server {
     /// Connects. The server cancels each statement after `timeout`.
     pub(crate) fn connect(&self, timeout: Duration) -> Result<Postgres, StoreError> {
         let (client, connection) = self.wait(CONNECT_TIMEOUT, self.dial())?;
-        let mut postgres = Postgres {
+        Ok(Postgres {
             server: self.clone(),
             client,
             connection,
-            statements: HashMap::new(),
-            // Later than the server's limit, whose error says more.
-            timeout: timeout + Duration::from_secs(1),
-        };
-        // A node that is cut off in a transaction must not keep its locks.
-        let millis = timeout.as_millis();
-        postgres.script(&format!(
-            "SET statement_timeout = {millis}; SET idle_in_transaction_session_timeout = {millis};"
-        ))?;
-        Ok(postgres)
+            transaction: Transaction::None,
+            timeout,
+        })
     }
 
     async fn dial(&self) -> Result<(Client, JoinHandle<()>), StoreError> {
@@ -79,12 +76,20 @@ impl Server {
     }
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Transaction {
+    None,
+    /// `BEGIN` is sent together with the first statement, which saves a round trip.
+    Requested,
+    Open,
+}
+
 pub(crate) struct Postgres {
     server: Server,
     client: Client,
     connection: JoinHandle<()>,
-    /// Has only the fixed statements of this crate.
-    statements: HashMap<String, Statement>,
+    transaction: Transaction,
+    /// The server's limit for one statement.
     timeout: Duration,
 }
 
@@ -93,13 +98,30 @@ impl Postgres {
         !self.client.is_closed()
     }
 
-    fn prepare(&mut self, sql: &str) -> Result<Statement, StoreError> {
-        if let Some(statement) = self.statements.get(sql) {
-            return Ok(statement.clone());
+    /// Runs requests in the open transaction, or else in one of their own.
+    fn run<T>(
+        &mut self,
+        requests: impl AsyncFnOnce(&Client) -> Result<T, tokio_postgres::Error>,
+    ) -> Result<T, StoreError> {
+        let before = std::mem::replace(&mut self.transaction, Transaction::Open);
+        let begin = async {
+            if before == Transaction::Open {
+                return Ok(());
+            }
+            // A node that is cut off in a transaction must not keep its locks.
+            let millis = self.timeout.as_millis();
+            let begin = format!(
+                "BEGIN; SET LOCAL statement_timeout = {millis}; SET LOCAL idle_in_transaction_session_timeout = {millis}"
+            );
+            self.client.batch_execute(&begin).await
+        };
+        // Requests that are polled together are sent in order, without waiting for each other's answers.
+        let both = try_join(begin, requests(&self.client));
+        let ((), result) = self.server.wait(self.timeout + TIMEOUT_MARGIN, both)?;
+        if before == Transaction::None {
+            self.commit()?;
         }
-        let statement = self.server.wait(self.timeout, self.client.prepare(sql))?;
-        self.statements.insert(sql.to_owned(), statement.clone());
-        Ok(statement)
+        Ok(result)
     }
 }
 
@@ -114,45 +136,60 @@ impl Sql for Postgres {
         Dialect::Postgres
     }
 
+    fn begin(&mut self) -> Result<(), StoreError> {
+        self.transaction = Transaction::Requested;
+        Ok(())
+    }
+
+    fn commit(&mut self) -> Result<(), StoreError> {
+        self.script("COMMIT")?;
+        self.transaction = Transaction::None;
+        Ok(())
+    }
+
     fn script(&mut self, sql: &str) -> Result<(), StoreError> {
-        self.server
-            .wait(self.timeout, self.client.batch_execute(sql))
+        self.run(async |client| client.batch_execute(sql).await)
     }
 
     fn query(&mut self, sql: &str, parameters: &[Value]) -> Result<Vec<Row>, StoreError> {
-        let parameters = borrowed(parameters);
-        let rows = self
-            .server
-            .wait(self.timeout, self.client.query(sql, &parameters))?;
-        read_rows(rows.iter())
+        self.query_each(sql, &[parameters.to_vec()])
     }
 
     fn execute_each(&mut self, sql: &str, lists: &[Vec<Value>]) -> Result<Vec<u64>, StoreError> {
         if lists.is_empty() {
             return Ok(Vec::new());
         }
-        let statement = self.prepare(sql)?;
-        // Requests that are polled together are sent without waiting for each other's answers.
-        let runs = lists
-            .iter()
-            .map(|list| self.client.execute_raw(&statement, list));
-        self.server.wait(self.timeout, try_join_all(runs))
+        let lists: Vec<_> = lists.iter().map(|list| typed(list)).collect();
+        self.run(async |client| {
+            try_join_all(lists.iter().map(|list| client.execute_typed(sql, list))).await
+        })
     }
 
     fn query_each(&mut self, sql: &str, lists: &[Vec<Value>]) -> Result<Vec<Row>, StoreError> {
         if lists.is_empty() {
             return Ok(Vec::new());
         }
-        let statement = self.prepare(sql)?;
-        let lists: Vec<_> = lists.iter().map(|list| borrowed(list)).collect();
-        let runs = lists.iter().map(|list| self.client.query(&statement, list));
-        let results = self.server.wait(self.timeout, try_join_all(runs))?;
+        let lists: Vec<_> = lists.iter().map(|list| typed(list)).collect();
+        let results = self.run(async |client| {
+            try_join_all(lists.iter().map(|list| client.query_typed(sql, list))).await
+        })?;
         read_rows(results.iter().flatten())
     }
 }
 
-fn borrowed(values: &[Value]) -> Vec<&(dyn ToSql + Sync)> {
-    values.iter().map(|value| value as _).collect()
+fn typed(values: &[Value]) -> Vec<(&(dyn ToSql + Sync), Type)> {
+    let kind = |value: &Value| match value {
+        // The server infers this one from the statement.
+        Value::Null => Type::UNKNOWN,
+        Value::Integer(_) => Type::INT8,
+        Value::Real(_) => Type::FLOAT8,
+        Value::Text(_) => Type::TEXT,
+        Value::Blob(_) => Type::BYTEA,
+    };
+    values
+        .iter()
+        .map(|value| (value as _, kind(value)))
+        .collect()
 }
 
 /// All rows must come from the same statement.

@@ -1,6 +1,7 @@
 //! A connection to a file of SQLite.
 
 use std::fs;
+use std::io;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -47,6 +48,12 @@ impl Sqlite {
         Self::new(connection)
     }
 
+    /// The size of the file without its free pages.
+    pub(crate) fn used_bytes(&mut self) -> Result<u64, StoreError> {
+        let select = "SELECT (page_count - freelist_count) * page_size FROM pragma_page_count, pragma_freelist_count, pragma_page_size";
+        Ok(self.number(select, &[])?.unwrap_or(0))
+    }
+
     fn new(connection: Connection) -> Result<Self, StoreError> {
         connection.busy_timeout(BUSY_TIMEOUT)?;
         connection.set_prepared_statement_cache_capacity(CACHED_STATEMENTS);
@@ -62,6 +69,15 @@ impl Sqlite {
 impl Sql for Sqlite {
     fn dialect(&self) -> Dialect {
         Dialect::Sqlite
+    }
+
+    fn begin(&mut self) -> Result<(), StoreError> {
+        // A transaction that has begun by reading cannot wait for the lock that writing needs.
+        self.script("BEGIN IMMEDIATE")
+    }
+
+    fn commit(&mut self) -> Result<(), StoreError> {
+        self.script("COMMIT")
     }
 
     fn script(&mut self, sql: &str) -> Result<(), StoreError> {
@@ -86,6 +102,29 @@ impl Sql for Sqlite {
         }
         Ok(all)
     }
+}
+
+/// Deletes a closed file with its write-ahead log. Deleting a missing one succeeds.
+pub(crate) fn remove_file(path: &Path) -> io::Result<()> {
+    for suffix in ["-wal", "-shm", ""] {
+        let mut name = path.as_os_str().to_owned();
+        name.push(suffix);
+        if let Err(error) = fs::remove_file(name)
+            && error.kind() != io::ErrorKind::NotFound
+        {
+            return Err(error);
+        }
+    }
+    Ok(())
+}
+
+/// Empties a file's write-ahead log, which still has the pages from before an erasure. Fails while a reader needs them.
+pub(crate) fn empty_write_ahead_log(sqlite: &mut dyn Sql) -> Result<(), StoreError> {
+    let is_busy = sqlite.number("PRAGMA wal_checkpoint(TRUNCATE)", &[])? == Some(1);
+    if is_busy {
+        return Err(StoreError::Locked);
+    }
+    Ok(())
 }
 
 fn rows(statement: &mut CachedStatement<'_>, parameters: &[Value]) -> Result<Vec<Row>, StoreError> {
@@ -126,7 +165,7 @@ impl ToSql for Value {
 
 /// Fails if the disk of this folder has only its reserve left. A small disk reserves a twentieth.
 pub(crate) fn check_space(dir: &Path) -> Result<(), StoreError> {
-    let disk = nix::sys::statvfs::statvfs(dir).map_err(std::io::Error::from)?;
+    let disk = nix::sys::statvfs::statvfs(dir).map_err(io::Error::from)?;
     let free = disk.blocks_available().saturating_mul(disk.fragment_size());
     let total = disk.blocks().saturating_mul(disk.fragment_size());
     if free < RESERVED_BYTES.min(total / 20) {

@@ -260,3 +260,90 @@ async fn bound_record_stays_out_of_postgres_in_another_region() {
         .query("SELECT from_number, duration_ms FROM calls");
     assert_eq!(stored, "+49300000002|60000");
 }
+
+/// Waits for a new entry too, so that the node has certainly met the new server.
+async fn fail_over(node: &mut Node) {
+    node.postgres.as_mut().unwrap().fail_over();
+    node.end(&call(9));
+    recovery(node).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL"]
+async fn standby_gets_the_records_and_erasures_that_it_has_missed() {
+    let node = Node::start(Some(PostgresServer::start())).await;
+    node.end(&call(1));
+    node.end(&call(2));
+    node.calls.resume(call(3));
+    node.reader().await;
+    node.postgres.as_ref().unwrap().make_standby();
+    node.end(&call(3));
+    node.end(&call(4));
+    node.reader().await;
+    for number in ["49300000001", "49300000003"] {
+        node.store().erase(number.to_owned()).await.unwrap();
+    }
+    let mut calls_again = call(5);
+    calls_again.parties = call(1).parties;
+    node.end(&calls_again);
+
+    let mut node = node.restart().await;
+    fail_over(&mut node).await;
+    assert_eq!(node.all().await, [9, 5, 4, 2]);
+    // Call 3 was erased before the standby could count it.
+    assert_eq!(node.stats("all", "").await.sums().attempts(), 5);
+    assert_eq!(
+        node.postgres
+            .as_ref()
+            .unwrap()
+            .query("SELECT count(*) FROM open_calls"),
+        "0"
+    );
+    assert_eq!(node.store().lost_until(), None);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL"]
+async fn loss_beyond_the_replay_window_is_reported() {
+    let mut node = Node::start(Some(PostgresServer::start())).await;
+    node.postgres.as_ref().unwrap().make_standby();
+    node.end(&call(1));
+    node.reader().await;
+    let log = rusqlite::Connection::open(node.file("replay.db")).unwrap();
+    log.execute_batch("UPDATE batches SET written_ns = written_ns - 3600000000000")
+        .unwrap();
+    node.end(&call(2));
+    node.reader().await;
+
+    fail_over(&mut node).await;
+    assert_eq!(node.all().await, [9, 2]);
+    assert!(node.store().lost_until().is_some());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL and PgBouncer"]
+async fn pooled_session_keeps_no_state() {
+    let node = Node::start(Some(PostgresServer::start().with_pooler())).await;
+    node.end(&call(1));
+    assert_eq!(node.all().await, [1]);
+    let pool = node.postgres.as_ref().unwrap();
+    assert_eq!(pool.query("SHOW statement_timeout"), "0");
+    assert_eq!(
+        pool.query("SELECT count(*) FROM pg_prepared_statements"),
+        "0"
+    );
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL"]
+async fn erased_call_without_a_row_is_not_replayed() {
+    let mut node = Node::start(Some(PostgresServer::start())).await;
+    let postgres = node.postgres.as_ref().unwrap();
+    postgres.make_standby();
+    node.end(&call(1));
+    node.reader().await;
+    assert_eq!(postgres.query("DELETE FROM calls"), "DELETE 1");
+    node.store().erase("49300000001".to_owned()).await.unwrap();
+    fail_over(&mut node).await;
+    assert_eq!(node.all().await, [9]);
+}
