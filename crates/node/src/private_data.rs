@@ -3,13 +3,15 @@
 
 use std::fs::{self, Permissions};
 use std::io;
-use std::os::unix::fs::PermissionsExt as _;
+use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
 use std::path::Path;
 
 use nix::sys::stat::{Mode, umask};
 
 use crate::config::Config;
 
+/// The user as which the packages run a node.
+pub(crate) const SERVICE_USER: &str = "tandem";
 /// Permission bits of group and others.
 const GROUP_AND_OTHERS: u32 = 0o077;
 /// Set on directories that several users write to, such as `/tmp`.
@@ -52,6 +54,25 @@ pub fn protect(config: &Config) -> io::Result<()> {
         }
     }
     Ok(())
+}
+
+/// Whether this process runs as root, while the directory, or the one in which it would be created, is [`SERVICE_USER`]'s.
+pub(crate) fn is_root_in_directory_of_service(dir: &Path) -> bool {
+    let owner = |path: &Path| Some(fs::metadata(path).ok()?.uid());
+    // The static binary cannot load the modules of NSS, and system users are always in this file.
+    let users = fs::read_to_string("/etc/passwd").unwrap_or_default();
+    let service = users.lines().find_map(|line| {
+        line.strip_prefix(SERVICE_USER)?
+            .strip_prefix(':')?
+            .split(':')
+            .nth(1)?
+            .parse()
+            .ok()
+    });
+    let dir = std::path::absolute(dir).unwrap_or_default();
+    rustix::process::geteuid().is_root()
+        && service.is_some()
+        && dir.ancestors().find_map(owner) == service
 }
 
 /// Removes access for group and others from a file, or from a directory and its content. Links are not followed.

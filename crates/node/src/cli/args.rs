@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use tandem_cli::{Common, Output};
+use tandem_model::Region;
 
 /// Check or show a configuration.
 #[derive(Debug, Subcommand)]
@@ -38,7 +39,7 @@ pub struct BackupArgs {
     /// Without one, the command writes a backup.
     #[command(subcommand)]
     pub command: Option<BackupCommand>,
-    /// File to write; an existing one is replaced once the new one is complete
+    /// File to write, or - for standard output; an existing file is replaced once the new one is complete
     #[arg(value_name = "FILE", required = true)]
     pub file: Option<PathBuf>,
     /// Read this node's data directory in place of asking a node; needs no voter and no API key
@@ -59,7 +60,7 @@ pub enum BackupCommand {
 /// Arguments of `backup verify`.
 #[derive(Clone, Debug, Args)]
 pub struct VerifyArgs {
-    /// Backup file
+    /// Backup file, or - for standard input
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
     /// Output options.
@@ -70,13 +71,22 @@ pub struct VerifyArgs {
 /// Arguments of `restore`.
 #[derive(Clone, Debug, Args)]
 pub struct RestoreArgs {
-    /// Backup file
+    /// Backup file, or - for standard input
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
     /// Configuration of the new node; its storage must contain no log, and its cluster must be new
-    #[arg(long, value_name = "FILE")]
-    pub config: PathBuf,
-    /// The node will start with `tandem serve --init`, and needs no cluster.name and no certificates
+    #[arg(long, value_name = "FILE", required_unless_present = "init")]
+    pub config: Option<PathBuf>,
+    /// Data directory of the new node [default: storage.dir, or ./tandem-data]
+    #[arg(long, value_name = "DIR")]
+    pub data_dir: Option<PathBuf>,
+    /// Region of the new node, which decides on recordings that are bound to regions [default: node.region]
+    #[arg(long, value_name = "NAME", value_parser = Region::try_new)]
+    pub region: Option<Region>,
+    /// Name of the new cluster [default: cluster.name, or tandem]
+    #[arg(long, value_name = "NAME", requires = "init", value_parser = super::serve::parse_name)]
+    pub cluster_name: Option<String>,
+    /// The node will start with `tandem serve --init`, and needs no configuration file
     #[arg(long)]
     pub init: bool,
     /// Output options.

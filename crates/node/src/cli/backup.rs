@@ -1,21 +1,22 @@
 //! Backs up a running cluster, verifies a backup, and creates a new cluster from it.
 
 use std::fs::{self, File, OpenOptions, Permissions};
-use std::io::{self, Write};
+use std::io::{self, IsTerminal as _, Write};
 use std::os::unix::fs::{OpenOptionsExt as _, PermissionsExt as _};
 use std::path::Path;
 
 use serde_json::{Value, json};
-use tandem_cli::{CliError, Client, Progress, record, show};
+use tandem_cli::{CliError, Client, Progress, Terminal, record, show};
 use tandem_consensus::save_journal;
 use tandem_control_plane::{Summary, restore};
 use tandem_trust::Directory;
 use tokio::runtime::Builder;
 
 use super::args::{BackupArgs, BackupCommand, RestoreArgs, VerifyArgs};
-use super::backup_file::BackupFile;
-use crate::config::{Config, load};
-use crate::managed::{NodeFiles, load_for_restore};
+use super::backup_file::{BackupFile, is_standard_stream, temporary_copy};
+use crate::config::Config;
+use crate::managed::{Entry, NodeFiles, Overrides, load_for_restore, prepare};
+use crate::private_data::SERVICE_USER;
 use crate::{member, private_data, secrets};
 
 /// File extension of a backup until it is complete.
@@ -30,6 +31,9 @@ pub(super) fn run(args: &BackupArgs, out: &mut dyn Write) -> Result<(), CliError
 
 /// Writes a backup. An existing file is replaced only after the new one is verified.
 fn run_backup(file: &Path, args: &BackupArgs, out: &mut dyn Write) -> Result<(), CliError> {
+    if is_standard_stream(file) {
+        return write_to_stdout(args);
+    }
     let partial = file.with_added_extension(PARTIAL_EXTENSION);
     let outcome = fetch(args, &partial).and_then(|summary| {
         fs::rename(&partial, file)
@@ -45,6 +49,28 @@ fn run_backup(file: &Path, args: &BackupArgs, out: &mut dyn Write) -> Result<(),
     show(&args.common.output, &outcome?, out, record)
 }
 
+/// Sends nothing before the backup is verified, because a pipe cannot be taken back. The summary goes to standard error.
+fn write_to_stdout(args: &BackupArgs) -> Result<(), CliError> {
+    let mut stdout = io::stdout().lock();
+    if stdout.is_terminal() {
+        let text = "a terminal would damage the backup: redirect the output to a file, and run `kubectl exec` or `docker exec` without -t";
+        return Err(CliError::Input(text.to_owned()));
+    }
+    // Not `CliError::Write`, for which a closed pipe is no failure.
+    let failed = |error| CliError::Input(format!("the backup cannot be written: {error}"));
+    let mut copy = temporary_copy(&mut io::empty()).map_err(failed)?;
+    let summary = fetch(args, copy.path())?;
+    io::copy(&mut copy, &mut stdout)
+        .and_then(|_| stdout.flush())
+        .map_err(failed)?;
+    show(
+        &args.common.output,
+        &summary,
+        &mut Terminal::stderr(),
+        record,
+    )
+}
+
 /// Verifies a backup.
 fn run_verify(args: &VerifyArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let summary = Progress::during("verifying", || verify(&args.file))
@@ -54,18 +80,26 @@ fn run_verify(args: &VerifyArgs, out: &mut dyn Write) -> Result<(), CliError> {
 
 /// Creates the data of the configured node from a backup.
 pub(super) fn run_restore(args: &RestoreArgs, out: &mut dyn Write) -> Result<(), CliError> {
-    let config = if args.init {
-        load_for_restore(&args.config)?
-    } else {
-        load(&args.config)?
+    let file = args.config.as_deref();
+    let overrides = Overrides {
+        cluster_name: args.cluster_name.clone(),
+        region: args.region.clone(),
+        data_dir: args.data_dir.clone(),
+        ..Overrides::default()
     };
+    let mut config = load_for_restore(file, &overrides, args.init)?;
+    check_user(args, &config.storage.dir)?;
+    let backup = BackupFile::open(&args.file).map_err(|error| file_error(&args.file, &error))?;
+    if args.init {
+        // The next `serve --init` goes on with this founding, and with the restored log.
+        config = prepare(file, &overrides, Entry::Found)?.config;
+    }
     private_data::restrict_new_files();
     let cluster = config.cluster.as_ref();
     let first = cluster.map(|cluster| (cluster.name.as_str(), member::own(&config, cluster)));
     let runtime = Builder::new_current_thread()
         .build()
         .map_err(|error| file_error(&args.file, &error))?;
-    let backup = BackupFile::open(&args.file).map_err(|error| file_error(&args.file, &error))?;
     let dir = config.log_dir();
     let restored = Progress::during("restoring", || {
         runtime.block_on(restore(backup.log(), &dir, config.node.id, first))
@@ -93,10 +127,47 @@ pub(super) fn run_restore(args: &RestoreArgs, out: &mut dyn Write) -> Result<(),
     for remark in remarks(&config, &summary, left_out) {
         writeln!(out, "{remark}")?;
     }
-    let file = args.config.display();
-    let init = if args.init { " --init" } else { "" };
-    writeln!(out, "next: tandem serve{init} --config {file}")?;
+    writeln!(out, "next: tandem serve {}", node_options(args))?;
     Ok(())
+}
+
+/// The options that `restore` shares with `serve`, as they were given.
+fn node_options(args: &RestoreArgs) -> String {
+    let options = [
+        args.init.then(|| "--init".to_owned()),
+        args.config
+            .as_ref()
+            .map(|file| format!("--config {}", file.display())),
+        args.data_dir
+            .as_ref()
+            .map(|dir| format!("--data-dir {}", dir.display())),
+        args.region
+            .as_ref()
+            .map(|region| format!("--region {region}")),
+        args.cluster_name
+            .as_ref()
+            .map(|name| format!("--cluster-name {name}")),
+    ];
+    Vec::from_iter(options.into_iter().flatten()).join(" ")
+}
+
+/// Keeps root from writing files that the service could not read. Handing them over afterwards would have root follow
+/// paths that the service controls.
+fn check_user(args: &RestoreArgs, dir: &Path) -> Result<(), CliError> {
+    if !private_data::is_root_in_directory_of_service(dir) {
+        return Ok(());
+    }
+    // The shell opens the backup, which usually only root may read.
+    let input = if is_standard_stream(&args.file) {
+        String::new()
+    } else {
+        format!(" <{}", args.file.display())
+    };
+    Err(CliError::Input(format!(
+        "{} belongs to the user {SERVICE_USER}, who could not read the files of root: run `sudo -u {SERVICE_USER} tandem restore - {}{input}`",
+        dir.display(),
+        node_options(args)
+    )))
 }
 
 /// Removes the keys that the directory has from the lost cluster. The restored one makes a new authority, so that it
@@ -203,7 +274,7 @@ fn sync_folder(file: &Path) -> io::Result<()> {
     File::open(folder)?.sync_all()
 }
 
-fn summary_json(backup: &BackupFile<'_>, summary: &Summary) -> Value {
+fn summary_json(backup: &BackupFile, summary: &Summary) -> Value {
     json!({
         "cluster": summary.cluster,
         "vault_key_id": summary.vault_key.map(|key| key.to_string()),

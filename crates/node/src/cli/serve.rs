@@ -61,6 +61,18 @@ impl ServeArgs {
     /// # Errors
     /// [`CliError`] for a mistake in the configuration, an unusable data directory, or a refusal of the cluster.
     pub fn prepare(self) -> Result<Prepared, CliError> {
+        // The container image starts with `--config`, so this is the first message that many users see.
+        if let Some(file) = &self.config
+            && file.try_exists().is_ok_and(|exists| !exists)
+        {
+            return Err(CliError::new(
+                format!(
+                    "{}: cannot be read: the file does not exist",
+                    file.display()
+                ),
+                "create or mount the file; without one, run `dev` for a trial, or `serve --init` for a new cluster",
+            ));
+        }
         let file = self.token_file.map(TokenSource::File);
         let token = file.or(self.token.map(TokenSource::Text));
         if self.init && self.join.is_some() {
@@ -90,7 +102,7 @@ impl ServeArgs {
 }
 
 /// The name travels in headers, and in the certificates.
-fn parse_name(name: &str) -> Result<String, &'static str> {
+pub(super) fn parse_name(name: &str) -> Result<String, &'static str> {
     let is_allowed = |letter: char| letter.is_ascii_alphanumeric() || "-_.".contains(letter);
     if (1..=63).contains(&name.len()) && name.chars().all(is_allowed) {
         return Ok(name.to_owned());

@@ -62,12 +62,22 @@ pub fn load_for_joining(file: &Path) -> Result<Config, ConfigError> {
     })
 }
 
-/// Reads a file for `restore --init`. The next `serve --init` goes on with the restored log.
+/// Reads the configuration for `restore`, and writes nothing. With `is_managed`, the node will start with `--init`.
 ///
 /// # Errors
-/// [`CliError`] for mistakes in the file, or an unusable data directory.
-pub fn load_for_restore(file: &Path) -> Result<Config, CliError> {
-    Ok(prepare(Some(file), &Overrides::default(), Entry::Found)?.config)
+/// [`ConfigError`].
+pub fn load_for_restore(
+    file: Option<&Path>,
+    overrides: &Overrides,
+    is_managed: bool,
+) -> Result<Config, ConfigError> {
+    config::load_with(file, |config, given| {
+        overrides.apply_to_node(config);
+        if is_managed {
+            config.cluster.get_or_insert_default().is_managed = true;
+        }
+        overrides.apply_to_addresses(config, given, is_managed);
+    })
 }
 
 /// Completes the configuration. A new node that joins waits here until it is enrolled.
