@@ -2,8 +2,10 @@
 
 use std::io;
 
+use tandem_dns::ResolvedAddress;
 use tandem_node::config::sections;
 use tandem_sip_trace::{Bounds, Capture, HepConfig, HepOwner};
+use tandem_tasks::Spawner;
 
 /// The recorded SIP messages, and their sender to Homer.
 pub(crate) struct SipCapture {
@@ -13,7 +15,7 @@ pub(crate) struct SipCapture {
 }
 
 impl SipCapture {
-    pub(crate) fn start(config: &sections::Capture) -> io::Result<Self> {
+    pub(crate) fn start(config: &sections::Capture, tasks: &Spawner) -> io::Result<Self> {
         let bounds = Bounds {
             calls: config.calls,
             octets: config.bytes,
@@ -28,7 +30,7 @@ impl SipCapture {
         };
         let password = config.hep_password.as_ref();
         let hep = HepConfig {
-            address: address.clone(),
+            address: ResolvedAddress::follow("capture.hep", address, tasks),
             capture_id: config.hep_id,
             password: password.map(|password| password.reveal().to_owned()),
         };

@@ -1,20 +1,20 @@
 //! The server for other nodes, and the connections to them.
 
-use std::net::{SocketAddr, ToSocketAddrs as _};
+use std::net::SocketAddr;
 use std::sync::Arc;
 
 use anyhow::{Context as _, Result, anyhow};
 use tandem_api::Running;
 use tandem_consensus::Timing;
 use tandem_control_plane::ClusterConfig;
+use tandem_dns::ResolvedAddress;
 use tandem_membership::enrolment::{Admission, Reception};
 use tandem_membership::nodes::Nodes;
 use tandem_node::config::Config;
 use tandem_node::config::sections::{Cluster, Tls};
 use tandem_node::member;
 use tandem_peers::PeerServer;
-use tandem_rtp_io::RelayConfig;
-use tandem_tasks::TaskGroup;
+use tandem_tasks::{Spawner, TaskGroup};
 use tandem_trust::{CertificateFiles, Directory, Trust, TrustConfig};
 use tonic::service::Routes;
 
@@ -123,19 +123,12 @@ fn read_files(tls: &Tls) -> Result<CertificateFiles> {
     CertificateFiles::from_pem(&ca, &cert, &key).map_err(|error| anyhow!("cluster.tls.{error}"))
 }
 
-/// Returns the addresses for relayed audio. Other nodes send it to the host under which they know this one.
-pub(crate) fn relay_config(cluster: &Cluster) -> Result<RelayConfig> {
-    let announced = match &cluster.advertised {
-        Some(advertised) => {
-            let mut addresses = advertised
-                .to_socket_addrs()
-                .with_context(|| format!("cluster.advertised {advertised}"))?;
-            addresses.next()
-        }
-        None => None,
-    };
-    Ok(RelayConfig {
-        listen: cluster.listen,
-        announced,
-    })
+/// Follows `cluster.advertised`, if it is set. Other nodes send relayed audio to the address that this node finds there.
+pub(crate) fn advertised_address(config: &Config, tasks: &Spawner) -> Option<ResolvedAddress> {
+    let advertised = config.cluster.as_ref()?.advertised.as_ref()?;
+    Some(ResolvedAddress::follow(
+        "cluster.advertised",
+        advertised,
+        tasks,
+    ))
 }

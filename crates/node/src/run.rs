@@ -24,6 +24,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail};
+use sd_notify::NotifyState;
 use tandem_api::{Backends, Listeners, Options, Running};
 use tandem_gateway::{Callbacks, Recordings, Services};
 use tandem_membership::enrolment::JoinError;
@@ -52,7 +53,7 @@ use self::state::State;
 use self::stores::Stores;
 use crate::admission::Admission;
 use crate::capture::SipCapture;
-use crate::peers::{ClusterPort, Credentials};
+use crate::peers::{ClusterPort, Credentials, advertised_address};
 use crate::periodic::{NodeParts, PERIOD, run_periodic_tasks};
 
 /// How long the last BYEs and requests may take at shutdown.
@@ -61,6 +62,8 @@ const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);
 const HAND_OVER_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long the node may take to shut down after a critical task has panicked.
 const PANIC_TIMEOUT: Duration = Duration::from_secs(30);
+/// How long systemd is kept waiting for readiness. At its own time limit it would end a node that may be carrying calls.
+const NOTIFY_TIMEOUT: Duration = Duration::from_mins(2);
 
 /// The command that has started the node.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -107,8 +110,14 @@ async fn serve(config: &Config, managed: Option<Managed>, mode: Mode) -> Result<
     sip_servers::publish(config, &node);
     diagnosis::publish(config, &node);
     banner::print(config, &node, mode);
+    let ready = node.api.ready();
+    node.periodic_tasks.spawn("report to systemd", async move {
+        let _ = tokio::time::timeout(NOTIFY_TIMEOUT, ready).await;
+        notify_systemd(NotifyState::Ready);
+    });
 
     let stop = node.wait_for_stop(&mut signals).await;
+    notify_systemd(NotifyState::Stopping);
     node.refuse_new_work().await;
     let last_calls = match stop.reason {
         StopReason::Drain => tokio::select! {
@@ -162,8 +171,16 @@ impl Node {
         let periodic_tasks = TaskGroup::current();
         let certificates = Certificates::start(config, state.plane(), &periodic_tasks).await?;
         let tls = certificates.tls();
-        let rooms = RoomHost::start(config, state.plane(), media.handle(), tls).await?;
-        let capture = SipCapture::start(&config.capture).context("the capture")?;
+        let advertised = advertised_address(config, &periodic_tasks);
+        let rooms = RoomHost::start(
+            config,
+            state.plane(),
+            media.handle(),
+            tls,
+            advertised.clone(),
+        )
+        .await?;
+        let capture = SipCapture::start(&config.capture, &periodic_tasks).context("the capture")?;
         let http = || config.webhooks.http_client().context("webhooks.ca");
         let keys = config.webhooks.signing_keys(&config.api);
         let keys = keys.with_store(state.plane().stored_keys());
@@ -178,6 +195,7 @@ impl Node {
         );
 
         let mut api = api::api_config(config, tls, capture.handle(), rooms.webrtc(), &streams)?;
+        api.advertised.clone_from(&advertised);
         let test_phone = api::start_test_phone(config, media.handle(), &mut api)?;
         let stores = Stores::open(config, state.nodes(), capture.handle()).await?;
         let listeners = Listeners::bind(&api).await?;
@@ -214,6 +232,10 @@ impl Node {
             &enrolment,
         )
         .await?;
+        // A pod's name often resolves only some seconds after its start. `/readyz` says so meanwhile.
+        if let Some(address) = advertised {
+            address.resolved().await;
+        }
         let joining = Joining::start(config, managed, &state, enrolment).await?;
         // The leader reaches this node through the server for other nodes, so that must run first.
         state.wait_for_recovery().await;
@@ -397,6 +419,7 @@ impl Node {
         self.state.nodes().fetch_heartbeats().await;
         // The node may never come back.
         self.stores.outboxes.hand_over(HAND_OVER_TIMEOUT).await;
+        self.joining.note_hand_over();
         last_calls
     }
 
@@ -406,11 +429,15 @@ impl Node {
 
         tracing::debug!("stopping the servers");
         self.periodic_tasks.finish().await;
-        self.joining.shutdown().await;
+        let departure = self.joining.shutdown().await;
         self.api.shutdown(SHUTDOWN_TIMEOUT).await;
         // After the servers, because clients that leave cause events.
         self.outputs.shutdown(SHUTDOWN_TIMEOUT).await;
-        self.stores.shutdown(SHUTDOWN_TIMEOUT).await;
+        let copied_files = self.stores.shutdown(SHUTDOWN_TIMEOUT).await;
+        // Last, because other nodes take no copies from one that has left.
+        if let Some(presence) = departure {
+            joining::leave(presence, copied_files).await;
+        }
         self.call_tasks.shutdown(SHUTDOWN_TIMEOUT).await;
         if let Some(peers) = self.peers {
             peers.shutdown().await;
@@ -471,6 +498,13 @@ impl Stop {
             bail!("the log stopped: {cause}");
         }
         Ok(())
+    }
+}
+
+/// Does nothing outside a unit with `Type=notify`.
+fn notify_systemd(state: NotifyState<'_>) {
+    if let Err(error) = sd_notify::notify(&[state]) {
+        tracing::warn!(%error, "systemd cannot be notified: check NOTIFY_SOCKET");
     }
 }
 

@@ -65,6 +65,10 @@ const SUITE_SOURCES: &[(&str, &[&str])] = &[
             "cluster/observability/",
         ],
     ),
+    (
+        "names",
+        &["tests/cluster/names", "tests/kit/", "crates/base/dns/"],
+    ),
     ("phones", &["tests/phones/", "tests/kit/"]),
     ("proto", &["tests/proto", "proto/", "buf.yaml"]),
     (
@@ -280,7 +284,7 @@ fn run_tests(report: &Report) {
     report.run(&step("peers").with_arguments(one_at_a_time));
     // These mostly wait for calls.
     report.run_side_by_side(&[
-        &["phones", "bots", "releases"].map(suite),
+        &["phones", "bots", "releases", "names"].map(suite),
         &["guests", "sipp", "tutorials"].map(suite),
     ]);
     // Each of these needs more than one core at times. `packages` links the binary again, so it comes last.

@@ -108,6 +108,11 @@ const GROUPS: &[Group] = &[
                 "Runs the code blocks of the README, the tutorials and the recipes in order",
             ),
             Task::script(
+                "test names",
+                "tests/cluster/names",
+                "Nodes follow host names that come late, change or lead astray",
+            ),
+            Task::script(
                 "test book",
                 "tests/book/browse",
                 "The book's links hold, its search finds the field's terms, and its diagrams are drawn",
@@ -281,6 +286,11 @@ const GROUPS: &[Group] = &[
                 "long idle",
                 "tests/regions/idle",
                 "The traffic of idle gateways among 10 and 30 nodes; needs root or sudo",
+            ),
+            Task::script(
+                "long kubernetes",
+                "tests/kubernetes/run",
+                "Drains, scales, upgrades and restores the chart during calls, in the cluster of kubectl",
             ),
             Task::script(
                 "long upgrade",

@@ -7,25 +7,44 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
 use tandem_control_plane::{CONTACT_TIMEOUT, Status};
-use tandem_membership::nodes::Nodes;
+use tandem_dns::ResolvedAddress;
+use tandem_membership::nodes::{HEARTBEAT_INTERVAL, Nodes};
+use tandem_tasks::coarse_sleep;
 use tokio::time::Instant;
 
 /// Determines the responses of `/readyz` and of gRPC's health checks. Clones share their state.
 #[derive(Clone)]
 pub(crate) struct Readiness {
     nodes: Arc<Nodes>,
+    advertised: Option<ResolvedAddress>,
     is_draining: Arc<AtomicBool>,
     catching_up: Arc<CatchingUp>,
 }
 
 impl Readiness {
     /// The readiness of a starting node; `is_draining` is set when it takes no new work.
-    pub(crate) fn new(nodes: Arc<Nodes>, is_draining: Arc<AtomicBool>) -> Self {
+    pub(crate) fn new(
+        nodes: Arc<Nodes>,
+        advertised: Option<ResolvedAddress>,
+        is_draining: Arc<AtomicBool>,
+    ) -> Self {
         Self {
             nodes,
+            advertised,
             is_draining,
             catching_up: Arc::new(CatchingUp::new()),
         }
+    }
+
+    pub(crate) async fn wait(self) {
+        while self.not_ready_reason().is_some() {
+            coarse_sleep(HEARTBEAT_INTERVAL).await;
+        }
+    }
+
+    /// The answer of `/writez`, which unlike readiness needs a quorum.
+    pub(crate) fn write_obstacle(&self) -> Option<String> {
+        self.nodes.write_obstacle()
     }
 
     /// The reason why the node is not ready; `None` if it is.
@@ -36,6 +55,16 @@ impl Readiness {
         }
         if self.is_draining.load(Ordering::Relaxed) || self.nodes.is_draining() {
             return Some("draining".to_owned());
+        }
+        if self
+            .advertised
+            .as_ref()
+            .is_some_and(|address| address.current().is_none())
+        {
+            let address = own_address(&self.nodes);
+            return Some(format!(
+                "not ready: this node's own name does not resolve yet: {address}"
+            ));
         }
         if let Some(key) = self.nodes.plane().vault().ring().missing() {
             return Some(format!(
@@ -48,12 +77,19 @@ impl Readiness {
             return Some("not ready: this node has no certificate yet".to_owned());
         }
         let missing_step = if self.nodes.plane().has_log() {
-            self.catching_up.missing_step(&status)
+            self.catching_up.missing_step(&self.nodes, &status)
         } else {
             Some(why_no_log(&status))
         };
         missing_step.map(|what| format!("not ready: {what}"))
     }
+}
+
+fn own_address(nodes: &Nodes) -> &str {
+    nodes
+        .plane()
+        .cluster()
+        .map_or("", |cluster| &cluster.own.address)
 }
 
 fn why_no_log(status: &Status) -> String {
@@ -89,24 +125,38 @@ impl CatchingUp {
         }
     }
 
-    /// The step that the node still waits for, as a text. `None` once it has caught up, or has no leader to catch up
-    /// with; that result is remembered.
-    fn missing_step(&self, status: &Status) -> Option<String> {
-        // The target is fixed once. A node that followed the newest index might never catch up with a busy leader.
-        let target = status
-            .leader_index
-            .map(|index| *self.target.get_or_init(|| index));
-        let has_caught_up = target.is_some() && status.applied_index >= target;
-        let silence = status
-            .heard_leader
-            .unwrap_or_else(|| self.started_at.elapsed());
-        // A node that hears no leader routes calls with the catalog that it has.
-        if has_caught_up || silence >= CONTACT_TIMEOUT {
-            self.is_done.store(true, Ordering::Relaxed);
-        }
+    /// The step that the node still waits for, as a text. A result of `None` is remembered.
+    fn missing_step(&self, nodes: &Nodes, status: &Status) -> Option<String> {
         if self.is_done.load(Ordering::Relaxed) {
             return None;
         }
-        Some(target.map_or_else(|| why_no_log(status), |target| progress(status, target)))
+        let step = self.find_missing_step(nodes, status);
+        self.is_done.fetch_or(step.is_none(), Ordering::Relaxed);
+        step
+    }
+
+    fn find_missing_step(&self, nodes: &Nodes, status: &Status) -> Option<String> {
+        let silence = status
+            .heard_leader
+            .unwrap_or_else(|| self.started_at.elapsed());
+        if silence >= CONTACT_TIMEOUT {
+            // Without a leader, the node routes calls with the catalog that it has. But if the others have one, they cannot
+            // reach this node, and a rolling upgrade must not count on it.
+            let address = own_address(nodes);
+            return nodes.voters_have_leader().then(|| {
+                format!(
+                    "the leader does not reach this node at {address}: check that name and port"
+                )
+            });
+        }
+        let Some(index) = status.leader_index else {
+            return Some(why_no_log(status));
+        };
+        // The target is fixed once. A node that followed the newest index might never catch up with a busy leader.
+        let target = *self.target.get_or_init(|| index);
+        if status.applied_index < Some(target) {
+            return Some(progress(status, target));
+        }
+        nodes.unconfirmed_leader().as_ref().map(ToString::to_string)
     }
 }

@@ -1,6 +1,6 @@
 //! Builds the services, and starts and stops the servers.
 
-use std::net::SocketAddr;
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -86,6 +86,7 @@ pub struct Running {
     served: Arc<dyn LocalMethods>,
     sip_servers: SipServers,
     is_draining: Arc<AtomicBool>,
+    readiness: Readiness,
     tasks: TaskGroup,
     /// Outlives `tasks`, whose last requests may be forwarded.
     leader_client: TaskGroup,
@@ -204,9 +205,14 @@ pub fn serve(
         key_leases: handles.key_leases.clone(),
         metrics,
         max_body: config.max_body,
-        readiness: Readiness::new(handles.membership.nodes, Arc::clone(&is_draining)),
+        readiness: Readiness::new(
+            handles.membership.nodes,
+            config.advertised.clone(),
+            Arc::clone(&is_draining),
+        ),
         test_phone: config.test_phone,
     };
+    let readiness = state.readiness.clone();
     listeners.serve(&config, state, signalling.routes(), limiter, &tasks)?;
 
     let served: Arc<dyn LocalMethods> = Arc::new(NodeMethods {
@@ -223,6 +229,7 @@ pub fn serve(
     let forward = ForwardServer::new(ForwardService::new(Arc::downgrade(&served)))
         .max_decoding_message_size(config.max_body + FORWARD_HEADER);
     Ok(Running {
+        readiness,
         url,
         diagnosis,
         http,
@@ -367,6 +374,11 @@ impl Running {
         &self.sip_servers
     }
 
+    /// Waits until `/readyz` succeeds.
+    pub fn ready(&self) -> impl Future<Output = ()> + use<> {
+        self.readiness.clone().wait()
+    }
+
     /// Reports on `/readyz` and in gRPC's health service that this node takes no new work. Requests are still served.
     pub fn drain(&self) {
         self.is_draining.store(true, Ordering::Relaxed);
@@ -470,7 +482,7 @@ impl Listeners {
         } else {
             "http"
         };
-        let own = || format!("{scheme}://{}", self.http.address());
+        let own = || format!("{scheme}://{}", connectable(self.http.address()));
         config.access.public_url.clone().unwrap_or_else(own)
     }
 
@@ -520,4 +532,15 @@ impl Listeners {
         );
         Ok(())
     }
+}
+
+/// An address for URLs: that of a listener, or the loopback if it listens on all addresses. Browsers refuse `0.0.0.0`.
+#[must_use]
+pub fn connectable(listener: SocketAddr) -> SocketAddr {
+    let ip = match listener.ip() {
+        IpAddr::V4(Ipv4Addr::UNSPECIFIED) => Ipv4Addr::LOCALHOST.into(),
+        IpAddr::V6(Ipv6Addr::UNSPECIFIED) => Ipv6Addr::LOCALHOST.into(),
+        ip @ (IpAddr::V4(_) | IpAddr::V6(_)) => ip,
+    };
+    SocketAddr::new(ip, listener.port())
 }

@@ -3,11 +3,13 @@
 //! `getaddrinfo` blocks a thread until it gives up, and cannot be cancelled. API clients choose names, so one silent name
 //! server would take all blocking threads of the node. Here a look-up is only a future, and ends with its request.
 
+mod address;
+
 use std::io;
 use std::net::{IpAddr, SocketAddr};
 use std::pin::pin;
-use std::sync::LazyLock;
-use std::time::Duration;
+use std::sync::{Arc, LazyLock, Mutex};
+use std::time::{Duration, Instant};
 
 use hickory_resolver::config::{
     ConnectionConfig, NameServerConfig, ProtocolConfig, ResolverConfig,
@@ -16,7 +18,10 @@ use hickory_resolver::net::runtime::TokioRuntimeProvider;
 use hickory_resolver::proto::op::Query;
 use hickory_resolver::proto::rr::RecordType;
 use hickory_resolver::{Hosts, TokioResolver};
+use tandem_tasks::lock;
 use tokio::time::timeout;
+
+pub use address::ResolvedAddress;
 
 /// The most cached answers. Each is kept for its time to live.
 const MAX_CACHED: u64 = 4096;
@@ -28,10 +33,14 @@ const QUERY_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long a look-up waits for IPv6 addresses once it has others (RFC 8305 §3).
 const RESOLUTION_DELAY: Duration = Duration::from_millis(50);
 
-static HOSTS: LazyLock<Hosts> = LazyLock::new(|| Hosts::from_system().unwrap_or_default());
+/// The time after which `/etc/hosts` is read again.
+const HOSTS_LIFETIME: Duration = Duration::from_secs(5);
+
+/// The content of `/etc/hosts`, and when it was read.
+static HOSTS: Mutex<Option<(Arc<Hosts>, Instant)>> = Mutex::new(None);
 static SYSTEM: LazyLock<io::Result<TokioResolver>> = LazyLock::new(|| resolver(&[], QUERY_TIMEOUT));
 
-/// The addresses of a host name or IP address, by `/etc/hosts` and `/etc/resolv.conf`. Both are read once.
+/// The addresses of a host name or IP address, by `/etc/hosts` and `/etc/resolv.conf`. The latter is read once.
 ///
 /// # Errors
 /// The name has no address, or its servers do not answer.
@@ -86,11 +95,24 @@ async fn addresses(
     }
 }
 
+fn hosts_file() -> Arc<Hosts> {
+    let mut cached = lock(&HOSTS);
+    cached.take_if(|(_, read_at)| read_at.elapsed() >= HOSTS_LIFETIME);
+    let read = || {
+        (
+            Arc::new(Hosts::from_system().unwrap_or_default()),
+            Instant::now(),
+        )
+    };
+    let (hosts, _) = cached.get_or_insert_with(read);
+    Arc::clone(hosts)
+}
+
 fn in_hosts_file(host: &str) -> Vec<IpAddr> {
     let mut listed = Vec::new();
     for kind in [RecordType::A, RecordType::AAAA] {
         if let Ok(name) = host.parse()
-            && let Some(found) = HOSTS.lookup_static_host(&Query::query(name, kind))
+            && let Some(found) = hosts_file().lookup_static_host(&Query::query(name, kind))
         {
             listed.extend(
                 found

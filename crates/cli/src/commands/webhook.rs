@@ -66,14 +66,14 @@ pub enum WebhookCommand {
         #[command(flatten)]
         common: Common,
     },
-    /// List the receivers of call events; those of LiveKit's events are in the nodes' configuration
+    /// List the receivers of webhooks, without those in the nodes' configuration
     Receivers(View),
-    /// Add a receiver of call events in VideoSDK's format
+    /// Add a receiver of events, in VideoSDK's or LiveKit's format
     Create {
         /// URL of the receiver
         #[arg(value_name = "URL")]
         receiver: String,
-        /// Events to send, separated by commas
+        /// Events to send, separated by commas; `livekit` sends all events in LiveKit's format
         #[arg(
             long,
             value_delimiter = ',',

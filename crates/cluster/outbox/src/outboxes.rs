@@ -113,15 +113,17 @@ impl Outboxes {
     }
 
     /// Sends the voters this node's last report, and lets go of the outboxes. Call it after they have stopped.
-    pub async fn close(&self) {
+    /// Returns the kinds of data of which the node has the last copy.
+    pub async fn close(&self) -> Vec<String> {
+        let last_copies = self.own_report().last_copies;
         if self.nodes.plane().cluster().is_some() {
-            let report = self.own_report();
-            if !report.last_copies.is_empty() {
-                tracing::warn!(kinds = ?report.last_copies, "this node stops with the last copy of some data: keep its disk");
+            if !last_copies.is_empty() {
+                tracing::warn!(kinds = ?last_copies, "this node stops with the last copy of some data: keep its disk");
             }
             self.inform_voters(&mut Delivered::new()).await;
         }
         lock(&self.outboxes).clear();
+        last_copies
     }
 
     /// Checks that the removal of a member loses nothing. A running one first hands its data on. Call it on the leader.

@@ -34,6 +34,10 @@ pub struct DevArgs {
     /// Address to listen on; repeat for several (HTTP and gRPC use the first)
     #[arg(long, value_name = "IP", default_value = "127.0.0.1")]
     pub bind: Vec<IpAddr>,
+    /// Address at which phones and browsers reach the node, if its ports are forwarded there, as from a container. With a
+    /// loopback address, every caller counts as local, and needs no trunk
+    #[arg(long, value_name = "IP", value_parser = parse_advertised)]
+    pub advertise: Option<IpAddr>,
     /// Also serve requests for this host name, and its pages; repeat for several
     #[arg(long, value_name = "NAME", value_parser = parse_host)]
     pub allow_host: Vec<String>,
@@ -113,10 +117,13 @@ impl DevArgs {
             .unwrap_or(config.http.listen.ip());
         config.http.listen = SocketAddr::new(ip, self.http_port);
         config.http.local_sites = Some(LocalSites::new(
-            self.bind.clone(),
+            self.own_addresses().collect(),
             self.allow_host.clone(),
             self.allow_origin.clone(),
         ));
+        let advertised = self.advertise.filter(|_| self.http_port != 0);
+        config.http.public_url =
+            advertised.map(|ip| format!("http://{}", SocketAddr::new(ip, self.http_port)));
         config.grpc.listen = SocketAddr::new(ip, self.grpc_port);
         config.webrtc = self.webrtc(ip);
         config.sip = self.sip();
@@ -142,8 +149,8 @@ impl DevArgs {
     /// If the files cannot be written.
     pub fn provide_certificate(&self) -> anyhow::Result<()> {
         let mut hosts = BTreeSet::from(["localhost", "127.0.0.1", "::1"].map(str::to_owned));
-        let own = self.bind.iter().filter(|ip| !ip.is_unspecified());
-        hosts.extend(own.map(IpAddr::to_string));
+        let own = self.own_addresses().filter(|ip| !ip.is_unspecified());
+        hosts.extend(own.map(|ip| ip.to_string()));
         // A certificate can only have names in ASCII (RFC 5280 §4.2.1.6).
         hosts.extend(
             self.allow_host
@@ -157,6 +164,10 @@ impl DevArgs {
         })
     }
 
+    fn own_addresses(&self) -> impl Iterator<Item = IpAddr> {
+        self.bind.iter().copied().chain(self.advertise)
+    }
+
     fn webrtc(&self, default_ip: IpAddr) -> WebRtc {
         let mut webrtc = WebRtc::default();
         // Another UDP port suggests a second node on this machine.
@@ -164,6 +175,7 @@ impl DevArgs {
             webrtc.tcp_port = 0;
         }
         webrtc.listen = SocketAddr::new(self.webrtc_ip.unwrap_or(default_ip), self.webrtc_port);
+        webrtc.advertised_ip = self.advertise;
         webrtc
     }
 
@@ -172,11 +184,17 @@ impl DevArgs {
             listeners: self.sip_listeners(),
             tls: Some(self.sip_tls()),
             answer: self.answer,
+            advertised_ip: self.advertise,
             threads: self.sip_threads.map(usize::from).and_then(NonZero::new),
             // A first call needs only a rule; calls from other machines still need a trunk.
             calls_without_trunk: CallsWithoutTrunk::FromLoopback,
             ..Sip::default()
         };
+        // A container engine forwards the calls of its host from an address of its own.
+        if self.advertise.is_some_and(|ip| ip.is_loopback()) {
+            sip.calls_without_trunk = CallsWithoutTrunk::Accept;
+            sip.refusals = Refusals::Detailed;
+        }
         // Only callers on this machine are told why a call is refused.
         if self.bind.iter().all(IpAddr::is_loopback) {
             sip.refusals = Refusals::Detailed;
@@ -237,6 +255,14 @@ impl DevArgs {
     }
 }
 
+fn parse_advertised(text: &str) -> Result<IpAddr, &'static str> {
+    let ip = text
+        .parse::<IpAddr>()
+        .ok()
+        .filter(|ip| !ip.is_unspecified());
+    ip.ok_or("write an IP address to which phones can send, such as 127.0.0.1")
+}
+
 /// Checks a value of `--allow-host`.
 fn parse_host(host: &str) -> Result<String, String> {
     let is_name = !host.is_empty() && !host.contains([':', '/', '*']);
@@ -286,6 +312,21 @@ mod tests {
             ..config
         };
         assert_eq!(bare, defaults);
+    }
+
+    #[test]
+    fn dev_behind_forwarded_ports() {
+        for (ip, without_trunk) in [
+            ("127.0.0.1", CallsWithoutTrunk::Accept),
+            ("192.0.2.7", CallsWithoutTrunk::FromLoopback),
+        ] {
+            let args = dev_args(&["--bind", "0.0.0.0", "--advertise", ip]);
+            let config = args.to_config().expect("no mistakes");
+            assert_eq!(config.sip.advertised_ip, ip.parse().ok());
+            assert_eq!(config.webrtc.advertised_ip, ip.parse().ok());
+            assert_eq!(config.http.public_url, Some(format!("http://{ip}:7880")));
+            assert_eq!(config.sip.calls_without_trunk, without_trunk);
+        }
     }
 
     #[test]

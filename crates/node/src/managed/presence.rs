@@ -11,7 +11,7 @@ use tandem_membership::enrolment::{Admission, Announced, Applicant, JoinError, L
 use tandem_membership::nodes::Admission as Calls;
 use tandem_membership::nodes::Nodes;
 use tandem_trust::{Fingerprint, Trust};
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout_at};
 
 use super::invitation::RETRIES;
 use super::prepare::Managed;
@@ -24,8 +24,11 @@ const MAX_SILENCE: Duration = Duration::from_secs(4);
 const CHECK_INTERVAL: Duration = Duration::from_secs(2);
 /// The least time between two warnings, while attempts keep failing.
 const WARNING_INTERVAL: Duration = Duration::from_secs(30);
+/// How long a stopping node tries to leave. It outlasts an election between regions.
+const LEAVE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The task that keeps a node a member.
+#[derive(Clone)]
 pub struct Presence {
     nodes: Arc<Nodes>,
     replication: Arc<Replication>,
@@ -33,7 +36,7 @@ pub struct Presence {
     managed: Managed,
     own: Member,
     trust: Trust,
-    http: HttpClient,
+    http: Arc<HttpClient>,
     /// Selects the member to ask, so that one which is away does not stop the node.
     attempts: usize,
     warned_at: Option<Instant>,
@@ -59,7 +62,7 @@ impl Presence {
             managed,
             own: plane.cluster().context("no cluster")?.own.clone(),
             trust: plane.trust().context("no certificate")?.clone(),
-            http: config.webhooks.http_client().context("webhooks.ca")?,
+            http: Arc::new(config.webhooks.http_client().context("webhooks.ca")?),
             attempts: 0,
             warned_at: None,
             has_drained: false,
@@ -77,6 +80,34 @@ impl Presence {
                 sleep(CHECK_INTERVAL).await;
             }
         }
+    }
+
+    /// Has the leader remove this node. [`Self::run`] must have ended, or the node would enrol again.
+    ///
+    /// # Errors
+    /// The leader refuses, or none has agreed within ten seconds.
+    pub async fn leave(mut self) -> Result<(), JoinError> {
+        let deadline = Instant::now() + LEAVE_TIMEOUT;
+        let mut backoff = RETRIES;
+        while let Ok(outcome) = timeout_at(deadline, self.ask_to_leave()).await {
+            match outcome {
+                Ok(()) | Err(JoinError::Refused(_)) => return outcome,
+                Err(error) if Instant::now() >= deadline => return Err(error),
+                Err(error) => tracing::debug!(%error, "an attempt to leave has failed"),
+            }
+            self.attempts += 1;
+            backoff.wait().await;
+        }
+        Err(JoinError::Unavailable(
+            "no leader has agreed in time".to_owned(),
+        ))
+    }
+
+    async fn ask_to_leave(&self) -> Result<(), JoinError> {
+        let mut leader = self.connect(&self.trust.anchors().authorities()).await?;
+        leader
+            .leave(self.plane().node_id(), &self.managed.secret)
+            .await
     }
 
     fn plane(&self) -> &ControlPlane {

@@ -64,6 +64,7 @@ pub(super) fn api_config(
         region_url: config.http.region_url.clone(),
         // `start_test_phone` sets the address once the phone has bound its port.
         test_phone: None,
+        advertised: None,
         sounds: config.sounds.keys().cloned().collect(),
         refused: refused_networks(config),
     })

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::io::Write as _;
 
+use tandem_api::connectable;
 use tandem_cli::Terminal;
 use tandem_node::config::Config;
 use tandem_node::config::sections::Role;
@@ -23,7 +24,7 @@ pub(super) fn print(config: &Config, node: &Node, mode: Mode) {
         node.state.plane().revision(),
         node.api.grpc
     );
-    if let Some(address) = config.http.local_listen {
+    if let Some(address) = config.http.local_listen.map(connectable) {
         text.push_str(&format!(
             "  Local  http://{address}, for agents and commands on this host\n"
         ));
@@ -59,7 +60,7 @@ pub(super) fn print(config: &Config, node: &Node, mode: Mode) {
     if let Some(backend) = node.rooms.all().backend() {
         text.push_str(&format!("  rooms  {}\n", backend.url()));
     }
-    if let Some(address) = node.api.metrics {
+    if let Some(address) = node.api.metrics.map(connectable) {
         text.push_str(&format!("  Stats  http://{address}/metrics\n"));
     }
     if let Some(address) = node.api.webrtc {
@@ -136,7 +137,7 @@ fn websocket_hint(node: &Node) -> Option<String> {
     let scheme = listener.transport.as_str().to_ascii_lowercase();
     Some(format!(
         "JsSIP and SIP.js connect to {scheme}://{}\n\n",
-        listener.address
+        connectable(listener.address)
     ))
 }
 

@@ -7,17 +7,17 @@ use std::sync::Arc;
 use anyhow::{Context as _, Result};
 use tandem_api::IceServers;
 use tandem_control_plane::ControlPlane;
+use tandem_dns::ResolvedAddress;
 use tandem_node::config::sections::Role;
 use tandem_node::config::values::Network;
 use tandem_node::config::{Config, DEV_KEY, Threads};
 use tandem_rooms::{Bridge, Cluster, Engines, RoomDefaults, Rooms, Rtc, RtcConfig, RtcOwner};
-use tandem_rtp_io::{Media, Relay, RelayOwner};
+use tandem_rtp_io::{Media, Relay, RelayConfig, RelayOwner};
 use tandem_sip_io::Tls;
 use tandem_tasks::TaskGroup;
 use tandem_turn::{Turn, TurnConfig};
 
 use super::{SHUTDOWN_TIMEOUT, livekit};
-use crate::peers::relay_config;
 
 /// The rooms of this node, access to the rooms of all nodes, and the servers that carry their media.
 pub(super) struct RoomHost {
@@ -40,6 +40,7 @@ impl RoomHost {
         plane: &ControlPlane,
         media: &Media,
         tls: Option<&Tls>,
+        advertised: Option<ResolvedAddress>,
     ) -> Result<Self> {
         let webrtc = WebRtc::start(config, tls).await?;
         let here = open_rooms(config, media, webrtc.as_ref());
@@ -47,7 +48,11 @@ impl RoomHost {
         let all = if let Some(backend) = livekit::start(config, plane, media)? {
             Cluster::external(here.clone(), backend)
         } else if let Some(cluster) = &config.cluster {
-            let (relay, owner) = Relay::start(relay_config(cluster)?, media.clone())
+            let addresses = RelayConfig {
+                listen: cluster.listen,
+                announced: advertised,
+            };
+            let (relay, owner) = Relay::start(addresses, media.clone())
                 .with_context(|| format!("cluster.listen {} over UDP", cluster.listen))?;
             relay_owner = Some(owner);
             Cluster::new(plane.peers(), here.clone(), media.clone(), relay)

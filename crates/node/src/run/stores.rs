@@ -1,10 +1,13 @@
 //! The data that this node stores outside the log, and that must survive it.
 
+use std::fs;
+use std::io::ErrorKind;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result};
-use tandem_call_store::Records;
+use tandem_call_store::{Records, StoreConfig};
 use tandem_membership::nodes::Nodes;
 use tandem_node::config::Config;
 use tandem_outbox::Outboxes;
@@ -15,6 +18,7 @@ use tandem_tasks::TaskGroup;
 pub(super) struct Stores {
     pub(super) records: Records,
     pub(super) outboxes: Arc<Outboxes>,
+    files: StoreFiles,
     tasks: TaskGroup,
 }
 
@@ -28,6 +32,10 @@ impl Stores {
             .records
             .to_store(&config.storage, &config.limits, &config.failover)
             .context("records.postgres_url")?;
+        let files = StoreFiles {
+            records: settings.clone(),
+            webhook_journal: config.webhook_journal(),
+        };
         let retention = settings.retention.calls;
         let records = Records::start(settings, nodes, capture.clone())
             .await
@@ -46,14 +54,38 @@ impl Stores {
         Ok(Self {
             records,
             outboxes,
+            files,
             tasks,
         })
     }
 
     /// Writes and copies the last records for at most `time_limit`, and tells the voters what only this node has.
-    pub(super) async fn shutdown(self, time_limit: Duration) {
-        self.records.shutdown(time_limit).await;
+    /// Returns the node's files if other nodes have all their content.
+    pub(super) async fn shutdown(self, time_limit: Duration) -> Option<StoreFiles> {
+        let is_drained = self.records.shutdown(time_limit).await;
         self.tasks.finish().await;
-        self.outboxes.close().await;
+        let last_copies = self.outboxes.close().await;
+        (is_drained && last_copies.is_empty()).then_some(self.files)
+    }
+}
+
+/// The files with call records and webhook events.
+pub(super) struct StoreFiles {
+    records: StoreConfig,
+    webhook_journal: PathBuf,
+}
+
+impl StoreFiles {
+    /// For a node that has left its cluster. No erasure reaches its disk, so a later start would bring erased calls back.
+    pub(super) fn delete(self) {
+        let deleted = self
+            .records
+            .delete_files()
+            .and_then(|()| fs::remove_file(&self.webhook_journal));
+        if let Err(error) = deleted
+            && error.kind() != ErrorKind::NotFound
+        {
+            tracing::error!(%error, "the data that this node has handed on cannot be deleted: empty storage.dir before the next start");
+        }
     }
 }

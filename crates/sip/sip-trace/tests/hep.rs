@@ -38,9 +38,9 @@ fn message(call_id: &str) -> Bytes {
     text.into()
 }
 
-fn start(address: String) -> (Capture, HepOwner) {
+fn start(address: SocketAddr) -> (Capture, HepOwner) {
     let config = HepConfig {
-        address,
+        address: address.into(),
         capture_id: 2001,
         password: Some("pw".to_owned()),
     };
@@ -53,7 +53,7 @@ fn messages_at_the_collector() {
     collector
         .set_read_timeout(Some(Duration::from_secs(60)))
         .expect("a socket");
-    let (capture, owner) = start(collector.local_addr().expect("bound").to_string());
+    let (capture, owner) = start(collector.local_addr().expect("bound"));
     let mut buffer = vec![0; 65_536];
     for (transport, local, peer, family, protocol) in [
         (Transport::Udp, "192.0.2.1:5060", "198.51.100.7:5070", 2, 17),
@@ -112,7 +112,7 @@ fn withheld_messages_are_not_sent() {
     collector
         .set_read_timeout(Some(Duration::from_secs(60)))
         .expect("a socket");
-    let (capture, owner) = start(collector.local_addr().expect("bound").to_string());
+    let (capture, owner) = start(collector.local_addr().expect("bound"));
     let flow = Flow::new(
         Transport::Udp,
         ([127, 0, 0, 1], 5060).into(),
@@ -141,7 +141,8 @@ fn withheld_messages_are_not_sent() {
 
 #[test]
 fn unsent_messages_are_counted() {
-    let (capture, owner) = start("no-such-host.invalid:9060".to_owned());
+    // Nothing can be sent to port 0.
+    let (capture, owner) = start(([127, 0, 0, 1], 0).into());
     let flow = Flow::new(
         Transport::Udp,
         ([127, 0, 0, 1], 5060).into(),
@@ -161,7 +162,7 @@ fn conversation_and_quality() {
     collector
         .set_read_timeout(Some(Duration::from_secs(60)))
         .expect("a socket");
-    let (capture, owner) = start(collector.local_addr().expect("bound").to_string());
+    let (capture, owner) = start(collector.local_addr().expect("bound"));
     let local = SocketAddr::from(([192, 0, 2, 1], 5060));
     let peer = SocketAddr::from(([198, 51, 100, 7], 5060));
     let report = QualityReport {

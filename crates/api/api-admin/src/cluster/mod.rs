@@ -240,8 +240,14 @@ impl ClusterService {
             clock_skew_ms: link(id).map(|link| link.clock_skew_us as f32 / 1e3),
             countries: self.regions.countries_of(*id),
             load: self.regions.load_of(*id),
+            notice: member
+                .notice
+                .clone()
+                .or_else(|| Some(self.nodes.unreachable_leader(*id)?.to_string()))
+                .unwrap_or_default(),
             ..member_to_wire(*id, member, &status)
         });
+        let write_obstacle = self.nodes.write_obstacle();
         let staleness = self.plane.staleness();
         let cluster = self.plane.cluster();
         let alone = Member::default();
@@ -260,8 +266,8 @@ impl ClusterService {
             last_log_index: status.last_log_index,
             applied_index: status.applied_index,
             members: members.collect(),
-            can_write: status.write_obstacle.is_none(),
-            write_obstacle: status.write_obstacle.clone().unwrap_or_default(),
+            can_write: write_obstacle.is_none(),
+            write_obstacle: write_obstacle.unwrap_or_default(),
             timing: if status.is_slow { "regions" } else { "local" }.to_owned(),
             revision_lag: status.revision_lag,
             own: Some(wire::ClusterNode {
@@ -297,7 +303,6 @@ fn member_to_wire(id: u64, known: &MemberStatus, status: &Status) -> wire::Clust
         is_voter: known.is_voter,
         is_leader,
         journal_differs: known.journal_differs,
-        notice: known.notice.clone().unwrap_or_default(),
         matched_index: matched,
         lag: matched.map(|matched| last.saturating_sub(matched)),
         ..wire::ClusterMember::default()

@@ -109,7 +109,16 @@ impl Forwarder {
         self.plane
             .forwarding()
             .write(time_limit, first, again, forward)
-            .await?
+            .await
+            .map_err(|error| self.explain(error.into()))?
+    }
+
+    /// Adds the address at which the leader does not answer.
+    fn explain(&self, mut error: ApiError) -> ApiError {
+        if let Some(cause) = self.nodes.unreachable_leader(self.plane.node_id()) {
+            error.message = format!("{}; {cause}", error.message);
+        }
+        error
     }
 
     fn time_limit(&self, limit: TimeLimit, request: &Request) -> Duration {

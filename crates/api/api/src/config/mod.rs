@@ -18,6 +18,7 @@ use tandem_api_base::keys::KeyRing;
 use tandem_api_calls::RecordingsConfig;
 use tandem_api_videosdk::VideoSdkKeys;
 use tandem_control_plane::StoredKeys;
+use tandem_dns::ResolvedAddress;
 use tandem_http_client::HttpClient;
 use tandem_model::KeyLimits;
 use tandem_rooms::Rtc;
@@ -74,6 +75,8 @@ pub struct ApiConfig {
     pub ice_servers: Option<IceServers>,
     /// A WebSocket URL that leads only to nodes of this region, for the agents of rooms that are bound to regions.
     pub region_url: Option<String>,
+    /// The address of `cluster.advertised`, if that is set. The node is not ready before it is known.
+    pub advertised: Option<ResolvedAddress>,
     /// The SIP address of the test phone. If set, the page for calls is served, which contains the key of `tandem dev`.
     pub test_phone: Option<SocketAddr>,
     /// Addresses that outbound trunks must not have, besides those of the servers themselves.

@@ -100,7 +100,7 @@ async fn ready(State(http): State<Http>) -> Response {
 }
 
 async fn writable(State(http): State<Http>) -> Response {
-    match http.plane.status().write_obstacle {
+    match http.readiness.write_obstacle() {
         Some(why) => (StatusCode::SERVICE_UNAVAILABLE, why).into_response(),
         None => "changes are recorded".into_response(),
     }
@@ -127,7 +127,7 @@ async fn metrics(State(http): State<Http>) -> Response {
         has_stopped: status.stopped.is_some(),
         term: status.term,
         revision_lag: status.revision_lag,
-        can_write: status.write_obstacle.is_none(),
+        can_write: http.readiness.write_obstacle().is_none(),
         voters: status
             .members
             .values()

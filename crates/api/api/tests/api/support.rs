@@ -191,6 +191,7 @@ impl Servers {
             http_tls: None,
             grpc_tls: None,
             test_phone: None,
+            advertised: None,
             relayed: tandem_api::RelayedParticipants {
                 clients: false,
                 agents: false,

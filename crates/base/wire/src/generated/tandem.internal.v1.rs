@@ -1745,6 +1745,15 @@ pub struct AnnounceReply {
     #[prost(bool, tag = "1")]
     pub needs_token: bool,
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct LeaveClusterRequest {
+    #[prost(uint64, tag = "1")]
+    pub node: u64,
+    #[prost(bytes = "bytes", tag = "2")]
+    pub node_secret: ::prost::bytes::Bytes,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct LeaveClusterReply {}
 /// Generated client implementations.
 pub mod enrolment_client {
     #![allow(
@@ -1906,6 +1915,31 @@ pub mod enrolment_client {
                 .insert(GrpcMethod::new("tandem.internal.v1.Enrolment", "Announce"));
             self.inner.unary(req, path, codec).await
         }
+        /// Removes the requesting node, if it has no vote. It may enrol again, like one that has stayed away.
+        pub async fn leave(
+            &mut self,
+            request: impl tonic::IntoRequest<super::LeaveClusterRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::LeaveClusterReply>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Enrolment/Leave",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Enrolment", "Leave"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -1935,6 +1969,14 @@ pub mod enrolment_server {
             &self,
             request: tonic::Request<super::AnnounceRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<super::AnnounceReply>, tonic::Status>> + Send;
+        /// Removes the requesting node, if it has no vote. It may enrol again, like one that has stayed away.
+        fn leave(
+            &self,
+            request: tonic::Request<super::LeaveClusterRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<super::LeaveClusterReply>,
+            tonic::Status,
+        >> + Send;
     }
     /// A refusal has the code PERMISSION_DENIED. After any other error, the client tries again.
     #[derive(Debug)]
@@ -2131,6 +2173,51 @@ pub mod enrolment_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AnnounceSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Enrolment/Leave" => {
+                    #[allow(non_camel_case_types)]
+                    struct LeaveSvc<T: Enrolment>(pub Arc<T>);
+                    impl<
+                        T: Enrolment,
+                    > tonic::server::UnaryService<super::LeaveClusterRequest>
+                    for LeaveSvc<T> {
+                        type Response = super::LeaveClusterReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::LeaveClusterRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Enrolment>::leave(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = LeaveSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -10945,6 +11032,9 @@ pub struct HeartbeatReply {
     /// Whether the node refuses new calls because of the load of its media threads.
     #[prost(bool, tag = "23")]
     pub is_overloaded: bool,
+    /// The id of the leader, if it does not answer this node.
+    #[prost(uint64, optional, tag = "24")]
+    pub unreachable_leader: ::core::option::Option<u64>,
     /// Absent without TLS.
     #[prost(message, optional, tag = "140")]
     pub certificate: ::core::option::Option<CertificateReport>,

@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use tandem_consensus::SchemaLevel;
+use tandem_consensus::{NodeId, SchemaLevel};
 use tandem_dispatch::placement::{GatewayState, Load};
 use tandem_model::{CountryCode, Region, Revision};
 
@@ -41,6 +41,8 @@ pub struct Heartbeat {
     pub is_ready: bool,
     /// Whether the node is drained or shutting down.
     pub is_draining: bool,
+    /// The leader, if it does not answer the node.
+    pub unreachable_leader: Option<NodeId>,
     /// The last revision that the node has applied.
     pub revision: Revision,
     /// The age of the oldest change that the node may lack; `None` if it has never heard a leader.
@@ -115,6 +117,7 @@ pub(super) mod tests {
             },
             is_ready: true,
             is_draining: false,
+            unreachable_leader: None,
             revision: Revision(1),
             staleness: None,
             incarnation: Incarnation(1),

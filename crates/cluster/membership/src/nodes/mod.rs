@@ -7,6 +7,7 @@ mod detector;
 mod far_voters;
 mod from_wire;
 mod heartbeat;
+mod leader_link;
 mod liveness;
 mod members;
 mod prober;
@@ -33,6 +34,7 @@ pub use certificate::CertificateReport;
 pub use close_watch::CloseWatch;
 use close_watch::CloseWatches;
 pub use heartbeat::{DiskUsage, HEARTBEAT_EXPIRY, HEARTBEAT_INTERVAL, Heartbeat, NodeInfo};
+pub use leader_link::UnreachableLeader;
 pub use liveness::{Incarnation, Liveness, NodeState};
 use members::Members;
 use prober::Prober;
@@ -258,6 +260,7 @@ impl Nodes {
             load,
             is_ready: self.is_ready.load(Ordering::Relaxed) && self.plane.has_log(),
             is_draining: self.is_draining(),
+            unreachable_leader: self.missed_leader(),
             revision: self.plane.revision(),
             staleness: self.plane.staleness(),
             incarnation: self.process.incarnation,

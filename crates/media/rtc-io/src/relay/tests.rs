@@ -83,7 +83,8 @@ impl Nodes {
             listen: ANY_PORT,
             announced: None,
         };
-        let relays = (0..3).map(|_| Relay::start(config, Media::clone(&media)).expect("a port"));
+        let relays =
+            (0..3).map(|_| Relay::start(config.clone(), Media::clone(&media)).expect("a port"));
         let (relays, relay_owners) = relays.unzip();
         let config = RtcConfig {
             udp: UdpSocket::bind(ANY_PORT).expect("a port"),

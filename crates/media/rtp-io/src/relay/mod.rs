@@ -18,6 +18,7 @@ use std::time::{Duration, Instant};
 use ahash::RandomState;
 use nix::sys::socket::{MsgFlags, SockaddrStorage, recv, sendto, setsockopt, sockopt};
 use seal::{MAX_AUDIO_PACKET_LEN, MAX_DATAGRAM_LEN, Opener, Sealer, session_of};
+use tandem_dns::ResolvedAddress;
 use tandem_rtp_proto::Codec;
 use tandem_tasks::lock;
 
@@ -43,12 +44,12 @@ const SOCKET_BUFFER: usize = 4 << 20;
 const READ_PAUSE: Duration = Duration::from_millis(1);
 
 /// The relay port of this node.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Debug)]
 pub struct RelayConfig {
     /// The UDP address to bind.
     pub listen: SocketAddr,
     /// The address that other nodes send to. Default: the bound address.
-    pub announced: Option<SocketAddr>,
+    pub announced: Option<ResolvedAddress>,
 }
 
 /// The keys of a session, one for each direction. They are only transmitted over TLS between the nodes.
@@ -102,7 +103,8 @@ pub struct RelayCounters {
 /// The UDP socket of the relay port, and its sessions.
 pub(crate) struct RelaySocket {
     udp: UdpSocket,
-    announced: SocketAddr,
+    bound: SocketAddr,
+    announced: ResolvedAddress,
     sessions: Mutex<HashMap<u64, Session, RandomState>>,
     counters: RelayCounters,
     is_over: AtomicBool,
@@ -158,17 +160,18 @@ impl RelaySocket {
         udp.set_read_timeout(Some(SHUTDOWN_CHECK))?;
         setsockopt(&udp, sockopt::RcvBuf, &SOCKET_BUFFER)?;
         setsockopt(&udp, sockopt::SndBuf, &SOCKET_BUFFER)?;
-        let announced = match config.announced {
-            Some(announced) => announced,
-            None => udp.local_addr()?,
-        };
+        let bound = udp.local_addr()?;
+        let announced = config.announced.unwrap_or_else(|| bound.into());
         // Other nodes send to exactly this address, wherever our packets come from.
-        if announced.ip().is_unspecified() || announced.port() == 0 {
+        let is_unusable =
+            |address: SocketAddr| address.ip().is_unspecified() || address.port() == 0;
+        if announced.current().is_some_and(is_unusable) {
             let text = "the relay listens on all addresses: set cluster.advertised to the address for other nodes";
             return Err(io::Error::new(io::ErrorKind::InvalidInput, text));
         }
         Ok(Self {
             udp,
+            bound,
             announced,
             sessions: Mutex::default(),
             counters: RelayCounters::default(),
@@ -177,7 +180,7 @@ impl RelaySocket {
     }
 
     pub(crate) fn announced(&self) -> SocketAddr {
-        self.announced
+        self.announced.current().unwrap_or(self.bound)
     }
 
     pub(crate) fn counters(&self) -> &RelayCounters {
@@ -206,7 +209,7 @@ impl RelaySocket {
         side: RelaySide,
     ) -> Result<RelayEnd, NoSession> {
         // Both ends are here after this node has taken over a call of one of its rooms. They then need different ids.
-        let down_id = if session.peer == self.announced {
+        let down_id = if session.peer == self.announced() {
             !session.id
         } else {
             session.id

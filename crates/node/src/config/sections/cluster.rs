@@ -37,6 +37,9 @@ pub struct Cluster {
     /// setting applies.
     #[serde(with = "Between::<{ 5 * SECOND }, { 365 * DAY }>")]
     pub remove_gateways_after: Duration,
+    /// On SIGTERM, hands the node's calls and data on, and then leaves the cluster. For autoscaled gateways: it needs a node
+    /// that has joined with a token and is no voter.
+    pub leave_on_stop: bool,
     /// Whether the cluster provides this node's name and certificate. Set by `--init` and `--join`; not a key.
     #[serde(skip)]
     pub is_managed: bool,
@@ -62,6 +65,7 @@ impl Default for Cluster {
             advertised_http: None,
             insecure: false,
             remove_gateways_after: Duration::from_hours(1),
+            leave_on_stop: false,
             is_managed: false,
             timing: ClusterTiming::Auto,
             leader_region: None,

@@ -1,14 +1,16 @@
 //! Data outside the log outlives its nodes, and its cluster.
 
 use std::collections::BTreeSet;
-use std::fs;
+use std::fs::{self, File};
 use std::net::SocketAddr;
+use std::process::Command;
 
 use tandem_rtp_proto::Codec;
 use tandem_test_kit::{Phone, wait_until};
 
 use super::hosts::Hosts;
 use crate::receiver::Receiver;
+use crate::support::TANDEM;
 
 fn route_calls(hosts: &Hosts) {
     hosts.tandem("trunk in create --name main --numbers 100");
@@ -164,21 +166,25 @@ fn survivor_joins_the_restored_cluster_with_its_records() {
     hosts.join(2, &hosts.tandem("cluster token create"));
     call(&hosts, 2);
     expect_records(&hosts, 1);
-    let backup = hosts.file("backup", "");
-    hosts.tandem(&format!("backup {backup}"));
+    let backup = hosts.try_tandem("backup -");
+    assert!(backup.status.success(), "{backup:?}");
     hosts.kill(1);
 
-    let file = hosts.file(
-        "restored.toml",
-        &format!("storage.dir = {:?}\n", hosts.data(3)),
-    );
-    hosts.tandem(&format!("restore {backup} --init --config {file}"));
+    let file = hosts.file("backup", "");
+    fs::write(&file, backup.stdout).expect("written");
+    let restored = Command::new(TANDEM)
+        .args(["restore", "-", "--init", "--data-dir"])
+        .arg(hosts.data(3))
+        .stdin(File::open(file).expect("a file"))
+        .output()
+        .expect("it runs");
+    assert!(restored.status.success(), "{restored:?}");
     fs::copy(
         hosts.data(1).join("vault.key"),
         hosts.data(3).join("vault.key"),
     )
     .expect("copied");
-    hosts.serve(3, &["--init", "--config", &file]);
+    hosts.serve(3, &["--init"]);
     hosts.wait_until_ready(3);
     hosts.enter_at(3);
     hosts.join(2, &hosts.tandem("cluster token create"));
@@ -235,4 +241,41 @@ fn single_node_grows_with_its_data() {
     assert_eq!(hosts.terminate(1), 0);
     remove(&hosts, 1);
     expect_records(&hosts, 2);
+}
+
+#[test]
+fn gateways_leave_on_stop_and_voters_stay() {
+    let mut hosts = Hosts::new();
+    hosts.serve(1, &["--init"]);
+    hosts.wait_until_ready(1);
+    route_calls(&hosts);
+    let file = hosts.file("leaving.toml", "cluster.leave_on_stop = true\n");
+    let token = hosts.tandem("cluster token create --uses 2");
+    for host in [2, 3] {
+        hosts.start_joining(host, &token, &["--config", &file]);
+        hosts.wait_until_ready(host);
+    }
+    call(&hosts, 2);
+    call(&hosts, 3);
+
+    // At the same moment, as in a scale-down. Each may have had the other's copies.
+    hosts.signal(2, "TERM");
+    assert_eq!(hosts.terminate(3), 0);
+    hosts.wait_for_output(2, "this node has left its cluster");
+    hosts.wait_for_members(&[1]);
+    expect_records(&hosts, 2);
+    hosts.tandem("call erase --number 100");
+
+    hosts.join(3, &token);
+    hosts.wait_for_members(&[1, 3]);
+    assert_eq!(
+        hosts.tandem("call list -o jsonl"),
+        "",
+        "erased calls stay erased"
+    );
+    assert_eq!(hosts.terminate(3), 0);
+    join_as_voter(&mut hosts, 4, &["--config", &file]);
+    hosts.wait_for_output(4, "cluster.leave_on_stop has no effect");
+    assert_eq!(hosts.terminate(4), 0);
+    hosts.wait_for_members(&[1, 3, 4]);
 }

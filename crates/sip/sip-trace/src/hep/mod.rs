@@ -3,14 +3,15 @@
 mod packet;
 
 use std::io;
-use std::net::{SocketAddr, ToSocketAddrs as _, UdpSocket};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::thread::JoinHandle;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use crossbeam_channel::{Receiver, bounded};
 use packet::{Packet, PayloadType};
+use tandem_dns::ResolvedAddress;
 use tandem_sip_proto::masked;
 
 use crate::call_id::call_id;
@@ -28,14 +29,12 @@ const DELAY: Duration = Duration::from_millis(500);
 /// The time between two rounds, each of which sends the messages that are due. The SIP thread does not wake the sender, because that
 /// would cost more than recording the message.
 const ROUND: Duration = Duration::from_millis(20);
-/// The time until a host name that was not found is looked up again.
-const LOOK_UP_AGAIN: Duration = Duration::from_secs(30);
 
 /// The collector that receives messages by HEP version 3 over UDP.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, Debug)]
 pub struct HepConfig {
-    /// `host:port` of Homer or another collector.
-    pub address: String,
+    /// The address of Homer or another collector.
+    pub address: ResolvedAddress,
     /// The number that identifies this node to the collector.
     pub capture_id: u32,
     /// The password of the collector, if it needs one. The protocol sends it in clear text.
@@ -67,7 +66,6 @@ impl HepOwner {
             dropped,
             stop: Arc::clone(&stop),
             target: None,
-            looked_up: None,
         };
         let thread = std::thread::Builder::new()
             .name("hep".to_owned())
@@ -95,7 +93,6 @@ struct Exporter {
     dropped: Arc<AtomicU64>,
     stop: Arc<AtomicBool>,
     target: Option<(UdpSocket, SocketAddr)>,
-    looked_up: Option<Instant>,
 }
 
 impl Exporter {
@@ -128,10 +125,6 @@ impl Exporter {
     }
 
     fn send(&mut self, queued: &QueuedMessage, clock: Clock) -> bool {
-        self.look_up();
-        let Some((socket, target)) = &self.target else {
-            return false;
-        };
         // The correlation id. A quality report has the `Call-ID` of its call. A SIP message has that of the first call
         // of its conversation, so that Homer shows the calls together.
         let (payload_type, payload, correlation_id) = match &queued.report_of {
@@ -157,38 +150,28 @@ impl Exporter {
             payload_type,
             payload: &payload,
         };
-        packet
-            .encode()
-            .is_ok_and(|packet| socket.send_to(&packet, target).is_ok())
+        let Ok(packet) = packet.encode() else {
+            return false;
+        };
+        self.target()
+            .is_some_and(|(socket, address)| socket.send_to(&packet, address).is_ok())
     }
 
-    /// Looks up the collector, unless the last attempt was recent.
-    fn look_up(&mut self) {
-        let is_due = self
-            .looked_up
-            .is_none_or(|last| last.elapsed() >= LOOK_UP_AGAIN);
-        if self.target.is_some() || !is_due {
-            return;
+    /// The socket for the collector's present address; `None` until its name has resolved.
+    fn target(&mut self) -> Option<&(UdpSocket, SocketAddr)> {
+        let address = self.config.address.current()?;
+        if self
+            .target
+            .as_ref()
+            .is_none_or(|(_, former)| *former != address)
+        {
+            let own: IpAddr = if address.is_ipv4() {
+                Ipv4Addr::UNSPECIFIED.into()
+            } else {
+                Ipv6Addr::UNSPECIFIED.into()
+            };
+            self.target = Some((UdpSocket::bind((own, 0)).ok()?, address));
         }
-        self.looked_up = Some(Instant::now());
-        self.target = connect(&self.config.address)
-            .inspect_err(|error| {
-                let address = &self.config.address;
-                tracing::warn!(%error, address, "Homer's address in capture.hep cannot be resolved");
-            })
-            .ok();
+        self.target.as_ref()
     }
-}
-
-fn connect(address: &str) -> io::Result<(UdpSocket, SocketAddr)> {
-    let target = address
-        .to_socket_addrs()?
-        .next()
-        .ok_or(io::ErrorKind::NotFound)?;
-    let own: SocketAddr = if target.is_ipv4() {
-        ([0, 0, 0, 0], 0).into()
-    } else {
-        (std::net::Ipv6Addr::UNSPECIFIED, 0).into()
-    };
-    Ok((UdpSocket::bind(own)?, target))
 }

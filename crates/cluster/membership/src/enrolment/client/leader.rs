@@ -119,6 +119,18 @@ impl LeaderClient {
         }
         Ok(Announced::Member)
     }
+
+    /// Asks to be removed from the cluster. A repeat succeeds.
+    ///
+    /// # Errors
+    /// [`JoinError`].
+    pub async fn leave(&mut self, node: NodeId, secret: &Secret) -> Result<(), JoinError> {
+        let request = wire::LeaveClusterRequest {
+            node,
+            node_secret: Bytes::copy_from_slice(secret.reveal()),
+        };
+        answer(self.client.leave(request)).await.map(drop)
+    }
 }
 
 /// The node that shows a token.

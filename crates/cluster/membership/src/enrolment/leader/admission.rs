@@ -208,6 +208,18 @@ impl Admission {
         self.record(JoinCommand::Advance { node, from, to }).await
     }
 
+    /// Removes a node at its own request.
+    pub(super) async fn leave(&self, enrolment: &Enrolment) -> Result<(), JoinError> {
+        let node = enrolment.node;
+        if enrolment.token.is_none() || self.plane.voters().contains_key(&node) {
+            return Err(JoinError::Refused(format!(
+                "node {node} has a vote or has founded the cluster, so only an operator may remove it"
+            )));
+        }
+        tracing::info!(node, "a gateway is leaving");
+        self.remove_absent(enrolment).await
+    }
+
     /// Removes a node without a vote so that it may return with a token.
     pub(super) async fn remove_absent(&self, enrolment: &Enrolment) -> Result<(), JoinError> {
         let _no_enrolment = self.removal.write().await;

@@ -165,6 +165,22 @@ impl Enrolment for EnrolmentService {
             needs_token: announced == Announced::NeedsToken,
         }))
     }
+
+    async fn leave(
+        &self,
+        request: Request<wire::LeaveClusterRequest>,
+    ) -> Result<Response<wire::LeaveClusterReply>, Status> {
+        let reception = upgrade(&self.0)?;
+        let request = request.into_inner();
+        // Only the node itself has its secret, so no node can remove another.
+        let secret = hash("node_secret", &request.node_secret)?;
+        let enrolment = reception
+            .checked(|| reception.admission.identify(request.node, secret))
+            .await?;
+        let _permit = permit(&reception.changes)?;
+        reception.admission.leave(&enrolment).await?;
+        Ok(Response::new(wire::LeaveClusterReply {}))
+    }
 }
 
 fn member(request: wire::AnnounceRequest) -> Result<Member, JoinError> {

@@ -169,7 +169,7 @@ impl Sip {
 )]
 #[serde(rename_all = "kebab-case")]
 pub enum Answer {
-    /// When a participant in the room listens, as LiveKit does.
+    /// When the room has something to hear: an audio track, or another phone. LiveKit does the same.
     #[default]
     WhenHeard,
     /// As soon as the call enters its room.
