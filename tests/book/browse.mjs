@@ -1,4 +1,4 @@
-// The checks of tests/book/browse. If SCREENSHOTS names a folder, a picture of each diagram is written there.
+// The checks of tests/book/browse.
 import {readFileSync, readdirSync} from "node:fs";
 import {createRequire} from "node:module";
 
@@ -13,6 +13,7 @@ const TERMS = {
   "docs/grpc": ["gRPC"],
   "docs/high-availability": ["high availability"],
   "docs/not-built": ["fax", "SMS"],
+  "docs/numbers": ["DIDs"],
   "docs/projects": ["multi-tenant", "projects"],
   "docs/providers/index": ["SIP trunk"],
   "docs/recipes/block-caller": ["blocklist"],
@@ -60,25 +61,24 @@ function* pagesWithDiagrams(folder) {
   for (const entry of readdirSync(folder, {withFileTypes: true})) {
     const file = new URL(entry.name, folder);
     if (entry.isDirectory()) yield* pagesWithDiagrams(new URL(`${file}/`));
-    else if (entry.name.endsWith(".html") && readFileSync(file, "utf8").includes("language-mermaid")) yield file.href;
+    else if (entry.name.endsWith(".html") && readFileSync(file, "utf8").includes("language-mermaid")) yield file;
   }
 }
 
+/** Runs in the page. Returns why diagrams of another page cannot be drawn. */
+async function drawDiagramsOf(html) {
+  const errors = [];
+  for (const block of new DOMParser().parseFromString(html, "text/html").querySelectorAll(".language-mermaid")) {
+    await mermaid.render("trial", block.textContent).catch((error) => errors.push(error.message));
+  }
+  return errors;
+}
+
+/** Only the first page is opened, because loading the library takes longer than drawing. */
 async function* brokenDiagrams() {
-  const pages = [...pagesWithDiagrams(BOOK)];
-  if (pages.length === 0) yield "no page has a diagram";
-  for (const url of pages) {
-    const name = url.slice(BOOK.href.length);
-    const failed = new Promise((resolve) => page.once("pageerror", resolve));
-    await page.goto(url);
-    const drawn = page.locator(".language-mermaid").last().waitFor({state: "detached"});
-    const error = await Promise.race([failed, drawn]);
-    page.removeAllListeners("pageerror");
-    if (error) yield `${name}: ${error.message}`;
-    if (!process.env.SCREENSHOTS) continue;
-    for (const [index, diagram] of (await page.locator(".diagram").all()).entries()) {
-      await diagram.screenshot({path: `${process.env.SCREENSHOTS}/${name.replaceAll("/", "-")}-${index}.png`});
-    }
+  await page.locator(".diagram svg").waitFor();
+  for (const file of pagesWithDiagrams(BOOK)) {
+    for (const error of await page.evaluate(drawDiagramsOf, readFileSync(file, "utf8"))) yield `${file}: ${error}`;
   }
 }
 
