@@ -86,12 +86,21 @@ impl Node {
         let between = Server::builder()
             .add_service(servers.plane.raft_server())
             .add_service(servers.forward())
+            .add_service(servers.nodes.server())
             .serve_with_incoming(TcpListenerStream::new(listener));
         let between = tokio::spawn(async move { between.await.expect("serves") });
         Self {
             servers,
             own,
             between,
+        }
+    }
+
+    /// Waits for readiness. A follower needs an answer of the leader for it, so the failure detector runs meanwhile.
+    async fn ready(&self) -> String {
+        tokio::select! {
+            text = self.servers.ready() => text,
+            () = self.servers.nodes.detect_failures() => unreachable!("the detector runs until it is dropped"),
         }
     }
 
@@ -367,7 +376,7 @@ async fn reads_without_a_majority() {
         .servers
         .post_with(list, wait, &json!({}))
         .await;
-    nodes.at(last).servers.ready().await;
+    nodes.at(last).ready().await;
     for id in (1..=3).filter(|id| *id != last) {
         nodes.stop(id).await;
     }
@@ -445,7 +454,7 @@ async fn ready_after_catching_up() {
     let waits = (503, "not ready: no leader is known yet".to_owned());
     assert_eq!(nodes.at(2).servers.readiness().await, waits);
     nodes.add_learner(1, 2).await;
-    assert_eq!(nodes.at(2).servers.ready().await, "ready at revision 20");
+    assert_eq!(nodes.at(2).ready().await, "ready at revision 20");
     let page = nodes
         .at(2)
         .servers

@@ -50,7 +50,7 @@ fn server_with_another_authority() {
     let url = hosts.url(2);
     hosts.serve(3, &["--join", &url, "--token", &token]);
     hosts.expect_refusal(3, "no secret was sent");
-    assert!(hosts.output(3).contains("authority"));
+    assert!(hosts.output(3).contains("of another CA"));
 }
 
 #[test]
