@@ -88,8 +88,10 @@ impl GatewayConfig {
         let for_browser = self.local_browser_ip.filter(|_| is_local_browser(flow));
         let advertised = advertised.or(for_browser);
         // ICE ignores responses from another address than the candidate's (RFC 8445 §7.2.5.2.1), and a wildcard socket
-        // sends from the host's first one. Behind NAT, the advertised address cannot be bound.
+        // sends from the host's first one. Behind NAT, the advertised address cannot be bound. In a container that advertises
+        // its host's loopback it can, but the forwarded packets do not arrive there.
         if let Some(ip) = advertised
+            && (local.is_loopback() || !ip.is_loopback())
             && flow.transport.is_websocket()
             && UdpSocket::bind((ip, 0)).is_ok()
         {
@@ -291,4 +293,29 @@ pub struct SiprecConfig {
     pub has_srtp: bool,
     /// The recorder's region; `None` if it is that of the gateway.
     pub region: Option<Region>,
+}
+
+#[cfg(test)]
+mod tests {
+    use tandem_sip_proto::Transport;
+
+    use super::*;
+
+    #[test]
+    fn container_does_not_bind_the_loopback_that_it_advertises() {
+        let loopback = IpAddr::from(Ipv4Addr::LOCALHOST);
+        let config = GatewayConfig {
+            advertised_media: Advertised::new(Some(loopback), []),
+            ..GatewayConfig::default()
+        };
+        let flow = Flow::new(
+            Transport::Ws,
+            ([172, 17, 0, 2], 7886).into(),
+            ([172, 17, 0, 1], 40_000).into(),
+        );
+        assert_eq!(
+            config.media_ips(flow),
+            (Ipv4Addr::UNSPECIFIED.into(), loopback)
+        );
+    }
 }
