@@ -20,10 +20,18 @@ gateways:
   min: 1
   # The average use of `resources.requests.cpu` above which pods are added.
   cpuPercent: 50
+  # A Secret whose `token` is a gateway's join token. By default it is joinTokenSecret, if the release has no voters. Without
+  # either, each pod asks a pod with a volume for a token, at TCP port 7887.
+  joinTokenSecret: ""
+  # By default, priorityClassName. With a lower priority, a pending gateway cannot keep the host of a voter that restarts.
+  priorityClassName: ""
+
+# Lets an empty first pod wait for a backup, in place of founding a cluster. See "Back up and restore" in the book.
+restore: false
 
 # The URL of the API of a cluster that these nodes join. If it is empty, they create a cluster. See README.md.
 join: ""
-# With `join`: a Secret whose `token` is a join token. Without it, each pod creates its own with the key of existingSecret.
+# With `join`: a Secret whose `token` is a join token. Without it, the pods with a volume create tokens with existingSecret.
 joinTokenSecret: ""
 # The same in all regions; by default the name of the release.
 clusterName: ""

@@ -93,7 +93,7 @@ class Release:
         self._manifests = render(name, values)
         self.secrets = dict(secrets or {})
         for secret in of_kind(self._manifests, "Secret"):
-            self.secrets[name] = {key: base64.b64decode(data).decode() for key, data in secret["data"].items()}
+            self.secrets[secret["metadata"]["name"]] = {key: base64.b64decode(data).decode() for key, data in secret["data"].items()}
         self._private_names = {}
         self._hosts_file = network.hosts_file(self._private_names)
         self._claims = {}
@@ -161,8 +161,7 @@ class Release:
     def wait_for_pod(self, pod, probe="readinessProbe"):
         (container,) = self._find("StatefulSet")["spec"]["template"]["spec"]["containers"]
         request = container[probe]["httpGet"]
-        ports = {port["name"]: port["containerPort"] for port in container["ports"]}
-        self.pods[pod].wait_for_page(f"{request['scheme'].lower()}://{self.hosts[pod]}:{ports[request['port']]}{request['path']}")
+        self.pods[pod].wait_for_page(f"{request['scheme'].lower()}://{self.hosts[pod]}:{request['port']}{request['path']}")
 
     def _find(self, kind):
         (manifest,) = of_kind(self._manifests, kind)
@@ -173,11 +172,11 @@ class Release:
         return self._find("StatefulSet")["spec"]["template"]["spec"].get("securityContext", {}).get("fsGroup", 0)
 
     def _start(self, workload, pod):
-        spec = workload["spec"]["template"]["spec"]
-        (container,) = spec["containers"]
+        template = workload["spec"]["template"]
+        (container,) = template["spec"]["containers"]
         mounts = [Mount(self._hosts_file, "/etc/hosts")]
         for mount in container["volumeMounts"]:
-            source = self._volume(spec, pod, mount["name"])
+            source = self._volume(template, pod, mount["name"])
             mounts.append(Mount(source, mount["mountPath"], mount.get("readOnly", False)))
         env = self._env(container, {"metadata.name": pod, "status.podIP": self.hosts[pod]})
         started = Container(container["command"] + container.get("args", []), env, mounts, self.hosts[pod])
@@ -199,11 +198,15 @@ class Release:
             env[variable["name"]] = value
         return env
 
-    def _volume(self, spec, pod, name):
+    def _volume(self, template, pod, name):
         directory = new_directory(f"0:{self._group()}", 0o2775)
-        match next((volume for volume in spec["volumes"] if volume["name"] == name), None):
+        match next((volume for volume in template["spec"]["volumes"] if volume["name"] == name), None):
             case None:
                 return self.claim(pod)
+            case {"downwardAPI": {"items": items}}:
+                for item in items:
+                    annotation = item["fieldRef"]["fieldPath"].split("'")[1]
+                    (directory / item["path"]).write_text(template["metadata"]["annotations"][annotation])
             case {"configMap": _}:
                 for file, text in self._find("ConfigMap")["data"].items():
                     (directory / file).write_text(text)

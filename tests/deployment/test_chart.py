@@ -105,6 +105,10 @@ def pod_template(values, kind="StatefulSet"):
     return of_kind(render("eu", values), kind)[0]["spec"]["template"]
 
 
+def settings(template):
+    return tomllib.loads(template["metadata"]["annotations"]["files.tandem/node.toml"])
+
+
 class Manifests(unittest.TestCase):
     def test_lint(self):
         subprocess.run(["helm", "lint", "--strict", "--quiet", CHART], check=True)
@@ -127,6 +131,33 @@ class Manifests(unittest.TestCase):
     def test_more_replicas_restart_no_pod(self):
         self.assertEqual(pod_template({}), pod_template({"replicas": 4}))
         self.assertNotEqual(pod_template({}), pod_template({"nodeDomain": "eu.example.com"}))
+
+    def test_first_gateways_restart_no_pod(self):
+        self.assertEqual(pod_template({}), pod_template({"gateways": {"max": 2}}))
+
+    def test_settings_belong_to_the_revision(self):
+        changed = {"config": {"limits": {"calls": 100}}}
+        self.assertEqual(settings(pod_template(changed))["limits"], {"calls": 100})
+        self.assertEqual(of_kind(render("eu", changed), "ConfigMap"), of_kind(render("eu", {}), "ConfigMap"))
+
+    def test_gateways_get_no_secret_of_the_voters(self):
+        config = {"api": {"keys": {"privileged": "secret"}}, "webhooks": {"api_key": "privileged"}}
+        with_key = {"existingSecret": "privileged", "config": config, "gateways": {"max": 2}}
+        with_token = JOINING | {"voters": 1, "joinTokenSecret": "privileged", "gateways": {"max": 2, "joinTokenSecret": "own"}}
+        for values in [with_key, with_token]:
+            self.assertIn("privileged", json.dumps(pod_template(values)))
+            self.assertNotIn("privileged", json.dumps(pod_template(values, "Deployment")))
+
+    def test_only_scaled_gateways_leave_on_stop(self):
+        values = {"gateways": {"max": 2}}
+        self.assertTrue(settings(pod_template(values, "Deployment"))["cluster"]["leave_on_stop"])
+        self.assertNotIn("leave_on_stop", settings(pod_template(values))["cluster"])
+
+    def test_separate_disruption_budgets(self):
+        manifests = render("eu", {"gateways": {"min": 3, "max": 9}})
+        budgets = {budget["metadata"]["name"]: budget["spec"] for budget in of_kind(manifests, "PodDisruptionBudget")}
+        self.assertEqual(budgets["eu"]["selector"]["matchExpressions"], [{"key": "app.kubernetes.io/component", "operator": "DoesNotExist"}])
+        self.assertEqual(budgets["eu-gateways"], {"minAvailable": 2, "selector": of_kind(manifests, "Deployment")[0]["spec"]["selector"]})
 
     def test_each_customization_reaches_the_pod(self):
         plain = pod_template({})
@@ -169,6 +200,8 @@ class Manifests(unittest.TestCase):
             'join is "eu"': JOINING | {"join": "eu"},
             "join is empty": JOINING | {"join": ""},
             "joinTokenSecret is empty": JOINING | {"joinTokenSecret": ""},
+            "gateways.joinTokenSecret is empty": JOINING | {"voters": 1},
+            "restore is true": {"restore": True},
             "replicas is 0": {"replicas": 0},
             "gateways.min is 3": {"gateways": {"min": 3, "max": 2}},
             "nodeDomain is empty": JOINING | {"nodeDomain": ""},
@@ -233,6 +266,9 @@ class Pods(unittest.TestCase):
         release.wait_for("readinessProbe")
         voter = release.pods["one-0"]
 
+        self.assertFalse(release.pods[former].succeeds(["tandem", "key", "list"]))
+        self.assertEqual(http_status(f"http://{release.hosts['one-0']}:7887/cgi-bin/token"), "401")
+
         release.pods[former].kill()
         successor = release.add_gateway(release.hosts[former])
         release.wait_for_pod(successor)
@@ -247,6 +283,17 @@ class Pods(unittest.TestCase):
         voter.exec("tandem rule create --direct lobby")
         release.wait_for_pod("one-1")
         until("the rule", lambda: "lobby" in release.pods["one-1"].exec("tandem rule list"))
+
+    def test_gateway_with_a_given_token(self):
+        release = self.install("one", {"replicas": 1, "voters": 1, "gateways": {"max": 1, "joinTokenSecret": "join"}})
+        release.wait_for("readinessProbe")
+        voter = release.pods["one-0"]
+        until("the cluster's CA", lambda: voter.succeeds(["ls", "data/member.toml"]))
+        release.update_secret("join", {"token": voter.exec("tandem cluster token create")})
+
+        release.wait_for_pod(release.add_gateway())
+
+        self.assertEqual(len(voter.members()), 2)
 
     def test_first_pod_without_its_volume(self):
         release = self.install("eu", {})

@@ -15,6 +15,19 @@
 {{ mergeOverwrite (tpl (.Files.Get "files/node.yaml") . | fromYaml) .Values.config | toYaml }}
 {{- end }}
 
+{{/* The configuration of `gateways`. It lacks the keys of the voters' file, which are admins, and the settings that name them. */}}
+{{- define "tandem.gatewayConfig" -}}
+{{- $config := include "tandem.config" . | fromYaml }}
+{{- $signer := dig "webhooks" "api_key" "" $config }}
+{{- $isStored := and (regexMatch "^(API|AC)" $signer) (not (hasKey (dig "api" "keys" dict $config) $signer)) }}
+{{- if and $signer (not $isStored) }}
+  {{- $_ := unset $config.webhooks "api_key" }}
+{{- end }}
+{{- $_ := set $config "api" (omit ($config.api | default dict) "keys" "videosdk_keys" "key_limits") }}
+{{- $_ := set $config.cluster "leave_on_stop" (dig "cluster" "leave_on_stop" true $config) }}
+{{- toYaml $config }}
+{{- end }}
+
 {{- define "tandem.metricsPort" -}}
 {{ include "tandem.config" . | fromYaml | dig "metrics" "listen" ":7880" | splitList ":" | last }}
 {{- end }}
@@ -22,6 +35,23 @@
 {{/* The name of the Secret with the API key. It is empty for a release that has only a join token. */}}
 {{- define "tandem.secret" -}}
 {{ .Values.existingSecret | default (ternary .Release.Name "" (empty .Values.joinTokenSecret)) }}
+{{- end }}
+
+{{/* The name of the Secret with a join token for `gateways`, if there is one. The token of a release with voters is a voter's. */}}
+{{- define "tandem.gatewayTokenSecret" -}}
+{{- $hasVoters := and (int .Values.voters) (int .Values.replicas) -}}
+{{ .Values.gateways.joinTokenSecret | default (ternary .Values.joinTokenSecret "" (not $hasVoters)) }}
+{{- end }}
+
+{{/*
+The name of the Secret with the password for which `gateways` get join tokens, if they need one. It exists before there are
+gateways, so that adding them restarts no voter, except with existingSecret, whose users may not want random values.
+*/}}
+{{- define "tandem.gatewayPasswordSecret" -}}
+{{- $canIssue := and (include "tandem.secret" .) (int .Values.replicas) }}
+{{- if and $canIssue (not (include "tandem.gatewayTokenSecret" .)) (or .Values.gateways.max (not .Values.existingSecret)) -}}
+{{ .Release.Name }}-gateways
+{{- end }}
 {{- end }}
 
 {{- define "tandem.serviceAccount" -}}

@@ -1,13 +1,21 @@
 {{/* The pod of a node. Beside the chart's context it takes `labels`, and `hasClaim`, which is true in the StatefulSet. */}}
 {{- define "tandem.pod" -}}
-{{- $secret := include "tandem.secret" . -}}
+{{- $secret := ternary (include "tandem.secret" .) "" .hasClaim -}}
+{{- $tokenSecret := ternary .Values.joinTokenSecret (include "tandem.gatewayTokenSecret" .) .hasClaim -}}
+{{- $passwordSecret := include "tandem.gatewayPasswordSecret" . -}}
+{{- $config := include (ternary "tandem.config" "tandem.gatewayConfig" .hasClaim) . | fromYaml -}}
+{{- $files := (.Files.Glob "files/*.sh").AsConfig | fromYaml -}}
+{{- $_ := set $files "node.toml" (include "tandem.tomlFile" $config | trim) -}}
+{{- $_ := set $files "domain" (.Values.nodeDomain | default (include "tandem.domain" .)) -}}
 {{- $scheme := ternary "HTTPS" "HTTP" .Values.tls.https -}}
 {{- $scrape := dict "prometheus.io/scrape" "true" "prometheus.io/port" (include "tandem.metricsPort" .) -}}
 metadata:
   labels: {{ merge (dict) .labels .Values.podLabels | toJson }}
   annotations:
-    # Without the list of pods, so that another number of replicas restarts no node.
-    checksum/config: {{ print (include "tandem.config" .) .Values.nodeDomain (.Files.Glob "files/*").AsConfig | sha256sum | quote }}
+    # The files of the volume `config`. A ConfigMap would also change under the pods that an upgrade has not reached.
+    {{- range $name, $text := $files }}
+    {{- dict (print "files.tandem/" $name) (trim $text) | toYaml | nindent 4 }}
+    {{- end }}
     {{- mergeOverwrite $scrape .Values.podAnnotations | toYaml | nindent 4 }}
 spec:
   hostNetwork: true
@@ -29,7 +37,7 @@ spec:
     - {{ set (deepCopy .) "labelSelector" (.labelSelector | default $selector) | toJson }}
     {{- end }}
   {{- end }}
-  {{- with .Values.priorityClassName }}
+  {{- with ternary "" .Values.gateways.priorityClassName .hasClaim | default .Values.priorityClassName }}
   priorityClassName: {{ quote . }}
   {{- end }}
   containers:
@@ -73,18 +81,29 @@ spec:
         {{- end }}
       # These are ports of the host, so the scheduler gives each node its own.
       ports:
+        {{- if .hasClaim }}
         - {name: http, containerPort: 7880}
+        - {name: grpc, containerPort: 7882}
+        {{- else }}
+        - {name: gateway-http, containerPort: 7880}
+        {{- end }}
         - {name: sip, containerPort: 5060, protocol: UDP}
       # A long log takes time to load.
-      startupProbe: {httpGet: {path: /healthz, port: http, scheme: {{ $scheme }}}, periodSeconds: 2, failureThreshold: 300}
-      livenessProbe: {httpGet: {path: /healthz, port: http, scheme: {{ $scheme }}}, periodSeconds: 5, failureThreshold: 6}
-      readinessProbe: {httpGet: {path: /readyz, port: http, scheme: {{ $scheme }}}, periodSeconds: 2}
+      startupProbe: {httpGet: {path: /healthz, port: 7880, scheme: {{ $scheme }}}, periodSeconds: 2, failureThreshold: 300}
+      livenessProbe: {httpGet: {path: /healthz, port: 7880, scheme: {{ $scheme }}}, periodSeconds: 5, failureThreshold: 6}
+      readinessProbe: {httpGet: {path: /readyz, port: 7880, scheme: {{ $scheme }}}, periodSeconds: 2}
+      # The Service still sends requests for a moment after Kubernetes has begun to stop the pod.
+      lifecycle: {preStop: {exec: {command: [sleep, "3"]}}}
       resources: {{ toJson .Values.resources }}
       volumeMounts:
         - {name: data, mountPath: /var/lib/tandem}
         - {name: tmp, mountPath: /tmp}
         - {name: config, mountPath: /etc/tandem/config, readOnly: true}
-        {{- if .Values.joinTokenSecret }}
+        - {name: peers, mountPath: /etc/tandem/peers, readOnly: true}
+        {{- if $passwordSecret }}
+        - {name: gateway-password, mountPath: /etc/tandem/gateways, readOnly: true}
+        {{- end }}
+        {{- if $tokenSecret }}
         - {name: join, mountPath: /etc/tandem/join, readOnly: true}
         {{- end }}
         {{- if .Values.tls.secretName }}
@@ -99,8 +118,18 @@ spec:
     - {name: data, emptyDir: {}}
     {{- end }}
     - {name: tmp, emptyDir: {medium: Memory}}
-    - {name: config, configMap: {name: {{ .Release.Name }}}}
-    {{- with .Values.joinTokenSecret }}
+    - name: config
+      downwardAPI:
+        items:
+          {{- range $name, $_ := $files }}
+          - {path: {{ $name }}, fieldRef: {fieldPath: "metadata.annotations['files.tandem/{{ $name }}']"}}
+          {{- end }}
+    - {name: peers, configMap: {name: {{ .Release.Name }}-peers}}
+    {{- with $passwordSecret }}
+    # Optional, because an upgrade may remove the Secret before it replaces this pod.
+    - {name: gateway-password, secret: {secretName: {{ . }}, defaultMode: 0440, optional: true}}
+    {{- end }}
+    {{- with $tokenSecret }}
     - {name: join, secret: {secretName: {{ . }}, defaultMode: 0440, items: [{key: token, path: token}]}}
     {{- end }}
     {{- with .Values.tls.secretName }}

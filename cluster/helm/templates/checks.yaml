@@ -24,6 +24,13 @@
   {{- if and .max (or (lt (int .min) 1) (gt (int .min) (int .max))) }}
     {{- fail (printf "gateways.min is %v: set it to 1 to gateways.max, which is %v" .min .max) }}
   {{- end }}
+  {{- if and .max (not (include "tandem.gatewayTokenSecret" $)) (not (include "tandem.gatewayPasswordSecret" $)) }}
+    {{- fail "gateways.joinTokenSecret is empty: no pod of this release can create tokens, so name a Secret whose `token` is from `tandem cluster token create --role gateway`" }}
+  {{- end }}
+{{- end }}
+
+{{- if and .Values.restore (or .Values.join (ne (int .Values.replicas) 1)) }}
+  {{- fail "restore is true: set replicas to 1 and leave join empty until the first pod runs with the backup" }}
 {{- end }}
 
 {{- with .Values.tls }}

@@ -1,7 +1,16 @@
 {{- if .Values.gateways.max }}
 {{- $name := printf "%s-gateways" .Release.Name }}
-{{- /* The Services and the disruption budget select these pods too. */}}
 {{- $labels := merge (include "tandem.selector" . | fromYaml) (dict "app.kubernetes.io/component" "gateway") }}
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ $name }}
+spec:
+  # With maxUnavailable, a pod for which the autoscaler finds no host would use up the budget.
+  minAvailable: {{ sub .Values.gateways.min 1 }}
+  selector:
+    matchLabels: {{ toJson $labels }}
+---
 apiVersion: apps/v1
 kind: Deployment
 metadata:

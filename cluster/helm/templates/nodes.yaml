@@ -6,6 +6,7 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels: {{ include "tandem.selector" . }}
+    matchExpressions: [{key: app.kubernetes.io/component, operator: DoesNotExist}]
 ---
 apiVersion: apps/v1
 kind: StatefulSet

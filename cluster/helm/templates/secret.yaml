@@ -13,3 +13,12 @@ data:
   api-secret: {{ randAlphaNum 48 | b64enc }}
   {{- end }}
 {{- end }}
+{{- with include "tandem.gatewayPasswordSecret" . }}
+---
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ . }}
+data:
+  password: {{ lookup "v1" "Secret" $.Release.Namespace . | dig "data" "password" (randAlphaNum 48 | b64enc) }}
+{{- end }}

@@ -5,8 +5,14 @@ metadata:
 spec:
   selector: {{ include "tandem.selector" . }}
   ports:
+    {{- if and (include "tandem.secret" .) (int .Values.replicas) }}
+    # The pods of `gateways` would reject the operator's key. They have no ports with these names, so they get no requests.
+    - {name: http, port: 7880, targetPort: http}
+    - {name: grpc, port: 7882, targetPort: grpc}
+    {{- else }}
     - {name: http, port: 7880}
     - {name: grpc, port: 7882}
+    {{- end }}
 ---
 apiVersion: v1
 kind: Service

@@ -1,13 +1,12 @@
-{{- $config := include "tandem.config" . | fromYaml }}
+{{- /* Pods of all revisions share this, so that a change restarts none. Their settings are in _pod.tpl. */ -}}
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ .Release.Name }}-peers
 data:
-  {{- (.Files.Glob "files/*.sh").AsConfig | nindent 2 }}
-  node.toml: |
-    {{- include "tandem.tomlFile" $config | trim | nindent 4 }}
-  domain: {{ .Values.nodeDomain | default (include "tandem.domain" .) | quote }}
+  {{- if .Values.restore }}
+  restore: "true"
+  {{- end }}
   pods: |
     {{- range until (int .Values.replicas) }}
     {{ $.Release.Name }}-{{ . }}.{{ include "tandem.domain" $ }}
