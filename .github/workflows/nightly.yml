@@ -26,3 +26,19 @@ jobs:
       - uses: actions/setup-node@v4
         with: {node-version: 20.20.2}
       - run: cargo xtask nightly
+
+  kubernetes:
+    # The runner has Docker, kind, kubectl and Helm.
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    env:
+      CI: "true"
+      IMAGE: tandem:nightly
+    steps:
+      - uses: actions/checkout@v4
+      - run: docker build -f cluster/Dockerfile -t "$IMAGE" .
+      # The default limits are too low for seven kubelets.
+      - run: sudo sysctl fs.inotify.max_user_instances=1024 fs.inotify.max_user_watches=1048576
+      - run: kind create cluster --config tests/kubernetes/kind.yaml --wait 5m
+      - run: kind load docker-image "$IMAGE"
+      - run: tests/kubernetes/run
