@@ -30,7 +30,9 @@ export function authorOf({actor, identity}: HistoryEntry) {
 export function summarize({changes, changes_left_out}: HistoryEntry) {
   if (changes.length === 0) return "Changed settings of the cluster";
   if (changes[0].kind === "vault") {
-    return changes[0].fields[0].path === "key_id" ? "Rotated the vault key" : "Encrypted secrets with the new vault key";
+    return changes[0].fields[0].path === "key_id"
+      ? "Rotated the vault key"
+      : "Encrypted secrets with the new vault key";
   }
   if (changes.length > 1) return `Changed ${count(changes.length + changes_left_out, "object")}`;
   const [change] = changes;
