@@ -23,7 +23,8 @@ gateways:
   # A Secret whose `token` is a gateway's join token. By default it is joinTokenSecret, if the release has no voters. Without
   # either, each pod asks a pod with a volume for a token, at TCP port 7887.
   joinTokenSecret: ""
-  # By default, priorityClassName. With a lower priority, a pending gateway cannot keep the host of a voter that restarts.
+  # Name a lower class than priorityClassName, or a pending gateway can take the host of a voter that restarts. By default it is
+  # priorityClassName. If both are empty, the chart creates a class with the priority -1.
   priorityClassName: ""
 
 # Lets an empty first pod wait for a backup, in place of founding a cluster. See "Back up and restore" in the book.

@@ -159,6 +159,14 @@ class Manifests(unittest.TestCase):
         self.assertEqual(budgets["eu"]["selector"]["matchExpressions"], [{"key": "app.kubernetes.io/component", "operator": "DoesNotExist"}])
         self.assertEqual(budgets["eu-gateways"], {"minAvailable": 2, "selector": of_kind(manifests, "Deployment")[0]["spec"]["selector"]})
 
+    def test_gateways_have_a_lower_priority(self):
+        values = {"gateways": {"max": 2}}
+        (priority,) = of_kind(render("eu", values), "PriorityClass")
+        self.assertLess(priority["value"], 0)
+        self.assertEqual(pod_template(values, "Deployment")["spec"]["priorityClassName"], priority["metadata"]["name"])
+        self.assertNotIn("priorityClassName", pod_template(values)["spec"])
+        self.assertFalse(of_kind(render("eu", values | {"priorityClassName": "voice"}), "PriorityClass"))
+
     def test_each_customization_reaches_the_pod(self):
         plain = pod_template({})
         for key, value in CUSTOMIZED.items():

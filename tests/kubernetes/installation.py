@@ -35,6 +35,8 @@ class Installation:
         # A drain looks at all namespaces, and must evict only these pods.
         self.selector = f"test={self.namespace}"
         values = {"gateways": {"max": 1}, "podLabels": {"test": self.namespace}, "resources": {"requests": {"memory": "128Mi"}}}
+        # All hosts may share a few cores. With the default timeouts, such slow voters keep electing leaders.
+        values["config"] = {"cluster": {"timing": "regions"}}
         if image := os.environ.get("IMAGE"):
             repository, _, tag = image.rpartition(":")
             values["image"] = {"repository": repository, "tag": tag}
@@ -52,8 +54,8 @@ class Installation:
     def tandem(self, line):
         return self.shell(f"kubectl exec eu-0 -- tandem {line}")
 
-    def upgrade(self, values):
-        self.shell(f"helm upgrade eu cluster/helm --reuse-values --set {values}")
+    def upgrade(self, values, options=""):
+        self.shell(f"helm upgrade eu cluster/helm --reuse-values --set {values} {options}")
 
     def pods(self):
         return {pod["metadata"]["name"]: pod for pod in json.loads(self.shell(f"kubectl get pods -l {self.selector} -o json"))["items"]}
@@ -103,5 +105,6 @@ def installed():
             raise
         finally:
             if not os.environ.get("KEEP"):
+                release.shell(f"kubectl delete priorityclass tandem-gateways.eu.{release.namespace}", check=False)
                 # Without the short grace period, the calls of a failed test would keep the hosts' ports for ten minutes.
                 release.shell(f"kubectl delete namespace {release.namespace} --wait=false; kubectl delete pods --all --grace-period 1", check=False)

@@ -54,6 +54,11 @@ gateways, so that adding them restarts no voter, except with existingSecret, who
 {{- end }}
 {{- end }}
 
+{{/* A PriorityClass belongs to no namespace, so the name of the chart's own class includes that of the release's namespace. */}}
+{{- define "tandem.gatewayPriorityClass" -}}
+{{ coalesce .Values.gateways.priorityClassName .Values.priorityClassName (printf "tandem-gateways.%s.%s" .Release.Name .Release.Namespace) }}
+{{- end }}
+
 {{- define "tandem.serviceAccount" -}}
 {{ .Values.serviceAccount.name | default (ternary .Release.Name "default" .Values.serviceAccount.create) }}
 {{- end }}

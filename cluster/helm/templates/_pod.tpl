@@ -37,7 +37,7 @@ spec:
     - {{ set (deepCopy .) "labelSelector" (.labelSelector | default $selector) | toJson }}
     {{- end }}
   {{- end }}
-  {{- with ternary "" .Values.gateways.priorityClassName .hasClaim | default .Values.priorityClassName }}
+  {{- with ternary .Values.priorityClassName (include "tandem.gatewayPriorityClass" .) .hasClaim }}
   priorityClassName: {{ quote . }}
   {{- end }}
   containers:

@@ -1,6 +1,16 @@
 {{- if .Values.gateways.max }}
 {{- $name := printf "%s-gateways" .Release.Name }}
 {{- $labels := merge (include "tandem.selector" . | fromYaml) (dict "app.kubernetes.io/component" "gateway") }}
+{{- if not (or .Values.gateways.priorityClassName .Values.priorityClassName) }}
+apiVersion: scheduling.k8s.io/v1
+kind: PriorityClass
+metadata:
+  name: {{ include "tandem.gatewayPriorityClass" . }}
+description: Lets a voter that restarts take its host back from a gateway.
+# Below the default of 0, and above the -10 under which the Cluster Autoscaler adds no host for a pod.
+value: -1
+---
+{{- end }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
