@@ -24,8 +24,8 @@ const MAX_SILENCE: Duration = Duration::from_secs(4);
 const CHECK_INTERVAL: Duration = Duration::from_secs(2);
 /// The least time between two warnings, while attempts keep failing.
 const WARNING_INTERVAL: Duration = Duration::from_secs(30);
-/// How long a stopping node tries to leave. It outlasts an election between regions.
-const LEAVE_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long a stopping node tries to leave. It outlasts several elections, and fits into the grace period of a pod.
+const LEAVE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The task that keeps a node a member.
 #[derive(Clone)]
@@ -85,7 +85,7 @@ impl Presence {
     /// Has the leader remove this node. [`Self::run`] must have ended, or the node would enrol again.
     ///
     /// # Errors
-    /// The leader refuses, or none has agreed within ten seconds.
+    /// The leader refuses, or none has agreed within 30 s.
     pub async fn leave(mut self) -> Result<(), JoinError> {
         let deadline = Instant::now() + LEAVE_TIMEOUT;
         let mut backoff = RETRIES;
