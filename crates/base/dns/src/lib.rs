@@ -12,11 +12,13 @@ use std::sync::{Arc, LazyLock, Mutex};
 use std::time::{Duration, Instant};
 
 use hickory_resolver::config::{
-    ConnectionConfig, NameServerConfig, ProtocolConfig, ResolverConfig,
+    ConnectionConfig, NameServerConfig, ProtocolConfig, ResolveHosts, ResolverConfig,
 };
+use hickory_resolver::lookup::Lookup;
+use hickory_resolver::net::NetError;
 use hickory_resolver::net::runtime::TokioRuntimeProvider;
 use hickory_resolver::proto::op::Query;
-use hickory_resolver::proto::rr::RecordType;
+use hickory_resolver::proto::rr::{Name, RecordType};
 use hickory_resolver::{Hosts, TokioResolver};
 use tandem_tasks::lock;
 use tokio::time::timeout;
@@ -48,7 +50,7 @@ pub async fn lookup_host(host: &str) -> io::Result<Vec<IpAddr>> {
     if let Ok(address) = host.parse() {
         return Ok(vec![address]);
     }
-    // The resolver would first try a short name with the search domains, and wait for their servers.
+    // A name that is listed with one IP family must not wait for the name servers because of the other.
     let listed = in_hosts_file(host);
     if !listed.is_empty() {
         return Ok(listed);
@@ -95,6 +97,21 @@ async fn addresses(
     }
 }
 
+/// The records of one type: those that `/etc/hosts` has at present, or else those that `resolver` finds.
+///
+/// # Errors
+/// The name has no such record, or its servers do not answer.
+pub async fn lookup_records(
+    resolver: &TokioResolver,
+    name: Name,
+    kind: RecordType,
+) -> Result<Lookup, NetError> {
+    if let Some(listed) = hosts_file().lookup_static_host(&Query::query(name.clone(), kind)) {
+        return Ok(listed);
+    }
+    resolver.lookup(name, kind).await
+}
+
 fn hosts_file() -> Arc<Hosts> {
     let mut cached = lock(&HOSTS);
     cached.take_if(|(_, read_at)| read_at.elapsed() >= HOSTS_LIFETIME);
@@ -126,6 +143,7 @@ fn in_hosts_file(host: &str) -> Vec<IpAddr> {
 }
 
 /// A resolver for all types of records. Without `name_servers`, it asks those of the system. `timeout` is for one query.
+/// It ignores `/etc/hosts`, so ask it for addresses through [`lookup_records`].
 ///
 /// # Errors
 /// The library refuses the settings.
@@ -151,6 +169,8 @@ pub fn resolver(name_servers: &[SocketAddr], timeout: Duration) -> io::Result<To
     options.timeout = timeout;
     options.attempts = ATTEMPTS;
     options.cache_size = MAX_CACHED;
+    // The library would read the file only once, and keep names that have been removed.
+    options.use_hosts_file = ResolveHosts::Never;
 
     builder.build().map_err(io::Error::other)
 }
@@ -192,6 +212,33 @@ mod tests {
                     .await
                     .unwrap();
             }
+        }
+    }
+
+    #[tokio::test]
+    async fn records_follow_the_hosts_file() {
+        let socket = UdpSocket::bind("127.0.0.1:0").await.unwrap();
+        let resolver = resolver(&[socket.local_addr().unwrap()], Duration::from_secs(60)).unwrap();
+        let mut tasks = JoinSet::new();
+        tasks.spawn(answer_only_healthy(socket));
+        for (listed, age, expected) in [
+            ("192.0.2.1", Duration::ZERO, "192.0.2.1"),
+            ("192.0.2.2", Duration::ZERO, "192.0.2.2"),
+            // The real file is read now, and lacks the name.
+            ("192.0.2.2", HOSTS_LIFETIME, "127.0.0.9"),
+        ] {
+            let mut hosts = Hosts::default();
+            let line = format!("{listed} healthy.example.org");
+            hosts.read_hosts_conf(line.as_bytes()).unwrap();
+            *lock(&HOSTS) = Some((Arc::new(hosts), Instant::now().checked_sub(age).unwrap()));
+            let name = "healthy.example.org.".parse().unwrap();
+            let found = lookup_records(&resolver, name, RecordType::A)
+                .await
+                .unwrap();
+            assert_eq!(
+                found.answers()[0].data.ip_addr().unwrap().to_string(),
+                expected
+            );
         }
     }
 
