@@ -54,7 +54,8 @@ impl Transport {
     }
 
     /// The SRV name for a domain (RFC 3263 §4.2).
-    pub(crate) fn service(self, domain: &str) -> String {
+    #[must_use]
+    pub fn service(self, domain: &str) -> String {
         match self {
             Self::Udp => format!("_sip._udp.{domain}"),
             Self::Tcp | Self::Ws => format!("_sip._tcp.{domain}"),

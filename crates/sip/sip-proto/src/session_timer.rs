@@ -204,6 +204,21 @@ impl SessionTimer {
         Self::new(agreed.interval_s, is_refresher, now)
     }
 
+    /// Continues the timer of another process, from its [`Self::asked`]. The time of the last refresh is unknown, so a
+    /// refresher sends the next one soon.
+    #[must_use]
+    pub fn resumed(asked: SessionExpires, now: Instant) -> Self {
+        let mut timer = Self::new(
+            asked.interval_s,
+            asked.refresher != Some(Refresher::Uas),
+            now,
+        );
+        if timer.is_refresher {
+            timer.at = now + timer.usual_wait();
+        }
+        timer
+    }
+
     /// Handles an INVITE or UPDATE from the peer that has no Session-Expires. If this side refreshes, the timer
     /// restarts, as the peer is alive. Otherwise the timer ends, as the peer no longer requests it (RFC 4028 §9).
     #[must_use]
