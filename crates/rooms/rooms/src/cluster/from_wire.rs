@@ -362,6 +362,7 @@ pub(crate) fn removal_reason(removed: wire::Removed) -> RemovalReason {
 
 pub(crate) fn departure(reason: u32) -> Departure {
     match reason {
+        8 => Departure::Rejoining,
         11 => Departure::Unavailable,
         12 => Departure::Rejected,
         13 => Departure::TrunkFailed,

@@ -92,7 +92,12 @@ impl LocalNode {
             return Ok(self.locator().answer(query, rooms, Instant::now()));
         }
         let finding = self.spawn_find(node, query);
-        let reply = finding.await.map_err(|_| Status::cancelled("shutdown"))?;
+        let mut unreachable = self.unreachable.subscribe();
+        let reply = tokio::select! {
+            reply = finding => reply.map_err(|_| Status::cancelled("shutdown"))?,
+            // Calls that follow a floating address search for their rooms before the failure detector has its verdict.
+            _ = unreachable.wait_for(|nodes| nodes.contains(&node)) => Err(Status::unavailable("the node has fallen silent")),
+        };
         reply.map(from_wire::answer)
     }
 

@@ -282,13 +282,13 @@ pub(crate) fn removed(why: RemovalReason) -> wire::Removed {
 /// LiveKit's `DisconnectReason` for the end of a call.
 pub(crate) fn departure(reason: Departure) -> u32 {
     match reason {
+        Departure::Rejoining => 8,
         Departure::Unavailable => 11,
         Departure::Rejected => 12,
         Departure::TrunkFailed => 13,
         Departure::Left
         | Departure::Removed(_)
         | Departure::Lost
-        | Departure::Rejoining
         | Departure::AgentError
         | Departure::Shutdown => 1,
     }
