@@ -37,7 +37,10 @@ fn main() -> ExitCode {
             let managed = None;
             run_node(Prepared { config, managed }, Mode::Dev)
         }
-        Command::Serve(args) => run_node(args.prepare()?, Mode::Serve),
+        Command::Serve(args) => {
+            run::exit_if_stopped_while_starting()?;
+            run_node(args.prepare()?, Mode::Serve)
+        }
     });
     exit.into()
 }

@@ -45,7 +45,7 @@ pub fn url(config: &Config) -> Option<String> {
     Some(format!("https://{host}:{port}"))
 }
 
-/// Returns the region, countries, gateway role and call limit that the node announces to the others.
+/// Returns the region, countries, gateway role, call limit and floating addresses that the node announces to the others.
 #[must_use]
 pub fn facts(config: &Config) -> NodeInfo {
     let node = &config.node;
@@ -54,5 +54,8 @@ pub fn facts(config: &Config) -> NodeInfo {
         countries: node.countries.iter().map(|country| country.0).collect(),
         is_gateway: node.has_role(Role::Gateway),
         most_calls: u32::try_from(config.limits.calls).unwrap_or(u32::MAX),
+        floating_ips: config.sip.floating_ips.clone(),
+        // With port 0 in the configuration, they are known only when the listeners are bound.
+        sip_addresses: Vec::new(),
     }
 }

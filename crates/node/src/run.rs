@@ -7,6 +7,7 @@ mod banner;
 mod certificates;
 mod diagnosis;
 mod drain;
+mod floating;
 mod joining;
 mod livekit;
 mod media;
@@ -15,9 +16,11 @@ mod own_ports;
 mod rooms;
 mod signalling;
 mod signals;
+mod sip_addresses;
 mod sip_servers;
 mod state;
 mod stores;
+mod systemd;
 
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -48,6 +51,7 @@ use self::outputs::Outputs;
 use self::own_ports::refused_networks;
 use self::rooms::{RoomHost, WebRtc};
 use self::signalling::{LastCalls, Signalling};
+pub(crate) use self::signals::exit_if_stopped_while_starting;
 use self::signals::{Request, Signals, StartSignals};
 use self::state::State;
 use self::stores::Stores;
@@ -62,8 +66,6 @@ const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);
 const HAND_OVER_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long the node may take to shut down after a critical task has panicked.
 const PANIC_TIMEOUT: Duration = Duration::from_secs(30);
-/// How long systemd is kept waiting for readiness. At its own time limit it would end a node that may be carrying calls.
-const NOTIFY_TIMEOUT: Duration = Duration::from_mins(2);
 
 /// The command that has started the node.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -110,14 +112,16 @@ async fn serve(config: &Config, managed: Option<Managed>, mode: Mode) -> Result<
     sip_servers::publish(config, &node);
     diagnosis::publish(config, &node);
     banner::print(config, &node, mode);
-    let ready = node.api.ready();
-    node.periodic_tasks.spawn("report to systemd", async move {
-        let _ = tokio::time::timeout(NOTIFY_TIMEOUT, ready).await;
-        notify_systemd(NotifyState::Ready);
-    });
 
-    let stop = node.wait_for_stop(&mut signals).await;
-    notify_systemd(NotifyState::Stopping);
+    let report = async {
+        systemd::report_start(|| node.api.start_obstacle(), systemd::notify).await;
+        std::future::pending::<Infallible>().await
+    };
+    let stop = tokio::select! {
+        stop = node.wait_for_stop(&mut signals) => stop,
+        never = report => match never {},
+    };
+    systemd::notify(&[NotifyState::Status(""), NotifyState::Stopping]);
     node.refuse_new_work().await;
     let last_calls = match stop.reason {
         StopReason::Drain => tokio::select! {
@@ -167,8 +171,9 @@ impl Node {
         let failover = signalling::open_failover(config, &state).await;
         let threads = Threads::of(config);
         tracing::debug!(?threads, "starting the threads");
-        let media = MediaEngine::start(&config.rtp, threads.media)?;
+        let media = MediaEngine::start(config, threads.media)?;
         let periodic_tasks = TaskGroup::current();
+        floating::AddressWatcher::start(config.sip.floating_ips.clone(), &state, &periodic_tasks);
         let certificates = Certificates::start(config, state.plane(), &periodic_tasks).await?;
         let tls = certificates.tls();
         let advertised = advertised_address(config, &periodic_tasks);
@@ -285,6 +290,7 @@ impl Node {
             tls.cloned(),
             failover.map(|failover| (failover, &*state.hand_over)),
         )?;
+        sip_addresses::publish(config, signalling.io().listeners(), state.nodes());
         state.nodes().set_ready();
 
         let parts = NodeParts {
@@ -433,7 +439,10 @@ impl Node {
         self.api.shutdown(SHUTDOWN_TIMEOUT).await;
         // After the servers, because clients that leave cause events.
         self.outputs.shutdown(SHUTDOWN_TIMEOUT).await;
-        let copied_files = self.stores.shutdown(SHUTDOWN_TIMEOUT).await;
+        let copied_files = self
+            .stores
+            .shutdown(SHUTDOWN_TIMEOUT, departure.is_some())
+            .await;
         // Last, because other nodes take no copies from one that has left.
         if let Some(presence) = departure {
             joining::leave(presence, copied_files).await;
@@ -498,13 +507,6 @@ impl Stop {
             bail!("the log stopped: {cause}");
         }
         Ok(())
-    }
-}
-
-/// Does nothing outside a unit with `Type=notify`.
-fn notify_systemd(state: NotifyState<'_>) {
-    if let Err(error) = sd_notify::notify(&[state]) {
-        tracing::warn!(%error, "systemd cannot be notified: check NOTIFY_SOCKET");
     }
 }
 

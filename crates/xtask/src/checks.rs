@@ -27,6 +27,16 @@ const NOT_TIDY: &str = "not package(=tandem-tests)";
 
 /// `check` runs each of these steps if the path of a changed file, other than a page, has one of its prefixes.
 const SUITE_SOURCES: &[(&str, &[&str])] = &[
+    (
+        "addresses",
+        &[
+            "tests/addresses/",
+            "tests/regions/",
+            "tests/sbc/servers.py",
+            "tests/kit/",
+            "examples/keepalived/",
+        ],
+    ),
     ("agents", &["tests/agents/", "tests/kit/"]),
     (
         "bots",
@@ -292,6 +302,7 @@ fn run_tests(report: &Report) {
         "agents",
         "regions",
         "sbc",
+        "addresses",
         "lifecycle",
         "public",
         "packages",

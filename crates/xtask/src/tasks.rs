@@ -78,6 +78,11 @@ const GROUPS: &[Group] = &[
                 "Calls outlive their gateway behind Kamailio with rtpengine, and behind Sippy; needs root or sudo",
             ),
             Task::script(
+                "test addresses",
+                "tests/addresses/run",
+                "Calls follow a floating address that keepalived moves; needs root or sudo",
+            ),
+            Task::script(
                 "test lifecycle",
                 "tests/lifecycle/run",
                 "Keys and the CA are replaced under calls, and gateways join and vanish; needs root or sudo",
@@ -163,6 +168,11 @@ const GROUPS: &[Group] = &[
                 "The SIPp kit with calls of 60 s, at `tandem dev` and `cluster/local`",
             ),
             Task::script(
+                "long dns",
+                "tests/dns/run",
+                "Dead gateways leave a zone at Knot, and Kamailio stops calling them; needs knot and bind9-dnsutils",
+            ),
+            Task::script(
                 "long soak",
                 "loadtest/soak",
                 "An hour of calls with audio on three nodes, at half of their limit; --help lists the options",
@@ -226,6 +236,11 @@ const GROUPS: &[Group] = &[
                 "long sbc",
                 "tests/sbc/run --long",
                 "`test sbc`, a long partition, and rtpengine's other ways to learn an address; needs root or sudo",
+            ),
+            Task::script(
+                "long addresses",
+                "tests/addresses/run --long",
+                "`test addresses`, and addresses that move late, never or to two hosts; needs root or sudo",
             ),
             Task::script(
                 "long lost-hosts",
@@ -366,6 +381,11 @@ const GROUPS: &[Group] = &[
                 "bench sipp",
                 "loadtest/sipp/run",
                 "SIPp at any cluster, at rising rates; --help lists the options",
+            ),
+            Task::script(
+                "bench addresses",
+                "tests/addresses/bench",
+                "The time until 1,000 calls are heard again, with a floating address and by re-INVITE; needs root or sudo",
             ),
             Task::script(
                 "bench cluster",

@@ -13,6 +13,7 @@ mod cluster;
 mod diagnosis;
 mod explain;
 mod export;
+mod gateways;
 mod history;
 mod join_tokens;
 mod keys;
@@ -32,6 +33,7 @@ mod webhooks;
 
 pub use call_stream::{CallStream, CallStreams};
 pub use diagnosis::NodeDiagnosis;
+pub use gateways::{GatewayStream, GatewayStreams};
 pub use methods::{AdminMethods, ClusterMethods};
 pub use objects::draft::check_objects;
 pub use readers::WatchBounds;

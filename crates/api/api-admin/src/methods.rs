@@ -15,6 +15,7 @@ use crate::cluster::{AuthorityService, ClusterService};
 use crate::diagnosis::{DiagnosisService, NodeDiagnosis};
 use crate::explain::ExplainService;
 use crate::export::ExportService;
+use crate::gateways::GatewayService;
 use crate::history::HistoryService;
 use crate::join_tokens::JoinTokenService;
 use crate::keys::{KeyList, KeyService};
@@ -158,6 +159,7 @@ pub struct ClusterMethods {
     cluster: ClusterService,
     authority: AuthorityService,
     diagnosis: DiagnosisService,
+    gateways: GatewayService,
     join_tokens: JoinTokenService,
     vault: VaultService,
 }
@@ -170,6 +172,7 @@ impl ClusterMethods {
             cluster: ClusterService::new(handles),
             authority: AuthorityService::new(handles),
             diagnosis: DiagnosisService::new(handles, node),
+            gateways: GatewayService::new(handles),
             join_tokens: JoinTokenService::new(handles),
             vault: VaultService::new(handles),
         }
@@ -182,6 +185,7 @@ method_table! { ClusterMethods;
         "GetVaultStatus" => vault.get_vault_status, AnyNode Reads;
         "RotateVaultKey" => vault.rotate_vault_key, Leader ChangesCatalog;
         "ClusterStatus" => cluster.cluster_status, AnyNode Reads;
+        "ListGateways" => gateways.list_gateways, AnyNode Reads;
         "ClusterInit" => cluster.cluster_init, AnyNode ChangesNodes;
         "ClusterAddLearner" => cluster.cluster_add_learner, Leader ChangesCatalog;
         "ClusterPromote" => cluster.cluster_promote, Leader ChangesCatalog;

@@ -1,8 +1,8 @@
 //! The readers of a stream: how many a node serves, and when their streams end.
 //!
-//! A *reader* is a client of `Watch` or `WatchCalls`. Each holds one of a limited number of *slots*. When none is free,
-//! readers that have stopped reading lose theirs. A stream also ends at shutdown, when its token expires, and when its
-//! API key is no longer valid.
+//! A *reader* is a client of `Watch`, `WatchCalls` or `WatchGateways`. Each holds one of a limited number of *slots*.
+//! When none is free, readers that have stopped reading lose theirs. A stream also ends at shutdown, when its token
+//! expires, and when its API key is no longer valid.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
@@ -16,7 +16,7 @@ use tandem_tasks::CancellationToken;
 use tandem_tasks::lock;
 use tokio::time::{Sleep, sleep};
 
-/// Limits of `Watch` and of `WatchCalls`.
+/// Limits of `Watch`, `WatchCalls` and `WatchGateways`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct WatchBounds {
     /// The most readers of each stream at once on this node; 256.

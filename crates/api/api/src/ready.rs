@@ -8,8 +8,7 @@ use std::sync::{Arc, OnceLock};
 
 use tandem_control_plane::{CONTACT_TIMEOUT, Status};
 use tandem_dns::ResolvedAddress;
-use tandem_membership::nodes::{HEARTBEAT_INTERVAL, Nodes};
-use tandem_tasks::coarse_sleep;
+use tandem_membership::nodes::Nodes;
 use tokio::time::Instant;
 
 /// Determines the responses of `/readyz` and of gRPC's health checks. Clones share their state.
@@ -36,10 +35,10 @@ impl Readiness {
         }
     }
 
-    pub(crate) async fn wait(self) {
-        while self.not_ready_reason().is_some() {
-            coarse_sleep(HEARTBEAT_INTERVAL).await;
-        }
+    /// Like [`Self::not_ready_reason`], but a drained node has finished its start: it waits only for its operator.
+    pub(crate) fn start_obstacle(&self) -> Option<String> {
+        self.not_ready_reason()
+            .filter(|_| !self.nodes.is_draining())
     }
 
     /// The answer of `/writez`, which unlike readiness needs a quorum.

@@ -6,7 +6,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use tandem_api_accounts::{AccountMethods, SipServers};
-use tandem_api_admin::{AdminMethods, CallStreams, ClusterMethods, NodeDiagnosis, Watchers};
+use tandem_api_admin::{
+    AdminMethods, CallStreams, ClusterMethods, GatewayStreams, NodeDiagnosis, Watchers,
+};
 use tandem_api_base::Handles;
 use tandem_api_base::audit::{Audit, AuditMethods, AuditQueue};
 use tandem_api_base::call_scope::CallScope;
@@ -201,6 +203,7 @@ pub fn serve(
         twilio: Twilio::new(config.keys.clone()),
         watchers: Watchers::new(&handles, options.watch, stopping.clone()),
         call_streams,
+        gateway_streams: GatewayStreams::new(&handles, options.watch, stopping.clone()),
         callers: callers.clone(),
         key_leases: handles.key_leases.clone(),
         metrics,
@@ -374,9 +377,10 @@ impl Running {
         &self.sip_servers
     }
 
-    /// Waits until `/readyz` succeeds.
-    pub fn ready(&self) -> impl Future<Output = ()> + use<> {
-        self.readiness.clone().wait()
+    /// The reason why `/readyz` fails; `None` if it succeeds, or if the node is drained.
+    #[must_use]
+    pub fn start_obstacle(&self) -> Option<String> {
+        self.readiness.start_obstacle()
     }
 
     /// Reports on `/readyz` and in gRPC's health service that this node takes no new work. Requests are still served.
@@ -403,6 +407,7 @@ fn grpc_services(
         dispatcher: Arc::clone(&state.dispatcher),
         watchers: state.watchers.clone(),
         call_streams: state.call_streams.clone(),
+        gateway_streams: state.gateway_streams.clone(),
         callers: state.callers.clone(),
         max_message: config.max_body,
     };

@@ -1,6 +1,7 @@
 //! The *options* of a trunk or a dispatch rule are the settings that Tandem adds to those of LiveKit's API. A
 //! *specification* is the object's `spec`: all settings that clients write.
 
+use std::net::IpAddr;
 use std::time::Duration;
 
 use struct_patch::Patch;
@@ -80,6 +81,9 @@ pub struct TrunkOptions {
     /// How long a call above `calls_per_second` waits for its turn; a minute by default. Zero refuses such calls.
     /// Outbound trunks only.
     pub max_queue_time: Option<Duration>,
+    /// The address from which all requests leave, as the carrier sees it; `None` lets each gateway use its own. Outbound
+    /// trunks only.
+    pub source_ip: Option<IpAddr>,
     /// The conventions of the carrier; `None` if none is set. Outbound trunks only.
     pub profile: Option<Box<TrunkProfile>>,
     /// The outbound trunk for calls that peers request by REFER; `None` rejects such requests.

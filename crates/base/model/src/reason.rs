@@ -312,6 +312,8 @@ reasons! {
     AudioNotMoved = "audio-not-moved", "The call moved to another gateway and the peer accepted the re-INVITE, but its audio did not follow, even after further offers from new ports.", "Ask the carrier to follow the media address of a re-INVITE: its SBC may latch onto the first source for good. Let firewalls pass rtp.ports of every gateway, and test with tandem call move.";
     /// The BYE of a call that this side has ended did not reach the peer.
     ByeUndelivered = "bye-undelivered", "Tandem ended the call, but its BYE did not reach the peer, which may keep the call up and charge for it.", "tandem call trace shows where the BYE was sent. The peer must accept connections and requests at its first route or its Contact. Over TLS, set tls_name of the inbound trunk to the name in the carrier's certificate, and sip.tls.ca to the CA that signed it.";
+    /// No gateway that may place the call has the source address of its trunk.
+    SourceIpUnavailable = "source-ip-unavailable", "No running gateway in the call's regions has the address in the trunk's source_ip.", "Move the address to such a gateway and list it in sip.floating_ips there, or change source_ip; tandem cluster gateways shows the addresses.";
 }
 
 impl fmt::Display for ReasonCode {

@@ -154,6 +154,12 @@ impl OutboundTrunkSpec {
         self.registrar().is_some()
     }
 
+    /// The address from which the trunk's requests must leave; `None` for any.
+    #[must_use]
+    pub fn source_ip(&self) -> Option<IpAddr> {
+        self.options.as_ref()?.source_ip
+    }
+
     /// The host and port of the registrar; `None` unless the trunk registers.
     #[must_use]
     pub fn registrar(&self) -> Option<&str> {

@@ -136,6 +136,12 @@ impl Resumption {
         }
     }
 
+    /// Gives up at once, even if a re-INVITE is pending.
+    pub fn abandon(&mut self, now: Instant) {
+        self.last_attempt_at = now;
+        self.gives_up_at = now;
+    }
+
     /// The action that is due.
     pub fn poll_step(&mut self, now: Instant) -> Option<ResumptionStep> {
         if now >= self.gives_up_at {

@@ -9,6 +9,7 @@
 //!    makes several groups, each has at least two lines, and at least one of every provider.
 
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 
 use tandem_catalog::Catalog;
 use tandem_model::{OutboundTrunk, Revision, TrunkId};
@@ -22,6 +23,8 @@ pub struct LineGroups {
     revision: Revision,
     /// The first line in the group of each line that a route set names.
     leaders: BTreeMap<TrunkId, TrunkId>,
+    /// The first source address among the lines of a group, by its first line.
+    source_ips: BTreeMap<TrunkId, IpAddr>,
 }
 
 impl LineGroups {
@@ -29,8 +32,12 @@ impl LineGroups {
     #[must_use]
     pub fn of(catalog: &Catalog) -> Self {
         let mut leaders = BTreeMap::new();
+        let mut source_ips = BTreeMap::new();
         for lines in catalog.of_each_project().flat_map(related_lines) {
             for group in deal(&lines) {
+                if let Some(ip) = group.iter().find_map(|line| line.spec.source_ip()) {
+                    source_ips.insert(group[0].id.clone(), ip);
+                }
                 leaders.extend(
                     group
                         .iter()
@@ -41,6 +48,7 @@ impl LineGroups {
         Self {
             revision: catalog.revision(),
             leaders,
+            source_ips,
         }
     }
 
@@ -54,6 +62,12 @@ impl LineGroups {
     #[must_use]
     pub fn key<'a>(&'a self, line: &'a TrunkId) -> &'a str {
         self.leaders.get(line).unwrap_or(line).as_str()
+    }
+
+    /// The source address of a line in the same group. That line cannot follow the others, so they follow its address.
+    #[must_use]
+    pub fn source_ip(&self, line: &TrunkId) -> Option<IpAddr> {
+        self.source_ips.get(self.leaders.get(line)?).copied()
     }
 }
 

@@ -203,6 +203,7 @@ mod tests {
             node,
             region: Some(region(name)),
             countries: Vec::new(),
+            source_ips: Vec::new(),
             state: GatewayState::Ready(Load::default()),
         };
         Survey {

@@ -10,6 +10,7 @@
 use std::cmp::Reverse;
 use std::fmt;
 use std::hash::{DefaultHasher, Hash, Hasher};
+use std::net::IpAddr;
 
 use tandem_catalog::Catalog;
 use tandem_model::{CountryCode, Destination, ReasonCode, Region, Residency, RoutePolicy};
@@ -27,6 +28,8 @@ pub struct GatewayView {
     pub region: Option<Region>,
     /// The countries that the gateway serves. An empty list serves all countries with a route to its region.
     pub countries: Vec<CountryCode>,
+    /// The addresses from which the gateway can send SIP now: its advertised ones, and the floating ones that it has.
+    pub source_ips: Vec<IpAddr>,
     /// Whether the gateway accepts calls.
     pub state: GatewayState,
 }
@@ -75,6 +78,8 @@ pub struct PlacementRequest<'a> {
     pub region: Option<&'a Region>,
     /// The regions that the call never leaves. A call that continues another one has fewer than its country's route.
     pub residency: &'a Residency,
+    /// The address from which the call must leave; `None` for any.
+    pub source_ip: Option<IpAddr>,
     /// The call's id, which spreads calls over equal gateways.
     pub call: &'a str,
 }
@@ -139,6 +144,8 @@ pub enum Outcome {
     OtherCountries,
     /// The gateway is outside the regions that the call never leaves.
     OutsideRegions,
+    /// The gateway does not have the address from which the call must leave.
+    LacksSourceIp,
     /// No recent heartbeat arrived, or the gateway did not answer.
     Away,
     /// The gateway has not caught up with the log yet.
@@ -250,7 +257,7 @@ fn choose(
         }
     }
     Placed {
-        outcome: Err(unplaced(request.country, &steps)),
+        outcome: Err(unplaced(request, &steps)),
         steps,
     }
 }
@@ -287,11 +294,22 @@ pub fn may_serve(catalog: &Catalog, country: Option<CountryCode>, gateway: &Gate
         && parts.iter().any(|(within, _)| within.has(gateway))
 }
 
+impl GatewayView {
+    /// Whether the gateway has the source address of a trunk. Every gateway fits a trunk without one.
+    #[must_use]
+    pub fn can_send_from(&self, source_ip: Option<IpAddr>) -> bool {
+        source_ip.is_none_or(|ip| self.source_ips.contains(&ip))
+    }
+}
+
 impl PlacementRequest<'_> {
     /// Whether a gateway can take this call: [`Outcome::NotNeeded`] if it can.
     fn judge(&self, gateway: &GatewayView) -> Outcome {
         if !self.residency.allows(gateway.region.as_ref()) {
             return Outcome::OutsideRegions;
+        }
+        if !gateway.can_send_from(self.source_ip) {
+            return Outcome::LacksSourceIp;
         }
         judge(gateway, self.country)
     }
@@ -451,27 +469,36 @@ fn weight(call: &str, node: u64) -> u64 {
     hasher.finish()
 }
 
-fn unplaced(country: Option<CountryCode>, steps: &[Step]) -> Unplaced {
+fn unplaced(request: &PlacementRequest<'_>, steps: &[Step]) -> Unplaced {
     let outcomes = steps.iter().flat_map(|step| &step.gateways);
     // `Outcome` is ordered so that its greatest value is the obstacle that is likely to end soonest. That one is
     // reported.
     let reason = match outcomes.map(|(_, outcome)| *outcome).max() {
         Some(Outcome::Full) => ReasonCode::GatewaysFull,
         Some(Outcome::Draining) => ReasonCode::GatewaysDraining,
+        // The last heartbeat of a failed gateway still lists its addresses.
+        Some(Outcome::Away) if request.source_ip.is_some() => ReasonCode::SourceIpUnavailable,
+        Some(Outcome::LacksSourceIp) => ReasonCode::SourceIpUnavailable,
         Some(Outcome::Away | Outcome::Starting) => ReasonCode::GatewaysAway,
         Some(Outcome::OutsideRegions) => ReasonCode::OutsideRegions,
         Some(Outcome::Chosen | Outcome::NotNeeded | Outcome::OtherCountries) | None => {
             ReasonCode::NoGateway
         }
     };
-    let call = country.map_or_else(
+    let call = request.country.map_or_else(
         || "the call".to_owned(),
         |country| format!("the call to {country}"),
     );
+    let source = request
+        .source_ip
+        .map_or_else(String::new, |ip| format!(" from source_ip {ip}"));
     let steps: Vec<String> = steps.iter().map(ToString::to_string).collect();
     Unplaced {
         reason,
-        text: format!("no gateway is available for {call}: {}", steps.join("; ")),
+        text: format!(
+            "no gateway is available for {call}{source}: {}",
+            steps.join("; ")
+        ),
     }
 }
 
@@ -501,6 +528,7 @@ impl fmt::Display for Outcome {
             Self::NotNeeded => "not needed",
             Self::OtherCountries => "for other countries only",
             Self::OutsideRegions => "outside the call's regions",
+            Self::LacksSourceIp => "without the source address",
             Self::Away => "not responding",
             Self::Starting => "starting",
             Self::Draining => "draining",

@@ -54,6 +54,7 @@ fn gateway(node: u64, place: &str, state: GatewayState) -> GatewayView {
         node,
         region: Some(region(place)),
         countries: Vec::new(),
+        source_ips: Vec::new(),
         state,
     }
 }
@@ -70,6 +71,7 @@ fn to(text: &str) -> PlacementRequest<'_> {
         country: (!text.is_empty()).then(|| country(text)),
         region: None,
         residency: &ANYWHERE,
+        source_ip: None,
         call: "SCL_1",
     }
 }
@@ -241,6 +243,31 @@ fn gateway_serves_only_its_countries() {
 }
 
 #[test]
+fn call_leaves_only_from_its_source_ip() {
+    let table = table(&[("US", &["us"], NeverLeave)]);
+    let ip = [203, 0, 113, 10].into();
+    let placed = |country, state| {
+        let request = PlacementRequest {
+            source_ip: Some(ip),
+            ..to(country)
+        };
+        let mut gateways = [gateway(1, "us", ready(0)), gateway(2, "eu", state)];
+        gateways[1].source_ips = vec![ip];
+        place(&table, &request, &gateways, &here())
+    };
+    assert_eq!(chosen(&placed("DE", ready(90))).0, 2);
+    for (country, state, reason) in [
+        ("US", ready(0), ReasonCode::SourceIpUnavailable),
+        ("DE", GatewayState::Away, ReasonCode::SourceIpUnavailable),
+        ("DE", ready(100), ReasonCode::GatewaysFull),
+    ] {
+        let unplaced = placed(country, state).outcome.expect_err("no gateway");
+        assert_eq!(unplaced.reason, reason);
+        assert!(unplaced.text.contains("203.0.113.10"), "{unplaced}");
+    }
+}
+
+#[test]
 fn overloaded_gateway_is_skipped() {
     let overloaded = GatewayState::Ready(Load {
         most_calls: 100,
@@ -282,6 +309,7 @@ fn calls_spread_over_equal_gateways() {
             region: None,
             residency: &ANYWHERE,
             call: &call,
+            source_ip: None,
         };
         let placed = place(&Catalog::default(), &wanted, &gateways, &here());
         counts[chosen(&placed).0 as usize - 1] += 1;

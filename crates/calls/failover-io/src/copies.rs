@@ -5,6 +5,7 @@
 //! *contested* while another process may still carry it.
 
 use std::collections::HashSet;
+use std::net::IpAddr;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Mutex, MutexGuard, OnceLock};
 use std::thread::Thread;
@@ -72,6 +73,23 @@ impl CallCopies {
         let end = self.protocol().end(id);
         self.wake();
         end
+    }
+
+    /// See [`Protocol::saved`].
+    #[must_use]
+    pub fn saved(&self, id: &CallId) -> Option<Saved> {
+        self.protocol().saved(id)
+    }
+
+    /// See [`Protocol::close_dialog`].
+    pub fn close_dialog(&self, id: &CallId) {
+        self.protocol().close_dialog(id, Instant::now());
+    }
+
+    /// Replaces the floating addresses that this node has. Their calls follow.
+    pub fn set_held_ips(&self, ips: &[IpAddr]) {
+        self.protocol().set_held_ips(ips, Instant::now());
+        self.changed.notify_one();
     }
 
     /// Copies the BYE that is about to be sent in a call. Returns the id for [`Self::end_bye`]; `None` if the call has no copy.

@@ -108,6 +108,8 @@ impl Driver {
             self.reads_members_at = coarse_deadline(MEMBERS_INTERVAL).into_std();
             let members = members(self.replication.nodes());
             self.replication.copies().protocol().set_members(members);
+            let ports = self.replication.copies().protocol().floating_ports();
+            self.gateway.keep_ports_free(&ports);
         }
 
         // The lock is released before any output is carried out, because the gateway takes it too.
@@ -144,7 +146,7 @@ impl Driver {
             match output {
                 Output::Send(outgoing) => self.send(*outgoing),
                 Output::Resume(orphan) => {
-                    tracing::debug!(call = %orphan.id, epochs = orphan.take_overs, "taking over call");
+                    tracing::debug!(call = %orphan.id, epochs = orphan.take_overs, ?orphan.approach, "taking over call");
                     orphans.push(Inherited::Orphan(orphan));
                 }
                 Output::ReportLost(call) => {

@@ -7,7 +7,8 @@ use prost::Message as _;
 use tandem_consensus::NodeId;
 use tandem_control_plane::{Unopened, Vault};
 use tandem_failover::{
-    Asker, Batch, CallCopy, Notice, NoticeKind, Process, Report, Request, Saved, Survey,
+    Asker, Batch, CallCopy, FloatingPort, Notice, NoticeKind, PortState, Process, Report, Request,
+    Saved, Survey,
 };
 use tandem_model::{CallId, Residency, Sealed};
 use tandem_wire::internal as wire;
@@ -29,6 +30,11 @@ pub(crate) fn batch(sealed: Bytes, vault: &Vault) -> Result<Batch, Unopened> {
         is_first: message.is_first,
         is_complete: origin.is_complete,
         line: origin.line,
+        held_ips: origin
+            .held_ips
+            .iter()
+            .filter_map(|ip| ip.parse().ok())
+            .collect(),
         saved: saved.collect::<Result<_, Unopened>>()?,
         ended: ids(message.ended).collect(),
         outcomes: outcomes(message.outcomes.unwrap_or_default()),
@@ -36,6 +42,11 @@ pub(crate) fn batch(sealed: Bytes, vault: &Vault) -> Result<Batch, Unopened> {
 }
 
 fn call_copy(copy: wire::CallCopy) -> Result<CallCopy, Unopened> {
+    let state = match copy.port_state() {
+        wire::PortState::Ringing => PortState::Ringing,
+        wire::PortState::Active | wire::PortState::Unspecified => PortState::Active,
+        wire::PortState::Stalled => PortState::Stalled,
+    };
     Ok(CallCopy {
         epoch: copy.epoch,
         saved_epoch: copy.saved_epoch,
@@ -43,6 +54,11 @@ fn call_copy(copy: wire::CallCopy) -> Result<CallCopy, Unopened> {
             state: copy.facts,
             residency: Residency::from_names(&copy.residency).map_err(|_| Unopened)?,
             outline: copy.outline,
+            floating_port: copy
+                .floating_port
+                .parse()
+                .ok()
+                .map(|address| FloatingPort { address, state }),
         },
         parties: copy.parties,
         is_bye: copy.is_bye,

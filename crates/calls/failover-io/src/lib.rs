@@ -28,6 +28,7 @@ mod tests;
 mod to_wire;
 mod writer;
 
+use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
@@ -42,8 +43,9 @@ pub use hand_over::{
 pub use replication::Replication;
 pub use service::StandbyService;
 pub use tandem_failover::{
-    Advice, AudioCheck, AudioStep, End, EndGuard, LostCall, MediaHistory, MovedAudio, Observation,
-    Orphan, Ownership, PeerAudio, Saved,
+    ADDRESS_CHECK_TIMEOUT, Advice, Approach, AudioCheck, AudioStep, End, EndGuard, FloatingPort,
+    LostCall, MediaHistory, MovedAudio, Observation, Orphan, Ownership, PeerAudio, PortState,
+    Saved,
 };
 pub use tasks::Failover;
 
@@ -68,6 +70,9 @@ pub trait Resume: Send + Sync {
 
     /// Passes advice to a call, unless it has ended.
     fn advise(&self, id: CallId, advice: Advice);
+
+    /// Gives no new call one of these RTP ports, which calls of other nodes have at floating addresses. Replaces the last list.
+    fn keep_ports_free(&self, ports: &[SocketAddr]);
 
     /// Drops calls that another node has taken over. No other call can be taken over before `lease`.
     fn fence(&self, superseded: &[CallId], lease: Instant);

@@ -12,6 +12,7 @@ const UNMEASURED_ROUND_TRIP: Duration = Duration::from_millis(250);
 
 pub(crate) fn members(nodes: &Nodes) -> Members {
     let here = nodes.here();
+    let floating_ips = nodes.heartbeat().facts.floating_ips;
     let verdicts = nodes.watch_liveness().borrow().clone();
     let mut members = nodes.plane().status().members;
     members.remove(&here.node);
@@ -36,6 +37,10 @@ pub(crate) fn members(nodes: &Nodes) -> Members {
                 .map_or(status.member.roles.gateway, |heartbeat| {
                     heartbeat.facts.is_gateway
                 }),
+            shares_floating_ip: facts
+                .iter()
+                .flat_map(|heartbeat| &heartbeat.facts.floating_ips)
+                .any(|ip| floating_ips.contains(ip)),
             is_draining: facts.is_some_and(|heartbeat| heartbeat.is_draining),
             health: match liveness.map(|liveness| liveness.state) {
                 Some(NodeState::Alive) => Health::Alive,

@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use futures::future::join_all;
 use tandem_consensus::NodeId;
 use tandem_control_plane::ControlPlane;
-use tandem_failover::{Health, Process, Report, Request, StaleTerm, Survey};
+use tandem_failover::{Health, Process, Rejection, Report, Request, Survey};
 use tandem_membership::nodes::Nodes;
 use tandem_model::CallId;
 use tandem_outbound::LocalGateway;
@@ -107,7 +107,7 @@ impl Replication {
     }
 
     /// Passes the request of another node to the protocol.
-    pub(crate) fn handle(&self, request: Request) -> Result<Report, StaleTerm> {
+    pub(crate) fn handle(&self, request: Request) -> Result<Report, Rejection> {
         let reply = self
             .copies
             .protocol()
@@ -117,7 +117,7 @@ impl Replication {
     }
 
     /// Answers a survey, after this node has tried to reach the nodes that it names.
-    pub(crate) async fn testify(&self, survey: Survey) -> Result<Report, StaleTerm> {
+    pub(crate) async fn testify(&self, survey: Survey) -> Result<Report, Rejection> {
         let primary = survey.primary;
         let replies = self.probe(&survey).await;
         let mut report = self.handle(Request::Survey(survey))?;

@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, Weak};
 
-use tandem_failover::{self as failover, StaleTerm};
+use tandem_failover::{self as failover, Rejection};
 use tandem_model::CallId;
 use tandem_outbound::CallChange;
 use tandem_peers::{Sender, upgrade};
@@ -25,7 +25,7 @@ impl Replication {
 
 impl StandbyService {
     fn handle(&self, request: failover::Request) -> Result<Response<wire::CopiesReply>, Status> {
-        upgrade(&self.0)?.handle(request).map_err(stale_term)?;
+        upgrade(&self.0)?.handle(request).map_err(status)?;
         Ok(Response::new(wire::CopiesReply {}))
     }
 }
@@ -66,10 +66,7 @@ impl Standby for StandbyService {
     ) -> Result<Response<wire::SurveyReply>, Status> {
         let sender = Sender::of(&request)?;
         let survey = from_wire::survey(sender.node, request.into_inner());
-        let report = upgrade(&self.0)?
-            .testify(survey)
-            .await
-            .map_err(stale_term)?;
+        let report = upgrade(&self.0)?.testify(survey).await.map_err(status)?;
         Ok(Response::new(to_wire::report(&report)))
     }
 
@@ -98,6 +95,9 @@ impl Standby for StandbyService {
     }
 }
 
-fn stale_term(_: StaleTerm) -> Status {
-    Status::failed_precondition("the term is over")
+fn status(rejection: Rejection) -> Status {
+    match rejection {
+        Rejection::StaleTerm => Status::failed_precondition("the term is over"),
+        Rejection::Tie => Status::aborted("both nodes have taken a call over: ask again"),
+    }
 }

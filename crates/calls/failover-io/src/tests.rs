@@ -18,6 +18,7 @@ fn id(number: usize) -> CallId {
 
 fn saved(residency: Residency) -> Saved {
     Saved {
+        floating_port: None,
         state: "an SRTP key".into(),
         residency,
         outline: "an outline".into(),

@@ -5,7 +5,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use prost::Message as _;
 use tandem_control_plane::Vault;
-use tandem_failover::{Batch, CallCopy, Notice, NoticeKind, Process, Report, Survey};
+use tandem_failover::{Batch, CallCopy, Notice, NoticeKind, PortState, Process, Report, Survey};
 use tandem_model::CallId;
 use tandem_wire::internal as wire;
 
@@ -21,6 +21,7 @@ pub(crate) fn batch(batch: Batch, vault: &Vault) -> Bytes {
             version: batch.version,
             is_complete: batch.is_complete,
             line: batch.line,
+            held_ips: batch.held_ips.iter().map(ToString::to_string).collect(),
         }),
         saved: batch
             .saved
@@ -32,6 +33,13 @@ pub(crate) fn batch(batch: Batch, vault: &Vault) -> Bytes {
 }
 
 fn call_copy(copy: CallCopy) -> wire::CallCopy {
+    let port = copy.saved.floating_port;
+    let port_state = match port.map(|port| port.state) {
+        None => wire::PortState::Unspecified,
+        Some(PortState::Ringing) => wire::PortState::Ringing,
+        Some(PortState::Active) => wire::PortState::Active,
+        Some(PortState::Stalled) => wire::PortState::Stalled,
+    };
     wire::CallCopy {
         epoch: copy.epoch,
         saved_epoch: copy.saved_epoch,
@@ -40,6 +48,10 @@ fn call_copy(copy: CallCopy) -> wire::CallCopy {
         outline: copy.saved.outline,
         parties: copy.parties,
         is_bye: copy.is_bye,
+        floating_port: port
+            .map(|port| port.address.to_string())
+            .unwrap_or_default(),
+        port_state: port_state.into(),
     }
 }
 

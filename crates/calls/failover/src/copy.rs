@@ -4,6 +4,7 @@
 //! *standbys*, the gateways that continue the call if the primary fails. Each take-over of a call increases its *epoch*.
 
 use std::collections::{BTreeMap, VecDeque};
+use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -31,6 +32,28 @@ pub struct Saved {
     /// For a call that is restricted to some regions: enough to report its end, without personal data. Empty for other
     /// calls.
     pub outline: Bytes,
+    /// `None` unless the call is at a floating address.
+    pub floating_port: Option<FloatingPort>,
+}
+
+/// The RTP port of a call at a floating address.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct FloatingPort {
+    /// The address of the socket, before any NAT.
+    pub address: SocketAddr,
+    /// The state of the call at its primary.
+    pub state: PortState,
+}
+
+/// Whether a second host with the address of a call has a reason to try it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum PortState {
+    /// The call is not answered, and another host could only end it.
+    Ringing,
+    /// The peer's audio arrives, or none is expected.
+    Active,
+    /// The audio has stopped, as it does when the peer's packets go to the other host.
+    Stalled,
 }
 
 /// The last saved state of a call, with its history of primaries.
@@ -92,6 +115,8 @@ pub struct Batch {
     pub is_complete: bool,
     /// The standbys in the order in which they take over, and then former ones that may still have copies.
     pub line: Vec<NodeId>,
+    /// The floating addresses that the primary has now.
+    pub held_ips: Vec<IpAddr>,
     /// New and changed calls.
     pub saved: Vec<(CallId, CallCopy)>,
     /// Calls that the primary no longer has.

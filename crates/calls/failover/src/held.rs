@@ -5,13 +5,14 @@
 //! its calls; it is unrelated to Raft. A *finding* is the result of a probe round, in which this node asks other nodes,
 //! the *witnesses*, whether they reach a silent primary.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use tandem_model::{CallId, Region};
 
 use crate::copy::Contents;
-use crate::{Batch, CallCopy, CopyMap, LostCall, NodeId, Process, Recovered};
+use crate::floating::FloatingCopies;
+use crate::{Batch, CallCopy, CopyMap, LostCall, NodeId, Process, Recovered, Rejection};
 
 /// The most replicas without copies that are kept. They still show which calls of their primaries have ended.
 const MAX_EMPTY_REPLICAS: usize = 256;
@@ -39,6 +40,7 @@ pub(crate) struct Replica {
     witnessed_outage: Duration,
     /// The time of the last finding, if a witness has confirmed it.
     witnessed_at: Option<Instant>,
+    floating: FloatingCopies,
     /// The calls whose take-over has failed in this outage, each with the last cause and the number of attempts.
     setbacks: BTreeMap<CallId, (Setback, u32)>,
 }
@@ -50,10 +52,6 @@ pub(crate) enum Setback {
     Refused,
 }
 
-/// A batch neither begins a later term nor continues the current one.
-#[derive(PartialEq, Eq, Debug)]
-pub struct StaleTerm;
-
 impl HeldCopies {
     /// Stores a batch at the node `own`.
     pub(crate) fn store(
@@ -63,18 +61,19 @@ impl HeldCopies {
         refresh_interval: Duration,
         batch: Batch,
         now: Instant,
-    ) -> Result<(), StaleTerm> {
+    ) -> Result<(), Rejection> {
         let primary = batch.primary;
         let current = self.0.get(&primary).map(|replica| replica.term);
         // Only a first batch can begin a term, because the others build on the batches before them.
         let begins_term = batch.is_first && current < Some(term);
         if !begins_term && current != Some(term) {
-            return Err(StaleTerm);
+            return Err(Rejection::StaleTerm);
         }
         let replica = self.0.entry(primary).or_insert_with(|| Replica::new(now));
         replica.term = term;
         replica.rank = batch.line.iter().position(|node| *node == own).unwrap_or(0);
         replica.refresh_interval = refresh_interval;
+        replica.floating.apply(&batch, now);
         replica.contents.apply(batch);
         replica.hear_primary(now);
         if begins_term {
@@ -104,6 +103,15 @@ impl HeldCopies {
             earlier_outage: recovered.age,
             ..Replica::new(now)
         };
+        // A former primary that was down is no standby, but may have restarted and taken its calls back.
+        let parties: BTreeSet<NodeId> = replica
+            .copies()
+            .values()
+            .flat_map(|copy| copy.parties.iter().copied())
+            .collect();
+        for node in parties {
+            replica.add_to_line(node);
+        }
         let byes = replica.take_byes();
         self.0.insert(replica.primary(), replica);
         byes
@@ -163,6 +171,13 @@ impl HeldCopies {
             .max_by_key(|(_, copy)| copy.epoch)
     }
 
+    /// Lets every call be checked at its floating address again.
+    pub(crate) fn forget_checks(&mut self) {
+        for replica in self.0.values_mut() {
+            replica.floating.forget_checks();
+        }
+    }
+
     fn forget_oldest_empty(&mut self) {
         let empty = self
             .0
@@ -190,6 +205,7 @@ impl Replica {
             has_failed: false,
             witnessed_outage: Duration::ZERO,
             witnessed_at: None,
+            floating: FloatingCopies::default(),
             setbacks: BTreeMap::new(),
         }
     }
@@ -250,14 +266,42 @@ impl Replica {
         self.setbacks.get(id).map(|(setback, _)| *setback)
     }
 
-    pub(crate) fn failed_attempts(&self, id: &CallId) -> u32 {
+    /// The epochs that the next attempt adds to a call. Each standby skips those of the standbys ahead of it, which may have
+    /// sent re-INVITEs before they failed. The peer may also have seen those of this node, whose responses were lost.
+    pub(crate) fn next_epochs(&self, id: &CallId) -> u32 {
+        let skipped = self.rank().saturating_add(self.failed_attempts(id));
+        skipped.saturating_add(1)
+    }
+
+    pub(crate) fn floating(&self) -> &FloatingCopies {
+        &self.floating
+    }
+
+    pub(crate) fn floating_mut(&mut self) -> &mut FloatingCopies {
+        &mut self.floating
+    }
+
+    /// Treats a call like one without a floating address, because it cannot be continued there.
+    pub(crate) fn give_up_address(&mut self, id: &CallId) {
+        if let Some(copy) = self.contents.copies.get_mut(id) {
+            copy.saved.floating_port = None;
+        }
+    }
+
+    fn failed_attempts(&self, id: &CallId) -> u32 {
         self.setbacks.get(id).map_or(0, |(_, attempts)| *attempts)
     }
 
     /// Whether this node cannot continue a call: its copy lacks the call's state, or the peer has not answered it. It
     /// then leaves the call to every standby that has not tried it yet.
     pub(crate) fn is_unable(&self, id: &CallId, copy: &CallCopy) -> bool {
-        !copy.has_state() || self.setback(id) == Some(Setback::Unanswered)
+        match self.setback(id) {
+            _ if !copy.has_state() => true,
+            Some(Setback::Unanswered) => true,
+            // Such a call waits for its address, and the node that gets it must be free to end the call.
+            Some(Setback::Refused) => copy.saved.floating_port.is_some(),
+            None => false,
+        }
     }
 
     pub(crate) fn note_setback(&mut self, id: &CallId, setback: Setback) {
@@ -304,6 +348,7 @@ impl Replica {
     pub(crate) fn remove(&mut self, id: &CallId) {
         self.contents.copies.remove(id);
         self.setbacks.remove(id);
+        self.floating.remove(id);
     }
 }
 
@@ -323,11 +368,11 @@ mod tests {
             };
             held.store(2, term, Duration::ZERO, batch, Instant::now())
         };
-        assert_eq!(store(1, false), Err(StaleTerm));
+        assert_eq!(store(1, false), Err(Rejection::StaleTerm));
         assert_eq!(store(1, true), Ok(()));
         assert_eq!(store(3, true), Ok(()));
-        assert_eq!(store(2, true), Err(StaleTerm));
-        assert_eq!(store(1, false), Err(StaleTerm));
+        assert_eq!(store(2, true), Err(Rejection::StaleTerm));
+        assert_eq!(store(1, false), Err(Rejection::StaleTerm));
         held.release(Process::default(), 3);
         assert!(held.latest(&id(3)).is_some() && held.latest(&id(1)).is_none());
         held.release(Process::default(), 4);

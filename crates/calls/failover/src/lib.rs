@@ -8,7 +8,7 @@
 //! | Role | Modules |
 //! |---|---|
 //! | Primary | `own` has the calls, `line` chooses the standbys, `standbys` feeds them, `fence` finds out which calls have moved, and `end_guard` holds back their ends |
-//! | Standby | `held` has the copies, `probe_round` asks the witnesses, and `verdict` decides on each call |
+//! | Standby | `held` has the copies, `probe_round` asks the witnesses, `verdict` decides on each call, and `floating` follows addresses that move between hosts |
 //! | New primary | `tombstones` remembers the take-overs, `notices` tells the other nodes, and `audio_check` makes sure that the audio follows |
 //!
 //! [`Protocol`] joins them; read it first.
@@ -17,6 +17,7 @@ mod audio_check;
 mod copy;
 mod end_guard;
 mod fence;
+mod floating;
 mod held;
 mod leftovers;
 mod line;
@@ -36,13 +37,13 @@ mod watchdog;
 use std::time::Duration;
 
 pub use audio_check::{AudioCheck, AudioStep, MediaHistory, MovedAudio, Observation, PeerAudio};
-pub use copy::{Batch, CallCopy, CopyMap, Recovered, Saved};
+pub use copy::{Batch, CallCopy, CopyMap, FloatingPort, PortState, Recovered, Saved};
 pub use end_guard::EndGuard;
 pub use fence::Ownership;
-pub use held::StaleTerm;
+pub use floating::ADDRESS_CHECK_TIMEOUT;
 pub use members::{Health, Member, Members};
-pub use message::{Asker, Outgoing, Report, Request, Survey, Topic};
-pub use output::{Advice, Decision, LostCall, Orphan, Output};
+pub use message::{Asker, Outgoing, Rejection, Report, Request, Survey, Topic};
+pub use output::{Advice, Approach, Decision, LostCall, Orphan, Output};
 pub use protocol::{Barrier, End, Protocol};
 pub use standbys::Protection;
 pub use tombstones::{Notice, NoticeKind};
@@ -69,6 +70,18 @@ pub struct Config {
     pub max_outage: Duration,
     /// Whether other nodes may exist. A single node needs no lease.
     pub is_clustered: bool,
+}
+
+impl Config {
+    /// How long calls wait for their floating address before they get a re-INVITE from another one; by default 2 s.
+    pub(crate) fn address_timeout(&self) -> Duration {
+        2 * self.silence_timeout
+    }
+
+    /// Whether calls are no longer continued after an outage of this length.
+    pub(crate) fn is_too_old(&self, outage: Duration) -> bool {
+        outage > self.silence_timeout + self.max_outage
+    }
 }
 
 impl Default for Config {

@@ -20,7 +20,8 @@ pub(crate) struct Choice<'a> {
 }
 
 impl Choice<'_> {
-    /// The standbys in the order in which they take over: at most one from each region.
+    /// The standbys in the order in which they take over: at most one from each region, and then every gateway that
+    /// shares a floating address with this one.
     ///
     /// The first is in the primary's region, if that has another gateway. The next is in the nearest other region; it
     /// gets only an outline, enough to report the end, of each call that must not be there. For such calls, the nearest
@@ -37,6 +38,11 @@ impl Choice<'_> {
             }
         }
         let mut line: Vec<NodeId> = self.near().into_iter().chain(far).collect();
+        for (node, member) in self.running_gateways() {
+            if member.shares_floating_ip && !line.contains(&node) {
+                line.push(node);
+            }
+        }
         line.sort_by_key(|node| self.drawbacks(*node));
         line
     }

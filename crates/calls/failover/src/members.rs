@@ -33,6 +33,8 @@ pub struct Member {
     pub is_gateway: bool,
     /// Whether the member is drained or shutting down.
     pub is_draining: bool,
+    /// Whether a floating address of this node may go to the member.
+    pub shares_floating_ip: bool,
     /// The verdict of this node's failure detector.
     pub health: Health,
     /// The process that has answered last; `None` if none has.
@@ -75,6 +77,11 @@ impl Members {
             .is_some_and(|member| member.health != Health::Dead)
     }
 
+    pub(crate) fn shares_floating_ip(&self, node: NodeId) -> bool {
+        self.get(node)
+            .is_some_and(|member| member.shares_floating_ip)
+    }
+
     /// Whether a node is a member in this node's region.
     pub(crate) fn is_near(&self, node: NodeId) -> bool {
         self.get(node)
@@ -107,6 +114,7 @@ pub(crate) mod tests {
             region: Some(region_of(node)),
             is_gateway: node % 10 != 5,
             is_draining: false,
+            shares_floating_ip: false,
             health: Health::Alive,
             incarnation: Some(1),
             round_trip: Duration::from_millis(80 * (node / 10).abs_diff(own / 10)),

@@ -77,6 +77,15 @@ pub enum Request {
     },
 }
 
+/// Why a node does not reply to a request.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Rejection {
+    /// A batch neither begins a later term nor continues the current one.
+    StaleTerm,
+    /// A primary asks for a call that this node has taken over in the same epoch. It must stay in doubt until one has won.
+    Tie,
+}
+
 /// A question about a process and its calls.
 #[derive(Clone, Default)]
 pub struct Survey {

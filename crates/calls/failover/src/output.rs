@@ -4,6 +4,7 @@
 //! is all that is needed to continue the call. Each take-over increases the call's *epoch*.
 
 use std::collections::VecDeque;
+use std::net::IpAddr;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
@@ -44,9 +45,26 @@ pub struct Orphan {
     pub take_overs: u32,
     /// The time since the primary's last sign of life. A call that cannot be continued has ended then.
     pub outage: Duration,
-    /// Whether the primary may only be cut off together with the peer. The peer is then probed first, and gets the re-INVITE
-    /// only if the primary does not return soon after its response.
-    pub may_be_partition: bool,
+    /// The way to its peer.
+    pub approach: Approach,
+}
+
+/// How a process finds out whether the peer of an orphan talks to it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Approach {
+    /// It sends a re-INVITE from its own address.
+    Reinvite,
+    /// The primary may only be cut off together with the peer. The peer is probed first, and gets the re-INVITE only if the
+    /// primary does not return soon after its response.
+    ProbeFirst,
+    /// It has the call's floating address, and waits there for a sign of the peer, at most for
+    /// [`ADDRESS_CHECK_TIMEOUT`](crate::ADDRESS_CHECK_TIMEOUT).
+    AtAddress {
+        /// The address.
+        ip: IpAddr,
+        /// Whether the primary may be running, and have the address too.
+        is_shared: bool,
+    },
 }
 
 /// A call that is over, and whose primary could not say so.
@@ -88,6 +106,13 @@ pub enum Advice {
     /// Another node has tried to take the call over. Skip the CSeq numbers of this many epochs, because the peer refuses
     /// lower ones than it has seen (RFC 3261 §12.2.2).
     Skip(u32),
+    /// The call's floating address has arrived. Give the call back at once, so that it can be restored at that address.
+    Abandon,
+    /// The call's floating address has left this node, or has returned. Send no audio while it is away.
+    Address {
+        /// Whether this node has the address.
+        is_held: bool,
+    },
 }
 
 /// A decision that has no other output.

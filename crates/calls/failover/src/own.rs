@@ -5,9 +5,12 @@
 //! set of regions that may have its saved state.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::net::IpAddr;
+use std::time::Instant;
 
 use tandem_model::{CallId, Residency};
 
+use crate::floating::HeldIps;
 use crate::{Batch, CallCopy, NodeId, Process, Saved};
 
 /// A batch ends after this many bytes of ids and saved state.
@@ -54,12 +57,23 @@ pub(crate) struct Attempt {
     pub(crate) former: Process,
     /// Whether another process may still carry the call. A failure then ends nothing.
     pub(crate) is_contested: bool,
-    /// Whether the former primary has asked for the take-over.
-    pub(crate) is_planned: bool,
+    pub(crate) kind: AttemptKind,
     /// Whether the call has been advised to stop trying.
     pub(crate) is_withdrawn: bool,
     /// Whether the peer has answered a re-INVITE with a refusal.
     pub(crate) is_refused: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum AttemptKind {
+    /// A re-INVITE, because the former primary has failed.
+    AfterFailure,
+    /// A re-INVITE, because a running primary has asked for it, or has lost the call's floating address.
+    Planned,
+    /// A re-INVITE, because the peer has accepted this process and another one in the same epoch.
+    TieBreak,
+    /// The wait for a sign of the peer at the call's floating address.
+    Check,
 }
 
 impl Attempt {
@@ -67,7 +81,7 @@ impl Attempt {
         Self {
             former,
             is_contested,
-            is_planned: false,
+            kind: AttemptKind::AfterFailure,
             is_withdrawn: false,
             is_refused: false,
         }
@@ -75,9 +89,17 @@ impl Attempt {
 
     pub(crate) fn planned(former: Process) -> Self {
         Self {
-            is_planned: true,
+            kind: AttemptKind::Planned,
             ..Self::after_failure(former, true)
         }
+    }
+
+    pub(crate) fn is_planned(self) -> bool {
+        matches!(self.kind, AttemptKind::Planned | AttemptKind::TieBreak)
+    }
+
+    pub(crate) fn is_check(self) -> bool {
+        self.kind == AttemptKind::Check
     }
 }
 
@@ -110,6 +132,8 @@ pub(crate) struct OwnCalls {
     superseded: BTreeSet<CallId>,
     /// A place without a backlog needs all calls.
     backlogs: BTreeMap<CopyTarget, VecDeque<CallId>>,
+    /// The floating addresses that this node has.
+    held_ips: HeldIps,
 }
 
 impl OwnCalls {
@@ -136,6 +160,15 @@ impl OwnCalls {
 
     pub(crate) fn superseded(&self) -> Vec<CallId> {
         self.superseded.iter().cloned().collect()
+    }
+
+    pub(crate) fn held_ips(&self) -> &HeldIps {
+        &self.held_ips
+    }
+
+    /// Returns whether the addresses differ from the former ones.
+    pub(crate) fn set_held_ips(&mut self, ips: &[IpAddr], now: Instant) -> bool {
+        self.held_ips.replace(ips, now)
     }
 
     pub(crate) fn version(&self) -> u64 {
@@ -207,6 +240,7 @@ impl OwnCalls {
         let mut batch = Batch {
             version: self.version,
             is_first: !self.backlogs.contains_key(&place),
+            held_ips: self.held_ips.all().to_vec(),
             ..Batch::default()
         };
         let backlog = self.backlogs.entry(place);

@@ -9,7 +9,7 @@ use std::cmp::Reverse;
 use tandem_model::CallId;
 
 use crate::held::HeldCopies;
-use crate::own::{OwnCall, OwnCalls, State};
+use crate::own::{Attempt, OwnCall, OwnCalls, State};
 use crate::standbys::Standbys;
 use crate::tombstones::{Tombstone, Tombstones};
 use crate::watchdog::Watchdog;
@@ -95,7 +95,8 @@ impl Knowledge<'_> {
                 Answer::Superseded
             };
         }
-        if let Some(call) = call {
+        // A check at a floating address may be repeated without success, and must not hold up the re-INVITE.
+        if let Some(call) = call.filter(|call| !call.attempt().is_some_and(Attempt::is_check)) {
             // The requester keeps its copy until this process's standbys have theirs, because this process may fail too.
             let is_safe =
                 call.state == State::Carried && call.copied_since <= self.standbys.stored_version();

@@ -11,7 +11,7 @@ use tandem_model::CallId;
 
 use crate::held::{Replica, Setback};
 use crate::probe_round::{Failure, PrimaryState};
-use crate::{CallCopy, Config, Members, NodeId};
+use crate::{Approach, CallCopy, Config, Members, NodeId};
 
 /// After an outage of this length, calls are reported as lost although their primary may only be cut off.
 const MAX_UNKNOWN_OUTAGE: Duration = Duration::from_secs(24 * 3600);
@@ -41,7 +41,9 @@ pub(crate) struct Case<'a> {
 
 impl Case<'_> {
     pub(crate) fn verdict(&self, id: &CallId, copy: &CallCopy) -> Verdict {
-        if self.failure.claimed.contains(id) {
+        let is_address_due = self.may_get_address(copy)
+            && self.replica.outage(self.now) < self.config.address_timeout();
+        if self.failure.claimed.contains(id) || is_address_due {
             return Verdict::Wait;
         }
         let setback = self.replica.setback(id);
@@ -70,19 +72,30 @@ impl Case<'_> {
         Verdict::Lose
     }
 
-    /// Whether the peer's first answer may only mean that a link has come back, behind which the primary has carried the call
-    /// all the time.
-    pub(crate) fn may_be_partition(&self, id: &CallId) -> bool {
-        self.replica.setback(id) == Some(Setback::Unanswered)
+    /// The peer is probed first if its answer may only mean that a link has come back, behind which the primary has carried
+    /// the call all the time.
+    pub(crate) fn approach(&self, id: &CallId) -> Approach {
+        let may_be_partition = self.replica.setback(id) == Some(Setback::Unanswered)
             && self.failure.primary == PrimaryState::Silent
-            && !self.members.is_near(self.replica.primary().node)
+            && !self.members.is_near(self.replica.primary().node);
+        if may_be_partition {
+            Approach::ProbeFirst
+        } else {
+            Approach::Reinvite
+        }
     }
 
     /// Whether a failed re-INVITE must leave the call to another process.
     pub(crate) fn is_contested(&self, id: &CallId, copy: &CallCopy) -> bool {
         self.failure.is_provisional
+            || self.may_get_address(copy)
             || self.has_second_chance(id, copy)
             || (self.may_go_on_elsewhere(id, copy) && !self.is_given_up(id))
+    }
+
+    /// Whether the floating address of a call may yet arrive at some node, which then needs no consent of the peer.
+    fn may_get_address(&self, copy: &CallCopy) -> bool {
+        copy.saved.floating_port.is_some() && !self.is_too_old()
     }
 
     /// Whether the primary's node has restarted, and may try the call itself if the first attempt fails. It may be the
@@ -134,7 +147,7 @@ impl Case<'_> {
     }
 
     fn is_too_old(&self) -> bool {
-        self.replica.outage(self.now) > self.config.silence_timeout + self.config.max_outage
+        self.config.is_too_old(self.replica.outage(self.now))
     }
 }
 

@@ -1,7 +1,7 @@
 //! Settings of a gateway.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::time::Duration;
 
 use tandem_audio::Sound;
@@ -9,7 +9,7 @@ use tandem_call::AnswerPolicy;
 use tandem_limits::LockoutPolicy;
 use tandem_model::{AllowedAddress, OutboundTrunkSpec, Region, TrunkOptions};
 use tandem_registrar::Policy;
-use tandem_sip_io::Advertised;
+use tandem_sip_io::{Advertised, host};
 use tandem_sip_proto::{Flow, HostName};
 
 use crate::sip::next_hop::destination;
@@ -84,27 +84,44 @@ impl GatewayConfig {
     /// The local address of the media socket, and the address to advertise to the peer.
     pub(crate) fn media_ips(&self, flow: Flow) -> (IpAddr, IpAddr) {
         let local = flow.local.ip();
-        let advertised = self.advertised_media.to(flow.peer.ip());
+        let peer = flow.peer.ip();
         let for_browser = self.local_browser_ip.filter(|_| is_local_browser(flow));
-        let advertised = advertised.or(for_browser);
-        // ICE ignores responses from another address than the candidate's (RFC 8445 §7.2.5.2.1), and a wildcard socket
-        // sends from the host's first one. Behind NAT, the advertised address cannot be bound. In a container that advertises
-        // its host's loopback it can, but the forwarded packets do not arrive there.
-        if let Some(ip) = advertised
-            && (local.is_loopback() || !ip.is_loopback())
-            && flow.transport.is_websocket()
-            && UdpSocket::bind((ip, 0)).is_ok()
-        {
-            return (ip, ip);
+        let advertised = self
+            .advertised_media
+            .in_place_of(local, peer)
+            .or(for_browser)
+            .unwrap_or(local);
+        // Behind NAT, the advertised address cannot be bound. In a container that advertises its host's loopback it can,
+        // but the forwarded packets do not arrive there.
+        let is_own = advertised == local
+            || ((local.is_loopback() || !advertised.is_loopback())
+                && host::has_address(advertised));
+        let source = if is_own { advertised } else { local };
+        // A wildcard socket would take its port from the floating addresses, too.
+        if self.advertised_media.is_empty() || self.advertised_media.has_floating() {
+            return (source, advertised);
         }
-        // With advertised addresses the socket is bound to the wildcard, because a peer in another network may later
-        // replace this peer in the call.
+        // A wildcard socket also serves a peer in another network, which may later replace this one in the call. But it
+        // sends from the address that the kernel chooses. Strict carriers drop audio from another address than that of the
+        // SDP, and so does ICE (RFC 8445 §7.2.5.2.1).
+        let needs_source = if flow.transport.is_websocket() {
+            is_own
+        } else {
+            // The peer of a proxy on the loopback is elsewhere.
+            (is_own || !local.is_loopback()) && host::default_source(peer) != Some(source)
+        };
         let bind = match local {
-            _ if self.advertised_media.is_empty() => local,
+            _ if needs_source => source,
             IpAddr::V4(_) => Ipv4Addr::UNSPECIFIED.into(),
             IpAddr::V6(_) => Ipv6Addr::UNSPECIFIED.into(),
         };
-        (bind, advertised.unwrap_or(local))
+        (bind, advertised)
+    }
+
+    /// The socket behind a media address that peers receive, if it is at a floating address.
+    pub(crate) fn floating_socket(&self, advertised: SocketAddr) -> Option<SocketAddr> {
+        let floating = self.advertised_media.floating(advertised.ip())?;
+        Some(SocketAddr::new(floating.local, advertised.port()))
     }
 
     /// Like [`Self::media_ips`], for a peer that sends no media to the loopback, as Firefox. If it runs on this host, it gets
@@ -131,11 +148,18 @@ impl GatewayConfig {
     }
 
     /// The media address to advertise to a peer that replaces the peer of a call. The peer may be in another network.
-    pub(crate) fn advertised_media_address(&self, before: SocketAddr, flow: Flow) -> SocketAddr {
-        if self.advertised_media.is_empty() {
-            before
+    pub(crate) fn advertised_media_address(
+        &self,
+        before: SocketAddr,
+        former: Flow,
+        flow: Flow,
+    ) -> SocketAddr {
+        let (bound, _) = self.media_ips(former);
+        let (bind, advertised) = self.media_ips(flow);
+        if bound == bind || bound.is_unspecified() {
+            SocketAddr::new(advertised, before.port())
         } else {
-            SocketAddr::new(self.media_ips(flow).1, before.port())
+            before
         }
     }
 }
@@ -146,22 +170,9 @@ fn is_local_browser(flow: Flow) -> bool {
 
 /// This host's address toward the internet; `None` if it has no default route.
 fn default_route_ip() -> Option<IpAddr> {
-    // Addresses for documentation (RFC 5737, RFC 3849). Connecting a UDP socket sends nothing, but selects the route.
-    let probes: [(IpAddr, IpAddr); 2] = [
-        (
-            Ipv4Addr::UNSPECIFIED.into(),
-            Ipv4Addr::new(203, 0, 113, 1).into(),
-        ),
-        (
-            Ipv6Addr::UNSPECIFIED.into(),
-            Ipv6Addr::new(0x2001, 0xdb8, 0, 0, 0, 0, 0, 1).into(),
-        ),
-    ];
-    probes.into_iter().find_map(|(any, far)| {
-        let socket = UdpSocket::bind((any, 0)).ok()?;
-        socket.connect((far, 9)).ok()?;
-        Some(socket.local_addr().ok()?.ip())
-    })
+    // Addresses for documentation (RFC 5737, RFC 3849).
+    host::default_source(Ipv4Addr::new(203, 0, 113, 1).into())
+        .or_else(|| host::default_source(Ipv6Addr::new(0x2001, 0xdb8, 0, 0, 0, 0, 0, 1).into()))
 }
 
 /// Which redirections of outbound calls are followed. No URI is called twice.

@@ -123,11 +123,12 @@ impl Services {
     }
 
     /// Whether a call must wait for the rate of its trunk or the choice of its route set, or leave from the gateway
-    /// that has registered the trunk. A SIP thread can do none of this, so `ringer` must place the call.
+    /// that has the trunk's registration or source address. A SIP thread can do none of this, so `ringer` must place the call.
     pub(crate) fn needs_placement(&self, request: &OutboundRequest) -> bool {
         let trunk = request.dial.trunk_id.as_ref();
         request.rate().is_some()
             || request.dial.route.is_some()
+            || request.source_ip().is_some()
             || trunk.is_some_and(|trunk| !self.outbound.lines().may_call_here(trunk))
     }
 
@@ -140,8 +141,9 @@ impl Services {
     ) -> Option<NamedTrunk> {
         let router = self.outbound.router();
         let named = router.resolve(catalog, id, number)?;
-        // The call of a route set is placed by any gateway.
-        (named.route.is_some() || self.may_call(catalog, &named.trunk)).then_some(named)
+        // The call of a route set is placed by any gateway, and a call with a source address by the gateway that has it.
+        let is_placed = named.route.is_some() || named.trunk.spec.source_ip().is_some();
+        (is_placed || self.may_call(catalog, &named.trunk)).then_some(named)
     }
 
     /// Whether calls over a trunk may leave from this gateway. Calls that a peer requests cannot leave from another

@@ -72,8 +72,15 @@ fn binding_groups(
     for binding in &bindings {
         // A phone with several flows rings once (RFC 5626 §7).
         if binding.instance().is_empty() || instances.insert(binding.instance()) {
-            let holder = Some(binding.node).filter(is_alive);
             let flow = binding.flow.to_flow();
+            // A phone that has registered at a floating address may admit no other source.
+            let at_address = nodes.holders_of(flow.local.ip());
+            let holder = at_address
+                .iter()
+                .filter(|_| !at_address.contains(&binding.node))
+                .copied()
+                .chain([binding.node])
+                .find(is_alive);
             // The offer depends on these, and keys that are sent over TLS must not also be sent in the clear.
             let offer = (
                 flow.transport.is_websocket(),

@@ -71,14 +71,16 @@ impl Departures {
         turn.map(Some).map_err(unplaced)
     }
 
-    /// The gateway of the first registered line among the trunks that the call may try later.
+    /// The gateway of the first trunk that is registered or has a source address, among those that the call may try later.
     pub(crate) fn gateway_of_reserve(&self, request: &OutboundRequest) -> Option<NodeId> {
         let untried = &request.dial.route.as_ref()?.untried;
         untried
             .iter()
             .find_map(|trunk| match self.lines.gateway_of(trunk) {
                 LineGateway::At(node) => Some(node),
-                LineGateway::Any | LineGateway::Moving { .. } => None,
+                LineGateway::Any | LineGateway::Moving { .. } => {
+                    self.chooser.gateway_with_source_ip(trunk)
+                }
             })
     }
 

@@ -251,14 +251,14 @@ impl Outbound {
             country: request.country(),
             region: request.region.as_ref(),
             residency: &request.residency,
+            source_ip: request.source_ip(),
             call: request.call.as_str(),
         };
         let began = Instant::now();
         loop {
             let refusal = |node| tried.get(&node).copied();
             let line = self.departures.gateway(request, refusal, began).await;
-            // All attempts leave from one gateway, so the gateway that has registered a later trunk of the route set is
-            // preferred.
+            // All attempts leave from one gateway, so the gateway that a later trunk of the route set needs is preferred.
             let reserve = self.departures.gateway_of_reserve(request);
             let mut placed = self.decide_placement(&wanted, &tried, line.or(reserve));
             if line.is_none() && reserve.is_some() && placed.outcome.is_err() {
@@ -284,6 +284,7 @@ impl Outbound {
                     .as_ref()
                     .is_err_and(|why| may_try_another_gateway(why.reason))
                 && !tried.contains_key(&own_node)
+                && self.nodes.can_send_from(wanted.source_ip)
             {
                 preferred = Some(own_node);
             }
@@ -403,7 +404,10 @@ impl Outbound {
 fn may_try_another_gateway(reason: ReasonCode) -> bool {
     matches!(
         reason,
-        ReasonCode::GatewaysAway | ReasonCode::GatewaysDraining | ReasonCode::GatewaysFull
+        ReasonCode::GatewaysAway
+            | ReasonCode::GatewaysDraining
+            | ReasonCode::GatewaysFull
+            | ReasonCode::SourceIpUnavailable
     )
 }
 

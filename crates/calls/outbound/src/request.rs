@@ -1,5 +1,6 @@
 //! The request for an outbound call and its results, as they pass between the API and a gateway.
 
+use std::net::IpAddr;
 use std::time::Duration;
 
 use tandem_catalog::Catalog;
@@ -295,6 +296,15 @@ impl OutboundRequest {
         let stored = id.and_then(|id| catalog.outbound_trunk(id));
         let trunk = stored.map_or(&self.dial.trunk, |stored| &stored.spec);
         trunk.home_country()
+    }
+
+    /// The address from which the call must leave; `None` for any. Phones are called over the flows of their registrations.
+    #[must_use]
+    pub fn source_ip(&self) -> Option<IpAddr> {
+        self.dial
+            .trunk
+            .source_ip()
+            .filter(|_| self.dial.phones.is_none())
     }
 
     /// The destination country, if the request or the trunk names it.

@@ -12,10 +12,11 @@ use std::time::{Duration, Instant};
 use futures::FutureExt as _;
 use futures::future::select_ok;
 use tandem_catalog::Catalog;
+use tandem_consensus::NodeId;
 use tandem_dispatch::placement::{GatewayState, GatewayView, may_serve};
 use tandem_dispatch::residency;
 use tandem_membership::nodes::Nodes;
-use tandem_model::{OutboundTrunk, ReasonCode};
+use tandem_model::{OutboundTrunk, ReasonCode, TrunkId};
 use tandem_usage::Denied;
 
 use crate::lines::Lines;
@@ -64,6 +65,8 @@ enum Prospect {
     /// No gateway for the trunk is ready, or another gateway has registered it, or none has for an emergency call.
     Doubtful,
     Failing,
+    /// No ready gateway has the trunk's source address. The trunk is only chosen so that the call fails with this reason.
+    LacksSourceIp,
 }
 
 struct Candidate {
@@ -84,7 +87,7 @@ impl TrunkChooser {
     #[must_use]
     pub fn has_working_trunk(&self, request: &OutboundRequest, check: LimitCheck<'_>) -> bool {
         let candidates = self.candidates(request, ChoiceStage::Failover, check);
-        candidates.is_ok_and(|all| all.iter().any(|one| one.prospect != Prospect::Failing))
+        candidates.is_ok_and(|all| all.iter().any(|one| one.prospect < Prospect::Failing))
     }
 
     /// Whether the trunk of a call is known to fail, and the call has another one, which can be no worse.
@@ -127,6 +130,19 @@ impl TrunkChooser {
             }
         }
         Ok(chosen)
+    }
+
+    /// A ready gateway that has the source address of a stored trunk; `None` if the trunk names no address.
+    pub(crate) fn gateway_with_source_ip(&self, id: &TrunkId) -> Option<NodeId> {
+        let catalog = self.nodes.plane().catalog();
+        let trunk = catalog.containing(id.as_str()).outbound_trunk(id)?;
+        let ip = trunk.spec.source_ip()?;
+        self.nodes
+            .gateways()
+            .iter()
+            .filter(|gateway| matches!(gateway.state, GatewayState::Ready(_)))
+            .find(|gateway| gateway.source_ips.contains(&ip))
+            .map(|gateway| gateway.node)
     }
 
     /// The allowed trunks with the best prospect, up to the first that has no rate. At least one.
@@ -188,7 +204,7 @@ impl TrunkChooser {
         ranked
     }
 
-    /// `None` if the country of the trunk forbids the call here.
+    /// `None` if the country or the source address of the trunk forbids the call here.
     fn prospect(
         &self,
         request: &OutboundRequest,
@@ -205,12 +221,19 @@ impl TrunkChooser {
         if stage == ChoiceStage::Failover && regions != request.residency {
             return None;
         }
-        let serves = |gateway: &GatewayView| may_serve(catalog, country, gateway);
+        let source_ip = trunk.spec.source_ip();
+        let serves = |gateway: &GatewayView| {
+            may_serve(catalog, country, gateway) && gateway.can_send_from(source_ip)
+        };
         let is_reachable = if stage == ChoiceStage::Placement {
             let is_ready = |one: &&GatewayView| matches!(one.state, GatewayState::Ready(_));
+            let has_gateway = gateways.iter().filter(is_ready).any(serves);
+            if source_ip.is_some() && !has_gateway {
+                return Some(Prospect::LacksSourceIp);
+            }
             // Other calls wait for their line, because the operator prefers it.
             let would_wait = request.is_emergency && self.lines.is_down(&trunk.id);
-            !would_wait && gateways.iter().filter(is_ready).any(serves)
+            !would_wait && has_gateway
         } else {
             let own = self.nodes.plane().node_id();
             if gateways

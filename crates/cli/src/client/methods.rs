@@ -20,14 +20,15 @@ use tandem_wire::admin::{
     ExportRequest, ExportResponse, GetCallRequest, GetObjectsRequest, GetObjectsResponse,
     GetSipAccountRequest, GetSipAccountResponse, HangUpCallRequest, HangUpCallResponse,
     ListAgentsRequest, ListAgentsResponse, ListCallsRequest, ListCallsResponse,
-    ListCountryRoutesRequest, ListCountryRoutesResponse, ListHistoryRequest, ListHistoryResponse,
-    ListSipAccountRequest, ListSipAccountResponse, ListSipPresenceRequest, ListSipPresenceResponse,
-    ListSipServerRequest, ListSipServerResponse, ListTrunkHealthRequest, ListTrunkHealthResponse,
-    ListUsageRequest, ListUsageResponse, ListWebhookEventsRequest, ListWebhookEventsResponse,
-    PolicyTests, ResendWebhookEventsRequest, ResendWebhookEventsResponse, RollbackRequest,
-    RollbackResponse, RotateAuthorityRequest, RotateAuthorityResponse, RunPolicyTestsRequest,
-    RunPolicyTestsResponse, SetCountryRouteRequest, SetMessageWaitingRequest, SipAccountInfo,
-    SipPresence, TraceCallRequest, UpdateSipAccountRequest, WhatIfRequest, WhatIfResponse,
+    ListCountryRoutesRequest, ListCountryRoutesResponse, ListGatewaysRequest, ListGatewaysResponse,
+    ListHistoryRequest, ListHistoryResponse, ListSipAccountRequest, ListSipAccountResponse,
+    ListSipPresenceRequest, ListSipPresenceResponse, ListSipServerRequest, ListSipServerResponse,
+    ListTrunkHealthRequest, ListTrunkHealthResponse, ListUsageRequest, ListUsageResponse,
+    ListWebhookEventsRequest, ListWebhookEventsResponse, PolicyTests, ResendWebhookEventsRequest,
+    ResendWebhookEventsResponse, RollbackRequest, RollbackResponse, RotateAuthorityRequest,
+    RotateAuthorityResponse, RunPolicyTestsRequest, RunPolicyTestsResponse, SetCountryRouteRequest,
+    SetMessageWaitingRequest, SipAccountInfo, SipPresence, TraceCallRequest,
+    UpdateSipAccountRequest, WhatIfRequest, WhatIfResponse,
 };
 use tandem_wire::admin::{
     CreateJoinTokenRequest, CreateJoinTokenResponse, CreateKeyRequest, CreateKeyResponse,
@@ -213,6 +214,8 @@ pub(crate) const ROLLBACK: Method<RollbackRequest, RollbackResponse> =
     Method::new(ADMIN, "Rollback");
 pub(crate) const CLUSTER_STATUS: Method<ClusterStatusRequest, ClusterStatusResponse> =
     Method::new(ADMIN, "ClusterStatus");
+pub(crate) const LIST_GATEWAYS: Method<ListGatewaysRequest, ListGatewaysResponse> =
+    Method::new(ADMIN, "ListGateways");
 pub(crate) const CLUSTER_INIT: Method<ClusterInitRequest, ClusterStatusResponse> =
     Method::new(ADMIN, "ClusterInit");
 pub(crate) const CLUSTER_ADD_LEARNER: Method<ClusterAddLearnerRequest, ClusterStatusResponse> =

@@ -2,6 +2,7 @@
 //!
 //! Most are Tandem's own fields in LiveKit's messages. Those that come from VideoSDK's API are in a message of the admin API.
 
+use std::net::IpAddr;
 use std::time::Duration;
 
 use tandem_model::{
@@ -71,6 +72,11 @@ macro_rules! read_outbound_fields {
                 .map(read_registration)
                 .transpose()?,
             max_queue_time: read_duration("max_queue_time", $message.max_queue_time)?.map(Some),
+            source_ip: $message
+                .source_ip
+                .as_deref()
+                .map(read_source_ip)
+                .transpose()?,
             profile: $message.profile.as_ref().map(read_profile).transpose()?,
             ..read_common_fields!($message)
         }
@@ -102,6 +108,7 @@ pub(crate) fn write_outbound_fields(options: &TrunkOptions) -> wire::SipOutbound
         health_user: unless_empty(&options.health_user),
         registration: options.registration.as_ref().map(write_registration),
         max_queue_time: options.max_queue_time.map(write_duration),
+        source_ip: options.source_ip.map(|ip| ip.to_string()),
         profile: options.profile.as_deref().map(write_profile),
         ..wire::SipOutboundTrunkInfo::default()
     }
@@ -241,6 +248,15 @@ fn read_refer_trunk(id: &str) -> Result<Option<TrunkId>> {
     parse_or_none("refer_trunk_id", id, |id| {
         TrunkId::try_new(id).map_err(|error| format!("{id:?}: {error}"))
     })
+}
+
+fn read_source_ip(text: &str) -> Result<Option<IpAddr>> {
+    let ip = parse_or_none("source_ip", text, |text| {
+        text.parse::<IpAddr>().map_err(|_| {
+            format!("{text:?} is not an IP address: write one without a port, such as 203.0.113.10")
+        })
+    })?;
+    Ok(ip.map(|ip| ip.to_canonical()))
 }
 
 fn read_digests(names: &str) -> Result<Option<DigestOffer>> {

@@ -35,6 +35,7 @@ fn text(field: &str) -> &'static str {
         "numbers" | "number" | "allowed_numbers" | "inbound_numbers" | "allowed_callers" => {
             "+4930123"
         }
+        "source_ip" => "192.0.2.1",
         "digests" => "sha-256",
         "failover_statuses" => "503",
         "preset" => tandem_model::Preset::NAMES[0],

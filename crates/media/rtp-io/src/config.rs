@@ -1,3 +1,4 @@
+use std::net::IpAddr;
 use std::time::Duration;
 
 use tandem_rtp_proto::Signalling;
@@ -13,6 +14,9 @@ pub struct MediaConfig {
     /// A port for the calls that [`Media::reserve_for`](crate::Media::reserve_for) can tell apart. RTCP uses the next
     /// one. Default: none.
     pub shared_port: Option<u16>,
+    /// Addresses that move between hosts. Each has all of `ports` for itself, so no call may then use a wildcard address.
+    /// Default: none.
+    pub floating_ips: Vec<IpAddr>,
     /// The DSCP of the packets for peers, 0 to 63. Default: 46, Expedited Forwarding (RFC 4594 §4.1).
     pub dscp: u8,
     /// The number of media threads. Default: 1; a node sets one for each core. All calls of a room are on the same
@@ -36,6 +40,7 @@ impl Default for MediaConfig {
         Self {
             ports: PortRange(10_000..=20_000),
             shared_port: None,
+            floating_ips: Vec::new(),
             dscp: 46,
             shards: 1,
             quarantine: Duration::from_secs(2),

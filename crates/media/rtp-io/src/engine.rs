@@ -396,7 +396,7 @@ impl Engine {
         {
             let rtp = sockets.rtp();
             rtp.last_use().peer = Some((leg.peer(), now + self.config.quarantine));
-            self.table.end(rtp.address.port(), cookie, now);
+            self.table.end(rtp.id(), cookie, now);
         }
         // Frees the port before the event, so that a handler can reserve it.
         drop(leg);

@@ -32,7 +32,7 @@ use crate::engine::Engine;
 use crate::event::MediaEvents;
 use crate::id::{LegId, MixId};
 use crate::player::{Clip, Music, Playback, Toward};
-use crate::ports::Ports;
+use crate::ports::{Ports, PortsByAddress};
 use crate::queue::bounded;
 use crate::relay::{RelayEnd, RelayedLeg};
 use crate::router::Router;
@@ -50,7 +50,7 @@ pub struct Media {
 
 struct Shared {
     router: Arc<Router>,
-    ports: Ports,
+    ports: PortsByAddress,
     shared_ports: Option<SharedPorts>,
     next_leg: AtomicU64,
     counters: Arc<Counters>,
@@ -71,10 +71,14 @@ pub fn start(config: MediaConfig, events: Arc<dyn MediaEvents>) -> io::Result<(M
     let (senders, inboxes): (Vec<_>, Vec<_>) = (0..shards)
         .map(|_| bounded(COMMAND_BOUND))
         .collect::<io::Result<_>>()?;
-    let ports = Ports::new(&config.ports, config.quarantine).with_dscp(config.dscp);
-    if let Some(port) = config.shared_port {
-        ports.exclude(port);
-    }
+    let new_range = || {
+        let ports = Ports::new(&config.ports, config.quarantine).with_dscp(config.dscp);
+        if let Some(port) = config.shared_port {
+            ports.exclude(port);
+        }
+        ports
+    };
+    let ports = PortsByAddress::new(&config.floating_ips, new_range);
     let counters = Arc::new(Counters::default());
     let router = Arc::new(Router::new(senders.clone()));
     let mut owner = MediaOwner {
@@ -89,7 +93,7 @@ pub fn start(config: MediaConfig, events: Arc<dyn MediaEvents>) -> io::Result<(M
             shard,
             inbox,
             senders.clone(),
-            ports.clone(),
+            ports.fixed().clone(),
             events,
             Arc::clone(&counters),
         );
@@ -131,7 +135,7 @@ impl Media {
         if self.shared.router.is_congested() {
             return Err(NoPort);
         }
-        self.shared.ports.reserve(bind, announced)
+        self.shared.ports.at(bind).reserve(bind, announced)
     }
 
     /// Like [`Self::reserve`], for a peer whose SIP comes from `sip_host`. Reserves the shared port if `offer` shows the
@@ -160,7 +164,7 @@ impl Media {
         self.reserve(bind, announced)
     }
 
-    /// Reserves the port that a call has had in this node's last process, where the peer of `stream` still sends.
+    /// Reserves the port that a call has had in another process, where the peer of `stream` still sends.
     /// `announced` is that port with the address that the peer knows.
     ///
     /// # Errors
@@ -177,20 +181,28 @@ impl Media {
                 .claim(bind, self.next_leg(), stream.remote, sip_host)
                 .map(|claim| Reservation::shared(claim, announced.ip()))
                 .ok_or(NoPort),
-            Some(_) | None => self.shared.ports.reserve_former(bind, announced),
+            Some(_) | None => self.shared.ports.at(bind).reserve_former(bind, announced),
         }
+    }
+
+    /// Leaves these ports of [`MediaConfig::floating_ips`] to [`Self::reserve_former`], in place of the last ones.
+    pub fn keep_free(&self, addresses: &[SocketAddr]) {
+        self.shared.ports.keep_free(addresses);
     }
 
     /// The number of RTP ports in the configured range.
     #[must_use]
     pub fn port_count(&self) -> usize {
-        self.shared.ports.size()
+        self.shared.ports.fixed().size()
     }
 
     /// Whether more than `count` ports are neither in use nor in quarantine.
     #[must_use]
     pub fn has_more_free_ports_than(&self, count: usize) -> bool {
-        self.shared.ports.has_more_than(count)
+        self.shared
+            .ports
+            .iter()
+            .all(|ports| ports.has_more_than(count))
     }
 
     /// Opens a leg. Its audio starts with [`Self::start_early`] or [`Self::start`]. After [`MediaOwner::shutdown`] no
@@ -410,7 +422,7 @@ impl Media {
     /// The number of ports in use.
     #[must_use]
     pub fn ports_in_use(&self) -> usize {
-        self.shared.ports.in_use()
+        self.shared.ports.iter().map(Ports::in_use).sum()
     }
 
     pub(crate) fn next_leg(&self) -> LegId {

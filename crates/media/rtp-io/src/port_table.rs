@@ -1,6 +1,7 @@
 use std::collections::HashMap;
 use std::io;
 use std::net::{SocketAddr, UdpSocket};
+use std::os::fd::RawFd;
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
@@ -20,9 +21,9 @@ const WATCH_TIME: Duration = Duration::from_millis(1500);
 pub(crate) struct PortTable {
     pub(crate) epoll: Epoll,
     shard: usize,
-    ports: HashMap<u16, Entry, RandomState>,
-    /// Late packets that have not been reported yet, by port.
-    late: HashMap<u16, LatePackets, RandomState>,
+    ports: HashMap<RawFd, Entry, RandomState>,
+    /// Late packets that have not been reported yet, by socket.
+    late: HashMap<RawFd, LatePackets, RandomState>,
 }
 
 struct Entry {
@@ -51,24 +52,26 @@ pub(crate) struct LatePackets {
 /// Identifies a socket in epoll.
 #[derive(Clone, Copy)]
 pub(crate) struct Token {
-    /// The RTP port.
-    pub(crate) port: u16,
+    /// The [`RtpSocket::id`] of the RTP socket, or [`Self::SHARED`].
+    pub(crate) socket: RawFd,
     pub(crate) is_rtcp: bool,
 }
 
 impl Token {
+    /// Stands for the shared port, at any address.
+    pub(crate) const SHARED: RawFd = -1;
+
     pub(crate) fn of(event: &EpollEvent) -> Self {
-        let [high, low, is_rtcp, ..] = event.data().to_be_bytes();
+        let [socket @ .., _, _, _, is_rtcp] = event.data().to_be_bytes();
         Self {
-            port: u16::from_be_bytes([high, low]),
+            socket: RawFd::from_be_bytes(socket),
             is_rtcp: is_rtcp == 1,
         }
     }
 
     fn event(self) -> EpollEvent {
-        let [high, low] = self.port.to_be_bytes();
-        let data = [high, low, self.is_rtcp.into(), 0, 0, 0, 0, 0];
-        EpollEvent::new(EpollFlags::EPOLLIN, u64::from_be_bytes(data))
+        let data = u64::from(self.socket.cast_unsigned()) << 32 | u64::from(self.is_rtcp);
+        EpollEvent::new(EpollFlags::EPOLLIN, data)
     }
 }
 
@@ -92,13 +95,13 @@ impl PortTable {
             return claim.port.directory().set_shard(claim.leg, self.shard);
         }
         let rtp = sockets.rtp();
-        let port = rtp.address.port();
+        let id = rtp.id();
         // A socket that has served an earlier call is still registered with epoll.
         if rtp.last_use().shard.replace(self.shard).is_none() {
             self.poll(
                 &rtp.udp,
                 Token {
-                    port,
+                    socket: id,
                     is_rtcp: false,
                 },
             );
@@ -106,16 +109,16 @@ impl PortTable {
         self.poll_rtcp(sockets);
         let socket = Arc::downgrade(rtp);
         let user = User::Leg(index);
-        self.ports.insert(port, Entry { socket, user });
+        self.ports.insert(id, Entry { socket, user });
     }
 
     pub(crate) fn poll_rtcp(&self, sockets: &LegSockets) {
         if let Some(socket) = sockets.rtcp() {
-            let port = sockets.rtp().address.port();
+            let id = sockets.rtp().id();
             self.poll(
                 socket,
                 Token {
-                    port,
+                    socket: id,
                     is_rtcp: true,
                 },
             );
@@ -134,7 +137,7 @@ impl PortTable {
             return;
         }
         let rtp = sockets.rtp();
-        self.ports.remove(&rtp.address.port());
+        self.ports.remove(&rtp.id());
         rtp.last_use().shard = None;
         for socket in sockets.rtcp().into_iter().chain([&rtp.udp]) {
             // Fails only if the socket was never registered.
@@ -143,30 +146,30 @@ impl PortTable {
     }
 
     /// Notes the end of the call on a port.
-    pub(crate) fn end(&mut self, port: u16, cookie: u64, at: Instant) {
-        if let Some(entry) = self.ports.get_mut(&port) {
+    pub(crate) fn end(&mut self, id: RawFd, cookie: u64, at: Instant) {
+        if let Some(entry) = self.ports.get_mut(&id) {
             entry.user = User::Ended { cookie, at };
         }
     }
 
     /// The index of the leg on a port.
-    pub(crate) fn leg(&self, port: u16) -> Option<usize> {
-        match self.ports.get(&port)?.user {
+    pub(crate) fn leg(&self, id: RawFd) -> Option<usize> {
+        match self.ports.get(&id)?.user {
             User::Leg(index) => Some(index),
             User::Ended { .. } => None,
         }
     }
 
-    pub(crate) fn socket(&self, port: u16) -> Option<Arc<RtpSocket>> {
-        self.ports.get(&port)?.socket.upgrade()
+    pub(crate) fn socket(&self, id: RawFd) -> Option<Arc<RtpSocket>> {
+        self.ports.get(&id)?.socket.upgrade()
     }
 
     /// Counts an RTP packet on a port without a leg.
-    pub(crate) fn count_late(&mut self, port: u16, source: SocketAddr, now: Instant) {
-        if let Some(User::Ended { cookie, at }) = self.ports.get(&port).map(|entry| entry.user)
+    pub(crate) fn count_late(&mut self, id: RawFd, source: SocketAddr, now: Instant) {
+        if let Some(User::Ended { cookie, at }) = self.ports.get(&id).map(|entry| entry.user)
             && (IN_FLIGHT..WATCH_TIME).contains(&(now - at))
         {
-            let late = self.late.entry(port).or_insert(LatePackets {
+            let late = self.late.entry(id).or_insert(LatePackets {
                 cookie,
                 source,
                 packets: 0,

@@ -2,6 +2,7 @@
 //! because the former peer may still be sending. Its socket may stay open for a few seconds, so that the next call need
 //! not bind one. `Pool` chooses among the free ports, and this file makes the system calls.
 
+mod by_address;
 mod pool;
 
 use std::io;
@@ -15,6 +16,7 @@ use rand::seq::SliceRandom as _;
 use rustix::process::{Resource, getrlimit};
 use tandem_tasks::lock;
 
+pub(crate) use self::by_address::PortsByAddress;
 pub(crate) use self::pool::KEEP_TIME;
 use self::pool::{FreePort, Pool};
 use crate::rtp_socket::RtpSocket;
@@ -97,14 +99,14 @@ impl Ports {
         self.reserve_at(bind, announced, Instant::now())
     }
 
-    /// Takes the port of `announced`, which a call has had in the node's last process.
+    /// Takes the port of `announced`, which a call has had in another process.
     pub(crate) fn reserve_former(
         &self,
         bind: IpAddr,
         announced: SocketAddr,
     ) -> Result<Reservation, NoPort> {
         let port = announced.port();
-        if !self.locked().take_unused(port) {
+        if !self.locked().take_closed(port) {
             return Err(NoPort);
         }
         match self.bind(SocketAddr::new(bind, port)) {
@@ -133,6 +135,10 @@ impl Ports {
                 FreePort::Open(socket) => socket.address.port(),
                 FreePort::Closed(port) => port,
             };
+            if self.locked().kept_free.contains(&port) {
+                self.locked().taken.push_back((port, now));
+                continue;
+            }
             match self.bind(SocketAddr::new(bind, port)) {
                 Ok(socket) => return Ok(self.lease(Arc::new(socket), announced)),
                 Err(error) if error.kind() == io::ErrorKind::AddrInUse => {

@@ -1,6 +1,6 @@
 use std::io;
 use std::net::{SocketAddr, UdpSocket};
-use std::os::fd::AsRawFd;
+use std::os::fd::{AsRawFd, RawFd};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard};
 use std::time::Instant;
@@ -43,6 +43,11 @@ impl RtpSocket {
             has_received: AtomicBool::new(false),
             last_use: Mutex::default(),
         })
+    }
+
+    /// Tells open sockets apart. Their ports do not, because each floating address has the whole range.
+    pub(crate) fn id(&self) -> RawFd {
+        self.udp.as_raw_fd()
     }
 
     /// Reads one packet, and returns its length and source.

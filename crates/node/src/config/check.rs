@@ -1,6 +1,6 @@
 //! Checks relations between keys. Each message has both values.
 
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 
 use tandem_api::PERSON_PREFIX;
 use tandem_model::ApiKeyId;
@@ -23,6 +23,7 @@ pub(super) fn check(config: &Config, mistakes: &mut SettingErrors<'_>) {
     check_calls(config, mistakes);
     check_expiry(&config.sip.registrar, mistakes);
     check_networks(&config.sip, mistakes);
+    check_floating_ips(config, mistakes);
     check_webhooks(config, mistakes);
     check_key_limits(&config.api, mistakes);
     check_backend(&config.rooms, mistakes);
@@ -271,6 +272,34 @@ fn check_networks(sip: &Sip, mistakes: &mut SettingErrors<'_>) {
             );
             mistakes.at_key(&key, text);
         }
+    }
+}
+
+fn check_floating_ips(config: &Config, mistakes: &mut SettingErrors<'_>) {
+    let sip = &config.sip;
+    let key = "sip.floating_ips";
+    for ip in &sip.floating_ips {
+        let has_listener = sip
+            .listeners
+            .iter()
+            .map(|listener| &listener.address)
+            .chain(sip.tls.iter().flat_map(|tls| &tls.listen))
+            .any(|address| address.is_ipv4() == ip.is_ipv4());
+        if !has_listener {
+            let text = format!(
+                "{key} has {ip}, but no listener has its IP family: add one to sip.listeners"
+            );
+            mistakes.at_key(key, text);
+        }
+    }
+    let families = |ips: &[IpAddr]| ips.iter().map(IpAddr::is_ipv4).collect::<Vec<_>>();
+    let public = &sip.floating_advertised_ips;
+    if !public.is_empty() && families(public) != families(&sip.floating_ips) {
+        let text = format!(
+            "sip.floating_advertised_ips is {public:?} and {key} is {:?}: write one public address of the same IP family for each",
+            sip.floating_ips
+        );
+        mistakes.at_key("sip.floating_advertised_ips", text);
     }
 }
 

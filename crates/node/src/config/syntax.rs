@@ -64,6 +64,25 @@ pub(super) fn ip_address<'de, D: Deserializer<'de>>(
     address_like("203.0.113.7", deserializer).map(Some)
 }
 
+/// Reads a list of the addresses of single hosts, each at most once.
+pub(super) fn ip_addresses<'de, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<Vec<IpAddr>, D::Error> {
+    distinct::<D, String>(deserializer)?
+        .iter()
+        .map(|text| {
+            text.parse()
+                .ok()
+                .filter(|ip: &IpAddr| !ip.is_unspecified() && !ip.is_multicast())
+                .ok_or_else(|| {
+                    D::Error::custom(format!(
+                        "{text:?} is not the address of a host: write one such as \"203.0.113.7\""
+                    ))
+                })
+        })
+        .collect()
+}
+
 /// Reads an IP address with a port.
 pub(super) fn socket_address<'de, D: Deserializer<'de>>(
     deserializer: D,

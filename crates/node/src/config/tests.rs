@@ -351,6 +351,10 @@ fn conflicting_values() {
             "4:1: unknown key \"ca_file\" in [sip.tls]: the nearest known key is \"ca\"",
         ),
         (
+            "[sip]\nfloating_ips = [\"192.0.2.100/24\"]",
+            "2:16: sip.floating_ips: \"192.0.2.100/24\" is not the address of a host: write one such as \"203.0.113.7\"",
+        ),
+        (
             "[sip]\nname_servers = [\"127.0.0.1:53\", \"dns\"]",
             "2:16: sip.name_servers: \"dns\" is not an address: write one such as \"127.0.0.1:5060\"",
         ),

@@ -24,6 +24,8 @@ pub fn warnings(config: &Config) -> Vec<Finding> {
         unreachable_webrtc(config),
         unreachable_http(config),
         calls_without_trunk(config),
+        floating_without_failover(config),
+        advertised_floating_ip(config),
     ]
     .into_iter()
     .flatten()
@@ -53,6 +55,24 @@ fn weak_secrets(config: &Config) -> impl Iterator<Item = String> {
                  key, or give it a secret from `openssl rand -hex 32`"
             )
         })
+}
+
+fn floating_without_failover(config: &Config) -> Option<String> {
+    let ip = config.sip.floating_ips.first()?;
+    (!config.failover.enabled).then(|| {
+        format!("sip.floating_ips has {ip}, but its calls end when it moves: set failover.enabled")
+    })
+}
+
+fn advertised_floating_ip(config: &Config) -> Option<String> {
+    let sip = &config.sip;
+    let ip = sip
+        .advertised_ip
+        .filter(|ip| sip.floating_ips.contains(ip))?;
+    Some(format!(
+        "sip.advertised_ip is the floating address {ip}, which only calls at that address use: remove the setting; behind \
+         NAT, put the private address into sip.floating_ips, and {ip} into sip.floating_advertised_ips"
+    ))
 }
 
 fn has_open_sip(config: &Config) -> bool {

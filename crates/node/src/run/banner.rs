@@ -10,6 +10,8 @@ use tandem_node::config::sections::Role;
 use tandem_node::config::{DEV_KEY, DEV_TWILIO_KEY, DEV_VIDEOSDK_KEY};
 use tandem_node::managed::NodeFiles;
 use tandem_node::member;
+use tandem_sip_proto::Transport;
+use tandem_wire::admin::PublicPort;
 
 use super::diagnosis::public_ports;
 use super::own_ports::advertised_sip;
@@ -155,11 +157,7 @@ fn public_hint(config: &Config, node: &Node) -> Option<String> {
             .iter()
             .filter(|port| port.service == "SIP" && !port.transport.starts_with("WS"))
         {
-            lines.push(format!(
-                "  sip:{domain}:{};transport={}",
-                port.port,
-                port.transport.to_ascii_lowercase()
-            ));
+            lines.push(format!("  {}", carrier_uri(domain, port)));
         }
     }
     let numbers = |is_udp: bool| {
@@ -193,4 +191,36 @@ fn public_hint(config: &Config, node: &Node) -> Option<String> {
     );
     lines.push("Then check it all with `tandem doctor`, from another machine.\n\n".to_owned());
     Some(lines.join("\n"))
+}
+
+/// Leaves the default port out, because a carrier looks up SRV records only for a URI without a port (RFC 3263 §4.2).
+fn carrier_uri(domain: &str, port: &PublicPort) -> String {
+    let transport = port.transport.to_ascii_lowercase();
+    let default_port = Transport::of(transport.as_bytes()).map(Transport::default_port);
+    if default_port.map(u32::from) == Some(port.port) {
+        format!("sip:{domain};transport={transport}")
+    } else {
+        format!("sip:{domain}:{};transport={transport}", port.port)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn carrier_uri_omits_default_port() {
+        for (transport, port, uri) in [
+            ("UDP", 5060, "sip:example.com;transport=udp"),
+            ("TLS", 5061, "sip:example.com;transport=tls"),
+            ("TCP", 5061, "sip:example.com:5061;transport=tcp"),
+        ] {
+            let port = PublicPort {
+                transport: transport.to_owned(),
+                port,
+                ..PublicPort::default()
+            };
+            assert_eq!(carrier_uri("example.com", &port), uri);
+        }
+    }
 }

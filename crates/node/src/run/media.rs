@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use anyhow::{Context as _, Result};
 use tandem_gateway::{GatewayCommand, MediaEventForwarder};
-use tandem_node::config::sections::Rtp;
+use tandem_node::config::Config;
 use tandem_rtp_io::{Media, MediaConfig, MediaOwner, PortRange};
 use tandem_sip_io::CommandSender;
 
@@ -16,9 +16,9 @@ pub(super) struct MediaEngine {
 }
 
 impl MediaEngine {
-    pub(super) fn start(rtp: &Rtp, shards: usize) -> Result<Self> {
+    pub(super) fn start(config: &Config, shards: usize) -> Result<Self> {
         let events = Arc::new(MediaEventForwarder::default());
-        let (media, owner) = tandem_rtp_io::start(media_config(rtp, shards), events.clone())
+        let (media, owner) = tandem_rtp_io::start(media_config(config, shards), events.clone())
             .context("the media engine")?;
         Ok(Self {
             owner,
@@ -47,10 +47,12 @@ impl MediaEngine {
     }
 }
 
-fn media_config(rtp: &Rtp, shards: usize) -> MediaConfig {
+fn media_config(config: &Config, shards: usize) -> MediaConfig {
+    let rtp = &config.rtp;
     MediaConfig {
         ports: PortRange(rtp.ports.first..=rtp.ports.last),
         shared_port: rtp.shared_port,
+        floating_ips: config.sip.floating_ips.clone(),
         dscp: rtp.dscp,
         shards,
         quarantine: rtp.quarantine,

@@ -53,7 +53,7 @@ pub(super) fn advertised(config: &Config, default_ip: Option<IpAddr>) -> Adverti
         .networks
         .iter()
         .map(|network| (network.network.0.network(), network.advertised_ip));
-    Advertised::new(default_ip, by_network)
+    Advertised::new(default_ip, by_network).with_floating(config.sip.floating())
 }
 
 /// Each listener, with the transport and the port that its peers use.
@@ -70,7 +70,31 @@ fn sip_ports(config: &Config) -> Vec<PortMapping> {
             port: tls.advertised_port.unwrap_or(address.port()),
         }));
     }
+    for &ip in &config.sip.floating_ips {
+        ports.extend(floating_ports(ip, &ports));
+    }
     ports
+}
+
+/// The listeners for a floating address that has none: the first of each transport, at that address.
+fn floating_ports(ip: IpAddr, ports: &[PortMapping]) -> Vec<PortMapping> {
+    let mut added: Vec<PortMapping> = Vec::new();
+    for &(mut port) in ports {
+        let bound = port.listener.address.ip();
+        if bound.is_ipv4() != ip.is_ipv4() {
+            continue;
+        }
+        if bound == ip || bound.is_unspecified() {
+            return Vec::new();
+        }
+        // A listener on the loopback may be meant for a proxy alone.
+        let is_private = bound.is_loopback() && !ip.is_loopback();
+        if !is_private && added.iter().all(|other| other.transport != port.transport) {
+            port.listener.address.set_ip(ip);
+            added.push(port);
+        }
+    }
+    added
 }
 
 fn mapping(listener: &sections::Listener) -> PortMapping {

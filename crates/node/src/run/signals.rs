@@ -1,6 +1,7 @@
 //! The signals to which a node reacts.
 
 use std::io;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
@@ -12,6 +13,38 @@ pub(super) enum Request {
     Drain,
     /// SIGINT: stop at once.
     StopNow,
+}
+
+/// Whether [`Signals`] exists.
+static HAS_STARTED: AtomicBool = AtomicBool::new(false);
+
+/// Lets SIGTERM and SIGINT end a node that is still starting as process 1 of a container. The kernel ignores the signals for
+/// which that process has no handler, and a node may wait long for a name or for its cluster.
+pub(crate) fn exit_if_stopped_while_starting() -> io::Result<()> {
+    if std::process::id() != 1 {
+        return Ok(());
+    }
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_io()
+        .build()?;
+    let entered = runtime.enter();
+    let mut terminate = signal(SignalKind::terminate())?;
+    let mut interrupt = signal(SignalKind::interrupt())?;
+    drop(entered);
+    std::thread::Builder::new()
+        .name("signals".to_owned())
+        .spawn(move || {
+            runtime.block_on(async {
+                tokio::select! {
+                    _ = terminate.recv() => {}
+                    _ = interrupt.recv() => {}
+                }
+            });
+            if !HAS_STARTED.load(Ordering::Relaxed) {
+                std::process::exit(1);
+            }
+        })?;
+    Ok(())
 }
 
 /// The handlers that a node needs while it starts. SIGTERM and SIGINT still end the process at once.
@@ -34,11 +67,13 @@ impl StartSignals {
 
     /// Adds the handlers of SIGTERM and SIGINT, once there is a node to shut down.
     pub(super) fn handle_stop(self) -> io::Result<Signals> {
-        Ok(Signals {
+        let signals = Signals {
             terminate: signal(SignalKind::terminate())?,
             interrupt: signal(SignalKind::interrupt())?,
             start: self,
-        })
+        };
+        HAS_STARTED.store(true, Ordering::Relaxed);
+        Ok(signals)
     }
 
     async fn hangup(&mut self) {

@@ -14,6 +14,8 @@ use tandem_outbox::Outboxes;
 use tandem_sip_trace::Capture;
 use tandem_tasks::TaskGroup;
 
+use super::HAND_OVER_TIMEOUT;
+
 /// The call records, and `Outboxes`, which tracks whether all such data has a copy at another node.
 pub(super) struct Stores {
     pub(super) records: Records,
@@ -61,8 +63,16 @@ impl Stores {
 
     /// Writes and copies the last records for at most `time_limit`, and tells the voters what only this node has.
     /// Returns the node's files if other nodes have all their content.
-    pub(super) async fn shutdown(self, time_limit: Duration) -> Option<StoreFiles> {
-        let is_drained = self.records.shutdown(time_limit).await;
+    pub(super) async fn shutdown(
+        self,
+        time_limit: Duration,
+        is_leaving: bool,
+    ) -> Option<StoreFiles> {
+        let is_drained = if is_leaving {
+            self.records.leave(time_limit, HAND_OVER_TIMEOUT).await
+        } else {
+            self.records.shutdown(time_limit).await
+        };
         self.tasks.finish().await;
         let last_copies = self.outboxes.close().await;
         (is_drained && last_copies.is_empty()).then_some(self.files)

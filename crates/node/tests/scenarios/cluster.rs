@@ -1,6 +1,7 @@
 //! Clusters of several processes, connected with TLS.
 
 mod certificates;
+mod gateways;
 mod line_provider;
 mod lines;
 mod maintenance;
@@ -10,6 +11,7 @@ mod relayed_clients;
 mod replication;
 mod revoked_tokens;
 mod room_loss;
+mod source_ip;
 mod vault;
 
 use std::net::{IpAddr, SocketAddr, UdpSocket};

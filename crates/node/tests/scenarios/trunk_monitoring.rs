@@ -106,7 +106,7 @@ fn answer(request: &Message, status: &str) -> String {
 }
 
 /// Creates an outbound trunk, and returns its id.
-fn trunk(node: &Node, address: &str, more: &Value) -> String {
+pub(crate) fn trunk(node: &Node, address: &str, more: &Value) -> String {
     let mut trunk = json!({"name": "provider", "address": address, "numbers": ["+4930111"]});
     let fields = trunk.as_object_mut().expect("an object");
     fields.extend(more.as_object().expect("an object").clone());
@@ -350,6 +350,8 @@ fn invalid_registrations_and_removal_at_drain() {
         ),
         (json!({"health_interval": "0.5s"}), "trunk.health_interval"),
         (json!({"health_user": "a@b"}), "trunk.health_user"),
+        (json!({"source_ip": "192.0.2.1:5060"}), "source_ip"),
+        (json!({"source_ip": "0.0.0.0"}), "trunk.source_ip"),
         (json!({"refer_trunk_id": "x".repeat(300)}), "refer_trunk_id"),
     ] {
         let mut whole = json!({"name": "p", "address": "127.0.0.1:9", "numbers": ["+4930111"]});

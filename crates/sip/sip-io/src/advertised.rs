@@ -15,6 +15,16 @@ pub struct Advertised {
     /// The narrowest network first.
     networks: Arc<[(IpNet, Option<IpAddr>)]>,
     mappings: Arc<[PortMapping]>,
+    floating: Arc<[FloatingIp]>,
+}
+
+/// An address that moves between hosts.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct FloatingIp {
+    /// The address on the host.
+    pub local: IpAddr,
+    /// The address that peers use: the same, or the public one behind one-to-one NAT.
+    pub advertised: IpAddr,
 }
 
 /// A listener that peers reach through a port mapping or a TLS terminator.
@@ -55,6 +65,7 @@ impl Advertised {
             usual,
             networks,
             mappings: Arc::default(),
+            floating: Arc::default(),
         }
     }
 
@@ -64,6 +75,40 @@ impl Advertised {
         Self {
             mappings: mappings.into_iter().collect(),
             ..self
+        }
+    }
+
+    /// Adds the floating addresses. No other address is advertised for them, because that would not move with them.
+    #[must_use]
+    pub fn with_floating(self, floating: impl IntoIterator<Item = FloatingIp>) -> Self {
+        Self {
+            floating: floating.into_iter().collect(),
+            ..self
+        }
+    }
+
+    /// Whether any address floats.
+    #[must_use]
+    pub fn has_floating(&self) -> bool {
+        !self.floating.is_empty()
+    }
+
+    /// The floating address that this one is, on the host or for peers.
+    #[must_use]
+    pub fn floating(&self, ip: IpAddr) -> Option<FloatingIp> {
+        self.floating
+            .iter()
+            .find(|floating| floating.local == ip || floating.advertised == ip)
+            .copied()
+    }
+
+    /// The address that this peer receives in place of `local`, if any.
+    #[must_use]
+    pub fn in_place_of(&self, local: IpAddr, peer: IpAddr) -> Option<IpAddr> {
+        match self.floating(local) {
+            Some(floating) => (!self.has_network_of(peer)).then_some(floating.advertised),
+            // A floating address may be at another host, and so cannot stand for a fixed one.
+            None => self.to(peer).filter(|ip| self.floating(*ip).is_none()),
         }
     }
 
@@ -81,7 +126,7 @@ impl Advertised {
 
     /// The address at which this peer reaches a socket that is bound to `local`.
     pub(crate) fn at(&self, transport: Transport, local: SocketAddr, peer: IpAddr) -> SocketAddr {
-        let ip = self.to(peer);
+        let ip = self.in_place_of(local.ip(), peer);
         let mapping = self
             .mappings
             .iter()
@@ -132,7 +177,11 @@ impl Advertised {
     /// All addresses that replace a socket's own.
     pub(crate) fn all(&self) -> impl Iterator<Item = IpAddr> {
         let networks = self.networks.iter().filter_map(|(_, address)| *address);
-        self.usual.into_iter().chain(networks)
+        let floating = self
+            .floating
+            .iter()
+            .flat_map(|ip| [ip.local, ip.advertised]);
+        self.usual.into_iter().chain(networks).chain(floating)
     }
 }
 

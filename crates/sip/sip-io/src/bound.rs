@@ -37,6 +37,10 @@ pub(crate) fn bind(listener: &Listener, config: &Config) -> io::Result<(Bound, S
     if listener.address.is_ipv6() {
         setsockopt(&socket, sockopt::Ipv6V6Only, &true)?;
     }
+    if config.advertised.floating(listener.address.ip()).is_some() {
+        // The address may be at another host now.
+        setsockopt(&socket, sockopt::IpFreebind, &true)?;
+    }
     match listener.transport {
         Transport::Udp => {
             // Without the privilege, the kernel may limit the buffer; a smaller one works, too.

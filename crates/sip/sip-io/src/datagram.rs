@@ -28,16 +28,27 @@ pub(crate) fn send(
     octets: &[u8],
     to: SocketAddr,
 ) -> io::Result<()> {
-    let sent = with_source(bound, local, |source| {
-        source.map(|source| send_with(socket, source, octets, to))
-    });
-    match sent {
+    match send_only_from(socket, bound, local, octets, to) {
         // This host no longer has the address: let the kernel choose another.
-        Some(Err(error)) if is_bad_source_address(&error) => {}
-        Some(sent) => return sent,
-        None => {}
+        Err(error) if bound.is_unspecified() && is_bad_source_address(&error) => {
+            socket.send_to(octets, to).map(drop)
+        }
+        sent => sent,
     }
-    socket.send_to(octets, to).map(|_| ())
+}
+
+/// Like [`send`], but fails if this host does not have `local`.
+pub(crate) fn send_only_from(
+    socket: &UdpSocket,
+    bound: IpAddr,
+    local: IpAddr,
+    octets: &[u8],
+    to: SocketAddr,
+) -> io::Result<()> {
+    with_source(bound, local, |source| match source {
+        Some(source) => send_with(socket, source, octets, to),
+        None => socket.send_to(octets, to).map(drop),
+    })
 }
 
 /// Like [`send`] for several datagrams, in one system call. Returns how many were sent before the first error.

@@ -14,6 +14,7 @@ mod connection_shares;
 mod datagram;
 mod datagram_reader;
 mod dscp;
+pub mod host;
 mod icmp;
 mod inbox;
 mod listener;
@@ -32,7 +33,7 @@ mod trace;
 mod waker;
 mod websocket;
 
-pub use advertised::{Advertised, PortMapping};
+pub use advertised::{Advertised, FloatingIp, PortMapping};
 pub use commands::{CommandSender, QueueFull};
 pub use config::{Config, MAX_QUEUE_DELAY, REQUESTS_PER_STRANGER};
 pub use inbox::MAX_QUEUED_COMMANDS;

@@ -1,13 +1,13 @@
 //! Chooses the local address for a request that this node sends. The result is a `Flow`: the transport with the local
 //! and the remote address.
 
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
+use std::net::{IpAddr, SocketAddr};
 
 use tandem_sip_proto::locate::Abilities;
 use tandem_sip_proto::{Flow, OwnPort, PeerName, Transport};
 
 use crate::names::PeerNames;
-use crate::{Advertised, Listener};
+use crate::{Advertised, Listener, host};
 
 /// The local side of outbound requests: listeners and advertised addresses.
 #[derive(Clone, Debug)]
@@ -66,29 +66,37 @@ impl Locals {
     /// May ask the kernel for a route: do not call it on the SIP thread.
     #[must_use]
     pub fn flow(&self, transport: Transport, peer: SocketAddr, name: &str) -> Option<Flow> {
-        let fits = |listener: &&Listener| {
-            listener.transport == transport && listener.address.is_ipv4() == peer.is_ipv4()
-        };
+        self.flow_from(None, transport, peer, name)
+    }
+
+    /// Like [`Self::flow`], from `source` if that is given: an address of this host, or the one that is advertised for it.
+    /// `None` also if no listener has that address. A floating address need not be here now, and costs no system call.
+    #[must_use]
+    pub fn flow_from(
+        &self,
+        source: Option<IpAddr>,
+        transport: Transport,
+        peer: SocketAddr,
+        name: &str,
+    ) -> Option<Flow> {
         let fitting: Vec<SocketAddr> = self
             .listeners
             .iter()
-            .filter(fits)
+            .filter(|listener| {
+                listener.transport == transport && listener.address.is_ipv4() == peer.is_ipv4()
+            })
             .map(|listener| listener.address)
             .collect();
-        let first = *fitting.first()?;
-        // Not every listener reaches the peer: one on the loopback address reaches only this host.
-        let source = match fitting.len() {
-            1 if !first.ip().is_unspecified() => first.ip(),
-            _ => route(peer).unwrap_or(first.ip()),
-        };
-        let covers_source =
-            |listener: &&SocketAddr| listener.ip() == source || listener.ip().is_unspecified();
-        let listener = *fitting.iter().find(covers_source).unwrap_or(&first);
-        let local = if listener.ip().is_unspecified() {
-            SocketAddr::new(source, listener.port())
-        } else {
-            listener
-        };
+        let local = match source {
+            Some(ip) => match self.advertised.floating(ip) {
+                Some(floating) => listening_at(&fitting, floating.local),
+                None if self.advertised.to(peer.ip()) == Some(ip) => {
+                    self.default_local(&fitting, peer.ip())
+                }
+                None => listening_at(&fitting, ip),
+            },
+            None => self.default_local(&fitting, peer.ip()),
+        }?;
         let name = match transport {
             Transport::Udp | Transport::Tcp | Transport::Ws | Transport::Wss => PeerName::NONE,
             Transport::Tls => self.peer_name(name)?,
@@ -100,20 +108,35 @@ impl Locals {
         })
     }
 
+    /// The advertised address if this host has it, because a peer may admit no other one. Otherwise the routes decide.
+    fn default_local(&self, listeners: &[SocketAddr], peer: IpAddr) -> Option<SocketAddr> {
+        let first = *listeners.first()?;
+        if listeners.len() == 1 && !first.ip().is_unspecified() {
+            return Some(first);
+        }
+        self.advertised
+            .to(peer)
+            // Not every address reaches the peer: one on the loopback reaches only this host.
+            .filter(|ip| ip.is_loopback() == peer.is_loopback() && host::has_address(*ip))
+            .and_then(|ip| listening_at(listeners, ip))
+            .or_else(|| listening_at(listeners, host::default_source(peer)?))
+            .or(Some(first))
+    }
+
+    /// The floating address that this one is or stands for, as it is on the host.
+    #[must_use]
+    pub fn floating_ip(&self, ip: IpAddr) -> Option<IpAddr> {
+        Some(self.advertised.floating(ip)?.local)
+    }
+
     /// Whether this node listens at the local end of a flow, which may be that of an earlier process.
     #[must_use]
     pub fn listens_at(&self, flow: &Flow) -> bool {
-        self.listeners.iter().any(|listener| {
-            let ip = listener.address.ip();
-            // Only an address of this host can be bound.
-            let has_ip = || {
-                ip == flow.local.ip()
-                    || (ip.is_unspecified() && UdpSocket::bind((flow.local.ip(), 0)).is_ok())
-            };
+        let has_listener = self.listeners.iter().any(|listener| {
             listener.transport == flow.transport
-                && listener.address.port() == flow.local.port()
-                && has_ip()
-        })
+                && listening_at(&[listener.address], flow.local.ip()) == Some(flow.local)
+        });
+        has_listener && host::has_address(flow.local.ip())
     }
 
     /// The `name` of a TLS flow whose peer must have a certificate for this host. `None` without outbound TLS.
@@ -146,14 +169,11 @@ impl Locals {
     }
 }
 
-/// The local address that routes to a peer. The kernel chooses it for a connected UDP socket, which sends nothing.
-fn route(peer: SocketAddr) -> Option<IpAddr> {
-    let any: IpAddr = if peer.is_ipv4() {
-        Ipv4Addr::UNSPECIFIED.into()
-    } else {
-        Ipv6Addr::UNSPECIFIED.into()
-    };
-    let probe = UdpSocket::bind((any, 0)).ok()?;
-    probe.connect(peer).ok()?;
-    Some(probe.local_addr().ok()?.ip())
+/// This address, with the port of the first listener that receives at it.
+fn listening_at(listeners: &[SocketAddr], ip: IpAddr) -> Option<SocketAddr> {
+    listeners
+        .iter()
+        .filter(|listener| listener.is_ipv4() == ip.is_ipv4())
+        .find(|listener| listener.ip() == ip || listener.ip().is_unspecified())
+        .map(|listener| SocketAddr::new(ip, listener.port()))
 }

@@ -54,6 +54,9 @@ pub enum LookupError {
     /// The DNS has no address that this node can reach.
     #[error("the host has no address that this node can reach")]
     NoAddress,
+    /// No listener at the required source address has the transport and IP family of a target.
+    #[error("no SIP listener at the source address {0} has the host's transport and IP family")]
+    NoListener(IpAddr),
     /// All addresses are in [`ResolverConfig::refused`].
     #[error("the host's addresses are in forbidden networks")]
     Refused,
@@ -78,13 +81,21 @@ pub struct Resolver {
     sender: mpsc::Sender<Query>,
     lookups: Pool,
     search: Arc<Search>,
+    options: FlowOptions,
+}
+
+/// How the targets of a look-up become flows.
+#[derive(Clone, Copy, Default)]
+struct FlowOptions {
     /// Whether results may include this node's own addresses.
     reaches_own: bool,
+    /// The address from which all flows leave; `None` follows the host's routes.
+    source: Option<IpAddr>,
 }
 
 struct Query {
     destination: Destination,
-    reaches_own: bool,
+    options: FlowOptions,
     reply: Reply,
 }
 
@@ -141,7 +152,7 @@ impl Resolver {
             lookups: Pool::new(PoolKind::SipLookups, LOOKUPS_BOUND),
             sender,
             search,
-            reaches_own: false,
+            options: FlowOptions::default(),
         };
         Ok((resolver, ResolverOwner { thread, stop }))
     }
@@ -150,10 +161,18 @@ impl Resolver {
     /// calls (RFC 3891), because other calls could loop for ever.
     #[must_use]
     pub fn reaching_own(&self) -> Self {
-        Self {
-            reaches_own: true,
-            ..self.clone()
-        }
+        let mut resolver = self.clone();
+        resolver.options.reaches_own = true;
+        resolver
+    }
+
+    /// A resolver whose flows leave from `source`, and which omits the targets that it cannot reach from there. `None`
+    /// follows the host's routes.
+    #[must_use]
+    pub fn with_source(&self, source: Option<IpAddr>) -> Self {
+        let mut resolver = self.clone();
+        resolver.options.source = source;
+        resolver
     }
 
     /// The local side of the flows that look-ups return.
@@ -200,7 +219,7 @@ impl Resolver {
         destination: Destination,
         reply: impl FnOnce(LookupResult) + Send + 'static,
     ) {
-        if let Some(found) = self.search.without_query(&destination, self.reaches_own) {
+        if let Some(found) = self.search.without_query(&destination, self.options) {
             return reply(found);
         }
         let owner = owner.unwrap_or(destination.host.as_str());
@@ -209,7 +228,7 @@ impl Resolver {
         };
         let query = Query {
             destination,
-            reaches_own: self.reaches_own,
+            options: self.options,
             reply: Box::new(move |found| {
                 drop(permit);
                 reply(found);
@@ -244,7 +263,7 @@ async fn serve(
             query = receiver.recv(), if searches.len() < LOOKUPS_BOUND => {
                 let Some(query) = query else { return };
                 let search = Arc::clone(&search);
-                searches.spawn(async move { (query.reply)(search.find(&query.destination, query.reaches_own).await) });
+                searches.spawn(async move { (query.reply)(search.find(&query.destination, query.options).await) });
             }
         }
     }
@@ -258,19 +277,23 @@ struct Search {
 }
 
 impl Search {
-    async fn find(&self, destination: &Destination, reaches_own: bool) -> LookupResult {
+    async fn find(&self, destination: &Destination, options: FlowOptions) -> LookupResult {
         let targets = tokio::time::timeout(self.config.total_timeout, self.targets(destination))
             .await
             .map_err(|_| LookupError::Unanswered)??;
-        self.flows(destination, &targets, reaches_own)
+        self.flows(destination, &targets, options)
     }
 
     /// The result for an IP address, which needs no query. `None` for a name.
-    fn without_query(&self, destination: &Destination, reaches_own: bool) -> Option<LookupResult> {
+    fn without_query(
+        &self,
+        destination: &Destination,
+        options: FlowOptions,
+    ) -> Option<LookupResult> {
         destination.host.parse::<IpAddr>().ok()?;
         let abilities = self.locals.abilities();
         match destination.locate(&abilities, &Answers::default(), 0) {
-            Located::Found(targets) => Some(self.flows(destination, &targets, reaches_own)),
+            Located::Found(targets) => Some(self.flows(destination, &targets, options)),
             Located::Ask(_) => None,
         }
     }
@@ -280,7 +303,7 @@ impl Search {
         &self,
         destination: &Destination,
         targets: &[Target],
-        reaches_own: bool,
+        options: FlowOptions,
     ) -> LookupResult {
         if targets.is_empty() {
             return Err(LookupError::NoAddress);
@@ -296,11 +319,17 @@ impl Search {
         let name = &destination.host;
         let flows: Vec<Flow> = allowed
             .iter()
-            .filter_map(|target| self.locals.flow(target.transport, target.address, name))
+            .filter_map(|target| {
+                self.locals
+                    .flow_from(options.source, target.transport, target.address, name)
+            })
             .collect();
+        if let Some(source) = options.source.filter(|_| flows.is_empty()) {
+            return Err(LookupError::NoListener(source));
+        }
         let is_own = |flow: &Flow| {
             let refused = &self.config.refused;
-            !reaches_own && refused.is_own(flow.transport, flow.peer, flow.local.ip())
+            !options.reaches_own && refused.is_own(flow.transport, flow.peer, flow.local.ip())
         };
         if !flows.is_empty() && flows.iter().all(is_own) {
             Err(LookupError::Own)
@@ -361,7 +390,7 @@ impl Search {
             return Ok(Vec::new());
         };
         name.set_fqdn(true);
-        match self.dns.lookup(name, kind).await {
+        match tandem_dns::lookup_records(&self.dns, name, kind).await {
             Ok(found) => Ok(found
                 .answers()
                 .iter()

@@ -37,8 +37,9 @@ const WAITING_FLOWS: usize = 1024;
 /// All TCP and TLS connections of the SIP thread.
 pub(crate) struct Connections {
     by_id: HashMap<u64, Connection, RandomState>,
-    /// Connections that we opened. The name is part of the key because a certificate is only valid for its own names.
-    by_peer: HashMap<(SocketAddr, Transport, PeerName), u64, RandomState>,
+    /// Connections that we opened. The name is part of the key because a certificate is only valid for its own names,
+    /// and our address because the peer may admit or bill requests by it.
+    by_peer: HashMap<(IpAddr, SocketAddr, Transport, PeerName), u64, RandomState>,
     next_id: u64,
     /// The DSCP of the connections that we open.
     dscp: u8,
@@ -144,7 +145,8 @@ impl Connections {
                 flows: Vec::new(),
             });
         }
-        self.by_peer.insert((peer, flow.transport, flow.name), id);
+        let key = (listener.ip(), peer, flow.transport, flow.name);
+        self.by_peer.insert(key, id);
         Ok(id)
     }
 
@@ -182,9 +184,9 @@ impl Connections {
         Ok(id)
     }
 
-    /// The connection that we opened to the peer of this flow.
-    pub(crate) fn opened_to(&self, flow: &Flow) -> Option<u64> {
-        let key = (flow.peer, flow.transport, flow.name);
+    /// The connection that we opened from `source` to the peer of this flow.
+    pub(crate) fn opened_to(&self, flow: &Flow, source: IpAddr) -> Option<u64> {
+        let key = (source, flow.peer, flow.transport, flow.name);
         self.by_peer.get(&key).copied()
     }
 
@@ -208,7 +210,12 @@ impl Connections {
     pub(crate) fn remove(&mut self, id: u64) -> Option<Vec<Flow>> {
         let mut connection = self.by_id.remove(&id)?;
         connection.finish();
-        let key = (connection.peer, connection.transport(), connection.name);
+        let key = (
+            connection.local.ip(),
+            connection.peer,
+            connection.transport(),
+            connection.name,
+        );
         // A newer connection to the same peer may have taken the entry.
         if self.by_peer.get(&key) == Some(&id) {
             self.by_peer.remove(&key);

@@ -280,6 +280,19 @@ export interface CallMove {
   remedy: string;
 }
 
+export interface GatewayAddress {
+  transport: string;
+  ip: string;
+  port: number;
+}
+
+export interface FloatingIp {
+  ip: string;
+  /** The running nodes that have the address now. There should be exactly one. */
+  holder_ids: Uint64[];
+  candidate_ids: Uint64[];
+}
+
 export interface Member {
   node_id: Uint64;
   http: string;
@@ -293,6 +306,8 @@ export interface Member {
   round_trip_ms?: number;
   /** Positive if the member's clock is ahead of the answering node's. */
   clock_skew_ms?: number;
+  /** Absent if a node of release 0.2.0 answers. */
+  sip_addresses?: GatewayAddress[];
   journal_differs: boolean;
   /** A fault that the leader has found, and its remedy. */
   notice: string;
@@ -307,6 +322,8 @@ export interface ClusterStatus {
   term: Uint64;
   revision: Uint64;
   members: Member[];
+  /** Absent if a node of release 0.2.0 answers. */
+  floating_ips?: FloatingIp[];
   can_write: boolean;
   write_obstacle: string;
   /** Why the answering node cannot renew its certificate. */

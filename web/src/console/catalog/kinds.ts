@@ -441,6 +441,7 @@ export const OUTBOUND_TRUNK: Kind = {
       },
     },
     {name: "destination_country", label: "Destination country", hint: "A code such as DE, which selects a route."},
+    {name: "source_ip", label: "Source IP address", hint: "For a carrier that admits only one of your addresses."},
     ...SECURITY,
     ...LIMITS,
     {

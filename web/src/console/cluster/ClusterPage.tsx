@@ -1,5 +1,5 @@
 import {Badge, Card} from "../../shared/components";
-import type {ClusterStatus, Member} from "../api/messages";
+import type {ClusterStatus, FloatingIp, GatewayAddress, Member} from "../api/messages";
 import {may} from "../api/session";
 import {link} from "../shell/location";
 import {Loaded} from "../ui/feedback";
@@ -22,9 +22,12 @@ function describeSkew(skewMs: number, ownId: string) {
   return `${milliseconds(Math.abs(skewMs))} ${skewMs > 0 ? "ahead of" : "behind"} node ${ownId}`;
 }
 
+const describeAddress = ({transport, ip, port}: GatewayAddress) =>
+  `${transport} ${ip.includes(":") ? `[${ip}]` : ip}:${port}`;
+
 /** `ownId` is the answering node, which measures the round trips and compares the clocks with its own. */
 function NodeCard({member, ownId}: {member: Member; ownId: string}) {
-  const {load, lag, certificate, node_id, round_trip_ms, clock_skew_ms} = member;
+  const {load, lag, certificate, node_id, round_trip_ms, clock_skew_ms, sip_addresses = []} = member;
   const current = !isLost(member) && load;
   const facts = {
     Region: member.region,
@@ -58,6 +61,10 @@ function NodeCard({member, ownId}: {member: Member; ownId: string}) {
     "Certificate expires": certificate && dateAndTime(certificate.expires_at),
     CA: certificate && (certificate.authority === "files" ? "Files of [cluster.tls]" : certificate.authority),
     Address: member.http,
+    SIP:
+      current &&
+      sip_addresses.length > 0 &&
+      sip_addresses.map(describeAddress).map((text) => <div key={text}>{text}</div>),
     Version: load?.version,
   };
   const role = member.is_leader ? (
@@ -87,7 +94,22 @@ const REGION_COLUMNS: Column<Member[]>[] = [
   {title: "Live calls", cell: (members) => number(liveCalls(members))},
 ];
 
-function Cluster({status: {members, leader_id, term, revision, node_id}}: {status: ClusterStatus}) {
+function describeHolders({holder_ids}: FloatingIp) {
+  if (holder_ids.length === 1) return `Node ${holder_ids[0]}`;
+  return (
+    <Badge tone="danger">
+      {holder_ids.length === 0 ? "No running node" : `Several nodes: ${holder_ids.join(", ")}`}
+    </Badge>
+  );
+}
+
+const FLOATING_IP_COLUMNS: Column<FloatingIp>[] = [
+  {title: "Address", cell: ({ip}) => <strong>{ip}</strong>},
+  {title: "Now at", cell: describeHolders},
+  {title: "Possible nodes", cell: ({candidate_ids}) => candidate_ids.join(", ")},
+];
+
+function Cluster({status: {members, floating_ips = [], leader_id, term, revision, node_id}}: {status: ClusterStatus}) {
   const regions = [...new Set(members.map((member) => member.region))].sort();
   const lags = members.flatMap(({lag}) => (lag == null ? [] : [Number(lag)]));
   return (
@@ -111,6 +133,16 @@ function Cluster({status: {members, leader_id, term, revision, node_id}}: {statu
           <NodeCard key={member.node_id} member={member} ownId={node_id} />
         ))}
       </div>
+      {floating_ips.length > 0 && (
+        <Card title="Floating addresses" flush>
+          <Table
+            label="Floating addresses"
+            columns={FLOATING_IP_COLUMNS}
+            rows={floating_ips}
+            empty="No node has sip.floating_ips."
+          />
+        </Card>
+      )}
       <Card title="Regions" flush>
         <Table
           label="Regions"

@@ -24,6 +24,7 @@ use tandem_wire::admin as wire;
 use tokio::time::timeout;
 
 pub(crate) use self::authority::AuthorityService;
+use crate::gateways::GatewayService;
 use crate::regions::RegionService;
 
 pub(super) type Outcome = Result<Answer<wire::ClusterStatusResponse>, ApiError>;
@@ -40,6 +41,7 @@ pub(crate) struct ClusterService {
     commands: Commands,
     forwarder: Forwarder,
     regions: RegionService,
+    gateways: GatewayService,
     authority: AuthorityService,
 }
 
@@ -52,6 +54,7 @@ impl ClusterService {
             commands: handles.commands.clone(),
             forwarder: handles.forwarder.clone(),
             regions: RegionService::new(handles),
+            gateways: GatewayService::new(handles),
             authority: AuthorityService::new(handles),
         }
     }
@@ -240,6 +243,7 @@ impl ClusterService {
             clock_skew_ms: link(id).map(|link| link.clock_skew_us as f32 / 1e3),
             countries: self.regions.countries_of(*id),
             load: self.regions.load_of(*id),
+            sip_addresses: self.gateways.sip_addresses_of(*id),
             notice: member
                 .notice
                 .clone()
@@ -270,6 +274,7 @@ impl ClusterService {
             write_obstacle: write_obstacle.unwrap_or_default(),
             timing: if status.is_slow { "regions" } else { "local" }.to_owned(),
             revision_lag: status.revision_lag,
+            floating_ips: self.gateways.floating_ips(status.members.keys().copied()),
             own: Some(wire::ClusterNode {
                 node_id: status.node_id,
                 address: own.address.clone(),

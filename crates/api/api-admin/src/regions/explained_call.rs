@@ -4,6 +4,7 @@
 //! leave.
 
 use std::fmt::Display;
+use std::net::IpAddr;
 
 use tandem_api_base::{ApiError, Code};
 use tandem_catalog::Catalog;
@@ -23,6 +24,7 @@ pub(super) struct ExplainedCall {
     id: CallId,
     is_inbound: bool,
     outbound_trunk: Option<TrunkId>,
+    source_ip: Option<IpAddr>,
     country: Option<CountryCode>,
     /// The region that an outbound call prefers, or in which an inbound call arrives.
     region: Option<Region>,
@@ -59,7 +61,7 @@ impl ExplainedCall {
             }
             NamedTrunk::Outbound(trunk) => {
                 country = country.or(trunk.spec.destination_country);
-                outbound_trunk = Some(trunk.id.clone());
+                outbound_trunk = Some(trunk);
                 None
             }
         };
@@ -77,7 +79,8 @@ impl ExplainedCall {
                     CallId::from_random(rand::random()).in_project(catalog.project_id())
                 }),
             is_inbound,
-            outbound_trunk,
+            outbound_trunk: outbound_trunk.map(|trunk| trunk.id.clone()),
+            source_ip: outbound_trunk.and_then(|trunk| trunk.spec.source_ip()),
             country,
             region,
             residency: if is_inbound {
@@ -114,6 +117,7 @@ impl ExplainedCall {
             country: self.country,
             region: self.region.as_ref(),
             residency,
+            source_ip: self.source_ip,
             call: self.id.as_str(),
         };
         if self.is_inbound {

@@ -18,6 +18,7 @@ pub(super) fn not_placed(unplaced: &Unplaced) -> ApiError {
         ReasonCode::GatewaysAway,
         ReasonCode::GatewaysDraining,
         ReasonCode::GatewaysFull,
+        ReasonCode::SourceIpUnavailable,
         ReasonCode::LiveKitUnreachable,
     ]) {
         Code::Unavailable

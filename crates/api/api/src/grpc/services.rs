@@ -1,5 +1,5 @@
 //! Serves the API over gRPC. Unary requests go, still encoded, to the `Dispatcher`, whose table maps the name of each
-//! method to its handler. Only the two streaming methods are handled here.
+//! method to its handler. Only the streaming methods are handled here.
 
 use std::future::ready;
 use std::sync::Arc;
@@ -10,7 +10,7 @@ use bytes::Bytes;
 use futures::stream::BoxStream;
 use futures::{FutureExt as _, StreamExt as _};
 use prost::Message as _;
-use tandem_api_admin::{CallStreams, Step, Steps, Watchers};
+use tandem_api_admin::{CallStreams, GatewayStreams, Step, Steps, Watchers};
 use tandem_api_base::context::{Context, NO_TEXT};
 use tandem_api_base::http_request::{MAX_ANONYMOUS_BODY_LEN, client_address};
 use tandem_api_base::methods::dispatcher::{Dispatcher, Entry, RequestHead};
@@ -30,6 +30,7 @@ use crate::access::middleware::Authenticated;
 // The methods with a stream of responses.
 const WATCH: &str = "tandem.admin.v1.Admin/Watch";
 const WATCH_CALLS: &str = "tandem.admin.v1.Admin/WatchCalls";
+const WATCH_GATEWAYS: &str = "tandem.admin.v1.Admin/WatchGateways";
 
 /// The most bytes of the items in a page. Clients accept messages of 4 MiB by default.
 const MAX_PAGE_LEN: usize = 3 << 20;
@@ -44,6 +45,7 @@ pub(crate) struct Grpc {
     pub(crate) dispatcher: Arc<Dispatcher>,
     pub(crate) watchers: Watchers,
     pub(crate) call_streams: CallStreams,
+    pub(crate) gateway_streams: GatewayStreams,
     pub(crate) callers: Callers,
     /// The longest request, in bytes.
     pub(crate) max_message: usize,
@@ -73,6 +75,10 @@ pub(crate) async fn serve(
     }
     if route == WATCH_CALLS {
         let watch = service_fn(|request| ready(grpc.watch_calls(request)));
+        return server.server_streaming(watch, request).await;
+    }
+    if route == WATCH_GATEWAYS {
+        let watch = service_fn(|request| ready(grpc.watch_gateways(request)));
         return server.server_streaming(watch, request).await;
     }
     let Some(entry) = route
@@ -146,7 +152,7 @@ impl Grpc {
         Ok(Response::new(watch.into_stream(response)))
     }
 
-    fn watch_calls(&self, request: tonic::Request<Bytes>) -> Result<Response<CallEvents>, Status> {
+    fn watch_calls(&self, request: tonic::Request<Bytes>) -> Result<Response<Messages>, Status> {
         let context = self.context(&request, WATCH_CALLS)?;
         let request = admin_wire::WatchCallsRequest::decode(request.into_inner())
             .map_err(|error| ApiError::new(Code::Malformed, error.to_string()))?;
@@ -154,6 +160,19 @@ impl Grpc {
         let responses = self.call_streams.open(&context, &request.resume_token);
         let responses = responses.map_err(|error| codes.status(error))?;
         let encoded = responses.map(|response| Ok(response?.encode_to_vec().into()));
+        Ok(Response::new(encoded.boxed()))
+    }
+
+    fn watch_gateways(&self, request: tonic::Request<Bytes>) -> Result<Response<Messages>, Status> {
+        let context = self.context(&request, WATCH_GATEWAYS)?;
+        let request = admin_wire::WatchGatewaysRequest::decode(request.into_inner())
+            .map_err(|error| ApiError::new(Code::Malformed, error.to_string()))?;
+        let codes = Codes::new(WATCH_GATEWAYS, &context.caller);
+        let encoded = self
+            .gateway_streams
+            .open(&context, &request.region)
+            .map_err(|error| codes.status(error))?
+            .map(|list| Ok(list?.encode_to_vec().into()));
         Ok(Response::new(encoded.boxed()))
     }
 }
@@ -190,8 +209,8 @@ fn answered(answer: Reply) -> Response<Bytes> {
     response
 }
 
-/// The responses of `WatchCalls`.
-type CallEvents = BoxStream<'static, Result<Bytes, Status>>;
+/// The responses of `WatchCalls` or `WatchGateways`.
+type Messages = BoxStream<'static, Result<Bytes, Status>>;
 
 /// The responses of a watch.
 type Changes = Steps<fn(Step) -> Result<Bytes, Status>>;

@@ -1,8 +1,8 @@
 //! The watches as server-sent events (WHATWG HTML §9.2). The `id` is the revision or the resume token, so that browsers
 //! resume by themselves.
 //!
-//! A *watch* is an endless response: `/v1/watch` streams the changes of the catalog, and `/v1/watch/calls` the events
-//! of calls. The event `resume` carries the error that ends a stream.
+//! A *watch* is an endless response: `/v1/watch` streams the changes of the catalog, `/v1/watch/calls` the events of
+//! calls, and `/v1/watch/gateways` the ready gateways. The event `resume` carries the error that ends a stream.
 
 use std::convert::Infallible;
 
@@ -16,7 +16,7 @@ use tandem_api_admin::Step;
 use tandem_api_base::context::{Context, PROJECT};
 use tandem_api_base::http_request::{access_token, header, query};
 use tandem_api_base::{ApiError, Code};
-use tandem_wire::admin::WatchCallsResponse;
+use tandem_wire::admin::{ListGatewaysResponse, WatchCallsResponse};
 
 use super::state::Http;
 
@@ -56,6 +56,19 @@ pub(crate) async fn watch_calls(State(http): State<Http>, request: Request) -> R
     };
     match http.call_streams.open(&context, &resume_token) {
         Ok(responses) => ([UNBUFFERED], Sse::new(responses.map(call_event))).into_response(),
+        Err(error) => refusal(error),
+    }
+}
+
+/// `GET /v1/watch/gateways?region=REGION`.
+pub(crate) async fn watch_gateways(State(http): State<Http>, request: Request) -> Response {
+    let context = match context(&http, &request) {
+        Ok(context) => context,
+        Err(text) => return (StatusCode::UNAUTHORIZED, text).into_response(),
+    };
+    let region = query(request.uri(), "region");
+    match http.gateway_streams.open(&context, &region) {
+        Ok(lists) => ([UNBUFFERED], Sse::new(lists.map(gateways_event))).into_response(),
         Err(error) => refusal(error),
     }
 }
@@ -117,6 +130,16 @@ fn call_event(response: Result<WatchCallsResponse, ApiError>) -> Result<Event, I
     Ok(match response {
         Ok(response) => Event::default().id(&response.resume_token).data(
             serde_json::to_string(&response).expect("a message has a JSON form with text as keys"),
+        ),
+        Err(error) => Event::default().event("resume").data(error.body()),
+    })
+}
+
+/// The event needs no id, because each stream begins with the whole list.
+fn gateways_event(list: Result<ListGatewaysResponse, ApiError>) -> Result<Event, Infallible> {
+    Ok(match list {
+        Ok(list) => Event::default().data(
+            serde_json::to_string(&list).expect("a message has a JSON form with text as keys"),
         ),
         Err(error) => Event::default().event("resume").data(error.body()),
     })

@@ -64,6 +64,7 @@ pub(crate) fn router(
         .route("/v1/whoami", get(whoami::whoami))
         .route("/v1/watch", get(events::watch))
         .route("/v1/watch/calls", get(events::watch_calls))
+        .route("/v1/watch/gateways", get(events::watch_gateways))
         .route("/v1/backup", get(backup::backup))
         .route(
             tandem_membership::enrolment::ADDRESS_PATH,

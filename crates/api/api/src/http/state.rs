@@ -1,7 +1,7 @@
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-use tandem_api_admin::{CallStreams, Watchers};
+use tandem_api_admin::{CallStreams, GatewayStreams, Watchers};
 use tandem_api_base::audit::Audit;
 use tandem_api_base::commands::Commands;
 use tandem_api_base::keys::KeyLeases;
@@ -27,6 +27,7 @@ pub(crate) struct Http {
     pub(crate) twilio: Twilio,
     pub(crate) watchers: Watchers,
     pub(crate) call_streams: CallStreams,
+    pub(crate) gateway_streams: GatewayStreams,
     pub(crate) callers: Callers,
     pub(crate) key_leases: KeyLeases,
     pub(crate) metrics: MetricsPage,

@@ -78,6 +78,7 @@ const ROWS: &[(Needs, &[&str])] = &[
             "GetObjects",
             "Diff",
             "ClusterStatus",
+            "ListGateways",
         ],
     ),
     (
@@ -213,10 +214,12 @@ const ROWS: &[(Needs, &[&str])] = &[
     ),
 ];
 
-const DOWNLOADS: [(&str, Needs); 3] = [
+const DOWNLOADS: [(&str, Needs); 4] = [
     ("/v1/backup", Needs::Operate),
     // The unreadable token ends the response, and is checked after the grant.
     ("/v1/watch/calls?resume_token=x", Needs::Read),
+    // So does the invalid region.
+    ("/v1/watch/gateways?region=!", Needs::Read),
     ("/v1/recordings/EG_unknown", Needs::Record),
 ];
 

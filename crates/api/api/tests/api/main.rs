@@ -8,6 +8,7 @@ mod calls;
 mod cluster;
 mod conditions;
 mod examples;
+mod gateways;
 mod grants;
 mod grpc;
 mod grpc_admin;

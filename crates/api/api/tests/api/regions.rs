@@ -146,9 +146,9 @@ async fn explain_placement() {
     let region = |text| Region::try_new(text).expect("a region");
     let facts = |most_calls| NodeInfo {
         region: Some(region("eu")),
-        countries: Vec::new(),
         is_gateway: true,
         most_calls,
+        ..NodeInfo::default()
     };
     servers.nodes.introduce(facts(10));
     servers.nodes.set_ready();
@@ -257,9 +257,9 @@ async fn explanation_of_inbound_regions() {
     let servers = Servers::start().await;
     servers.nodes.introduce(NodeInfo {
         region: Region::try_new("eu").ok(),
-        countries: Vec::new(),
         is_gateway: true,
         most_calls: 10,
+        ..NodeInfo::default()
     });
     servers.nodes.set_ready();
     let trunk = json!({"trunk": {"numbers": ["+4930111"], "regions": ["eu", "uk"]}});

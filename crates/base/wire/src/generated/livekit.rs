@@ -3214,6 +3214,10 @@ pub struct SipOutboundTrunkInfo {
     /// such a call is refused.
     #[prost(message, optional, tag = "100")]
     pub max_queue_time: ::core::option::Option<crate::well_known::Duration>,
+    /// Tandem's own: the IP address from which the trunk's calls, OPTIONS and REGISTER leave: a floating address, or the SIP
+    /// address of a gateway. Empty lets each gateway use its own. Only trunks of the default project can have one.
+    #[prost(string, optional, tag = "101")]
+    pub source_ip: ::core::option::Option<::prost::alloc::string::String>,
     /// Tandem's own: replaces all profile. An update without it keeps them.
     #[prost(message, optional, tag = "80")]
     pub profile: ::core::option::Option<SipTrunkProfile>,
@@ -3338,6 +3342,8 @@ pub struct SipOutboundTrunkUpdate {
     pub registration: ::core::option::Option<SipRegistration>,
     #[prost(message, optional, tag = "100")]
     pub max_queue_time: ::core::option::Option<crate::well_known::Duration>,
+    #[prost(string, optional, tag = "101")]
+    pub source_ip: ::core::option::Option<::prost::alloc::string::String>,
     /// Tandem's own: replaces all profile. An update without it keeps them.
     #[prost(message, optional, tag = "80")]
     pub profile: ::core::option::Option<SipTrunkProfile>,

@@ -18538,6 +18538,9 @@ impl serde::Serialize for SipOutboundTrunkInfo {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("livekit.SIPOutboundTrunkInfo", len)?;
         if true {
             struct_ser.serialize_field("sip_trunk_id", &self.sip_trunk_id)?;
@@ -18605,6 +18608,9 @@ impl serde::Serialize for SipOutboundTrunkInfo {
         if let Some(v) = self.max_queue_time.as_ref() {
             struct_ser.serialize_field("max_queue_time", v)?;
         }
+        if let Some(v) = self.source_ip.as_ref() {
+            struct_ser.serialize_field("source_ip", v)?;
+        }
         if let Some(v) = self.profile.as_ref() {
             struct_ser.serialize_field("profile", v)?;
         }
@@ -18666,6 +18672,8 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
             "registration",
             "max_queue_time",
             "maxQueueTime",
+            "source_ip",
+            "sourceIp",
             "profile",
             "refer_trunk_id",
             "referTrunkId",
@@ -18700,6 +18708,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
             HealthUser,
             Registration,
             MaxQueueTime,
+            SourceIp,
             Profile,
             ReferTrunkId,
             AdvertisedHost,
@@ -18749,6 +18758,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                             "healthUser" | "health_user" => Ok(GeneratedField::HealthUser),
                             "registration" => Ok(GeneratedField::Registration),
                             "maxQueueTime" | "max_queue_time" => Ok(GeneratedField::MaxQueueTime),
+                            "sourceIp" | "source_ip" => Ok(GeneratedField::SourceIp),
                             "profile" => Ok(GeneratedField::Profile),
                             "referTrunkId" | "refer_trunk_id" => Ok(GeneratedField::ReferTrunkId),
                             "advertisedHost" | "advertised_host" => Ok(GeneratedField::AdvertisedHost),
@@ -18795,6 +18805,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                 let mut health_user__ = None;
                 let mut registration__ = None;
                 let mut max_queue_time__ = None;
+                let mut source_ip__ = None;
                 let mut profile__ = None;
                 let mut refer_trunk_id__ = None;
                 let mut advertised_host__ = None;
@@ -18940,6 +18951,12 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                             }
                             max_queue_time__ = map_.next_value()?;
                         }
+                        GeneratedField::SourceIp => {
+                            if source_ip__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("sourceIp"));
+                            }
+                            source_ip__ = map_.next_value()?;
+                        }
                         GeneratedField::Profile => {
                             if profile__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("profile"));
@@ -18998,6 +19015,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                     health_user: health_user__,
                     registration: registration__,
                     max_queue_time: max_queue_time__,
+                    source_ip: source_ip__,
                     profile: profile__,
                     refer_trunk_id: refer_trunk_id__,
                     advertised_host: advertised_host__,
@@ -19017,6 +19035,9 @@ impl serde::Serialize for SipOutboundTrunkUpdate {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -19117,6 +19138,9 @@ impl serde::Serialize for SipOutboundTrunkUpdate {
         }
         struct_ser.serialize_field("registration", &self.registration)?;
         struct_ser.serialize_field("max_queue_time", &self.max_queue_time)?;
+        if let Some(v) = self.source_ip.as_ref() {
+            struct_ser.serialize_field("source_ip", v)?;
+        }
         if let Some(v) = self.profile.as_ref() {
             struct_ser.serialize_field("profile", v)?;
         }
@@ -19165,6 +19189,8 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
             "registration",
             "max_queue_time",
             "maxQueueTime",
+            "source_ip",
+            "sourceIp",
             "profile",
             "refer_trunk_id",
             "referTrunkId",
@@ -19192,6 +19218,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
             HealthUser,
             Registration,
             MaxQueueTime,
+            SourceIp,
             Profile,
             ReferTrunkId,
             AdvertisedHost,
@@ -19234,6 +19261,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                             "healthUser" | "health_user" => Ok(GeneratedField::HealthUser),
                             "registration" => Ok(GeneratedField::Registration),
                             "maxQueueTime" | "max_queue_time" => Ok(GeneratedField::MaxQueueTime),
+                            "sourceIp" | "source_ip" => Ok(GeneratedField::SourceIp),
                             "profile" => Ok(GeneratedField::Profile),
                             "referTrunkId" | "refer_trunk_id" => Ok(GeneratedField::ReferTrunkId),
                             "advertisedHost" | "advertised_host" => Ok(GeneratedField::AdvertisedHost),
@@ -19273,6 +19301,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                 let mut health_user__ = None;
                 let mut registration__ = None;
                 let mut max_queue_time__ = None;
+                let mut source_ip__ = None;
                 let mut profile__ = None;
                 let mut refer_trunk_id__ = None;
                 let mut advertised_host__ = None;
@@ -19370,6 +19399,12 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                             }
                             max_queue_time__ = map_.next_value()?;
                         }
+                        GeneratedField::SourceIp => {
+                            if source_ip__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("sourceIp"));
+                            }
+                            source_ip__ = map_.next_value()?;
+                        }
                         GeneratedField::Profile => {
                             if profile__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("profile"));
@@ -19421,6 +19456,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                     health_user: health_user__,
                     registration: registration__,
                     max_queue_time: max_queue_time__,
+                    source_ip: source_ip__,
                     profile: profile__,
                     refer_trunk_id: refer_trunk_id__,
                     advertised_host: advertised_host__,

@@ -1174,6 +1174,63 @@ pub struct PublicPort {
     pub advertised_ip: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListGatewaysRequest {
+    /// Only the gateways of this region. Empty for all regions.
+    #[prost(string, tag = "1")]
+    pub region: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListGatewaysResponse {
+    /// Sorted by region, and then by id. A gateway that is starting, draining or away is left out; a full one is not.
+    #[prost(message, repeated, tag = "1")]
+    pub gateways: ::prost::alloc::vec::Vec<Gateway>,
+    /// The gateways that are left out because the answering node does not hear them. They may only be cut off from it.
+    #[prost(uint64, repeated, tag = "2")]
+    pub away_node_ids: ::prost::alloc::vec::Vec<u64>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct WatchGatewaysRequest {
+    /// Only the gateways of this region. Empty for all regions.
+    #[prost(string, tag = "1")]
+    pub region: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Gateway {
+    #[prost(uint64, tag = "1")]
+    pub node_id: u64,
+    #[prost(string, tag = "2")]
+    pub region: ::prost::alloc::string::String,
+    /// Empty if the gateway runs release 0.2.0, or cannot tell its address and has no `sip.advertised_ip`.
+    #[prost(message, repeated, tag = "3")]
+    pub sip_addresses: ::prost::alloc::vec::Vec<GatewayAddress>,
+}
+/// An address at which carriers reach a gateway.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GatewayAddress {
+    /// "UDP", "TCP", "TLS", "WS" or "WSS".
+    #[prost(string, tag = "1")]
+    pub transport: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub ip: ::prost::alloc::string::String,
+    #[prost(uint32, tag = "3")]
+    pub port: u32,
+    /// Whether `ip` is a floating address, or the public address of one. Such an address is listed only at a node that has it now.
+    #[prost(bool, tag = "4")]
+    pub is_floating: bool,
+}
+/// An address of `sip.floating_ips`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FloatingIp {
+    #[prost(string, tag = "1")]
+    pub ip: ::prost::alloc::string::String,
+    /// The running nodes that have the address now. There should be exactly one.
+    #[prost(uint64, repeated, tag = "2")]
+    pub holder_ids: ::prost::alloc::vec::Vec<u64>,
+    /// The nodes to which the address may move, including those that have it.
+    #[prost(uint64, repeated, tag = "3")]
+    pub candidate_ids: ::prost::alloc::vec::Vec<u64>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListHistoryRequest {
     /// Only changes of the object with this id, or of the route of this country. Empty for all.
     #[prost(string, tag = "1")]
@@ -3314,6 +3371,9 @@ pub struct ClusterStatusResponse {
     /// The number of revisions that the node lacked at the leader's last report.
     #[prost(uint64, tag = "15")]
     pub revision_lag: u64,
+    /// The floating addresses of all members that have reported their state.
+    #[prost(message, repeated, tag = "16")]
+    pub floating_ips: ::prost::alloc::vec::Vec<FloatingIp>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ClusterNode {
@@ -3375,6 +3435,9 @@ pub struct ClusterMember {
     /// A fault that the leader has found, and its remedy.
     #[prost(string, tag = "15")]
     pub notice: ::prost::alloc::string::String,
+    /// As the member has last reported them.
+    #[prost(message, repeated, tag = "16")]
+    pub sip_addresses: ::prost::alloc::vec::Vec<GatewayAddress>,
     /// Absent without TLS between the nodes, and if the node has never reported its state.
     #[prost(message, optional, tag = "140")]
     pub certificate: ::core::option::Option<NodeCertificate>,
@@ -4980,6 +5043,56 @@ pub mod admin_client {
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ClusterStatus"));
             self.inner.unary(req, path, codec).await
+        }
+        /// Lists the ready gateways with their SIP addresses, as this node sees them. Needs no quorum.
+        pub async fn list_gateways(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListGatewaysRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListGatewaysResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/ListGateways",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ListGateways"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Streams the whole list of ready gateways: at once, after each change, and after 15 s without one.
+        pub async fn watch_gateways(
+            &mut self,
+            request: impl tonic::IntoRequest<super::WatchGatewaysRequest>,
+        ) -> std::result::Result<
+            tonic::Response<tonic::codec::Streaming<super::ListGatewaysResponse>>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/WatchGateways",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "WatchGateways"));
+            self.inner.server_streaming(req, path, codec).await
         }
         /// Creates a cluster with this node as its first voter. Works once for each node.
         pub async fn cluster_init(

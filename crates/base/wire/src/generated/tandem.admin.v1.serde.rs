@@ -5300,6 +5300,9 @@ impl serde::Serialize for ClusterMember {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ClusterMember", len)?;
         if true {
             #[allow(clippy::needless_borrow)]
@@ -5350,6 +5353,9 @@ impl serde::Serialize for ClusterMember {
         if true {
             struct_ser.serialize_field("notice", &self.notice)?;
         }
+        if true {
+            struct_ser.serialize_field("sip_addresses", &self.sip_addresses)?;
+        }
         struct_ser.serialize_field("certificate", &self.certificate)?;
         struct_ser.end()
     }
@@ -5383,6 +5389,8 @@ impl<'de> serde::Deserialize<'de> for ClusterMember {
             "journal_differs",
             "journalDiffers",
             "notice",
+            "sip_addresses",
+            "sipAddresses",
             "certificate",
         ];
 
@@ -5403,6 +5411,7 @@ impl<'de> serde::Deserialize<'de> for ClusterMember {
             ClockSkewMs,
             JournalDiffers,
             Notice,
+            SipAddresses,
             Certificate,
             __SkipField__,
         }
@@ -5441,6 +5450,7 @@ impl<'de> serde::Deserialize<'de> for ClusterMember {
                             "clockSkewMs" | "clock_skew_ms" => Ok(GeneratedField::ClockSkewMs),
                             "journalDiffers" | "journal_differs" => Ok(GeneratedField::JournalDiffers),
                             "notice" => Ok(GeneratedField::Notice),
+                            "sipAddresses" | "sip_addresses" => Ok(GeneratedField::SipAddresses),
                             "certificate" => Ok(GeneratedField::Certificate),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
@@ -5476,6 +5486,7 @@ impl<'de> serde::Deserialize<'de> for ClusterMember {
                 let mut clock_skew_ms__ = None;
                 let mut journal_differs__ = None;
                 let mut notice__ = None;
+                let mut sip_addresses__ = None;
                 let mut certificate__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
@@ -5579,6 +5590,12 @@ impl<'de> serde::Deserialize<'de> for ClusterMember {
                             }
                             notice__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::SipAddresses => {
+                            if sip_addresses__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("sipAddresses"));
+                            }
+                            sip_addresses__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::Certificate => {
                             if certificate__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("certificate"));
@@ -5606,6 +5623,7 @@ impl<'de> serde::Deserialize<'de> for ClusterMember {
                     clock_skew_ms: clock_skew_ms__,
                     journal_differs: journal_differs__.unwrap_or_default(),
                     notice: notice__.unwrap_or_default(),
+                    sip_addresses: sip_addresses__.unwrap_or_default(),
                     certificate: certificate__,
                 })
             }
@@ -6366,6 +6384,9 @@ impl serde::Serialize for ClusterStatusResponse {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ClusterStatusResponse", len)?;
         if true {
             struct_ser.serialize_field("cluster", &self.cluster)?;
@@ -6435,6 +6456,9 @@ impl serde::Serialize for ClusterStatusResponse {
             #[allow(clippy::needless_borrows_for_generic_args)]
             struct_ser.serialize_field("revision_lag", ToString::to_string(&self.revision_lag).as_str())?;
         }
+        if true {
+            struct_ser.serialize_field("floating_ips", &self.floating_ips)?;
+        }
         struct_ser.end()
     }
 }
@@ -6473,6 +6497,8 @@ impl<'de> serde::Deserialize<'de> for ClusterStatusResponse {
             "timing",
             "revision_lag",
             "revisionLag",
+            "floating_ips",
+            "floatingIps",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -6495,6 +6521,7 @@ impl<'de> serde::Deserialize<'de> for ClusterStatusResponse {
             WriteObstacle,
             Timing,
             RevisionLag,
+            FloatingIps,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -6535,6 +6562,7 @@ impl<'de> serde::Deserialize<'de> for ClusterStatusResponse {
                             "writeObstacle" | "write_obstacle" => Ok(GeneratedField::WriteObstacle),
                             "timing" => Ok(GeneratedField::Timing),
                             "revisionLag" | "revision_lag" => Ok(GeneratedField::RevisionLag),
+                            "floatingIps" | "floating_ips" => Ok(GeneratedField::FloatingIps),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -6572,6 +6600,7 @@ impl<'de> serde::Deserialize<'de> for ClusterStatusResponse {
                 let mut write_obstacle__ = None;
                 let mut timing__ = None;
                 let mut revision_lag__ = None;
+                let mut floating_ips__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Cluster => {
@@ -6698,6 +6727,12 @@ impl<'de> serde::Deserialize<'de> for ClusterStatusResponse {
                                 Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
                             ;
                         }
+                        GeneratedField::FloatingIps => {
+                            if floating_ips__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("floatingIps"));
+                            }
+                            floating_ips__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -6722,6 +6757,7 @@ impl<'de> serde::Deserialize<'de> for ClusterStatusResponse {
                     write_obstacle: write_obstacle__.unwrap_or_default(),
                     timing: timing__.unwrap_or_default(),
                     revision_lag: revision_lag__.unwrap_or_default(),
+                    floating_ips: floating_ips__.unwrap_or_default(),
                 })
             }
         }
@@ -12347,6 +12383,427 @@ impl<'de> serde::Deserialize<'de> for Finding {
         deserializer.deserialize_struct("tandem.admin.v1.Finding", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for FloatingIp {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.FloatingIp", len)?;
+        if true {
+            struct_ser.serialize_field("ip", &self.ip)?;
+        }
+        if true {
+            struct_ser.serialize_field("holder_ids", &self.holder_ids.iter().map(ToString::to_string).collect::<Vec<_>>())?;
+        }
+        if true {
+            struct_ser.serialize_field("candidate_ids", &self.candidate_ids.iter().map(ToString::to_string).collect::<Vec<_>>())?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for FloatingIp {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "ip",
+            "holder_ids",
+            "holderIds",
+            "candidate_ids",
+            "candidateIds",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Ip,
+            HolderIds,
+            CandidateIds,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "ip" => Ok(GeneratedField::Ip),
+                            "holderIds" | "holder_ids" => Ok(GeneratedField::HolderIds),
+                            "candidateIds" | "candidate_ids" => Ok(GeneratedField::CandidateIds),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = FloatingIp;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.FloatingIp")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<FloatingIp, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut ip__ = None;
+                let mut holder_ids__ = None;
+                let mut candidate_ids__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Ip => {
+                            if ip__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("ip"));
+                            }
+                            ip__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::HolderIds => {
+                            if holder_ids__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("holderIds"));
+                            }
+                            holder_ids__ = 
+                                Some(map_.next_value::<Vec<::pbjson::private::NumberDeserialize<_>>>()?
+                                    .into_iter().map(|x| x.0).collect())
+                            ;
+                        }
+                        GeneratedField::CandidateIds => {
+                            if candidate_ids__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("candidateIds"));
+                            }
+                            candidate_ids__ = 
+                                Some(map_.next_value::<Vec<::pbjson::private::NumberDeserialize<_>>>()?
+                                    .into_iter().map(|x| x.0).collect())
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(FloatingIp {
+                    ip: ip__.unwrap_or_default(),
+                    holder_ids: holder_ids__.unwrap_or_default(),
+                    candidate_ids: candidate_ids__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.FloatingIp", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for Gateway {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Gateway", len)?;
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("node_id", ToString::to_string(&self.node_id).as_str())?;
+        }
+        if true {
+            struct_ser.serialize_field("region", &self.region)?;
+        }
+        if true {
+            struct_ser.serialize_field("sip_addresses", &self.sip_addresses)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for Gateway {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "node_id",
+            "nodeId",
+            "region",
+            "sip_addresses",
+            "sipAddresses",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            NodeId,
+            Region,
+            SipAddresses,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "nodeId" | "node_id" => Ok(GeneratedField::NodeId),
+                            "region" => Ok(GeneratedField::Region),
+                            "sipAddresses" | "sip_addresses" => Ok(GeneratedField::SipAddresses),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = Gateway;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.Gateway")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<Gateway, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut node_id__ = None;
+                let mut region__ = None;
+                let mut sip_addresses__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::NodeId => {
+                            if node_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("nodeId"));
+                            }
+                            node_id__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Region => {
+                            if region__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("region"));
+                            }
+                            region__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::SipAddresses => {
+                            if sip_addresses__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("sipAddresses"));
+                            }
+                            sip_addresses__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(Gateway {
+                    node_id: node_id__.unwrap_or_default(),
+                    region: region__.unwrap_or_default(),
+                    sip_addresses: sip_addresses__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.Gateway", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for GatewayAddress {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.GatewayAddress", len)?;
+        if true {
+            struct_ser.serialize_field("transport", &self.transport)?;
+        }
+        if true {
+            struct_ser.serialize_field("ip", &self.ip)?;
+        }
+        if true {
+            struct_ser.serialize_field("port", &self.port)?;
+        }
+        if true {
+            struct_ser.serialize_field("is_floating", &self.is_floating)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for GatewayAddress {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "transport",
+            "ip",
+            "port",
+            "is_floating",
+            "isFloating",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Transport,
+            Ip,
+            Port,
+            IsFloating,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "transport" => Ok(GeneratedField::Transport),
+                            "ip" => Ok(GeneratedField::Ip),
+                            "port" => Ok(GeneratedField::Port),
+                            "isFloating" | "is_floating" => Ok(GeneratedField::IsFloating),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = GatewayAddress;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.GatewayAddress")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<GatewayAddress, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut transport__ = None;
+                let mut ip__ = None;
+                let mut port__ = None;
+                let mut is_floating__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Transport => {
+                            if transport__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("transport"));
+                            }
+                            transport__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Ip => {
+                            if ip__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("ip"));
+                            }
+                            ip__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Port => {
+                            if port__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("port"));
+                            }
+                            port__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::IsFloating => {
+                            if is_floating__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("isFloating"));
+                            }
+                            is_floating__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(GatewayAddress {
+                    transport: transport__.unwrap_or_default(),
+                    ip: ip__.unwrap_or_default(),
+                    port: port__.unwrap_or_default(),
+                    is_floating: is_floating__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.GatewayAddress", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for GetCallRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -17154,6 +17611,217 @@ impl<'de> serde::Deserialize<'de> for ListCountryRoutesResponse {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.ListCountryRoutesResponse", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ListGatewaysRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListGatewaysRequest", len)?;
+        if true {
+            struct_ser.serialize_field("region", &self.region)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ListGatewaysRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "region",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Region,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "region" => Ok(GeneratedField::Region),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ListGatewaysRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.ListGatewaysRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ListGatewaysRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut region__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Region => {
+                            if region__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("region"));
+                            }
+                            region__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ListGatewaysRequest {
+                    region: region__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.ListGatewaysRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ListGatewaysResponse {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListGatewaysResponse", len)?;
+        if true {
+            struct_ser.serialize_field("gateways", &self.gateways)?;
+        }
+        if true {
+            struct_ser.serialize_field("away_node_ids", &self.away_node_ids.iter().map(ToString::to_string).collect::<Vec<_>>())?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ListGatewaysResponse {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "gateways",
+            "away_node_ids",
+            "awayNodeIds",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Gateways,
+            AwayNodeIds,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "gateways" => Ok(GeneratedField::Gateways),
+                            "awayNodeIds" | "away_node_ids" => Ok(GeneratedField::AwayNodeIds),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ListGatewaysResponse;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.ListGatewaysResponse")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ListGatewaysResponse, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut gateways__ = None;
+                let mut away_node_ids__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Gateways => {
+                            if gateways__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("gateways"));
+                            }
+                            gateways__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::AwayNodeIds => {
+                            if away_node_ids__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("awayNodeIds"));
+                            }
+                            away_node_ids__ = 
+                                Some(map_.next_value::<Vec<::pbjson::private::NumberDeserialize<_>>>()?
+                                    .into_iter().map(|x| x.0).collect())
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ListGatewaysResponse {
+                    gateways: gateways__.unwrap_or_default(),
+                    away_node_ids: away_node_ids__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.ListGatewaysResponse", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for ListHistoryRequest {
@@ -33442,6 +34110,101 @@ impl<'de> serde::Deserialize<'de> for WatchCallsResponse {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.WatchCallsResponse", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for WatchGatewaysRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.WatchGatewaysRequest", len)?;
+        if true {
+            struct_ser.serialize_field("region", &self.region)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for WatchGatewaysRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "region",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Region,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "region" => Ok(GeneratedField::Region),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = WatchGatewaysRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.WatchGatewaysRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<WatchGatewaysRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut region__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Region => {
+                            if region__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("region"));
+                            }
+                            region__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(WatchGatewaysRequest {
+                    region: region__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.WatchGatewaysRequest", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for WatchRequest {

@@ -3428,6 +3428,9 @@ pub struct BatchOrigin {
     /// Its standbys in the order in which they take over, and then former ones that may still have copies.
     #[prost(uint64, repeated, tag = "5")]
     pub line: ::prost::alloc::vec::Vec<u64>,
+    /// The floating addresses that it has now.
+    #[prost(string, repeated, tag = "6")]
+    pub held_ips: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CallCopy {
@@ -3452,6 +3455,11 @@ pub struct CallCopy {
     /// The call is over, and its BYE has no response yet. Such a copy has an id of its own.
     #[prost(bool, tag = "7")]
     pub is_bye: bool,
+    /// The address and the RTP port of a call at a floating address. Empty for other calls.
+    #[prost(string, tag = "8")]
+    pub floating_port: ::prost::alloc::string::String,
+    #[prost(enumeration = "PortState", tag = "9")]
+    pub port_state: i32,
 }
 /// Enough to report the end of a call outside its residency. It must never have personal data.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -3822,6 +3830,41 @@ pub struct SavedParticipant {
     /// The mute and the permissions, as Restrictions. Empty for none.
     #[prost(bytes = "bytes", tag = "7")]
     pub restrictions: ::prost::bytes::Bytes,
+}
+/// The state of a call at a floating address.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum PortState {
+    Unspecified = 0,
+    Ringing = 1,
+    /// The peer's audio arrives, or none is expected.
+    Active = 2,
+    /// The peer's audio has stopped.
+    Stalled = 3,
+}
+impl PortState {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "PORT_STATE_UNSPECIFIED",
+            Self::Ringing => "PORT_STATE_RINGING",
+            Self::Active => "PORT_STATE_ACTIVE",
+            Self::Stalled => "PORT_STATE_STALLED",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "PORT_STATE_UNSPECIFIED" => Some(Self::Unspecified),
+            "PORT_STATE_RINGING" => Some(Self::Ringing),
+            "PORT_STATE_ACTIVE" => Some(Self::Active),
+            "PORT_STATE_STALLED" => Some(Self::Stalled),
+            _ => None,
+        }
+    }
 }
 /// The audio that the peer of a call was sending.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
@@ -11035,9 +11078,31 @@ pub struct HeartbeatReply {
     /// The id of the leader, if it does not answer this node.
     #[prost(uint64, optional, tag = "24")]
     pub unreachable_leader: ::core::option::Option<u64>,
+    /// With the floating addresses, whether or not the node has them now.
+    #[prost(message, repeated, tag = "25")]
+    pub sip_addresses: ::prost::alloc::vec::Vec<AdvertisedSipAddress>,
+    /// The IP addresses that may move to the node.
+    #[prost(string, repeated, tag = "26")]
+    pub floating_ips: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Those of them that it has now.
+    #[prost(string, repeated, tag = "27")]
+    pub held_ips: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// Absent without TLS.
     #[prost(message, optional, tag = "140")]
     pub certificate: ::core::option::Option<CertificateReport>,
+}
+/// An address at which peers reach a SIP listener.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AdvertisedSipAddress {
+    /// As in Via, such as "UDP".
+    #[prost(string, tag = "1")]
+    pub transport: ::prost::alloc::string::String,
+    /// IP address and port.
+    #[prost(string, tag = "2")]
+    pub address: ::prost::alloc::string::String,
+    /// The one of `floating_ips` to which the address leads. Empty for a fixed address.
+    #[prost(string, tag = "3")]
+    pub floating_ip: ::prost::alloc::string::String,
 }
 /// Generated client implementations.
 pub mod nodes_client {

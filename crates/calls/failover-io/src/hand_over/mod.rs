@@ -102,6 +102,8 @@ pub struct LocalCall {
     pub mobility: Mobility,
     /// Whether the peer is at the other end of a connection, and so may open a new one when this node closes it.
     pub may_reconnect: bool,
+    /// Whether the call is at a floating address, and so follows that without an offer.
+    pub is_floating: bool,
 }
 
 /// Whether a call can move to another gateway.

@@ -27,6 +27,10 @@ const MAX_POSTPONEMENTS: u8 = 8;
 /// so the wait is short.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(3);
 
+/// How long a call waits for its floating address to leave a node that is no longer ready: two failed health checks, 2 s
+/// apart, and an election of VRRP.
+const ADDRESS_TIMEOUT: Duration = Duration::from_secs(5);
+
 /// A gateway that takes calls, unless it is full.
 #[derive(Clone, Debug)]
 pub(super) struct Vacancy {
@@ -54,6 +58,8 @@ struct Attempts {
     has_no_taker: bool,
     /// Whether no gateway was left to try, when they were last asked.
     has_no_candidate: bool,
+    /// See [`LocalCall::is_floating`]. The address may still save such a call after this node has stopped.
+    is_floating: bool,
 }
 
 impl Attempts {
@@ -70,7 +76,7 @@ impl Attempts {
     }
 
     fn is_hopeless(&self) -> bool {
-        self.is_refused || self.has_no_taker
+        (self.is_refused || self.has_no_taker) && !self.is_floating
     }
 
     fn may_take(&self, gateway: &Vacancy) -> bool {
@@ -83,6 +89,13 @@ impl Plan {
     pub(super) fn due<'a>(&mut self, calls: &'a [LocalCall], now: Instant) -> Vec<&'a LocalCall> {
         let live: HashSet<&CallId> = calls.iter().map(|call| &call.id).collect();
         self.0.retain(|id, _| live.contains(id));
+        for call in calls.iter().filter(|call| call.is_floating) {
+            self.0.entry(call.id.clone()).or_insert_with(|| Attempts {
+                not_before: Some(now + ADDRESS_TIMEOUT),
+                is_floating: true,
+                ..Attempts::default()
+            });
+        }
         calls
             .iter()
             .filter(|call| call.mobility == Mobility::Movable)
@@ -166,7 +179,7 @@ impl Plan {
         regions: &[Option<Region>],
         waited: Duration,
     ) -> bool {
-        if self.needs_reconnection(call) {
+        if self.moves_only_after_stop(call) {
             return false;
         }
         let may_move = regions
@@ -175,12 +188,13 @@ impl Plan {
         may_move || (call.mobility == Mobility::Unanswered && waited < ANSWER_TIMEOUT)
     }
 
-    /// Whether a call can only move when its peer connects again. The peer does so once this node has stopped.
-    fn needs_reconnection(&self, call: &LocalCall) -> bool {
+    /// Whether a call can only move when its peer connects again, or its address leaves. Both follow the stop of this node.
+    fn moves_only_after_stop(&self, call: &LocalCall) -> bool {
         match call.mobility {
             Mobility::Bound => true,
             Mobility::Movable => {
-                call.may_reconnect && self.0.get(&call.id).is_some_and(Attempts::is_out_of_reach)
+                (call.may_reconnect || call.is_floating)
+                    && self.0.get(&call.id).is_some_and(Attempts::is_out_of_reach)
             }
             Mobility::Unanswered | Mobility::Busy => false,
         }
@@ -199,6 +213,7 @@ mod tests {
 
     fn call(number: u8, regions: &[&str]) -> LocalCall {
         LocalCall {
+            is_floating: false,
             id: CallId::from_random(number.into()),
             residency: Residency::within(regions.iter().filter_map(|name| region(name))),
             mobility: Mobility::Movable,
@@ -338,5 +353,23 @@ mod tests {
                 "{may_reconnect} {outcome:?} {count}"
             );
         }
+    }
+
+    #[test]
+    fn floating_call_waits_for_its_address_and_outlasts_a_rejection() {
+        let calls = [LocalCall {
+            is_floating: true,
+            ..call(1, &[])
+        }];
+        let mut plan = Plan::default();
+        let now = Instant::now();
+        assert!(plan.due(&calls, now).is_empty());
+        assert!(plan.delays_stop(&calls[0], &[None], Duration::ZERO));
+        assert_eq!(plan.due(&calls, now + ADDRESS_TIMEOUT).len(), 1);
+        for node in [2, 3] {
+            plan.record(&calls[0].id, node, OfferOutcome::Refused, now);
+        }
+        assert!(plan.hopeless().is_empty());
+        assert!(!plan.delays_stop(&calls[0], &[None], ADDRESS_TIMEOUT));
     }
 }

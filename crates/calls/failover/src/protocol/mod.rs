@@ -4,6 +4,7 @@
 //! *survey* to *witnesses*, nodes that try to reach the primary too, and then takes the calls over by re-INVITE. Each
 //! take-over increases the call's *epoch*. The *adapter* is `tandem-failover-io`, which does the I/O.
 
+mod floating;
 mod take_over;
 
 use std::collections::BTreeSet;
@@ -25,7 +26,7 @@ use crate::tombstones::Tombstones;
 use crate::watchdog::Watchdog;
 use crate::{
     Batch, CallCopy, Config, Member, Members, NodeId, Output, Ownership, Process, Protection,
-    Recovered, Report, Request, Saved, StaleTerm, Survey, Topic,
+    Recovered, Rejection, Report, Request, Saved, Survey, Topic,
 };
 
 pub use take_over::End;
@@ -60,6 +61,8 @@ pub struct Protocol {
     /// The calls that this node's last process has removed from its disk shortly before its end.
     ended_before: BTreeSet<CallId>,
     notices: Notices,
+    /// When the copies are next compared with the floating addresses; `None` for at once.
+    follows_addresses_at: Option<Instant>,
     /// Cleared when the process shuts down.
     takes_over: bool,
     outputs: Outputs,
@@ -83,6 +86,7 @@ impl Protocol {
             tombstones: Tombstones::default(),
             ended_before: BTreeSet::new(),
             notices: Notices::default(),
+            follows_addresses_at: None,
             takes_over: true,
             outputs: Outputs::new(),
         }
@@ -122,6 +126,7 @@ impl Protocol {
     pub fn advance(&mut self, now: Instant) {
         if self.takes_over {
             self.watch_primaries(now);
+            self.follow_addresses(now);
         }
         if !self.config.is_clustered {
             return;
@@ -158,8 +163,8 @@ impl Protocol {
     /// to the report.
     ///
     /// # Errors
-    /// [`StaleTerm`] for a batch that has been overtaken.
-    pub fn handle_request(&mut self, request: Request, now: Instant) -> Result<Report, StaleTerm> {
+    /// [`Rejection`].
+    pub fn handle_request(&mut self, request: Request, now: Instant) -> Result<Report, Rejection> {
         match request {
             Request::Store {
                 term,
@@ -167,6 +172,7 @@ impl Protocol {
                 batch,
             } => self.store(term, refresh_interval, batch, now)?,
             Request::Release { primary, term } => self.held.release(primary, term),
+            Request::Survey(survey) if self.is_tied(&survey) => return Err(Rejection::Tie),
             Request::Survey(survey) => {
                 self.note_rival(&survey);
                 return Ok(self.report(&survey));
@@ -293,9 +299,9 @@ impl Protocol {
         refresh_interval: Duration,
         mut batch: Batch,
         now: Instant,
-    ) -> Result<(), StaleTerm> {
+    ) -> Result<(), Rejection> {
         if !self.takes_over {
-            return Err(StaleTerm);
+            return Err(Rejection::StaleTerm);
         }
         let primary = batch.primary;
         // A primary that this node was never a standby of has no other reason to ask it.
@@ -310,6 +316,7 @@ impl Protocol {
             // The primary may not know yet that this node has restarted in another region.
             .map(|(id, copy)| (id, copy.for_region(region)))
             .collect();
+        self.abandon_outdated_checks(&batch);
         self.held
             .store(self.process.node, term, refresh_interval, batch, now)?;
         if self.watchdog.is_suspect(primary) {
@@ -376,6 +383,12 @@ impl Protocol {
         self.own.save(id, saved)
     }
 
+    /// The last state of a call of this process.
+    #[must_use]
+    pub fn saved(&self, id: &CallId) -> Option<Saved> {
+        Some(self.own.get(id)?.copy.saved.clone())
+    }
+
     /// Copies a call once more, under the new id `bye`, while its BYE waits for a response. If this process fails before
     /// [`Self::end_bye`], others send the BYE. Returns `false` for a call without a copy.
     ///
@@ -407,6 +420,12 @@ impl Protocol {
         // A standby that has heard this process lately cannot have acted, so usually nobody is asked.
         let mut nodes = self.standbys.overdue(self.config.silence_timeout, now);
         nodes.extend(self.own.get(id).and_then(|call| call.offered_to));
+        // A standby that has got a floating address does not wait for silence.
+        nodes.extend(
+            self.standbys
+                .fed()
+                .filter(|node| self.members.shares_floating_ip(*node)),
+        );
         let round = self.fence.ask(nodes, self.own.version(), now);
         self.own.await_round(id, round);
     }
@@ -420,7 +439,8 @@ impl Protocol {
         let ownership = self.fence.ownership(call);
         // A standby may act before the batch that it has missed times out here.
         let overdue = self.standbys.overdue(self.config.silence_timeout, now);
-        if ownership == Ownership::Certain && !overdue.is_empty() {
+        let may_move = !overdue.is_empty() || self.has_lost_address(call, now);
+        if ownership == Ownership::Certain && may_move {
             return Ownership::InDoubt;
         }
         ownership
@@ -453,6 +473,10 @@ impl Protocol {
         }
         // A standby that has missed this process stores its batches, too, although it may have taken the call over.
         let may_have_moved = self.ownership(id, now) == Ownership::Moved
+            || self
+                .own
+                .get(id)
+                .is_some_and(|call| self.has_lost_address(call, now))
             || self.tombstones.after(id, barrier.epoch).is_some()
             || self.standbys.fed().any(|node| self.fence.doubts(node));
         !may_have_moved

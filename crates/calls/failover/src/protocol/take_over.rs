@@ -13,13 +13,13 @@ use tandem_model::CallId;
 
 use super::Protocol;
 use crate::held::Setback;
-use crate::own::{Attempt, OwnCall, State};
+use crate::own::{Attempt, AttemptKind, OwnCall, State};
 use crate::probe_round::{Failure, Finding};
 use crate::tombstones::Tombstone;
 use crate::verdict::{Case, Verdict};
 use crate::{
-    Advice, CallCopy, Decision, LostCall, NodeId, Notice, NoticeKind, Orphan, Output, Process,
-    Report,
+    Advice, Approach, CallCopy, Decision, LostCall, NodeId, Notice, NoticeKind, Orphan, Output,
+    Process, Report, Survey,
 };
 
 /// Whether this process must report the end of a call.
@@ -68,10 +68,20 @@ impl Protocol {
             return;
         };
         self.own.change(id, |call| call.state = State::Carried);
-        if !attempt.is_planned && self.members.has_ended(attempt.former) {
+        if !attempt.is_planned() && self.members.has_ended(attempt.former) {
             self.fence.doubt_former_primary(attempt.former.node);
         }
         if let Some(copy) = self.own.get(id).map(|call| call.copy.clone()) {
+            // The doubts of this node's last process have ended with it.
+            if attempt.former.node == self.process.node {
+                for &node in copy
+                    .parties
+                    .iter()
+                    .filter(|node| !self.members.may_run(**node))
+                {
+                    self.fence.doubt_former_primary(node);
+                }
+            }
             self.announce(id, &copy, NoticeKind::Moved, attempt.former.node);
         }
     }
@@ -114,8 +124,17 @@ impl Protocol {
         let Some(attempt) = call.attempt() else {
             return;
         };
+        if attempt.is_check() {
+            match self.held.get_mut(attempt.former) {
+                Some(replica) if attempt.is_withdrawn => replica.floating_mut().forget_check(id),
+                Some(replica) if attempt.is_refused => replica.give_up_address(id),
+                Some(_) | None => {}
+            }
+            // The peer has seen no new CSeq number, so the primary needs no notice.
+            return;
+        }
         if !attempt.is_withdrawn
-            && !attempt.is_planned
+            && !attempt.is_planned()
             && let Some(replica) = self.held.get_mut(attempt.former)
         {
             let setback = if attempt.is_refused {
@@ -243,7 +262,7 @@ impl Protocol {
             // The copy from which this process is trying has turned out to be obsolete.
             let attempt = self.own.get(id).and_then(OwnCall::attempt);
             if attempt.is_some_and(|attempt| {
-                attempt.former == primary && attempt.is_contested && !attempt.is_planned
+                attempt.former == primary && attempt.is_contested && !attempt.is_planned()
             }) {
                 self.withdraw(id);
             }
@@ -265,7 +284,7 @@ impl Protocol {
 
     /// Stops the re-INVITEs for the calls of a primary that has been heard again.
     pub(super) fn withdraw_from(&mut self, primary: Process) {
-        let is_meant = |attempt: Attempt| attempt.former == primary && !attempt.is_planned;
+        let is_meant = |attempt: Attempt| attempt.former == primary && !attempt.is_planned();
         let trying = self
             .own
             .iter()
@@ -275,7 +294,7 @@ impl Protocol {
         }
     }
 
-    fn withdraw(&mut self, id: &CallId) {
+    pub(super) fn withdraw(&mut self, id: &CallId) {
         let attempt = self.own.get(id).and_then(OwnCall::attempt);
         let Some(mut attempt) = attempt.filter(|attempt| !attempt.is_withdrawn) else {
             return;
@@ -309,13 +328,7 @@ impl Protocol {
         };
         let copies = replica.copies().iter();
         let verdicts: Vec<_> = copies
-            .map(|(id, copy)| {
-                (
-                    id.clone(),
-                    case.verdict(id, copy),
-                    case.may_be_partition(id),
-                )
-            })
+            .map(|(id, copy)| (id.clone(), case.verdict(id, copy), case.approach(id)))
             .filter(|(_, verdict, _)| *verdict != Verdict::Wait)
             .collect();
         let copies = replica.copies().iter();
@@ -327,8 +340,8 @@ impl Protocol {
             self.reopen_contest(primary, id);
         }
         let mut calls = 0;
-        for (id, verdict, may_be_partition) in verdicts {
-            calls += usize::from(self.carry_out(primary, &id, verdict, may_be_partition, now));
+        for (id, verdict, approach) in verdicts {
+            calls += usize::from(self.carry_out(primary, &id, verdict, approach, now));
         }
         if calls > 0 {
             let node = primary.node;
@@ -343,7 +356,7 @@ impl Protocol {
         primary: Process,
         id: &CallId,
         verdict: Verdict,
-        may_be_partition: bool,
+        approach: Approach,
         now: Instant,
     ) -> bool {
         let Some(replica) = self.held.get(primary) else {
@@ -361,10 +374,10 @@ impl Protocol {
             }
             return false;
         }
-        // Each standby skips the epochs of those ahead of it, which may have sent re-INVITEs before they failed. The
-        // peer may also have seen those of this node, whose responses were lost.
-        let skipped = replica.rank().saturating_add(replica.failed_attempts(id));
-        let epochs = skipped.saturating_add(1);
+        if verdict == Verdict::Contest && self.awaits_check(replica, id, &copy) {
+            return false;
+        }
+        let epochs = replica.next_epochs(id);
         let outage = replica.outage(now);
         copy.add_parties(replica.line().iter().copied());
 
@@ -391,10 +404,14 @@ impl Protocol {
             }));
             return true;
         }
+        if verdict == Verdict::TakeOver {
+            // This attempt is copied, and must not begin a new wait for the address at the standbys.
+            copy.saved.floating_port = None;
+        }
         let attempt = Attempt::after_failure(primary, verdict == Verdict::Contest);
         let orphan = Orphan {
             outage,
-            may_be_partition,
+            approach,
             ..self.begin_attempt(id, copy, epochs, attempt)
         };
         self.outputs.push_back(Output::Resume(orphan));
@@ -429,16 +446,22 @@ impl Protocol {
         let Some(mut attempt) = self.own.get(id).and_then(OwnCall::attempt) else {
             return;
         };
-        if attempt.former == primary && attempt.is_contested && !attempt.is_withdrawn {
+        if attempt.former == primary
+            && attempt.is_contested
+            && !attempt.is_withdrawn
+            && !attempt.is_check()
+        {
             attempt.is_contested = false;
-            self.own
-                .change(id, |call| call.state = State::Trying(attempt));
+            self.own.change(id, |call| {
+                call.state = State::Trying(attempt);
+                call.copy.saved.floating_port = None;
+            });
             self.outputs
                 .push_back(Output::Advise(id.clone(), Advice::Uncontested));
         }
     }
 
-    fn begin_attempt(
+    pub(super) fn begin_attempt(
         &mut self,
         id: &CallId,
         mut copy: CallCopy,
@@ -452,7 +475,7 @@ impl Protocol {
             state: copy.saved.state.clone(),
             take_overs: copy.epoch.saturating_sub(copy.saved_epoch),
             outage: Duration::ZERO,
-            may_be_partition: false,
+            approach: Approach::Reinvite,
         };
         let call = OwnCall {
             copy,
@@ -477,7 +500,7 @@ impl Protocol {
         }
     }
 
-    fn record_own(&mut self, id: &CallId, tombstone: Tombstone) {
+    pub(super) fn record_own(&mut self, id: &CallId, tombstone: Tombstone) {
         self.record(id, tombstone);
         self.tombstones.persist(id, tombstone);
     }
@@ -593,6 +616,19 @@ impl Protocol {
         }
     }
 
+    /// Whether a primary asks for a call that the peer has also let this process take over, in the same epoch.
+    pub(super) fn is_tied(&self, survey: &Survey) -> bool {
+        let is_tied = |(id, epoch): &(CallId, u32)| {
+            let own_move = self.tombstones.after(id, 0);
+            self.own.get(id).is_some_and(|call| match call.state {
+                State::Carried => call.copy.epoch == *epoch,
+                State::Trying(attempt) => attempt.kind == AttemptKind::TieBreak,
+                State::Reported | State::Superseded => false,
+            }) && own_move.is_some_and(|tombstone| tombstone.epoch == *epoch)
+        };
+        survey.asker.is_none() && survey.epochs.iter().any(is_tied)
+    }
+
     /// The peer has accepted two nodes in one epoch, and nobody knows which it has followed last. The node with the
     /// lower id asks it again.
     fn break_tie(&mut self, other: NodeId, notice: &Notice) {
@@ -603,10 +639,20 @@ impl Protocol {
             return;
         };
         copy.add_parties([other]);
-        let attempt = Attempt::planned(Process {
+        // A re-INVITE could lose such a call. If the other node gets the peer's packets, its next check wins the call back.
+        if copy.saved.floating_port.is_some() {
+            copy.epoch = copy.epoch.saturating_add(1);
+            self.own.change(&notice.id, |call| call.copy = copy.clone());
+            return self.announce(&notice.id, &copy, NoticeKind::Moved, other);
+        }
+        let rival = Process {
             node: other,
             ..Process::default()
-        });
+        };
+        let attempt = Attempt {
+            kind: AttemptKind::TieBreak,
+            ..Attempt::planned(rival)
+        };
         let orphan = self.begin_attempt(&notice.id, copy, 1, attempt);
         self.outputs.push_back(Output::Resume(orphan));
     }

@@ -1,5 +1,7 @@
 //! The peers of the calls, and the reports of their ends.
 
+use crate::network::Network;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use tandem_failover::{NodeId, Process};
@@ -33,6 +35,8 @@ pub(crate) struct Call {
     /// The first call of the conversation, if that has two.
     pub(crate) bridge: Option<CallId>,
     pub(crate) sbc: Option<Sbc>,
+    /// Whether the peer sends to the floating address, and so follows every process that has the call there.
+    pub(crate) is_floating: bool,
     /// The process whose INVITE or re-INVITE the peer has accepted last.
     pub(crate) follows: Process,
     /// The process that gets the peer's audio; `None` until an SBC that latches has received a packet.
@@ -50,13 +54,36 @@ pub(crate) struct Call {
     pub(crate) unheard_reporters: BTreeSet<Process>,
 }
 
+/// The sender of a request.
+#[derive(Clone, Copy)]
+pub(crate) struct Source {
+    pub(crate) process: Process,
+    /// Whether it sends from the floating address.
+    pub(crate) is_floating: bool,
+}
+
+impl Source {
+    /// Whether a peer at this host gets the requests, and its own packets arrive.
+    pub(crate) fn reaches(self, host: NodeId, network: &Network) -> bool {
+        let node = self.process.node;
+        network.connects(node, host) && (!self.is_floating || network.route() == Some(node))
+    }
+}
+
 impl Call {
-    pub(crate) fn reinvite(&mut self, from: Process, sequence: u32) -> Option<u16> {
-        let accepts = self.manner == Manner::Accepts || from.node == self.follows.node;
+    /// Whether the peer already talks to the address of this source.
+    fn knows(&self, from: Source) -> bool {
+        from.is_floating == self.is_floating
+            && (from.is_floating || from.process.node == self.follows.node)
+    }
+
+    pub(crate) fn reinvite(&mut self, from: Source, sequence: u32) -> Option<u16> {
+        let accepts = self.manner == Manner::Accepts || self.knows(from);
         match self.request(from, sequence)? {
             200 if accepts => {
-                self.follows = from;
-                self.sends_to = Some(from).filter(|_| self.sbc != Some(Sbc::Latches));
+                self.follows = from.process;
+                self.is_floating = from.is_floating;
+                self.sends_to = Some(from.process).filter(|_| self.sbc != Some(Sbc::Latches));
                 self.offers += 1;
                 self.accepted_sequence = sequence;
                 Some(200)
@@ -66,13 +93,13 @@ impl Call {
         }
     }
 
-    pub(crate) fn bye(&mut self, from: Process, sequence: u32) {
+    pub(crate) fn bye(&mut self, from: Source, sequence: u32) {
         self.is_over |= self.request(from, sequence) == Some(200);
     }
 
     /// The status for a request in the dialog; `None` without a response.
-    pub(crate) fn request(&mut self, from: Process, sequence: u32) -> Option<u16> {
-        if self.manner == Manner::Deaf && from.node != self.follows.node {
+    pub(crate) fn request(&mut self, from: Source, sequence: u32) -> Option<u16> {
+        if self.manner == Manner::Deaf && !self.knows(from) {
             return None;
         }
         // Some peers accept a repeated number, which RFC 3261 §12.2.2 does not forbid.

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use tandem_failover::{Health, Member, NodeId};
 
+use crate::floating::may_get_address;
 use crate::network::{region_name, region_of, round_trip};
 
 /// The time between two probes.
@@ -23,11 +24,12 @@ pub(crate) struct Detector {
 }
 
 impl Detector {
-    pub(crate) fn new(own: NodeId, other: NodeId) -> Self {
+    pub(crate) fn new(own: NodeId, other: NodeId, has_floating_ip: bool) -> Self {
         let member = Member {
             region: Some(region_name(region_of(other))),
             is_gateway: crate::world::is_gateway(other),
             is_draining: false,
+            shares_floating_ip: has_floating_ip && may_get_address(own) && may_get_address(other),
             health: Health::Silent,
             incarnation: None,
             round_trip: round_trip(own, other),

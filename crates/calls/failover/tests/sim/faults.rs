@@ -8,6 +8,7 @@ use tandem_failover::NodeId;
 use tandem_model::CallId;
 
 use crate::calls::{Manner, Sbc};
+use crate::floating::may_get_address;
 use crate::network::{RegionId, peers_of, region_of};
 use crate::world::{World, is_gateway};
 
@@ -35,6 +36,11 @@ pub(crate) enum Fault {
     Loss,
     Heal,
     HandOver(NodeId, NodeId),
+    /// The floating address leaves all other hosts, and goes to this one.
+    MoveAddress(NodeId),
+    /// This host gets the floating address and its packets, and the others keep the address.
+    ShareAddress(NodeId),
+    RemoveAddress,
 }
 
 impl Fault {
@@ -68,6 +74,9 @@ impl Fault {
             Self::Loss => world.network.set_loss(0.1),
             Self::Heal => world.network.heal(),
             Self::HandOver(from, to) => world.hand_over(from, to),
+            Self::MoveAddress(node) => world.network.holders = vec![node],
+            Self::ShareAddress(node) => world.network.holders.push(node),
+            Self::RemoveAddress => world.network.holders.clear(),
         }
     }
 
@@ -114,6 +123,8 @@ pub(crate) enum Mix {
     Full,
     /// SBCs before most peers, and gateways that lose their cluster while they still reach those.
     Sbcs,
+    /// A floating address that moves late, twice, to two hosts, and not at all.
+    Addresses,
 }
 
 /// Starts and ends calls, and injects faults between them.
@@ -122,7 +133,7 @@ pub(crate) fn run_schedule(world: &mut World, mix: Mix) {
         match (start_call(world), mix) {
             (Some(id), Mix::Full) => add_other_party(world, &id),
             (Some(id), Mix::Sbcs) => add_sbc(world, &id),
-            (Some(_), Mix::Plain) | (None, _) => {}
+            (Some(_), Mix::Plain | Mix::Addresses) | (None, _) => {}
         }
         if world.random.random_bool(0.3)
             && let Some(id) = world.calls.ids().choose(&mut world.random)
@@ -134,6 +145,9 @@ pub(crate) fn run_schedule(world: &mut World, mix: Mix) {
         {
             let is_end = world.random.random_bool(0.2);
             world.request(id, is_end);
+        }
+        if mix == Mix::Addresses && world.random.random_bool(0.3) {
+            move_address(world);
         }
         let pause = Duration::from_millis(world.random.random_range(10..2000));
         world.run_for(pause);
@@ -149,6 +163,20 @@ pub(crate) fn run_schedule(world: &mut World, mix: Mix) {
             }
         }
     }
+}
+
+fn move_address(world: &mut World) {
+    let mut nodes = world.members();
+    nodes.retain(|node| may_get_address(*node));
+    let fault = match (
+        nodes.choose(&mut world.random),
+        world.random.random_range(0..6),
+    ) {
+        (Some(&node), 0..3) => Fault::MoveAddress(node),
+        (Some(&node), 3..5) => Fault::ShareAddress(node),
+        _ => Fault::RemoveAddress,
+    };
+    fault.inject(world);
 }
 
 /// Starts a call at a random node, if that is a gateway and awake.

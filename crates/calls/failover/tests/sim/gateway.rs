@@ -4,12 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use tandem_failover::{
-    Advice, AudioCheck, AudioStep, Config, End, EndGuard, LostCall, MovedAudio, Observation,
-    Orphan, Ownership, PeerAudio, Process, Protocol, Saved,
+    ADDRESS_CHECK_TIMEOUT, Advice, Approach, AudioCheck, AudioStep, Config, End, EndGuard,
+    FloatingPort, LostCall, MovedAudio, Observation, Orphan, Ownership, PeerAudio, PortState,
+    Process, Protocol, Saved,
 };
 use tandem_model::{CallId, ReasonCode};
 
-use crate::calls::{Calls, Sbc};
+use crate::calls::{Calls, Sbc, Source};
+use crate::floating::FLOATING_IP;
 use crate::network::{Network, region_name, region_of};
 
 const SKIPPED_REQUESTS: u32 = 1_000;
@@ -33,6 +35,9 @@ pub(crate) struct Gateway {
 }
 
 struct LiveCall {
+    source: Source,
+    /// Whether the copy shows that the audio at the floating address has stopped.
+    is_stalled: bool,
     state: SavedState,
     /// `None` once the peer has accepted this gateway.
     attempt: Option<Attempt>,
@@ -73,19 +78,30 @@ impl SavedState {
         })
     }
 
-    fn save(self, id: &CallId, cx: &mut Context<'_>) {
-        let octets = [self.sequence, self.changes].map(u32::to_be_bytes);
+    fn skip(mut self, epochs: u32) -> Self {
+        self.sequence += SKIPPED_REQUESTS * epochs;
+        self
+    }
+}
+
+impl LiveCall {
+    fn save(&self, id: &CallId, cx: &mut Context<'_>) {
+        let octets = [self.state.sequence, self.state.changes].map(u32::to_be_bytes);
+        let port = FloatingPort {
+            address: (FLOATING_IP, 10_000).into(),
+            state: if self.is_stalled {
+                PortState::Stalled
+            } else {
+                PortState::Active
+            },
+        };
         let saved = Saved {
             state: octets.concat().into(),
             residency: cx.calls.get(id).residency.clone(),
             outline: "outline".into(),
+            floating_port: self.source.is_floating.then_some(port),
         };
         cx.protocol.save(id, saved);
-    }
-
-    fn skip(mut self, epochs: u32) -> Self {
-        self.sequence += SKIPPED_REQUESTS * epochs;
-        self
     }
 }
 
@@ -126,22 +142,37 @@ impl Gateway {
             sequence: 1,
             changes: 0,
         };
-        self.add(id, state, None, cx);
-        state.save(id, cx);
+        let source = self.source(cx.calls.get(id).is_floating);
+        self.add(id, source, state, None, cx);
+        self.calls[id].save(id, cx);
     }
 
     pub(crate) fn resume(&mut self, orphan: &Orphan, cx: &mut Context<'_>) {
         let state = SavedState::read(&orphan.state).expect("state");
-        let attempt = Attempt {
-            invites_at: (!orphan.may_be_partition).then_some(cx.now),
-            gives_up_at: cx.now + ATTEMPT_TIMEOUT,
+        let source = self.source(matches!(orphan.approach, Approach::AtAddress { .. }));
+        let timeout = if source.is_floating {
+            ADDRESS_CHECK_TIMEOUT
+        } else {
+            ATTEMPT_TIMEOUT
         };
-        self.add(&orphan.id, state.skip(orphan.take_overs), Some(attempt), cx);
+        let attempt = Attempt {
+            invites_at: (orphan.approach != Approach::ProbeFirst).then_some(cx.now),
+            gives_up_at: cx.now + timeout,
+        };
+        self.add(
+            &orphan.id,
+            source,
+            state.skip(orphan.take_overs),
+            Some(attempt),
+            cx,
+        );
     }
 
     pub(crate) fn report_lost(&self, call: &LostCall, cx: &mut Context<'_>) {
         if let Some(state) = SavedState::read(&call.saved.state) {
-            self.send_bye(&call.id, state.skip(call.take_overs), cx);
+            let has_address = cx.network.holders.contains(&self.process.node);
+            let source = self.source(has_address && call.saved.floating_port.is_some());
+            send_bye(&call.id, source, state.skip(call.take_overs), cx);
         }
         if !call.is_reported {
             cx.calls.get(&call.id).reporters.push(self.process);
@@ -153,11 +184,14 @@ impl Gateway {
             return;
         };
         match (advice, &mut call.attempt) {
-            (Advice::Withdraw, Some(attempt)) => attempt.gives_up_at = cx.now,
-            (Advice::Withdraw | Advice::Uncontested, _) => {}
+            (Advice::Withdraw | Advice::Abandon, Some(attempt)) => attempt.gives_up_at = cx.now,
+            (
+                Advice::Withdraw | Advice::Abandon | Advice::Uncontested | Advice::Address { .. },
+                _,
+            ) => {}
             (Advice::Skip(epochs), _) => {
                 call.state = call.state.skip(epochs);
-                call.state.save(id, cx);
+                call.save(id, cx);
             }
         }
     }
@@ -190,10 +224,10 @@ impl Gateway {
 
     /// Changes a call for an API client, and returns the number of the change.
     pub(crate) fn change(&mut self, id: &CallId, cx: &mut Context<'_>) -> u32 {
-        let state = &mut self.calls.get_mut(id).expect("a call").state;
-        state.changes += 1;
-        state.save(id, cx);
-        state.changes
+        let call = self.calls.get_mut(id).expect("a call");
+        call.state.changes += 1;
+        call.save(id, cx);
+        call.state.changes
     }
 
     /// Ends a call as soon as this gateway may.
@@ -220,9 +254,17 @@ impl Gateway {
         }
     }
 
+    fn source(&self, is_floating: bool) -> Source {
+        Source {
+            process: self.process,
+            is_floating,
+        }
+    }
+
     fn add(
         &mut self,
         id: &CallId,
+        source: Source,
         state: SavedState,
         attempt: Option<Attempt>,
         cx: &mut Context<'_>,
@@ -235,6 +277,8 @@ impl Gateway {
             self.process
         );
         let call = LiveCall {
+            source,
+            is_stalled: false,
             state,
             attempt,
             heard_at: cx.now,
@@ -255,9 +299,13 @@ impl Gateway {
         let peer = cx.calls.get(id);
         if cx.now < attempt.gives_up_at {
             let status = match attempt.invites_at {
-                _ if !cx.network.connects(self.process.node, peer.host) => None,
-                None => peer.request(self.process, call.state.sequence),
-                Some(at) if cx.now >= at => peer.reinvite(self.process, call.state.sequence),
+                _ if !call.source.reaches(peer.host, cx.network) => None,
+                // Every sign of the peer will do, whatever becomes of the re-INVITE.
+                _ if call.source.is_floating => peer
+                    .reinvite(call.source, call.state.sequence)
+                    .map(|status| if status == 481 { status } else { 200 }),
+                None => peer.request(call.source, call.state.sequence),
+                Some(at) if cx.now >= at => peer.reinvite(call.source, call.state.sequence),
                 Some(_) => None,
             };
             match status {
@@ -276,7 +324,7 @@ impl Gateway {
                     call.audio_check = (peer.sbc == Some(Sbc::Latches))
                         .then(|| AudioCheck::new(PeerAudio::Steady, max_outage, cx.now));
                     cx.protocol.confirm(id);
-                    return call.state.save(id, cx);
+                    return call.save(id, cx);
                 }
                 Some(_) => cx.protocol.note_refusal(id),
             }
@@ -285,7 +333,7 @@ impl Gateway {
             cx.protocol.give_back(id);
             self.calls.remove(id);
         } else {
-            self.send_bye(id, self.calls[id].state, cx);
+            send_bye(id, call.source, call.state, cx);
             self.end(id, cx);
         }
     }
@@ -294,7 +342,11 @@ impl Gateway {
     fn listen(&mut self, id: &CallId, cx: &mut Context<'_>) -> bool {
         let call = self.calls.get_mut(id).expect("a call");
         let peer = cx.calls.get(id);
-        let is_reached = cx.network.connects(self.process.node, peer.host);
+        let is_reached = call.source.reaches(peer.host, cx.network);
+        if is_reached && call.source.is_floating && peer.is_floating {
+            peer.follows = self.process;
+            peer.sends_to = Some(self.process);
+        }
         if is_reached && cx.now >= call.sends_from {
             peer.sends_to.get_or_insert(self.process);
         }
@@ -315,11 +367,15 @@ impl Gateway {
         }
         let is_flowing = cx.now < call.heard_at + STALL_TIMEOUT;
         call.guard.handle_media(is_flowing);
+        if call.source.is_floating && call.is_stalled == is_flowing {
+            call.is_stalled = !is_flowing;
+            call.save(id, cx);
+        }
         if is_flowing || !is_reached {
             return false;
         }
         let ownership = cx.protocol.ownership(id, cx.now);
-        let status = peer.request(self.process, call.state.sequence);
+        let status = cx.calls.get(id).request(call.source, call.state.sequence);
         status.is_some_and(|status| call.guard.handle_probe(status, ownership))
     }
 
@@ -343,8 +399,8 @@ impl Gateway {
             Some(AudioStep::Offer) => {
                 check.handle_offer_outcome(cx.now);
                 let peer = cx.calls.get(id);
-                if cx.network.connects(self.process.node, peer.host) {
-                    peer.reinvite(self.process, call.state.sequence);
+                if call.source.reaches(peer.host, cx.network) {
+                    peer.reinvite(call.source, call.state.sequence);
                 }
             }
             Some(AudioStep::Report) if check.verdict() == MovedAudio::Missing => {
@@ -374,15 +430,8 @@ impl Gateway {
         if call.guard.take().is_some() && ownership == Ownership::InDoubt {
             state = state.skip(MAX_TRIED_EPOCHS);
         }
-        self.send_bye(id, state, cx);
+        send_bye(id, call.source, state, cx);
         self.end(id, cx);
-    }
-
-    fn send_bye(&self, id: &CallId, state: SavedState, cx: &mut Context<'_>) {
-        let peer = cx.calls.get(id);
-        if cx.network.connects(self.process.node, peer.host) {
-            peer.bye(self.process, state.sequence + 1);
-        }
     }
 
     fn drop_call(&mut self, id: &CallId, cx: &mut Context<'_>) {
@@ -393,8 +442,19 @@ impl Gateway {
     fn end(&mut self, id: &CallId, cx: &mut Context<'_>) {
         self.calls.remove(id);
         self.ended.insert(id.clone());
+        cx.protocol.close_dialog(id, cx.now);
         if cx.protocol.end(id) == End::Report {
             cx.calls.get(id).reporters.push(self.process);
         }
+    }
+}
+
+fn send_bye(id: &CallId, source: Source, state: SavedState, cx: &mut Context<'_>) {
+    let peer = cx.calls.get(id);
+    let node = source.process.node;
+    // A BYE ends the call even if its response goes to another host.
+    let has_address = !source.is_floating || cx.network.holders.contains(&node);
+    if has_address && cx.network.connects(node, peer.host) {
+        peer.bye(source, state.sequence + 1);
     }
 }

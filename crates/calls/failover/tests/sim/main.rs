@@ -5,6 +5,7 @@
 mod calls;
 mod detector;
 mod faults;
+mod floating;
 mod gateway;
 mod network;
 mod world;
@@ -54,7 +55,11 @@ fn run_seed(seed: u64) {
 
 fn run_mix(seed: u64, mix: Mix) {
     let layout = LAYOUTS[usize::try_from(seed).expect("a small seed") % LAYOUTS.len()];
-    let mut world = World::new(seed, layout);
+    let mut world = if mix == Mix::Addresses {
+        World::with_floating_address(seed, layout)
+    } else {
+        World::new(seed, layout)
+    };
     faults::run_schedule(&mut world, mix);
     world.heal_and_check();
 }
@@ -70,11 +75,15 @@ fn random_faults_behind_sbcs() {
 }
 
 fn run_seeds(mix: Mix) {
+    for_each_seed(|seed| run_mix(seed, mix));
+}
+
+fn for_each_seed(run: impl Fn(u64) + std::panic::RefUnwindSafe) {
     let seeds = match setting("SIM_SEED") {
         Some(seed) => seed..seed + 1,
         None => 0..setting("SIM_SEEDS").unwrap_or(SEEDS),
     };
-    let has_failed = |seed: &u64| std::panic::catch_unwind(|| run_mix(*seed, mix)).is_err();
+    let has_failed = |seed: &u64| std::panic::catch_unwind(|| run(*seed)).is_err();
     let failed: Vec<u64> = seeds.filter(has_failed).collect();
     assert!(failed.is_empty(), "these seeds have failed: {failed:?}");
 }

@@ -40,6 +40,8 @@ pub(crate) struct Network {
     /// The share of messages between nodes that are lost; as many are late.
     loss: f64,
     sent: usize,
+    /// The hosts that have the floating address. Its packets go to the last, which has announced it most recently.
+    pub(crate) holders: Vec<NodeId>,
 }
 
 impl Network {
@@ -58,6 +60,11 @@ impl Network {
 
     pub(crate) fn connects(&self, one: NodeId, other: NodeId) -> bool {
         !self.cuts.contains(&[one, other]) && !self.cuts.contains(&[other, one])
+    }
+
+    /// The host that gets the packets for the floating address.
+    pub(crate) fn route(&self) -> Option<NodeId> {
+        self.holders.last().copied()
     }
 
     /// The time that a message takes; `None` if it is lost.

@@ -455,7 +455,7 @@ impl LiveCall {
             .end_reason(reason, self.profile(), cx.services, cx.now);
         self.agent.finish(&self.id, cx.services, cx.now);
         self.failover
-            .end(&self.id, self.slot, cx.failover, cx.services);
+            .end(&self.id, reason, self.slot, cx.failover, cx.services);
         cx.siprec.end(&self.id, cx.endpoint, cx.now);
         script::end(self, reason, cx);
         fallback_call::end(self, reason, cx);

@@ -10,7 +10,7 @@ use tandem_rooms::Key;
 use tandem_rtp_io::MediaEvent;
 use tandem_sip_proto::Reply;
 
-use super::failover::{self, in_place};
+use super::failover;
 use super::media::dtmf::{self, DtmfSource};
 use super::media::trace;
 use super::outbound::early_media;
@@ -54,7 +54,7 @@ pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContex
                 call.apply_stream(stream, cx.services);
             }
         }
-        MediaEvent::Latched(_) => {
+        MediaEvent::Latched(source) => {
             tracing::debug!(call = %call.id, "media of the peer has arrived");
             // A caller that sends media has received the 200.
             if let Some(invite) = call.side.received_invite() {
@@ -62,10 +62,7 @@ pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContex
             }
             early_media::handle_arrival(call, cx.services);
             call.confirm_by_media(cx);
-            if call.failover.is_in_place() {
-                in_place::keep_former_stream(call, cx.services);
-                call.drive(cx);
-            }
+            failover::handle_source(call, source, cx);
         }
         MediaEvent::Digit(key) => handle_key(call, DtmfSource::Events, key, cx),
         MediaEvent::DtmfDetected(key) => handle_key(call, DtmfSource::Tone, key, cx),

@@ -13,7 +13,7 @@
 
 use std::net::IpAddr;
 
-use tandem_sip_io::{Locals, LookupResult};
+use tandem_sip_io::{Locals, LookupResult, Resolver};
 use tandem_sip_proto::locate::{Destination, Target};
 use tandem_sip_proto::{Dialog, Flow, PeerServers, Transport};
 
@@ -47,6 +47,7 @@ pub(super) fn look_up(call: &mut LiveCall, node: LocalNode<'_>) {
     let slot = call.slot;
     // These count for the peer, so that its calls cannot use up the share of a trunk's name.
     let owner = source.peer.ip().to_string();
+    let resolver = resolver.with_source(fixed_source(call, resolver.locals()));
     resolver.look_up_all(&owner, destinations, move |found| {
         let mut found = found.into_iter().map(LookupResult::unwrap_or_default);
         let located = LocatedHop {
@@ -56,6 +57,16 @@ pub(super) fn look_up(call: &mut LiveCall, node: LocalNode<'_>) {
         };
         command_sender.reply(GatewayCommand::NextHop(slot.number(), Box::new(located)));
     });
+}
+
+/// The address from which all requests of a call must leave, to whichever server: a floating one, or its trunk's `source_ip`.
+fn fixed_source(call: &LiveCall, locals: &Locals) -> Option<IpAddr> {
+    let local = call.peer.flow().local.ip();
+    match &call.side {
+        // After a failover by re-INVITE, this is no longer the address that the trunk names.
+        Side::Outbound(outbound) if outbound.request().source_ip().is_some() => Some(local),
+        Side::Inbound(_) | Side::Outbound(_) => locals.floating_ip(local),
+    }
 }
 
 /// The hosts of the outbound trunks that may be those of a call's carrier. Empty if they could not tell anything new.
@@ -227,12 +238,15 @@ pub(super) fn restore(
     tls_names: &[String],
     node: LocalNode<'_>,
 ) {
-    let (Some(resolver), Some(dialog)) = (node.resolver, call.side.dialog()) else {
+    let Some(locals) = node.resolver.map(Resolver::locals) else {
         return;
     };
-    let locals = resolver.locals();
+    let source = fixed_source(call, locals);
+    let Some(dialog) = call.side.dialog() else {
+        return;
+    };
     let name = tls_names.first().map_or("", String::as_str);
-    let flow = |server: &Target| locals.flow(server.transport, server.address, name);
+    let flow = |server: &Target| locals.flow_from(source, server.transport, server.address, name);
     let tls_names = tls_names.iter().filter_map(|name| locals.peer_name(name));
     dialog.set_servers(PeerServers {
         flows: servers.iter().filter_map(flow).collect(),

@@ -66,6 +66,16 @@ impl SessionRefresh {
         }
     }
 
+    /// The timer of a call that goes on without a new agreement, from the [`Self::expires_value`] of its former process.
+    /// It tries UPDATE first, because it only stays if the peer has not accepted a re-INVITE.
+    pub(super) fn resumed(expires: Option<&str>, now: Instant) -> Self {
+        let asked = expires.and_then(|value| SessionExpires::parse(value.as_bytes()).ok());
+        Self {
+            timer: asked.map(|asked| SessionTimer::resumed(asked, now).by(RefreshMethod::Update)),
+            ..Self::default()
+        }
+    }
+
     /// Starts the timer, and returns the header fields of our 2xx.
     pub(super) fn begin(&mut self, now: Instant) -> Vec<(&'static str, String)> {
         let Some(agreed) = self.agreed.take() else {

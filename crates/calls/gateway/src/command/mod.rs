@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use http::Response;
-use tandem_failover_io::{Advice, LocalCall, MovedAudio, OfferOutcome};
+use tandem_failover_io::{Advice, Approach, LocalCall, MovedAudio, OfferOutcome};
 use tandem_model::{Attributes, CallId, OutboundTrunk, ReasonCode, Residency};
 use tandem_outbound::lines::LineDuty;
 use tandem_outbound::{Branch, CallChange, PlaceError, PlacedCall, SaveOutcome, Settlement};
@@ -230,7 +230,8 @@ pub(crate) enum Restoration {
     /// Its process has failed.
     TakeOver {
         outage: Duration,
-        may_be_partition: bool,
+        approach: Approach,
+        take_overs: u32,
     },
     /// A running gateway offers it.
     HandOver(oneshot::Sender<OfferOutcome>),

@@ -71,7 +71,7 @@ impl MovableCalls for Mover {
     fn receive(&self, orphan: Orphan) -> Option<oneshot::Receiver<OfferOutcome>> {
         let mut saved = from_wire::call(&orphan.id, orphan.state)?;
         saved.skip_take_overs(orphan.take_overs);
-        let flow = saved.flow_to_peer(&self.locals)?;
+        let flow = saved.flow_to_peer(None, &self.locals)?;
         let (requester, outcome) = oneshot::channel();
         let order = FailoverOrder(Order::Restore(
             Box::new(saved),

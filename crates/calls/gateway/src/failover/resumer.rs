@@ -5,14 +5,15 @@
 //! process can continue is recorded as *lost*. `take_overs` counts the attempts to continue the call since it was
 //! saved; each may have sent requests, so CSeq skips ahead.
 
+use std::net::{IpAddr, SocketAddr};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use tandem_call_log::CallRecord;
-use tandem_failover_io::{Advice, End, LostCall, Orphan, Resume};
+use tandem_failover_io::{Advice, Approach, End, LostCall, Orphan, Resume};
 use tandem_model::{CallId, ReasonCode};
 use tandem_outbound::OutboundRequest;
-use tandem_sip_io::{CommandSender, Locals};
+use tandem_sip_io::{CommandSender, Locals, host};
 use tandem_telemetry::instruments;
 
 use crate::command::{FailoverOrder, GatewayCommand, Order, Restoration};
@@ -45,9 +46,21 @@ impl Resumer {
         }
     }
 
-    /// `None` unless the saved state is that of a ringing call.
-    fn read_ringing(&self, id: &CallId, state: Bytes) -> Option<RingingCall> {
-        from_wire::ringing(id, state, &self.locals)
+    /// Ends a ringing call of another process, from the call's floating address if this node has that.
+    fn inherit_ringing(&self, call: RingingCall, approach: Approach, take_overs: u32) {
+        let copies = self.services.replication.copies();
+        match approach {
+            Approach::Reinvite | Approach::ProbeFirst => {}
+            // The primary cannot answer the call without its address, so the caller need not wait for it.
+            Approach::AtAddress {
+                is_shared: false, ..
+            } => copies.confirm(&call.record.id),
+            // If the call is given back, it is not tried at the address again.
+            Approach::AtAddress {
+                is_shared: true, ..
+            } => copies.note_refusal(&call.record.id),
+        }
+        self.end_ringing(call, take_overs);
     }
 
     fn end_ringing(&self, mut call: RingingCall, take_overs: u32) {
@@ -74,19 +87,27 @@ impl Resumer {
     }
 
     /// Hangs up a call whose end another process has reported. A call that was still ringing has no dialog, and is left alone.
-    fn send_bye(&self, id: &CallId, state: Bytes, take_overs: u32) {
+    fn send_bye(&self, id: &CallId, state: Bytes, source: Option<IpAddr>, take_overs: u32) {
         let saved = from_wire::call(id, state);
-        if !saved.is_some_and(|saved| self.restore(saved, take_overs, Restoration::Reported)) {
+        if !saved
+            .is_some_and(|saved| self.restore(saved, source, take_overs, Restoration::Reported))
+        {
             tracing::debug!(call = %id, "the BYE of another process cannot be sent from here");
         }
     }
 
     /// Returns `false` if this node has no listener for the call's peer, or is too busy.
-    fn restore(&self, mut saved: SavedCall, take_overs: u32, restoration: Restoration) -> bool {
+    fn restore(
+        &self,
+        mut saved: SavedCall,
+        source: Option<IpAddr>,
+        take_overs: u32,
+        restoration: Restoration,
+    ) -> bool {
         saved.skip_take_overs(take_overs);
         let thread = self.command_sender.to_thread_of(saved.record.id.as_str());
         saved
-            .flow_to_peer(&self.locals)
+            .flow_to_peer(source, &self.locals)
             .is_some_and(|flow| post(&thread, Order::Restore(Box::new(saved), flow, restoration)))
     }
 }
@@ -98,10 +119,14 @@ impl Resume for Resumer {
             state,
             take_overs,
             outage,
-            may_be_partition,
+            approach,
         } = orphan;
-        if let Some(call) = self.read_ringing(&id, state.clone()) {
-            return self.end_ringing(call, take_overs);
+        let source = match approach {
+            Approach::AtAddress { ip, .. } => Some(ip),
+            Approach::Reinvite | Approach::ProbeFirst => None,
+        };
+        if let Some(call) = from_wire::ringing(&id, state.clone(), source, &self.locals) {
+            return self.inherit_ringing(call, approach, take_overs);
         }
         let Some(saved) = from_wire::call(&id, state) else {
             tracing::error!(call = %id, "the copy of a call cannot be read: upgrade this node");
@@ -111,9 +136,10 @@ impl Resume for Resumer {
         let request = saved.request.clone();
         let restoration = Restoration::TakeOver {
             outage,
-            may_be_partition,
+            approach,
+            take_overs,
         };
-        if !self.restore(saved, take_overs, restoration) {
+        if !self.restore(saved, source, take_overs, restoration) {
             abandon(&self.services, &id, Some(record), request.as_ref(), outage);
         }
     }
@@ -126,17 +152,24 @@ impl Resume for Resumer {
             outage,
             is_reported,
         } = call;
+        let floating_ip = saved
+            .floating_port
+            .and_then(|port| self.locals.floating_ip(port.address.ip()));
         if is_reported {
-            return self.send_bye(&id, saved.state, take_overs);
+            // Every standby repeats this BYE, so it leaves from the one that gets the address.
+            return self.send_bye(&id, saved.state, floating_ip, take_overs);
         }
+        let held_ip = floating_ip.filter(|ip| host::has_address(*ip));
         instruments::failover_call("lost");
         let lost = if saved.state.is_empty() {
             outline::record(&id, saved.outline).map(|record| (record, None))
-        } else if let Some(ringing) = self.read_ringing(&id, saved.state.clone()) {
+        } else if let Some(ringing) =
+            from_wire::ringing(&id, saved.state.clone(), None, &self.locals)
+        {
             Some((ringing.record, ringing.request))
         } else if let Some(saved) = from_wire::call(&id, saved.state) {
             let lost = (saved.record.clone(), saved.request.clone());
-            if self.restore(saved, take_overs, Restoration::Lost { outage }) {
+            if self.restore(saved, held_ip, take_overs, Restoration::Lost { outage }) {
                 return;
             }
             Some(lost)
@@ -157,6 +190,10 @@ impl Resume for Resumer {
         let sender = self.command_sender.to_thread_of(id.as_str());
         // If the queue is full, the attempt ends by its own timeout.
         post(&sender, Order::Advise(id, advice));
+    }
+
+    fn keep_ports_free(&self, ports: &[SocketAddr]) {
+        self.services.media.keep_free(ports);
     }
 
     fn fence(&self, superseded: &[CallId], lease: Instant) {

@@ -396,15 +396,19 @@ pub(crate) async fn fork_targets(
         // The flow of a registration passes the phone's NAT, but only the node that holds it can use it.
         // After a restart, that node may have another address.
         let registered = binding.flow.to_flow();
+        let locals = resolver.locals();
+        let floating_ip = locals
+            .floating_ip(registered.local.ip())
+            .filter(|_| locals.listens_at(&registered));
         let is_held = binding.node == own_node
-            && (registered.connection != 0 || resolver.locals().listens_at(&registered));
+            && (registered.connection != 0 || locals.listens_at(&registered));
         let flow = if is_held {
             Some(Flow {
                 peer: binding.target(),
                 ..registered
             })
         } else {
-            direct_flow(&binding, resolver).await
+            direct_flow(&binding, &resolver.with_source(floating_ip)).await
         };
         targets.extend(flow.map(|flow| ForkTarget {
             uri: binding.uri().into(),

@@ -208,6 +208,7 @@ pub(crate) async fn look_up_targets(
         dial.trunk_id.is_none() || fields.keys().any(|name| name.eq_ignore_ascii_case("Route"));
     let key: &str = &request.owner.key;
     let owner = (may_choose_host && !key.is_empty()).then_some(key);
+    let resolver = resolver.with_source(request.source_ip());
     resolver.look_up_for(owner, hop, |targets| {
         // The requester may have disconnected.
         let _ = reply.send(targets);
@@ -217,9 +218,10 @@ pub(crate) async fn look_up_targets(
     let mut targets = found.map_err(|error| {
         let reason = match error {
             LookupError::Refused | LookupError::Own => ReasonCode::AddressRefused,
-            LookupError::NoAddress | LookupError::Unanswered | LookupError::Busy => {
-                ReasonCode::TrunkUnresolved
-            }
+            LookupError::NoAddress
+            | LookupError::NoListener(_)
+            | LookupError::Unanswered
+            | LookupError::Busy => ReasonCode::TrunkUnresolved,
         };
         refused(reason, format!("trunk.address is {host:?}: {error}"))
     })?;

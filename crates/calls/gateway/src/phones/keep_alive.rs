@@ -35,8 +35,9 @@ impl Phones {
         else {
             return;
         };
+        let held_ips = self.services.nodes.held_ips();
         let is_unused = self.services.phones.with_locations(|locations| {
-            for binding in locations.behind_nat(round.shard, tandem_telemetry::now()) {
+            for binding in locations.behind_nat(round.shard, &held_ips, tandem_telemetry::now()) {
                 endpoint.request_once(&binding.keep_alive(rand::random()), binding.flow.to_flow());
             }
             // The cursor counts the changes of the registry, so 0 means that no phone has ever registered.

@@ -124,7 +124,7 @@ mod tests {
     fn read_copy(id: &CallId, copy: &wire::SavedCall) -> CallRecord {
         let locals = Locals::new(&[], Advertised::default());
         let state = copy.encode_to_vec().into();
-        let read = saved_call::from_wire::ringing(id, state, &locals);
+        let read = saved_call::from_wire::ringing(id, state, None, &locals);
         read.expect("a ringing call").record
     }
 

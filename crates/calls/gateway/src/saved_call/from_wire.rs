@@ -124,7 +124,12 @@ fn script(saved: wire::SavedScript) -> Option<SavedScript> {
 }
 
 /// `None` also for the copy of an answered call. An INVITE is left out if `locals` has no flow to its peer.
-pub(crate) fn ringing(id: &CallId, state: Bytes, locals: &Locals) -> Option<RingingCall> {
+pub(crate) fn ringing(
+    id: &CallId,
+    state: Bytes,
+    source: Option<IpAddr>,
+    locals: &Locals,
+) -> Option<RingingCall> {
     let mut call = wire::SavedCall::decode(state).ok()?;
     let ringing = call.ringing.take()?;
     let transport = Transport::of(ringing.transport.as_bytes())?;
@@ -139,16 +144,22 @@ pub(crate) fn ringing(id: &CallId, state: Bytes, locals: &Locals) -> Option<Ring
     Some(RingingCall {
         record,
         request: optional(call.request, OutboundRequest::decode)?,
-        invites: invites.filter_map(|one| invite(one, locals)).collect(),
+        invites: invites
+            .filter_map(|one| invite(one, source, locals))
+            .collect(),
     })
 }
 
-fn invite(invite: wire::SavedInvite, locals: &Locals) -> Option<PendingInvite> {
+fn invite(
+    invite: wire::SavedInvite,
+    source: Option<IpAddr>,
+    locals: &Locals,
+) -> Option<PendingInvite> {
     let transport = Transport::of(invite.transport.as_bytes())?;
     let name = invite.tls_name.unwrap_or_default();
     Some(PendingInvite {
         head: invite.head,
-        flow: locals.flow(transport, invite.peer.parse().ok()?, &name)?,
+        flow: locals.flow_from(source, transport, invite.peer.parse().ok()?, &name)?,
         early: invite.early.into_iter().filter_map(dialog).collect(),
     })
 }

@@ -90,8 +90,8 @@ impl SavedCall {
         self.session.version += u64::from(take_overs);
     }
 
-    /// `None` if this node has no listener for the call's transport.
-    pub(crate) fn flow_to_peer(&self, locals: &Locals) -> Option<Flow> {
+    /// The flow from a floating address, or else from this node's own. `None` without a listener for the call's transport.
+    pub(crate) fn flow_to_peer(&self, source: Option<IpAddr>, locals: &Locals) -> Option<Flow> {
         let dialog = &self.dialog;
         // If no other name is known, a TLS peer must prove that of its URI (RFC 5922 §7.3).
         let name = self
@@ -99,7 +99,12 @@ impl SavedCall {
             .first()
             .cloned()
             .or_else(|| dialog.next_host());
-        locals.flow(dialog.transport, dialog.peer, &name.unwrap_or_default())
+        locals.flow_from(
+            source,
+            dialog.transport,
+            dialog.peer,
+            &name.unwrap_or_default(),
+        )
     }
 }
 

@@ -33,6 +33,7 @@ pub(crate) fn around(
         state,
         residency,
         outline,
+        floating_port: None,
     }
 }
 

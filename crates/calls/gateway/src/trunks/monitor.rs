@@ -59,6 +59,8 @@ struct MonitoredTrunk {
     /// The tokens of its probes, in the order of its targets.
     probes: Vec<u64>,
     registrant: Option<u64>,
+    /// The source address that the trunk had when the registrant began.
+    source_ip: Option<IpAddr>,
     /// The number of the term that the registrant has begun.
     term: Option<u64>,
     /// The trunk is no longer monitored, and its registration is being removed.
@@ -132,11 +134,14 @@ impl TrunkMonitor {
         }
     }
 
-    /// Removes all registrations, stops all probes, and ignores further plans.
+    /// Removes the registrations that end with this node, stops all probes, and ignores further plans.
     pub(crate) fn drain(&mut self, endpoint: &mut Endpoint, now: Instant) {
         self.is_draining = true;
         let all: Vec<TrunkId> = self.trunks.keys().cloned().collect();
         for id in all {
+            if self.lines.has_floating_contact(&id) {
+                self.abandon_registration(&id, endpoint, now);
+            }
             self.stop_monitoring(&id, endpoint, now);
         }
     }
@@ -345,10 +350,14 @@ impl TrunkMonitor {
             .registrars
             .as_ref()
             .and_then(|_| binding(spec, vault, host));
+        let has_same_source = self
+            .trunks
+            .get(id)
+            .is_some_and(|monitored| monitored.source_ip == spec.source_ip());
         let is_wanted = match current.and_then(|token| self.registrant(token)) {
             // A removal cannot be taken back.
             Some(registrant) if registrant.state(now) == RegistrationState::Removing => false,
-            Some(registrant) => wanted.as_ref() == Some(registrant.binding()),
+            Some(registrant) => has_same_source && wanted.as_ref() == Some(registrant.binding()),
             None => false,
         };
         // A changed binding may belong to another account at the provider, so the old one is removed and not just
@@ -369,6 +378,7 @@ impl TrunkMonitor {
                 if let Some(monitored) = self.trunks.get_mut(id) {
                     monitored.registrant = Some(token);
                     monitored.registrar = registrar;
+                    monitored.source_ip = spec.source_ip();
                 }
                 token
             }
@@ -550,9 +560,10 @@ impl TrunkMonitor {
     }
 }
 
-/// Whether two flows lead to the same target, even over different connections.
+/// Whether two flows lead from the same address to the same target, even over different connections.
 pub(crate) fn is_same(one: &Flow, other: &Flow) -> bool {
     (one.transport, one.peer, one.name) == (other.transport, other.peer, other.name)
+        && one.local.ip() == other.local.ip()
 }
 
 fn call_id() -> String {

@@ -7,6 +7,7 @@
 //! `health_interval`.
 
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -101,8 +102,14 @@ enum AddressKind {
     Registrar,
 }
 
-struct Lookup {
+#[derive(PartialEq)]
+struct Query {
     destination: Destination,
+    source_ip: Option<IpAddr>,
+}
+
+struct Lookup {
+    query: Query,
     found: LookupResult,
     at: Instant,
 }
@@ -181,38 +188,39 @@ impl PlannerTask {
         let mut needed = BTreeMap::new();
         for tasks in all_tasks {
             let id = &tasks.trunk.id;
+            let query = |destination| Query {
+                destination,
+                source_ip: tasks.trunk.spec.source_ip(),
+            };
             if tasks.probes {
                 needed.insert(
                     (id.clone(), AddressKind::Trunk),
-                    first_hop(&tasks.trunk.spec),
+                    query(first_hop(&tasks.trunk.spec)),
                 );
             }
             let registers = matches!(tasks.duty, LineDuty::Register(_));
             let registrar = registrar_at(&tasks.trunk.spec).filter(|_| registers);
             if let Some(registrar) = registrar {
-                needed.insert((id.clone(), AddressKind::Registrar), registrar);
+                needed.insert((id.clone(), AddressKind::Registrar), query(registrar));
             }
         }
         self.addresses.retain(|key, _| needed.contains_key(key));
-        let is_stale = |key: &(TrunkId, AddressKind), destination: &Destination| {
+        let is_stale = |key: &(TrunkId, AddressKind), query: &Query| {
             let known = self.addresses.get(key);
-            known.is_none_or(|known| known.destination != *destination || known.is_expired())
+            known.is_none_or(|known| known.query != *query || known.is_expired())
         };
-        needed.retain(|key, destination| is_stale(key, destination));
+        needed.retain(|key, query| is_stale(key, query));
         let resolver = &self.resolver;
-        let found = futures::stream::iter(needed).map(|(key, destination)| async move {
+        let found = futures::stream::iter(needed).map(|(key, query)| async move {
             let (reply, found) = oneshot::channel();
-            resolver.look_up(destination.clone(), |targets| {
+            let resolver = resolver.with_source(query.source_ip);
+            resolver.look_up(query.destination.clone(), |targets| {
                 // The task may have ended.
                 let _ = reply.send(targets);
             });
             let found = found.await.unwrap_or(Err(LookupError::Busy));
             let at = Instant::now();
-            let lookup = Lookup {
-                destination,
-                found,
-                at,
-            };
+            let lookup = Lookup { query, found, at };
             (key, lookup)
         });
         let found: Vec<_> = found.buffer_unordered(MAX_LOOKUPS).collect().await;
@@ -303,5 +311,9 @@ fn probes(catalog: &Catalog, trunk: &OutboundTrunk, gateways: &[GatewayView], ow
         .as_ref()
         .is_some_and(|options| options.health_interval.is_some());
     let here = gateways.iter().find(|gateway| gateway.node == own);
-    has_interval && here.is_some_and(|here| may_serve(catalog, spec.destination_country, here))
+    has_interval
+        && here.is_some_and(|here| {
+            may_serve(catalog, spec.destination_country, here)
+                && here.can_send_from(spec.source_ip())
+        })
 }

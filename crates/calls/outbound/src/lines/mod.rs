@@ -110,6 +110,11 @@ impl Lines {
         let lines = trunks.iter().filter(|trunk| trunk.spec.is_line());
         let choices = lines.map(|line| match self.chosen(&catalog, line, &gateways) {
             Some(node) if node == self.nodes.plane().node_id() => (&line.id, own),
+            _ if self.has_floating_contact(&line.id)
+                || !self.nodes.can_send_from(line.spec.source_ip()) =>
+            {
+                (&line.id, Choice::WithSourceIp)
+            }
             Some(_) => (&line.id, Choice::Successor),
             None => (&line.id, Choice::Nobody),
         });
@@ -155,6 +160,7 @@ impl Lines {
         let runs = |node: &NodeId| {
             gateways
                 .iter()
+                .filter(|gateway| gateway.can_send_from(line.spec.source_ip()))
                 .any(|gateway| gateway.node == *node && gateway.state != GatewayState::Away)
         };
         let holder = claims.holder().filter(runs);
@@ -166,6 +172,21 @@ impl Lines {
             None if has_failed => LineGateway::Any,
             from => LineGateway::Moving { from },
         }
+    }
+
+    /// Whether a line is registered from a floating address of this node. Its Contact then stays valid without this node.
+    #[must_use]
+    pub fn has_floating_contact(&self, line: &TrunkId) -> bool {
+        let catalog = self.nodes.plane().catalog();
+        catalog
+            .containing(line.as_str())
+            .outbound_trunk(line)
+            .and_then(|line| line.spec.source_ip())
+            .is_some_and(|ip| {
+                let own = self.nodes.heartbeat().facts.sip_addresses;
+                own.iter()
+                    .any(|sip| sip.address.ip() == ip && sip.floating_ip.is_some())
+            })
     }
 
     /// Whether a stored trunk is a line that no running gateway has registered.
@@ -264,12 +285,22 @@ impl Lines {
             *groups = LineGroups::of(catalog);
         }
         let key = groups.key(&line.id);
-        registrar_of(
-            catalog.containing(line.id.as_str()),
-            line.spec.destination_country,
-            key,
-            gateways,
-        )
+        let catalog = catalog.containing(line.id.as_str());
+        let among = |gateways: &[GatewayView]| {
+            registrar_of(catalog, line.spec.destination_country, key, gateways)
+        };
+        let with_ip = |ip| {
+            let mut gateways = gateways.to_vec();
+            gateways.retain(|gateway| gateway.source_ips.contains(&ip));
+            among(&gateways)
+        };
+        match line.spec.source_ip() {
+            Some(ip) => with_ip(ip),
+            None => groups
+                .source_ip(&line.id)
+                .and_then(with_ip)
+                .or_else(|| among(gateways)),
+        }
     }
 
     /// Wakes the watchers of the table if this node's report changes.

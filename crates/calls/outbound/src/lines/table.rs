@@ -26,7 +26,7 @@ pub enum LineDuty {
     None,
     /// The gateway registers the line.
     Register(LineTerm),
-    /// Another gateway has replaced this one's Contact, so there is nothing to remove.
+    /// Another gateway has replaced this one's Contact or takes it over, so there is nothing to remove.
     Yield,
 }
 
@@ -48,6 +48,9 @@ pub(super) enum Choice {
     Successor,
     /// No gateway runs.
     Nobody,
+    /// The gateway that has the line's source address, or will get it. It may register the same Contact as this node, so
+    /// this node must not remove that.
+    WithSourceIp,
 }
 
 /// All claims of one node.
@@ -144,6 +147,11 @@ impl Table {
                 }
                 self.current_duty(line, now)
             }
+            Choice::WithSourceIp if self.take_overs.contains_key(line) => {
+                self.release(line);
+                LineDuty::Yield
+            }
+            Choice::WithSourceIp => LineDuty::None,
             Choice::Successor | Choice::Nobody if claims.is_replaced(self.node) => {
                 self.release(line);
                 LineDuty::Yield
@@ -267,5 +275,25 @@ impl Table {
             claims.release(self.node);
             self.own.version += 1;
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn line_follows_its_source_ip_without_removal() {
+        let line = TrunkId::try_new("ST_1").expect("an id");
+        let own = Choice::Own {
+            is_informed: true,
+            is_alone: false,
+        };
+        let mut table = Table::default();
+        let mut decide = |choice| table.decide(&line, choice, Instant::now());
+        assert_eq!(decide(Choice::WithSourceIp), LineDuty::None);
+        assert!(matches!(decide(own), LineDuty::Register(term) if term.number == 1));
+        assert_eq!(decide(Choice::WithSourceIp), LineDuty::Yield);
+        assert!(matches!(decide(own), LineDuty::Register(term) if term.number == 2));
     }
 }

@@ -195,9 +195,9 @@ impl Node {
 
         nodes.introduce(NodeInfo {
             region: Region::try_new(region).ok(),
-            countries: Vec::new(),
             is_gateway: true,
             most_calls: 10,
+            ..NodeInfo::default()
         });
         nodes.set_ready();
         let gateway = Arc::new(Gateway {

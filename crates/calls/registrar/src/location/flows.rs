@@ -3,7 +3,7 @@
 //! A *flow* is the transport and the addresses between a phone and the gateway at which it has registered (RFC 5626).
 
 use std::collections::{HashMap, HashSet};
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
 use tandem_model::{AccountId, Revision, Timestamp};
@@ -114,11 +114,22 @@ impl LocationService {
     }
 
     /// The bindings of one shard for which this node keeps a NAT open.
-    pub fn behind_nat(&self, shard: usize, now: Timestamp) -> impl Iterator<Item = &Binding> {
+    ///
+    /// Includes those that other gateways have registered at `held_ips`, the floating addresses that this node has now.
+    pub fn behind_nat(
+        &self,
+        shard: usize,
+        held_ips: &[IpAddr],
+        now: Timestamp,
+    ) -> impl Iterator<Item = &Binding> {
         let bindings = self.shards[shard]
             .entries
             .values()
             .flat_map(|entry| &entry.record.bindings);
-        bindings.filter(move |one| one.node == self.node && one.is_live(now) && one.is_behind_nat())
+        bindings
+            .filter(move |one| {
+                one.node == self.node || held_ips.contains(&one.flow.to_flow().local.ip())
+            })
+            .filter(move |one| one.is_live(now) && one.is_behind_nat())
     }
 }

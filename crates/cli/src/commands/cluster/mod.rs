@@ -2,6 +2,7 @@
 
 mod authority;
 mod cert;
+mod gateways;
 mod token;
 
 use std::io::Write;
@@ -18,6 +19,7 @@ use tandem_wire::admin::{
 
 use self::authority::AuthorityCommand;
 use self::cert::CertCommand;
+use self::gateways::GatewaysArgs;
 use self::token::JoinTokenCommand;
 use crate::CliError;
 use crate::age::span;
@@ -92,6 +94,8 @@ pub enum ClusterCommand {
     Authority(AuthorityCommand),
     /// Show the members with roles, regions, leader, lag, round trip, clock skew, version, uptime and free disk
     Status(View),
+    /// List the ready gateways with their SIP addresses, as a table or as DNS records
+    Gateways(GatewaysArgs),
     /// Create a cluster with the node at --url as its first voter
     Init(Common),
     /// Create, list and revoke the tokens with which nodes join
@@ -208,6 +212,7 @@ pub(crate) fn run(command: ClusterCommand, out: &mut dyn Write) -> Result<(), Cl
             out,
             render,
         ),
+        ClusterCommand::Gateways(args) => gateways::run(&args, out),
         ClusterCommand::Init(common) => {
             let status = Client::new(&common.connection)?
                 .call(&methods::CLUSTER_INIT, &ClusterInitRequest {})?;
@@ -410,7 +415,7 @@ fn leave(args: &LeaveArgs, out: &mut dyn Write) -> Result<(), CliError> {
 
 /// Renders the status of the connected node, then a table of the members.
 fn render(output: &Output, status: &Received<ClusterStatusResponse>) -> String {
-    let mut text = record(&status.json_without(&["own", "members"]));
+    let mut text = record(&status.json_without(&["own", "members", "floating_ips"]));
     text.push('\n');
     text.push_str(&output.table(MEMBERS, WIDE, &status.members));
     text.extend(status.members.iter().filter_map(finding));

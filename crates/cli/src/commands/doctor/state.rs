@@ -5,11 +5,12 @@ use std::collections::BTreeSet;
 use chrono::TimeDelta;
 use tandem_wire::admin::{
     ClusterMember, ClusterStatusRequest, ClusterStatusResponse, DiagnoseRequest, DiagnoseResponse,
-    ListTrunkHealthRequest, TrunkHealth,
+    FloatingIp, ListTrunkHealthRequest, TrunkHealth,
 };
 
 use super::report::Check;
 use crate::client::methods;
+use crate::output::table::plain;
 use crate::{Client, ClientError, age};
 
 /// Clocks that follow NTP differ by much less.
@@ -63,6 +64,7 @@ impl State {
                 members.iter().filter_map(unwell_member),
                 format!("ready: {}; live calls: {calls}", members.len()),
             ),
+            self.cluster.floating_ips.iter().map(floating_ip).collect(),
             Check::each(
                 "log",
                 self.log_problems(),
@@ -128,6 +130,22 @@ fn unwell_member(member: &ClusterMember) -> Option<String> {
     Some(format!("node {id} {problem}"))
 }
 
+fn floating_ip(floating: &FloatingIp) -> Check {
+    let ip = &floating.ip;
+    let outcome = match floating.holder_ids.as_slice() {
+        [holder] => Ok(format!("node {holder} has {ip}")),
+        [] => Err(format!(
+            "no running node has {ip}: check keepalived, or the program that moves the address, on these nodes: {}",
+            plain(&floating.candidate_ids)
+        )),
+        holders => Err(format!(
+            "several nodes have {ip} ({}): remove it from all but one, and check that VRRP passes between their hosts",
+            plain(holders)
+        )),
+    };
+    Check::new("floating IP", outcome)
+}
+
 fn full_disk(member: &ClusterMember) -> Option<String> {
     let load = member.load.as_ref()?;
     let free = load.disk_free_bytes?;
@@ -157,6 +175,18 @@ mod tests {
     use tandem_wire::admin::NodeLoad;
 
     use super::*;
+
+    #[test]
+    fn floating_address_needs_exactly_one_holder() {
+        for (holder_ids, has_failed) in [(vec![], true), (vec![1], false), (vec![1, 2], true)] {
+            let mut state = State::default();
+            state.cluster.floating_ips.push(FloatingIp {
+                holder_ids,
+                ..FloatingIp::default()
+            });
+            assert_eq!(state.checks().iter().any(Check::has_failed), has_failed);
+        }
+    }
 
     #[test]
     fn away_node_skewed_clock_and_full_disk() {

@@ -222,6 +222,9 @@ pub struct OutboundOptions {
     /// The provider's SIP server
     #[arg(long, value_name = "HOST[:PORT]")]
     address: Option<String>,
+    /// Send calls, OPTIONS and REGISTER only from this floating or gateway address; "" removes it
+    #[arg(long, value_name = "IP")]
+    source_ip: Option<String>,
     /// How long a call above --calls-per-second waits for its turn, 60s by default; 0s rejects it
     #[arg(long, value_name = "DURATION")]
     max_queue_time: Option<String>,

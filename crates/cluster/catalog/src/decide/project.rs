@@ -217,6 +217,14 @@ fn check_within_project(project: &Project, own: &Catalog, events: &[Event]) -> R
         );
         return Err(Refusal::invalid("emergency_numbers", text));
     }
+    // Carriers admit and bill calls by their source address, so a project could call at the operator's expense.
+    let mut trunks = events.iter().filter_map(Event::outbound_trunk);
+    if let Some(ip) = trunks.find_map(|trunk| trunk.spec.source_ip()) {
+        let text = format!(
+            "source_ip is {ip}, but a project cannot choose a source address: leave it out, or ask the operator to lend you a trunk"
+        );
+        return Err(Refusal::invalid("trunk.source_ip", text));
+    }
     let limit = project.spec.limits.objects as usize;
     let count = own.assuming(events).object_count();
     if limit > 0 && count > limit && count > own.object_count() {

@@ -1,6 +1,6 @@
 //! Validates the fields that only outbound trunks have: addresses, health checks, the queue and the registration.
 
-use std::net::Ipv6Addr;
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::time::Duration;
 
 use tandem_model::{OutboundTrunkSpec, Registration};
@@ -47,11 +47,23 @@ pub(super) fn check(spec: &OutboundTrunkSpec) -> Result<(), Refusal> {
     }
     let queue_time = options.and_then(|options| options.max_queue_time);
     check_span("trunk.max_queue_time", queue_time, QUEUE_TIME)?;
+    spec.source_ip().map_or(Ok(()), check_source_ip)?;
     super::profile::check(spec)?;
     let registration = options.and_then(|options| options.registration.as_ref());
     registration.map_or(Ok(()), |registration| {
         check_registration(spec, registration)
     })
+}
+
+/// Whether a gateway has the address is not checked, because that changes at any time.
+fn check_source_ip(ip: IpAddr) -> Result<(), Refusal> {
+    if ip.is_unspecified() || ip.is_multicast() || ip == Ipv4Addr::BROADCAST {
+        let text = format!(
+            "source_ip is {ip}, from which no host can send: write a floating address, or the SIP address of a gateway"
+        );
+        return Err(Refusal::invalid("trunk.source_ip", text));
+    }
+    Ok(())
 }
 
 fn check_registration(

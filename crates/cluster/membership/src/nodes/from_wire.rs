@@ -1,5 +1,6 @@
 //! Reads heartbeat requests and their answers from protobuf.
 
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -7,10 +8,13 @@ use tandem_consensus::NodeId;
 use tandem_consensus::SchemaLevel;
 use tandem_dispatch::placement::Load;
 use tandem_model::{CountryCode, Region, Revision};
+use tandem_sip_proto::Transport;
 use tandem_wire::internal as wire;
 
 use super::report::{Answer, Cursor, Report, Request};
-use super::{CertificateReport, DiskUsage, HEARTBEAT_EXPIRY, Heartbeat, Incarnation, NodeInfo};
+use super::{
+    CertificateReport, DiskUsage, HEARTBEAT_EXPIRY, Heartbeat, Incarnation, NodeInfo, SipAddress,
+};
 
 /// The time for which the sender may ask this node to delay its answer is limited to [`HEARTBEAT_EXPIRY`].
 pub(super) fn request(from: NodeId, request: &wire::HeartbeatRequest) -> Request {
@@ -61,6 +65,12 @@ fn heartbeat(heartbeat: &wire::HeartbeatReply) -> Option<Heartbeat> {
         countries: countries.collect::<Option<_>>()?,
         is_gateway: heartbeat.is_gateway,
         most_calls: heartbeat.most_calls,
+        floating_ips: ips(&heartbeat.floating_ips),
+        sip_addresses: heartbeat
+            .sip_addresses
+            .iter()
+            .filter_map(sip_address)
+            .collect(),
     };
     Some(Heartbeat {
         load: Load {
@@ -70,6 +80,7 @@ fn heartbeat(heartbeat: &wire::HeartbeatReply) -> Option<Heartbeat> {
             is_overloaded: heartbeat.is_overloaded,
         },
         facts,
+        held_ips: ips(&heartbeat.held_ips),
         is_ready: heartbeat.is_ready,
         certificate: heartbeat
             .certificate
@@ -87,5 +98,18 @@ fn heartbeat(heartbeat: &wire::HeartbeatReply) -> Option<Heartbeat> {
             free_bytes: heartbeat.disk_free_bytes,
             total_bytes: heartbeat.disk_total_bytes,
         }),
+    })
+}
+
+fn ips(texts: &[String]) -> Vec<IpAddr> {
+    texts.iter().filter_map(|text| text.parse().ok()).collect()
+}
+
+/// `None` also for a transport that only a later release knows.
+fn sip_address(sip: &wire::AdvertisedSipAddress) -> Option<SipAddress> {
+    Some(SipAddress {
+        transport: Transport::of(sip.transport.as_bytes())?,
+        address: sip.address.parse().ok()?,
+        floating_ip: sip.floating_ip.parse().ok(),
     })
 }

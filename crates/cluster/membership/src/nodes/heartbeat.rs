@@ -3,11 +3,13 @@
 //! The failure detector asks for heartbeats, and the choice of a gateway for a call reads them. They are separate from
 //! the messages with which a Raft leader keeps its lead, and need no leader.
 
+use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
 use tandem_consensus::{NodeId, SchemaLevel};
 use tandem_dispatch::placement::{GatewayState, Load};
 use tandem_model::{CountryCode, Region, Revision};
+use tandem_sip_proto::Transport;
 
 use super::{CertificateReport, Incarnation};
 
@@ -28,6 +30,22 @@ pub struct NodeInfo {
     pub is_gateway: bool,
     /// The limit of concurrent calls.
     pub most_calls: u32,
+    /// The addresses that may move to the node.
+    pub floating_ips: Vec<IpAddr>,
+    /// Includes the floating addresses, whether or not the node has them now. Empty until the node has bound its ports,
+    /// and for a node of release 0.2.0.
+    pub sip_addresses: Vec<SipAddress>,
+}
+
+/// An address at which peers reach a SIP listener. Behind a NAT or a TLS terminator it differs from the socket's own.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct SipAddress {
+    /// The transport that peers use.
+    pub transport: Transport,
+    /// Never a wildcard address, and never port 0.
+    pub address: SocketAddr,
+    /// The one of [`NodeInfo::floating_ips`] to which the address leads; `None` for a fixed address.
+    pub floating_ip: Option<IpAddr>,
 }
 
 /// A heartbeat: the state that a node reports of itself.
@@ -37,6 +55,8 @@ pub struct Heartbeat {
     pub facts: NodeInfo,
     /// The node's load.
     pub load: Load,
+    /// Those of [`NodeInfo::floating_ips`] that the node has now.
+    pub held_ips: Vec<IpAddr>,
     /// Whether the node has caught up with the log and accepts calls.
     pub is_ready: bool,
     /// Whether the node is drained or shutting down.
@@ -86,6 +106,26 @@ impl Heartbeat {
         without_drift != *earlier
     }
 
+    /// The node's SIP addresses, without the floating ones that it does not have now.
+    pub fn current_sip_addresses(&self) -> impl Iterator<Item = SipAddress> {
+        self.facts
+            .sip_addresses
+            .iter()
+            .copied()
+            .filter(|sip| sip.floating_ip.is_none_or(|ip| self.held_ips.contains(&ip)))
+    }
+
+    /// The addresses from which the node can send SIP now, as peers see them.
+    pub(super) fn source_ips(&self) -> Vec<IpAddr> {
+        let mut ips: Vec<_> = self
+            .current_sip_addresses()
+            .map(|sip| sip.address.ip())
+            .collect();
+        ips.sort_unstable();
+        ips.dedup();
+        ips
+    }
+
     /// Whether the node accepts calls, given that `since` has passed since it was last known to run.
     #[must_use]
     pub fn state(&self, since: Duration) -> GatewayState {
@@ -115,6 +155,7 @@ pub(super) mod tests {
                 cpu_permille: 3,
                 is_overloaded: true,
             },
+            held_ips: Vec::new(),
             is_ready: true,
             is_draining: false,
             unreachable_leader: None,
@@ -136,6 +177,21 @@ pub(super) mod tests {
         assert!(!later.has_news_since(&heartbeat()));
         later.load.calls += 1;
         assert!(later.has_news_since(&heartbeat()));
+    }
+
+    #[test]
+    fn floating_address_is_current_only_while_held() {
+        let ip = IpAddr::from([10, 0, 0, 100]);
+        let [own, floating] = [(1, None), (100, Some(ip))].map(|(host, floating_ip)| SipAddress {
+            transport: Transport::Udp,
+            address: ([192, 0, 2, host], 5060).into(),
+            floating_ip,
+        });
+        let mut heartbeat = heartbeat();
+        heartbeat.facts.sip_addresses = vec![own, floating];
+        assert!(heartbeat.current_sip_addresses().eq([own]));
+        heartbeat.held_ips = vec![ip];
+        assert!(heartbeat.current_sip_addresses().eq([own, floating]));
     }
 
     #[test]

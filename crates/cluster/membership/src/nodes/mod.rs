@@ -16,6 +16,7 @@ mod service;
 mod to_wire;
 
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
@@ -33,7 +34,9 @@ pub use capacity::Capacity;
 pub use certificate::CertificateReport;
 pub use close_watch::CloseWatch;
 use close_watch::CloseWatches;
-pub use heartbeat::{DiskUsage, HEARTBEAT_EXPIRY, HEARTBEAT_INTERVAL, Heartbeat, NodeInfo};
+pub use heartbeat::{
+    DiskUsage, HEARTBEAT_EXPIRY, HEARTBEAT_INTERVAL, Heartbeat, NodeInfo, SipAddress,
+};
 pub use leader_link::UnreachableLeader;
 pub use liveness::{Incarnation, Liveness, NodeState};
 use members::Members;
@@ -62,6 +65,7 @@ pub struct Nodes {
     plane: ControlPlane,
     process: Process,
     facts: Mutex<NodeInfo>,
+    held_ips: watch::Sender<Vec<IpAddr>>,
     cpu_permille: AtomicU32,
     capacity: Capacity,
     disk: Mutex<Option<DiskUsage>>,
@@ -106,6 +110,7 @@ impl Nodes {
             plane,
             process,
             facts: Mutex::default(),
+            held_ips: watch::Sender::default(),
             cpu_permille: AtomicU32::new(0),
             capacity: Capacity::default(),
             disk: Mutex::default(),
@@ -130,6 +135,36 @@ impl Nodes {
     /// Sets this node's configuration for heartbeats.
     pub fn introduce(&self, own: NodeInfo) {
         *lock(&self.facts) = own;
+    }
+
+    /// Completes [`Self::introduce`] once the SIP ports are bound. Call it before [`Self::set_ready`].
+    pub fn set_sip_addresses(&self, addresses: Vec<SipAddress>) {
+        lock(&self.facts).sip_addresses = addresses;
+    }
+
+    /// Sets the floating addresses that this node has now. A change answers the open requests for its heartbeat, so the
+    /// other members learn of it without a leader, and usually at once.
+    pub fn set_held_ips(&self, ips: Vec<IpAddr>) {
+        self.held_ips
+            .send_if_modified(|held| std::mem::replace(held, ips) != *held);
+    }
+
+    /// The floating addresses that this node has now.
+    #[must_use]
+    pub fn held_ips(&self) -> Vec<IpAddr> {
+        self.held_ips.borrow().clone()
+    }
+
+    /// The running nodes that have a floating address now, including this one, by ascending id. A member that does not
+    /// answer is left out, although it may only be cut off from this node.
+    #[must_use]
+    pub fn holders_of(&self, ip: IpAddr) -> Vec<NodeId> {
+        let mut holders = self.members.detector().holders_of(ip);
+        if self.held_ips.borrow().contains(&ip) {
+            holders.push(self.plane.node_id());
+            holders.sort_unstable();
+        }
+        holders
     }
 
     /// Marks this node as ready for calls.
@@ -248,6 +283,7 @@ impl Nodes {
     #[must_use]
     pub fn heartbeat(&self) -> Heartbeat {
         let facts = lock(&self.facts).clone();
+        let held_ips = self.held_ips();
         let load = Load {
             calls: u32::try_from(self.plane.calls().live()).unwrap_or(u32::MAX),
             most_calls: facts.most_calls,
@@ -258,6 +294,7 @@ impl Nodes {
             version: env!("CARGO_PKG_VERSION").to_owned(),
             facts,
             load,
+            held_ips,
             is_ready: self.is_ready.load(Ordering::Relaxed) && self.plane.has_log(),
             is_draining: self.is_draining(),
             unreachable_leader: self.missed_leader(),
@@ -278,6 +315,12 @@ impl Nodes {
             return Some((self.heartbeat(), Duration::ZERO));
         }
         self.members.last_heartbeat(node)
+    }
+
+    /// Whether this node has the source address of a trunk now. Every node fits a trunk without one.
+    #[must_use]
+    pub fn can_send_from(&self, source_ip: Option<IpAddr>) -> bool {
+        source_ip.is_none_or(|ip| self.heartbeat().source_ips().contains(&ip))
     }
 
     /// This node, as the deciding node for placement.
@@ -325,12 +368,14 @@ impl Nodes {
                 node,
                 region: Region::try_new(&member.region).ok(),
                 countries: Vec::new(),
+                source_ips: Vec::new(),
                 state: GatewayState::Away,
             });
         };
         heartbeat.facts.is_gateway.then(|| GatewayView {
             node,
             state: heartbeat.state(since),
+            source_ips: heartbeat.source_ips(),
             region: heartbeat.facts.region,
             countries: heartbeat.facts.countries,
         })

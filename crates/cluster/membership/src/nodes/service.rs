@@ -67,9 +67,14 @@ impl NodesService {
             let _ = urgent.wait_for(|place| cursor.lacks(*place)).await;
             return Ok(());
         }
+        let mut held_ips = upgrade(&self.nodes)?.held_ips.subscribe();
         let earlier = upgrade(&self.nodes)?.heartbeat();
         loop {
-            coarse_sleep(HEARTBEAT_INTERVAL).await;
+            tokio::select! {
+                () = coarse_sleep(HEARTBEAT_INTERVAL) => {}
+                // Calls follow a floating address, so its move must not wait for the interval.
+                Ok(()) = held_ips.changed() => {}
+            }
             if upgrade(&self.nodes)?.heartbeat().has_news_since(&earlier) {
                 return Ok(());
             }

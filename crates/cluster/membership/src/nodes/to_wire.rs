@@ -5,8 +5,8 @@ use std::time::Duration;
 use tandem_telemetry::now;
 use tandem_wire::internal as wire;
 
-use super::CertificateReport;
 use super::report::{Answer, Cursor, Report, Request};
+use super::{CertificateReport, SipAddress};
 
 pub(super) fn request(request: Request) -> wire::HeartbeatRequest {
     wire::HeartbeatRequest {
@@ -53,6 +53,9 @@ fn report(report: &Report) -> wire::HeartbeatReply {
             .unwrap_or_default(),
         countries: facts.countries.iter().map(ToString::to_string).collect(),
         is_gateway: facts.is_gateway,
+        sip_addresses: facts.sip_addresses.iter().map(sip_address).collect(),
+        floating_ips: facts.floating_ips.iter().map(ToString::to_string).collect(),
+        held_ips: heartbeat.held_ips.iter().map(ToString::to_string).collect(),
         calls: heartbeat.load.calls,
         most_calls: facts.most_calls,
         cpu_permille: heartbeat.load.cpu_permille,
@@ -72,5 +75,13 @@ fn report(report: &Report) -> wire::HeartbeatReply {
         report_version: report.version,
         missed: report.missed.iter().copied().collect(),
         ..wire::HeartbeatReply::default()
+    }
+}
+
+fn sip_address(sip: &SipAddress) -> wire::AdvertisedSipAddress {
+    wire::AdvertisedSipAddress {
+        transport: sip.transport.as_str().to_owned(),
+        address: sip.address.to_string(),
+        floating_ip: sip.floating_ip.map(|ip| ip.to_string()).unwrap_or_default(),
     }
 }

@@ -3,6 +3,7 @@
 //! close to the packet's time of arrival.
 
 use std::net::SocketAddr;
+use std::os::fd::RawFd;
 use std::time::Instant;
 
 use nix::sys::epoll::{EpollEvent, EpollTimeout};
@@ -36,18 +37,18 @@ impl Engine {
             self.take_commands(now);
             let legs = ready[..count]
                 .iter()
-                .filter_map(|event| self.table.leg(Token::of(event).port));
+                .filter_map(|event| self.table.leg(Token::of(event).socket));
             self.prefetch(legs.take(BATCH), Work::Receive);
             let mut has_more = false;
             for token in ready[..count].iter().map(Token::of) {
-                if Some(token.port) == self.config.shared_port {
+                if token.socket == Token::SHARED {
                     has_more |= self.read_shared(token.is_rtcp, now, is_punctual);
                     continue;
                 }
                 // Only one packet is read from this socket, so it may have another.
                 has_more = true;
-                let Some(index) = self.table.leg(token.port) else {
-                    self.discard(token.port, &mut buffer, now);
+                let Some(index) = self.table.leg(token.socket) else {
+                    self.discard(token.socket, &mut buffer, now);
                     continue;
                 };
                 let sockets = self.legs[index].as_ref().and_then(|leg| leg.sockets());
@@ -69,8 +70,8 @@ impl Engine {
     }
 
     /// Empties the socket of an ended call, so that the next call finds nothing in it.
-    fn discard(&mut self, port: u16, buffer: &mut [u8], now: Instant) {
-        let Some(socket) = self.table.socket(port) else {
+    fn discard(&mut self, id: RawFd, buffer: &mut [u8], now: Instant) {
+        let Some(socket) = self.table.socket(id) else {
             return;
         };
         for _ in 0..MAX_DISCARDED {
@@ -79,7 +80,7 @@ impl Engine {
             };
             // Keep-alives do not count as late media.
             if RtpPacket::parse(&buffer[..count]).is_ok() {
-                self.table.count_late(port, source, now);
+                self.table.count_late(id, source, now);
             }
         }
     }

@@ -20,9 +20,14 @@ const MAX_BATCHES: usize = 8;
 impl Engine {
     /// Adds the port's sockets to this thread's epoll.
     pub(super) fn poll_shared(&mut self, shared: Arc<SharedPort>) {
-        let port = shared.rtp.address.port();
         for (socket, is_rtcp) in [(&shared.rtp.udp, false), (&shared.rtcp, true)] {
-            self.table.poll(socket, Token { port, is_rtcp });
+            self.table.poll(
+                socket,
+                Token {
+                    socket: Token::SHARED,
+                    is_rtcp,
+                },
+            );
         }
         self.shared_ports.push(shared);
     }

@@ -3,7 +3,7 @@
 //! draw one at random; a port without a socket; any open socket after its quarantine; and an open socket that has
 //! received nothing, after a short quarantine.
 
-use std::collections::VecDeque;
+use std::collections::{HashSet, VecDeque};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
@@ -26,7 +26,9 @@ pub(super) const CHOICES: usize = 32;
 pub(super) struct Pool {
     quarantine: Duration,
     /// The limit of `open` and `noisy` together.
-    max_open: usize,
+    pub(super) max_open: usize,
+    /// Ports that calls of other nodes have at the floating address of this pool.
+    pub(super) kept_free: HashSet<u16>,
     /// Ports without a socket, each with the start of its quarantine; `None` if it was never used.
     pub(super) closed: VecDeque<(u16, Option<Instant>)>,
     /// Sockets of ended calls, each with the start of its quarantine.
@@ -116,10 +118,14 @@ impl Pool {
             .is_some()
     }
 
-    /// Takes this port if no call of this process has had it. Returns whether it was free.
-    pub(super) fn take_unused(&mut self, port: u16) -> bool {
-        let index = self.closed.iter().position(|free| *free == (port, None));
-        index.and_then(|index| self.closed.remove(index)).is_some()
+    /// Takes this port if it has no socket, and returns whether it was free. The quarantine does not count, because a call
+    /// may return to its own port.
+    pub(super) fn take_closed(&mut self, port: u16) -> bool {
+        if let Some(index) = self.closed.iter().position(|(free, _)| *free == port) {
+            return self.closed.remove(index).is_some();
+        }
+        let index = self.taken.iter().position(|(free, _)| *free == port);
+        index.and_then(|index| self.taken.remove(index)).is_some()
     }
 
     /// Takes a port that was last used by another process.

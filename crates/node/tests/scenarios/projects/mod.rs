@@ -347,6 +347,16 @@ fn suspension_spares_live_calls_and_closing_does_not() {
 }
 
 #[test]
+fn project_cannot_choose_source_ip() {
+    let (_data, node) = start();
+    let ann = Customer::create(node.http, "mark-of-ann", &json!({}));
+    let trunk = json!({"address": "192.0.2.1", "numbers": [ANNS_NUMBER], "source_ip": "127.0.0.1"});
+    let (status, error) = ann.ask(SIP, "CreateSIPOutboundTrunk", &json!({"trunk": trunk}));
+    assert_eq!(status, 400, "{error}");
+    assert_eq!(error["meta"]["field"], "trunk.source_ip");
+}
+
+#[test]
 fn lent_carrier_shows_only_reserved_numbers() {
     let (_data, node) = start();
     let carrier = Carrier::new();

@@ -18,7 +18,7 @@ const FILE: &str = "replay.db";
 /// The size above which batches expire early. An erasure reads all of them.
 const MAX_BYTES: u64 = 128 << 20;
 /// The number of entries after which a transaction of a replay takes no further batch.
-const REPLAY_ENTRIES: usize = 1_000;
+pub(super) const REPLAY_ENTRIES: usize = 1_000;
 
 /// Without `secure_delete`, free pages would keep the numbers of erased calls.
 const SCHEMA: &str = "PRAGMA cache_size = -512; PRAGMA secure_delete = ON;

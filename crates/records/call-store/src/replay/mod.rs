@@ -3,6 +3,7 @@
 //! Each transaction is a numbered *batch*. The node keeps its latest batches in a *replay log*, and the database has the number
 //! of its last one, the *checkpoint*. A checkpoint behind the log shows that the server has gone back in time.
 
+mod hand_over;
 mod log;
 
 use std::collections::HashMap;
@@ -14,6 +15,7 @@ use tandem_model::{CallId, ProjectId, Timestamp};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 
+pub(crate) use self::hand_over::ReplayHandOver;
 use self::log::ReplayLog;
 use crate::progress::{Progress, Storage};
 use crate::sql::Sql;

@@ -20,6 +20,7 @@ mod split_hours;
 mod stats;
 
 use std::io;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -44,6 +45,7 @@ const MAX_MESSAGE_LEN: usize = 64 << 20;
 /// The store of a running node, with the tasks that replicate it.
 #[must_use = "dropping it loses the last records: call shutdown"]
 pub struct Records {
+    dir: PathBuf,
     owner: StoreOwner,
     replicator: Arc<Replicator>,
     repair: Arc<Repair>,
@@ -101,6 +103,7 @@ impl Records {
             close_abandoned_calls(peers, config.max_outage),
         );
         Ok(Self {
+            dir: config.dir,
             owner,
             replicator,
             repair,
@@ -133,5 +136,20 @@ impl Records {
         let is_drained = self.owner.shutdown(limit).await;
         self.tasks.finish().await;
         is_drained
+    }
+
+    /// Like [`Self::shutdown`], for a node that leaves its cluster. Other nodes then get `hand_over_limit` to take the
+    /// entries that a failover of PostgreSQL could still lose. Returns whether both steps were completed.
+    pub async fn leave(self, limit: Duration, hand_over_limit: Duration) -> bool {
+        let repair = Arc::clone(&self.repair);
+        let dir = self.dir.clone();
+        let is_drained = self.shutdown(limit).await;
+        let error = match tokio::time::timeout(hand_over_limit, repair.send_replay_log(dir)).await {
+            Ok(Ok(())) => return is_drained,
+            Ok(Err(error)) => error.to_string(),
+            Err(elapsed) => elapsed.to_string(),
+        };
+        tracing::warn!(%error, "records/replay.db was not handed on");
+        false
     }
 }

@@ -5,6 +5,7 @@
 //! its records had no replica and one is available now. Its records are then sent again, and the mark is removed.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
@@ -18,6 +19,7 @@ use tandem_wire::internal::record_entry::Change;
 use super::ledger::{Extent, Location, Mark, Shard};
 use super::replicator::{Replicator, replica_for};
 use crate::database::Scan;
+use crate::replay::ReplayHandOver;
 use crate::sql::Sql;
 use crate::{Scope, StoreError};
 
@@ -49,11 +51,13 @@ struct History {
 }
 
 #[derive(Debug, thiserror::Error)]
-enum RepairError {
+pub(super) enum RepairError {
     #[error(transparent)]
     Store(#[from] StoreError),
     #[error("no replica has taken the records: {0}")]
     Replica(#[from] tonic::Status),
+    #[error("no other node runs in the regions that may have the records")]
+    NoReplica,
 }
 
 impl Repair {
@@ -93,14 +97,7 @@ impl Repair {
         if marks.is_empty() || !self.replicator.peers.nodes().plane().has_log() {
             return Ok(());
         }
-        let mut candidates = self.replicator.candidates();
-        if is_leaving
-            && candidates
-                .running()
-                .any(|member| member.availability == Availability::Up)
-        {
-            candidates.pass_over_draining();
-        }
+        let candidates = self.candidates(is_leaving);
         history.follow(&candidates);
         let running: BTreeSet<u64> = candidates.running().map(|member| member.node).collect();
         for (mark, extent) in marks {
@@ -123,6 +120,41 @@ impl Repair {
             }
         }
         Ok(())
+    }
+
+    fn candidates(&self, is_leaving: bool) -> Candidates {
+        let mut candidates = self.replicator.candidates();
+        if is_leaving
+            && candidates
+                .running()
+                .any(|member| member.availability == Availability::Up)
+        {
+            candidates.pass_over_draining();
+        }
+        candidates
+    }
+
+    /// Hands the replay log in `dir` on to other nodes. The store must be closed, so that the log is complete.
+    pub(super) async fn send_replay_log(&self, dir: PathBuf) -> Result<(), RepairError> {
+        let store = self.replicator.store();
+        if !store.databases.has_postgres() {
+            return Ok(());
+        }
+        let origin = store.origin();
+        let positions = store.progress.state().positions;
+        let mut transfer = Transfer::new(&self.replicator, self.candidates(true));
+        let mut log = run_blocking(move || ReplayHandOver::open(&dir, origin, positions)).await?;
+        while let (Some(page), rest) = run_blocking(move || Ok((log.next_page()?, log))).await? {
+            log = rest;
+            for (residency, batch) in by_residency(page) {
+                transfer.send_to_one(residency, &batch).await?;
+            }
+        }
+        if transfer.unplaced.is_empty() {
+            Ok(())
+        } else {
+            Err(RepairError::NoReplica)
+        }
     }
 
     fn max_downtime(&self) -> Duration {
@@ -336,15 +368,11 @@ impl<'a> Transfer<'a> {
     }
 
     async fn send(&mut self, entries: Vec<wire::RecordEntry>) -> Result<(), RepairError> {
-        let mut batches = BTreeMap::<_, Vec<_>>::new();
-        for entry in entries {
-            self.records += usize::from(matches!(entry.change, Some(Change::Ended(_))));
-            batches
-                .entry(entry.residency.clone())
-                .or_default()
-                .push(entry);
-        }
-        for (residency, batch) in batches {
+        self.records += entries
+            .iter()
+            .filter(|entry| matches!(entry.change, Some(Change::Ended(_))))
+            .count();
+        for (residency, batch) in by_residency(entries) {
             let is_deletion = matches!(
                 batch[0].change,
                 Some(Change::ErasedCall(_) | Change::DeletedOrphan(_))
@@ -381,4 +409,23 @@ impl<'a> Transfer<'a> {
         self.unplaced.insert(residency);
         Ok(())
     }
+}
+
+fn by_residency(entries: Vec<wire::RecordEntry>) -> BTreeMap<Vec<String>, Vec<wire::RecordEntry>> {
+    let mut batches = BTreeMap::<_, Vec<_>>::new();
+    for entry in entries {
+        batches
+            .entry(entry.residency.clone())
+            .or_default()
+            .push(entry);
+    }
+    batches
+}
+
+async fn run_blocking<T: Send + 'static>(
+    work: impl FnOnce() -> Result<T, StoreError> + Send + 'static,
+) -> Result<T, StoreError> {
+    tokio::task::spawn_blocking(work)
+        .await
+        .map_err(|error| StoreError::Other(error.to_string()))?
 }

@@ -11,11 +11,11 @@ use tandem_sip_proto::{Failure, Flow, Transmit, Transport};
 
 use super::{Shard, TransactionUser, watch};
 use crate::bound::Bound;
-use crate::datagram;
 use crate::datagram_reader::BATCH;
 use crate::inbox::{Input, RelayedTransmit, TransportEvent};
 use crate::tcp::Connection;
 use crate::tls::TlsLayer;
+use crate::{datagram, host};
 
 /// Retries of a datagram, because the kernel may report the error of an earlier one instead of sending it.
 const SEND_AGAIN: usize = 2;
@@ -100,7 +100,13 @@ impl<T: TransactionUser> Shard<T> {
         let Some((socket, bound)) = self.udp_socket(&transmit.flow) else {
             return;
         };
-        let send = || datagram::send(socket, bound, local, &transmit.bytes, peer);
+        let is_floating = self.shared.config.advertised.floating(local).is_some();
+        let send = if is_floating {
+            datagram::send_only_from
+        } else {
+            datagram::send
+        };
+        let send = || send(socket, bound, local, &transmit.bytes, peer);
         let mut sent = send();
         for _ in 0..SEND_AGAIN {
             if sent.as_ref().is_err_and(may_be_of_earlier_datagram) {
@@ -109,7 +115,9 @@ impl<T: TransactionUser> Shard<T> {
         }
         if let Err(error) = sent {
             tracing::debug!(%error, "a datagram was not sent");
-            if is_without_route(&error) {
+            // The kernel has the same error for a source that is at another host. The peer is not at fault then, and the
+            // address may be here for the next transmission.
+            if is_without_route(&error) && (!is_floating || host::has_address(local)) {
                 self.endpoint.handle_refused(peer, Instant::now());
             }
         }
@@ -120,7 +128,9 @@ impl<T: TransactionUser> Shard<T> {
     fn send_on_connection(&mut self, transmit: &Transmit) {
         let flow = transmit.flow;
         let current = Some(flow.connection).filter(|id| self.connections.get(*id).is_some());
-        let opened = self.connections.opened_to(&flow);
+        let opened = self
+            .local_end(&flow)
+            .and_then(|(_, local)| self.connections.opened_to(&flow, local.ip()));
         let is_sent = [current, opened]
             .into_iter()
             .flatten()
@@ -203,6 +213,19 @@ impl<T: TransactionUser> Shard<T> {
     /// that the peer's certificate could be verified for.
     fn prepare_connection(&self, flow: Flow) -> io::Result<(SocketAddr, Option<TlsLayer>)> {
         let none = || io::Error::from(io::ErrorKind::AddrNotAvailable);
+        let (bound, local) = self.local_end(&flow).ok_or_else(none)?;
+        let tls = match bound {
+            Bound::Udp(_) | Bound::Tcp(_) | Bound::WebSocket(..) => None,
+            Bound::Tls(_, tls) => {
+                let name = self.shared.names.name(flow.name).ok_or_else(none)?;
+                Some(tls.opened(&name)?)
+            }
+        };
+        Ok((local, tls))
+    }
+
+    /// The listener for connections of this flow, and their source address with the listener's port.
+    fn local_end(&self, flow: &Flow) -> Option<(&Bound, SocketAddr)> {
         let fits = |(bound, address): &&(Bound, SocketAddr)| {
             let transport = match bound {
                 Bound::Udp(_) => Transport::Udp,
@@ -218,20 +241,15 @@ impl<T: TransactionUser> Shard<T> {
         };
         let fitting = || self.shared.sockets.iter().filter(fits);
         let chosen = fitting().find(has_local_ip).or_else(|| fitting().next());
-        let (bound, listener) = chosen.ok_or_else(none)?;
-        let local = if listener.ip().is_unspecified() {
-            SocketAddr::new(flow.local.ip(), listener.port())
+        let (bound, listener) = chosen?;
+        // A listener of any transport counts, so that a request that is too large for UDP keeps its source address.
+        let is_own = self.shared.sockets.iter().any(|one| has_local_ip(&one));
+        let ip = if is_own {
+            flow.local.ip()
         } else {
-            *listener
+            listener.ip()
         };
-        let tls = match bound {
-            Bound::Udp(_) | Bound::Tcp(_) | Bound::WebSocket(..) => None,
-            Bound::Tls(_, tls) => {
-                let name = self.shared.names.name(flow.name).ok_or_else(none)?;
-                Some(tls.opened(&name)?)
-            }
-        };
-        Ok((local, tls))
+        Some((bound, SocketAddr::new(ip, listener.port())))
     }
 
     pub(super) fn set_write_interest(&self, connection: &Connection, id: u64, has_unsent: bool) {

@@ -153,3 +153,15 @@ fn silent_name_server() {
     assert_eq!(found, Err(LookupError::Unanswered));
     owner.shutdown();
 }
+
+#[test]
+fn flows_leave_from_required_source() {
+    let [first, second, foreign] = [1, 2, 3].map(|host| IpAddr::from([127, 0, 0, host]));
+    let listeners = [first, second].map(|ip| listener(Transport::Udp, ip));
+    let locals = Locals::new(&listeners, Advertised::default());
+    let (resolver, owner) = Resolver::start(ResolverConfig::default(), locals).expect("started");
+    let from = |ip| look_up(&resolver.with_source(Some(ip)), "sip:127.0.0.9:5090");
+    assert_eq!(from(second).expect("found")[0].local.ip(), second);
+    assert_eq!(from(foreign), Err(LookupError::NoListener(foreign)));
+    owner.shutdown();
+}

@@ -19,6 +19,7 @@ use self::requests::Requests;
 use self::rooms::Instance;
 use crate::calls::{Call, Calls, Manner, Sbc};
 use crate::detector::{Detector, PROBE_INTERVAL, Probe};
+use crate::floating::FLOATING_IP;
 use crate::gateway::{Context, Gateway, SavedState};
 use crate::network::{Network, RegionId, peers_of, region_name, region_of, round_trip};
 
@@ -38,6 +39,7 @@ pub(crate) struct World {
     pub(crate) calls: Calls,
     seed: u64,
     is_traced: bool,
+    has_floating_ip: bool,
     began_at: Instant,
     now: Instant,
     hosts: BTreeMap<NodeId, Host>,
@@ -106,10 +108,22 @@ enum Event {
 /// The life of nodes and calls.
 impl World {
     pub(crate) fn new(seed: u64, layout: &[NodeId]) -> Self {
+        Self::with_network(seed, layout, Network::default())
+    }
+
+    /// The first node has the address, and calls start there at that address.
+    pub(crate) fn with_floating_address(seed: u64, layout: &[NodeId]) -> Self {
+        let mut network = Network::default();
+        network.holders.push(layout[0]);
+        Self::with_network(seed, layout, network)
+    }
+
+    fn with_network(seed: u64, layout: &[NodeId], network: Network) -> Self {
         let now = Instant::now();
         let mut world = Self {
             random: StdRng::seed_from_u64(seed),
-            network: Network::default(),
+            has_floating_ip: network.route().is_some(),
+            network,
             calls: Calls::default(),
             seed,
             is_traced: std::env::var_os("SIM_TRACE").is_some(),
@@ -155,7 +169,7 @@ impl World {
             protocol: Protocol::new(process, Config::default()),
             gateway: Gateway::new(process, self.now),
             detectors: others
-                .map(|other| (other, Detector::new(id, other)))
+                .map(|other| (other, Detector::new(id, other, self.has_floating_ip)))
                 .collect(),
             probes_at: self.now,
             wakes_at: self.now,
@@ -220,6 +234,7 @@ impl World {
             has_bot: false,
             bridge: None,
             sbc: None,
+            is_floating: self.network.route() == Some(node),
             follows: process,
             sends_to: Some(process),
             offers: 0,
@@ -263,10 +278,18 @@ impl World {
     /// The process that handles a BYE of the peer. A gateway without the call passes it on.
     fn receiver_of_bye(&mut self, id: &CallId) -> Option<Process> {
         let &mut Call {
-            host, follows, sbc, ..
+            host,
+            follows,
+            sbc,
+            is_floating,
+            ..
         } = self.calls.get(id);
-        let Some(Sbc::KeepsContact(first)) = sbc else {
-            return self.network.connects(host, follows.node).then_some(follows);
+        let first = match sbc {
+            _ if is_floating => self.network.route()?,
+            Some(Sbc::KeepsContact(first)) => first,
+            Some(Sbc::Latches) | None => {
+                return self.network.connects(host, follows.node).then_some(follows);
+            }
         };
         // With its first node gone for good, the call ends by its media timeout.
         let node = self
@@ -547,6 +570,8 @@ impl World {
 
     fn advance(&mut self, id: NodeId) {
         let now = self.now;
+        let held_ip = self.network.holders.contains(&id).then_some(FLOATING_IP);
+        self.node(id).protocol.set_held_ips(held_ip.as_slice(), now);
         self.node(id).protocol.advance(now);
         while let Some(output) = self.node(id).protocol.poll_output() {
             self.carry_out(id, output);
@@ -573,8 +598,8 @@ impl World {
             }
             Output::Resume(orphan) => {
                 self.trace(format_args!(
-                    "{id} tries {}, {} epochs on",
-                    orphan.id, orphan.take_overs
+                    "{id} tries {}, {} epochs on: {:?}",
+                    orphan.id, orphan.take_overs, orphan.approach
                 ));
                 self.note_unheard(id, &orphan.id);
                 self.successor = Some(id);
@@ -736,7 +761,9 @@ impl World {
         let report = node
             .protocol
             .handle_request(Request::Survey(testimony.survey), now);
-        let mut report = report.expect("a report");
+        let Ok(mut report) = report else {
+            return self.reply(id, testimony.requester, number, None);
+        };
         for (probed, reply) in testimony.replies {
             report.add_probe(primary, probed, reply);
         }

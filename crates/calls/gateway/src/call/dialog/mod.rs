@@ -13,6 +13,7 @@ use tandem_sip_proto::{
 use tandem_telemetry::spans;
 
 use self::sender::Sender;
+use super::failover::floating;
 use super::{CallContext, LiveCall, Side, inbound, media_events, next_hop, transfer};
 use crate::pending_byes::PendingBye;
 use crate::services::Services;
@@ -31,6 +32,7 @@ impl LiveCall {
         if !self.accept_or_refuse(request, cx) {
             return;
         }
+        floating::handle_request(self, method, cx);
         match method {
             Method::Bye => self.handle_bye(request, cx),
             Method::Invite | Method::Update => reinvite::handle(self, request, cx),

@@ -99,6 +99,11 @@ impl PeerMedia {
         self.history.peer_audio() != before
     }
 
+    /// Whether the peer has sent audio, and sends none now.
+    pub(super) fn is_stalled(&self) -> bool {
+        !self.history.is_flowing() && self.history.peer_audio() != PeerAudio::Absent
+    }
+
     /// The value for the copy of a call.
     pub(super) fn save(&self, media: &CallMedia) -> PeerAudio {
         if !media.is_two_way() {

@@ -16,7 +16,7 @@ use tandem_model::{CallId, ReasonCode};
 use tandem_rooms::Checkpoint;
 use tandem_telemetry::instruments;
 
-use super::CallFailover;
+use super::{CallFailover, seat};
 use crate::call::media::probe;
 use crate::call::room::events;
 use crate::call::{CallContext, LiveCall};
@@ -146,7 +146,7 @@ pub(super) fn fence(superseded: &[CallId], lease: Instant, cx: &mut CallContext<
         }
         cx.with_call_by_id(id, |call, cx| {
             // A hand-over drops its call itself, but only when the other gateway is in the room.
-            if !call.failover.is_frozen() {
+            if !call.failover.is_frozen() && !seat::keep(call, cx) {
                 drop_fenced(call, cx);
             }
         });
@@ -192,11 +192,14 @@ fn continue_suspended(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     if let Some(checkpoint) = suspension.take_room_move() {
         events::follow_room(call, *checkpoint, cx);
     }
+    seat::settle(call, ownership, cx);
     call.drive(cx);
 }
 
 /// Leaves a call to its former primary, which may still carry it.
 pub(super) fn give_back(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+    // No retransmission may move the peer afterwards.
+    call.requests.withdraw_invite(cx.endpoint);
     cx.services.replication.copies().give_back(&call.id);
     drop_call(call, ReasonCode::TakenOver, cx);
 }

@@ -15,7 +15,7 @@ use tandem_rtp_proto::Trust;
 use tandem_telemetry::instruments;
 
 use super::dialog_owner::DialogOwner;
-use super::{fence, save};
+use super::{fence, floating_port, save};
 use crate::call::room::RoomParticipant;
 use crate::call::{CallContext, LiveCall};
 use crate::command::HandOverOrder;
@@ -30,6 +30,7 @@ pub(super) fn handle_order(order: HandOverOrder, cx: &mut CallContext<'_>) {
                 residency: call.info.residency.clone(),
                 mobility: mobility(call, cx),
                 may_reconnect: call.peer.flow().transport.is_reliable() && call.side.is_direct(),
+                is_floating: floating_port(call, cx).is_some(),
             });
             let _ = requester.send(described.collect());
         }
@@ -143,7 +144,6 @@ pub(crate) fn leave_all(ending: &[CallId], cx: &mut CallContext<'_>) -> usize {
 fn end(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     let is_arriving = call.failover.arrival.is_some() || call.failover.is_resuming();
     if is_arriving && cx.services.replication.is_contested(&call.id) {
-        call.requests.withdraw_invite(cx.endpoint);
         call.failover.arrival = None;
         return fence::give_back(call, cx);
     }

@@ -1,9 +1,10 @@
-//! Continues a call on the RTP port that it had before the restart of its node.
+//! Continues a call on the RTP port that it had before the restart of its node, or before its floating address moved.
 //!
 //! The peer still sends there, so the call needs no signalling. Like every call that is taken over from a failed
 //! process, it sends a re-INVITE all the same, which finds out whether the peer has hung up meanwhile, and tells the
 //! peer of a new Contact. The call enters its room at the first sign of the peer: its audio, or a response.
 
+use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
 use tandem_model::CallId;
@@ -11,9 +12,9 @@ use tandem_rtp_io::Reservation;
 use tandem_rtp_proto::sdp::{AudioStream, Session};
 use tandem_sip_proto::{DialogClient, Flow};
 
-use crate::call::LiveCall;
 use crate::call::media::CallMedia;
 use crate::call::node::LocalNode;
+use crate::call::{CallContext, LiveCall};
 use crate::saved_call::SavedCall;
 use crate::services::Services;
 
@@ -57,6 +58,13 @@ impl InPlace {
         if let Some((_, stream)) = &self.former {
             media.expect(*stream, flow, services);
         }
+    }
+
+    /// Whether this source is at the media address in the peer's SDP.
+    pub(super) fn expects(&self, source: SocketAddr) -> bool {
+        self.former
+            .as_ref()
+            .is_some_and(|(_, stream)| stream.remote.ip() == source.ip())
     }
 
     pub(super) fn poll_timeout(&self) -> Option<Instant> {
@@ -113,10 +121,14 @@ impl Sequel {
 }
 
 /// Makes the former stream the agreed one, unless there is a newer one. That completes the take-over.
-pub(in crate::call) fn keep_former_stream(call: &mut LiveCall, services: &Services) {
+pub(super) fn keep_former_stream(call: &mut LiveCall, cx: &CallContext<'_>) {
     if let Some(in_place) = &mut call.failover.in_place
         && let Some(stream) = in_place.restore_session(&call.id, &call.requests, &mut call.media)
     {
-        call.apply_stream(stream, services);
+        call.apply_stream(stream, cx.services);
+        // A peer that rejects the re-INVITE still expects its session to be refreshed.
+        if let Some(take_over) = &call.failover.take_over {
+            call.session = take_over.former_timer(cx.now);
+        }
     }
 }

@@ -9,38 +9,43 @@
 //! `restore.rs` rebuilds a call from its saved state, and `resume.rs` moves its peer here by re-INVITE. `fence.rs` drops the
 //! calls that another node has taken over, and holds back the ends of those that it may have.
 //!
-//! `in_place.rs` continues a call on its former RTP port, and `unanswered.rs` ends those that were still ringing. In a
-//! planned move, `hand_over.rs` gives a call away, and `arrival.rs` takes it. After every move, `audio.rs` makes sure that
+//! `in_place.rs` continues a call on its former RTP port, `floating.rs` checks first that a floating address leads here, and
+//! `unanswered.rs` ends the calls that were still ringing. In a planned move, `hand_over.rs` gives a call away, and `arrival.rs` takes it. After every move, `audio.rs` makes sure that
 //! the peer is heard.
 //!
 //! The state of each step is a type that does not see the call: [`CopyState`], [`Suspension`], [`DialogOwner`],
 //! [`TakeOver`], [`Arrival`], [`InPlace`] and [`PeerMedia`]. The functions that take a whole call enter its room, end it,
 //! or save it.
 
+mod address_check;
 mod arrival;
 mod audio;
 mod copy;
 mod dialog_owner;
 pub(crate) mod fence;
+pub(super) mod floating;
 pub(crate) mod hand_over;
-pub(super) mod in_place;
+mod in_place;
 mod lease;
 mod reconnect;
 mod restore;
 mod resume;
 pub(crate) mod save;
+mod seat;
 mod unanswered;
 
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Instant;
 
 use tandem_call::Input;
 use tandem_dispatch::Entry;
-use tandem_failover_io::{Advice, EndGuard, MovedAudio};
+use tandem_failover_io::{Advice, EndGuard, FloatingPort, MovedAudio, PortState};
 use tandem_model::{CallId, ReasonCode};
 use tandem_rooms::{Restrictions, SavedRoom};
-use tandem_sip_proto::{Dialog, DialogClient, Endpoint, Message};
+use tandem_sip_proto::{DialogClient, Endpoint, Message};
 
+use self::address_check::AddressCheck;
 use self::arrival::Arrival;
 use self::audio::PeerMedia;
 use self::copy::{CopyState, SaveQueue};
@@ -49,6 +54,7 @@ use self::in_place::{InPlace, Sequel};
 use self::lease::{Lease, Suspension};
 use self::resume::TakeOver;
 pub(crate) use self::resume::end_on_order;
+use self::seat::Seat;
 use self::unanswered::Unanswered;
 use super::media::CallMedia;
 use super::session_timer::SessionRefresh;
@@ -112,6 +118,7 @@ pub(super) struct CallFailover {
     bridge: Option<Box<RoomBridge>>,
     arrival: Option<Box<Arrival>>,
     in_place: Option<Box<InPlace>>,
+    seat: Seat,
 }
 
 impl CallFailover {
@@ -153,7 +160,7 @@ impl CallFailover {
     }
 
     /// Whether the call has its former RTP port, and its re-INVITE has no outcome yet.
-    pub(super) fn is_in_place(&self) -> bool {
+    fn is_in_place(&self) -> bool {
         self.in_place.is_some()
     }
 
@@ -260,8 +267,9 @@ impl CallFailover {
         now: Instant,
     ) {
         self.peer_media.handle_outcome(false, media, services, now);
-        if let Some(take_over) = &mut self.take_over {
-            take_over.reinvite_failed(now);
+        match &mut self.take_over {
+            Some(take_over) => take_over.reinvite_failed(now),
+            None => self.in_place = None,
         }
         if let Some(arrival) = &mut self.arrival {
             arrival.reinvite_failed();
@@ -304,31 +312,26 @@ impl CallFailover {
         self.peer_media.handle_outcome(true, media, services, now);
     }
 
-    /// Applies the advice of the failover protocol on a take-over. [`LiveCall::drive`] must follow.
-    fn advise(&mut self, advice: Advice, dialog: Option<&mut Dialog>, now: Instant) {
-        match (advice, &mut self.take_over) {
-            (Advice::Withdraw, Some(take_over)) => take_over.withdraw(now),
-            (Advice::Uncontested, Some(take_over)) => take_over.end_contest(),
-            (Advice::Withdraw | Advice::Uncontested, None) => {}
-            (Advice::Skip(epochs), _) => {
-                if let Some(dialog) = dialog {
-                    dialog.skip(SKIPPED_REQUESTS.saturating_mul(epochs));
-                }
-            }
-        }
+    /// `None` unless the call waits for a sign of its peer at a floating address.
+    fn address_check(&mut self) -> Option<&mut AddressCheck> {
+        self.take_over.as_mut()?.address_check()
     }
 
     /// Removes the copies of a call that is being released.
     pub(super) fn end(
         &mut self,
         call: &CallId,
+        reason: ReasonCode,
         slot: Slot,
         thread: &mut Failover,
         services: &Services,
     ) {
         self.peer_media.end(call, services);
         let copies = services.replication.copies();
-        if let Some(arrival) = self.arrival.take() {
+        // If a third node has taken the call, the offering one learns that by itself.
+        if let Some(arrival) = self.arrival.take()
+            && reason != ReasonCode::TakenOver
+        {
             arrival.end(call, copies);
         }
         thread.unsaved.remove_if_last(slot);
@@ -336,11 +339,19 @@ impl CallFailover {
             // A BYE has ended the dialog during the take-over, for the former primary too.
             copies.confirm(call);
         }
+        if self.copy.exists() && reason != ReasonCode::TakenOver {
+            copies.close_dialog(call);
+        }
         self.copy.end(call, copies);
     }
 }
 
 impl LiveCall {
+    /// See [`seat::handle_displacement`].
+    pub(super) fn handle_displacement(&mut self, cx: &mut CallContext<'_>) {
+        seat::handle_displacement(self, cx);
+    }
+
     /// Notes that the call may have changed, so that its copy follows.
     pub(super) fn save_soon(&mut self, thread: &mut Failover, services: &Services, now: Instant) {
         if save::may_have_news(self) && services.replication.copies().is_enabled() {
@@ -351,6 +362,9 @@ impl LiveCall {
 
 /// Takes the next step of a hand-over or a take-over, if the call is in one.
 pub(super) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+    if floating::advance(call, cx) {
+        return;
+    }
     arrival::advance(call, cx);
     // The peer has no reason to send audio, and has not said that the call is over.
     if call
@@ -359,10 +373,23 @@ pub(super) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
         .as_ref()
         .is_some_and(|in_place| in_place.is_due(cx.now))
     {
-        in_place::keep_former_stream(call, cx.services);
+        in_place::keep_former_stream(call, cx);
     }
     resume::advance(call, cx);
     audio::advance(call, cx);
+}
+
+/// Handles a new source of the peer's audio, which completes the take-over of a call at its former port.
+pub(super) fn handle_source(call: &mut LiveCall, source: SocketAddr, cx: &mut CallContext<'_>) {
+    if !call.failover.is_in_place() {
+        return;
+    }
+    if call.failover.address_check().is_some() {
+        floating::handle_audio(call, source, cx);
+    } else {
+        in_place::keep_former_stream(call, cx);
+    }
+    call.drive(cx);
 }
 
 /// Notes that RTP of the peer has begun to arrive, or has stopped.
@@ -372,7 +399,8 @@ pub(super) fn handle_media(call: &mut LiveCall, is_flowing: bool, cx: &mut CallC
     let due_at = peer_media.poll_timeout();
     let is_outdated = peer_media.handle_media(is_flowing, is_expected, cx.now);
     let has_new_timeout = peer_media.poll_timeout() != due_at;
-    if is_outdated {
+    // A second host with the floating address learns from the copy that it may be getting the audio.
+    if is_outdated || floating_port(call, cx).is_some() {
         call.save_soon(cx.failover, cx.services, cx.now);
     }
     fence::handle_media(call, is_flowing, cx);
@@ -399,7 +427,7 @@ pub(super) fn handle_response(
         let has_entered = !call.failover.is_resuming();
         let sequel = Sequel::of(response.status(), has_entered);
         match sequel {
-            Sequel::KeepFormerStream => in_place::keep_former_stream(call, cx.services),
+            Sequel::KeepFormerStream => in_place::keep_former_stream(call, cx),
             Sequel::HangUp => {
                 call.handle_input(Input::HangupRequested(ReasonCode::NodeLost), cx.now)
             }
@@ -407,6 +435,10 @@ pub(super) fn handle_response(
         }
         if sequel != Sequel::AwaitRepetition {
             call.failover.in_place = None;
+        }
+        // This was no refresh, so its rejection is no concern of the session timer.
+        if has_entered {
+            return true;
         }
     }
     if let Some(arrival) = &mut call.failover.arrival
@@ -429,11 +461,50 @@ pub(super) fn handle_response(
 
 /// Handles the final response to an OPTIONS. Returns whether it was that of a take-over, or has shown that the call has moved.
 pub(super) fn handle_probe(call: &mut LiveCall, status: u16, cx: &mut CallContext<'_>) -> bool {
+    if call.failover.address_check().is_some() {
+        floating::handle_probe(call, status, cx);
+        return true;
+    }
     let Some(take_over) = &mut call.failover.take_over else {
         return fence::handle_probe(call, status, cx);
     };
     take_over.handle_probe(&call.id, status, cx.services, cx.now);
     true
+}
+
+/// The port of a call, for its copy. `None` unless it is at a floating address.
+fn floating_port(call: &LiveCall, cx: &CallContext<'_>) -> Option<FloatingPort> {
+    let address = cx.config.floating_socket(call.media.local())?;
+    let state = if !call.state_machine.is_answered() {
+        PortState::Ringing
+    } else if call.media.is_two_way() && call.failover.peer_media.is_stalled() {
+        PortState::Stalled
+    } else {
+        PortState::Active
+    };
+    Some(FloatingPort { address, state })
+}
+
+/// Applies the advice of the failover protocol. [`LiveCall::drive`] must follow.
+fn advise(call: &mut LiveCall, advice: Advice, cx: &CallContext<'_>) {
+    match (advice, &mut call.failover.take_over) {
+        (Advice::Withdraw, Some(take_over)) => take_over.withdraw(cx.now),
+        (Advice::Uncontested, Some(take_over)) => take_over.end_contest(),
+        (Advice::Abandon, Some(take_over)) => take_over.abandon(cx.now),
+        (Advice::Abandon, None) => {
+            if let Some(arrival) = &mut call.failover.arrival {
+                arrival.reinvite_failed();
+            }
+        }
+        (Advice::Withdraw | Advice::Uncontested, None) => {}
+        (Advice::Skip(epochs), _) => {
+            if let Some(dialog) = call.side.dialog() {
+                dialog.skip(SKIPPED_REQUESTS.saturating_mul(epochs));
+            }
+        }
+        // Over IPv6, the kernel still sends from an address that it has lost.
+        (Advice::Address { is_held }, _) => call.media.pause_sending(!is_held, cx.services),
+    }
 }
 
 pub(crate) fn handle_order(order: FailoverOrder, cx: &mut CallContext<'_>) {
@@ -451,7 +522,7 @@ pub(crate) fn handle_order(order: FailoverOrder, cx: &mut CallContext<'_>) {
         Order::HandOver(order) => hand_over::handle_order(order, cx),
         Order::Advise(id, advice) => {
             cx.with_call_by_id(&id, |call, cx| {
-                call.failover.advise(advice, call.side.dialog(), cx.now);
+                advise(call, advice, cx);
                 call.drive(cx);
             });
         }

@@ -10,6 +10,7 @@ use std::time::Duration;
 use tandem_call::{Call, InboundCall, OutboundCall, Resumption};
 use tandem_call_log::CallRecord;
 use tandem_dispatch::BuiltInRule;
+use tandem_failover_io::Approach;
 use tandem_model::{DispatchRule, DispatchRuleId, ReasonCode};
 use tandem_registrar_io::phones::DialogState;
 use tandem_rtp_io::Reservation;
@@ -18,6 +19,7 @@ use tandem_sip_proto::Flow;
 use tandem_telemetry::instruments;
 use tracing::Span;
 
+use super::address_check::AddressCheck;
 use super::audio::PeerMedia;
 use super::copy::CopyState;
 use super::in_place::InPlace;
@@ -42,7 +44,7 @@ use crate::saved_call::{SavedCall, last_carried};
 
 /// Adds the call, and sends its re-INVITE, or the BYE of a lost one.
 pub(super) fn restore(
-    saved: SavedCall,
+    mut saved: SavedCall,
     flow: Flow,
     restoration: Restoration,
     cx: &mut CallContext<'_>,
@@ -62,6 +64,19 @@ pub(super) fn restore(
         Restoration::TakeOver { outage, .. } | Restoration::Lost { outage } => Some(outage),
         Restoration::HandOver(_) | Restoration::Reported => None,
     };
+    let address_check = match restoration {
+        // Only a browser can open its WebSocket, and that shows where its packets go.
+        _ if flow.transport.is_websocket() => None,
+        Restoration::TakeOver {
+            approach: Approach::AtAddress { .. },
+            take_overs,
+            ..
+        } => Some(AddressCheck::new(&mut saved.dialog, take_overs, cx.now)),
+        Restoration::TakeOver { .. }
+        | Restoration::HandOver(_)
+        | Restoration::Lost { .. }
+        | Restoration::Reported => None,
+    };
     let Some(side) = restore_side(&saved, flow, cx) else {
         // The gateway that offers a call keeps it, so there is no end to record.
         let record = outage.map(|_| saved.record);
@@ -75,7 +90,8 @@ pub(super) fn restore(
     };
     let is_contested = cx.services.replication.is_contested(&id);
     // A process that still runs has the port, or is at another host that only shares this one's public address.
-    let is_port_vacant = matches!(restoration, Restoration::TakeOver { .. }) && !is_contested;
+    let is_port_vacant = address_check.is_some()
+        || (matches!(restoration, Restoration::TakeOver { .. }) && !is_contested);
     let (in_place, former_port) = (is_port_vacant && !cx.is_full())
         .then(|| InPlace::reserve(&saved, flow, cx.node(), cx.now))
         .flatten()
@@ -125,7 +141,7 @@ pub(super) fn restore(
         attempts.await_reconnection();
     }
     if let Restoration::TakeOver {
-        may_be_partition: true,
+        approach: Approach::ProbeFirst,
         ..
     } = restoration
     {
@@ -134,6 +150,7 @@ pub(super) fn restore(
     let last_carried = last_carried(&record, outage.unwrap_or_default());
     let take_over = TakeOver::new(
         attempts,
+        address_check,
         session,
         session_expires,
         last_carried,
@@ -197,6 +214,9 @@ pub(super) fn restore(
         call.profile()
             .report_dialog(DialogState::Confirmed, cx.services);
         call.open_leg(cx);
+        if call.failover.address_check().is_some() {
+            call.media.pause_sending(true, cx.services);
+        }
         beep::listen(call.profile(), &call.media, cx.services);
         if let Some(in_place) = in_place {
             in_place.expect_audio(&call.media, flow, cx.services);

@@ -15,18 +15,22 @@ use tandem_rtp_proto::sdp::SavedSession;
 use tandem_sip_proto::{Dialog, DialogClient, DialogRequest, Endpoint, glare_wait};
 use tandem_telemetry::instruments;
 
+use super::address_check::AddressCheck;
 use super::audio::{Move, reinvite};
 use super::fence;
 use super::reconnect::{Found, PhoneSearch};
 use crate::call::media::{CallMedia, probe};
 use crate::call::peer::CallPeer;
 use crate::call::ringing::bridge;
+use crate::call::session_timer::SessionRefresh;
 use crate::call::{CallContext, LiveCall};
 use crate::services::Services;
 
 /// The contents and the attempts of the re-INVITE.
 pub(super) struct TakeOver {
     attempts: Resumption,
+    /// Present while a call at a floating address waits for a sign of its peer. The attempts wait too.
+    address_check: Option<AddressCheck>,
     search: PhoneSearch,
     session: SavedSession,
     session_expires: Option<String>,
@@ -49,6 +53,7 @@ enum Step {
 impl TakeOver {
     pub(super) fn new(
         attempts: Resumption,
+        address_check: Option<AddressCheck>,
         session: SavedSession,
         session_expires: Option<String>,
         last_carried: Timestamp,
@@ -56,6 +61,7 @@ impl TakeOver {
     ) -> Self {
         Self {
             attempts,
+            address_check,
             search: PhoneSearch::default(),
             session,
             session_expires,
@@ -66,7 +72,30 @@ impl TakeOver {
     }
 
     pub(super) fn poll_timeout(&self) -> Instant {
-        self.search.poll_timeout(self.attempts.poll_timeout())
+        match &self.address_check {
+            Some(check) => check.poll_timeout(),
+            None => self.search.poll_timeout(self.attempts.poll_timeout()),
+        }
+    }
+
+    pub(super) fn address_check(&mut self) -> Option<&mut AddressCheck> {
+        self.address_check.as_mut()
+    }
+
+    pub(super) fn take_address_check(&mut self) -> Option<AddressCheck> {
+        self.address_check.take()
+    }
+
+    /// The session timer as the former primary has agreed on it.
+    pub(super) fn former_timer(&self, now: Instant) -> SessionRefresh {
+        SessionRefresh::resumed(self.session_expires.as_deref(), now)
+    }
+
+    /// See [`Advice::Abandon`](tandem_failover_io::Advice::Abandon). The advice may arrive after the next restoration.
+    pub(super) fn abandon(&mut self, now: Instant) {
+        if self.address_check.is_none() {
+            self.attempts.abandon(now);
+        }
     }
 
     /// The re-INVITE got no response.
@@ -77,6 +106,9 @@ impl TakeOver {
     /// The former primary is back.
     pub(super) fn withdraw(&mut self, now: Instant) {
         self.attempts.withdraw(now);
+        if let Some(check) = &mut self.address_check {
+            check.fail(now);
+        }
     }
 
     /// The former primary has ended.

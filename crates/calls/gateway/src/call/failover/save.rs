@@ -17,6 +17,7 @@ use tandem_rooms::{Restrictions, SavedParticipant, SavedRoom};
 use tandem_rtp_proto::Trust;
 use tandem_sip_proto::{Endpoint, Flow};
 
+use super::floating_port;
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
 use crate::call::room::RoomParticipant;
@@ -109,7 +110,8 @@ pub(in crate::call) fn save_now(call: &mut LiveCall, cx: &CallContext<'_>) -> bo
     };
 
     // The outline is all that a node outside the call's regions may keep: enough to report the call's end.
-    let saved = outline::around(state, call.info.residency.clone(), &call.id, cx.services);
+    let mut saved = outline::around(state, call.info.residency.clone(), &call.id, cx.services);
+    saved.floating_port = floating_port(call, cx);
     let copies = cx.services.replication.copies();
     call.failover.copy.save(&call.id, saved, is_ringing, copies);
     true

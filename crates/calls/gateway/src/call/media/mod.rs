@@ -195,6 +195,19 @@ impl CallMedia {
         self.update_webrtc(None, flow, services);
     }
 
+    /// Moves the leg to another port for good, before [`Self::redial`].
+    pub(super) fn replace_port(&mut self, reservation: Reservation, services: &Services) {
+        match self.leg {
+            Some(leg) => {
+                services
+                    .media
+                    .change_port(leg, PortChange::Try(reservation));
+                services.media.change_port(leg, PortChange::Keep);
+            }
+            None => self.reservation = Some(reservation),
+        }
+    }
+
     /// Stops the audio to a trunk that has failed after early media. The room hears `ringback` again.
     pub(super) fn leave_early_media(
         &mut self,

@@ -140,6 +140,13 @@ fn admit(
         let text = "the gateway has reached its limit of calls or of load";
         return Err((ReasonCode::GatewaysFull, text.to_owned()));
     }
+    // The address may have left since the heartbeat by which this gateway was chosen.
+    if let Some(ip) = request.source_ip()
+        && !cx.services.nodes.can_send_from(Some(ip))
+    {
+        let text = format!("the gateway does not have the trunk's source_ip {ip}");
+        return Err((ReasonCode::SourceIpUnavailable, text));
+    }
     cx.location().admit_outbound(request).map_err(|breach| {
         tracing::debug!(call = %request.call, %breach, "an outbound call cannot stay within its regions");
         (ReasonCode::OutsideRegions, breach.to_string())

@@ -148,7 +148,8 @@ impl Outbound {
             return;
         };
         let command_sender = node.command_sender.clone();
-        self.resolver.look_up(hop, move |found| {
+        let resolver = self.resolver.with_source(self.request.source_ip());
+        resolver.look_up(hop, move |found| {
             let command = GatewayCommand::Redirected(slot.number(), uri, found);
             command_sender.reply(command);
         });

@@ -2,8 +2,7 @@
 //! ringback and the ringing timeout go on.
 //!
 //! A *route set* is a group of outbound trunks that a call may try one after another. After a trunk has failed,
-//! `seek_trunk` looks for the next one in a task, and `handle_found` sends the new INVITE with the same `Call-ID` and
-//! RTP port.
+//! `seek_trunk` looks for the next one in a task, and `handle_found` sends the new INVITE with the same `Call-ID`.
 
 use tandem_call::Input;
 use tandem_dispatch::AttemptOutcome;
@@ -118,11 +117,20 @@ fn send_invite(
         .trunk_monitor()
         .prefer_up(request.dial.trunk_id.as_ref(), &mut targets, cx.now);
     let flow = *targets.first().ok_or(ReasonCode::TrunkUnresolved)?;
-    // The room knows the leg, so the call keeps its port. Only the announced address may depend on the peer.
+    // The call keeps its port, unless its audio must leave from another address now.
     let mut local = call.media.local();
+    let mut new_port = None;
     let (bind, advertised) = cx.config.media_ips(flow);
     if bind == cx.config.media_ips(call.peer.flow()).0 {
         local.set_ip(advertised);
+    } else {
+        let reserved = cx
+            .services
+            .media
+            .reserve(bind, advertised)
+            .map_err(|_| ReasonCode::GatewaysFull)?;
+        local = reserved.address();
+        new_port = Some(reserved);
     }
     let sip_call_id = headers::text(call.side.sip_call_id());
     let (session, offered, uac) =
@@ -130,6 +138,9 @@ fn send_invite(
             .map_err(|(reason, _)| reason)?;
     toll::admit_attempt(cx.services, request).map_err(|denied| denied.reason)?;
     tracing::debug!(call = %call.id, trunk = ?request.dial.trunk_id, "a call goes on to its next trunk");
+    if let Some(reservation) = new_port {
+        call.media.replace_port(reservation, cx.services);
+    }
     call.media.redial(session, local, flow, cx.services);
     call.peer.set_flow(flow);
     change_trunk(call, request, &uac, flow, cx);

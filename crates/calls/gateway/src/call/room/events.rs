@@ -32,13 +32,11 @@ pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext
             }
         }
         RoomEvent::Lost => Input::NotEntered(ReasonCode::RoomLost),
+        RoomEvent::Removed(RemovalReason::DuplicateIdentity) => {
+            return call.handle_displacement(cx);
+        }
         RoomEvent::Removed(why) => Input::HangupRequested(reason_of(why)),
     };
-    if event == RoomEvent::Removed(RemovalReason::DuplicateIdentity) {
-        // The other participant may be this call, at the node that has taken it over.
-        call.failover
-            .suspend(&call.id, call.slot, cx.failover, cx.services);
-    }
     call.feed(input, cx);
 }
 

@@ -183,7 +183,7 @@ pub(super) fn handle_refer(
         referrer: call.slot,
         refer_request,
     };
-    refer_in::look_up_referred(referral, request, resolver, cx.node());
+    refer_in::look_up_referred(referral, request, &resolver, cx.node());
 }
 
 impl LiveCall {

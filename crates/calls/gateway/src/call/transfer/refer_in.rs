@@ -334,9 +334,10 @@ fn may_name_replaced(
 pub(super) fn look_up_referred(
     referral: ReferTarget,
     request: OutboundRequest,
-    resolver: Resolver,
+    resolver: &Resolver,
     node: LocalNode<'_>,
 ) {
+    let resolver = resolver.with_source(request.source_ip());
     // In an attended transfer, the call to replace may be on this node, too.
     let lookups = if authority::replaced_call(&referral.refer_request, node.services).is_some() {
         resolver.reaching_own()
@@ -459,8 +460,9 @@ fn dial(
     let goes_there = here.is_some() || (is_allowed && !needs_format);
     let mut spec = trunk.spec.clone();
     if let Some(options) = spec.options.as_mut().filter(|_| here.is_some()) {
-        // This node calls itself, and must not do that through the carrier's proxy.
+        // This node calls itself, and must not do that through the carrier's proxy or from the trunk's address.
         options.profile = None;
+        options.source_ip = None;
     }
     if user.is_empty() && !goes_there {
         return None;

@@ -211,7 +211,7 @@ fn prepare_replacement(
     )?;
     let local = cx
         .config
-        .advertised_media_address(former_local, invite.flow);
+        .advertised_media_address(former_local, call.flow, invite.flow);
     let body = match stream {
         None => description.offer(local).ok(),
         Some(_) => description.answer(local),

@@ -19,6 +19,7 @@ mod simulation;
 mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -96,6 +97,12 @@ impl Detector {
 
     pub(super) fn heartbeat(&self, node: NodeId) -> Option<&Heartbeat> {
         Some(&self.peers.get(&node)?.report()?.heartbeat)
+    }
+
+    /// The members that are not away, and have reported that they have this floating address.
+    pub(super) fn holders_of(&self, ip: IpAddr) -> Vec<NodeId> {
+        let has_ip = |report: &Report| report.heartbeat.held_ips.contains(&ip);
+        self.select(|_, peer| !peer.is_away() && peer.report().is_some_and(has_ip))
     }
 
     /// The time since a member was last known to run.

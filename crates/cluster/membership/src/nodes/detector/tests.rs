@@ -1,5 +1,8 @@
+use tandem_sip_proto::Transport;
+
 use super::simulation::{AP, EU, Power, Simulation, region_of};
 use super::*;
+use crate::nodes::SipAddress;
 use crate::nodes::heartbeat::tests::heartbeat;
 
 const SECOND: Duration = Duration::from_secs(1);
@@ -114,6 +117,40 @@ fn broken_link_parts_only_its_two_regions() {
             );
         }
     }
+}
+
+#[test]
+fn holder_of_floating_address_is_known_while_it_runs() {
+    let ip = IpAddr::from([192, 0, 2, 100]);
+    for size in [9, 30] {
+        let mut cluster = settled(size, 1);
+        cluster.host(7).heartbeat.held_ips = vec![ip];
+        cluster.run(SECOND);
+        assert_eq!(cluster.host(1).detector.holders_of(ip), [7]);
+        cluster.stop(7, Power::Off);
+        cluster.until_verdicts_are_right();
+        assert!(cluster.host(1).detector.holders_of(ip).is_empty());
+    }
+}
+
+#[test]
+fn report_relayed_by_old_release_keeps_addresses() {
+    let report = |version| Report {
+        heartbeat: heartbeat(),
+        version,
+        missed: BTreeSet::new(),
+    };
+    let mut complete = report(1);
+    complete.heartbeat.facts.sip_addresses.push(SipAddress {
+        transport: Transport::Udp,
+        address: ([192, 0, 2, 1], 5060).into(),
+        floating_ip: None,
+    });
+    let mut peer = Peer::default();
+    peer.handle_answer(Arc::new(complete.clone()), Instant::now());
+    let must_ask = peer.handle_indirect_report(Arc::new(report(2)), Instant::now());
+    assert!(must_ask);
+    assert_eq!(peer.report(), Some(&complete));
 }
 
 #[test]

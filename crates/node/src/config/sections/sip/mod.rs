@@ -14,13 +14,14 @@ use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use tandem_control_plane::CallsWithoutTrunk;
 use tandem_gateway::{EdgeConfig, LockoutPolicy};
+use tandem_sip_io::FloatingIp;
 
 pub use self::limits::{PerSource, SipLimits};
 pub use self::listeners::{Listener, SecureTransport, SipCertificate, SipTls, Transport};
 pub use self::outbound::Outbound;
 pub use self::registrar::Registrar;
 use crate::config::duration::{Between, DAY, SECOND, Timeout};
-use crate::config::syntax::{distinct, ip_address, socket_addresses};
+use crate::config::syntax::{distinct, ip_address, ip_addresses, socket_addresses};
 use crate::config::values::{Network, host_name, parse_origin};
 
 /// The value of [`CallsWithoutTrunk::FromLoopback`] in the file; the other settings are `false` and `true`.
@@ -71,6 +72,13 @@ pub struct Sip {
     /// descriptions. Needed behind a NAT, where it differs from the socket's address.
     #[serde(deserialize_with = "ip_address")]
     pub advertised_ip: Option<IpAddr>,
+    /// Addresses that keepalived, a cloud or BGP may move to this host. The node that has one continues its calls, on the
+    /// same ports. List them on every gateway that may get them.
+    #[serde(deserialize_with = "ip_addresses")]
+    pub floating_ips: Vec<IpAddr>,
+    /// The public address of each of `floating_ips`, in the same order, if they are behind one-to-one NAT.
+    #[serde(deserialize_with = "ip_addresses")]
+    pub floating_advertised_ips: Vec<IpAddr>,
     /// Host name for Via and Contact instead of an address, for peers that identify others by name. Not used for peers
     /// in `sip.networks`; a trunk's `advertised_host` takes precedence.
     #[serde(deserialize_with = "host_name")]
@@ -125,6 +133,8 @@ impl Default for Sip {
             silent_agent_timeout: Duration::from_secs(20),
             digit_timeout: Duration::from_secs(10),
             advertised_ip: None,
+            floating_ips: Vec::new(),
+            floating_advertised_ips: Vec::new(),
             advertised_host: None,
             name_servers: Vec::new(),
             websocket_origins: Vec::new(),
@@ -146,6 +156,21 @@ impl Default for Sip {
 }
 
 impl Sip {
+    /// Each of `floating_ips`, with the address that peers use.
+    pub fn floating(&self) -> impl Iterator<Item = FloatingIp> {
+        self.floating_ips
+            .iter()
+            .enumerate()
+            .map(|(index, &local)| FloatingIp {
+                local,
+                advertised: self
+                    .floating_advertised_ips
+                    .get(index)
+                    .copied()
+                    .unwrap_or(local),
+            })
+    }
+
     /// Returns the gateway's rules for strangers.
     #[must_use]
     pub fn edge(&self) -> EdgeConfig {

@@ -1,0 +1,214 @@
+//! Lets calls follow their floating address.
+//!
+//! A standby that has the address of a call *checks* it: it opens the call's RTP port, and waits for a sign of the peer.
+//! Only that sign moves the call, because an address alone proves nothing: VRRP also gives it to a host that is cut off.
+//! A check changes nothing at the peer, so it needs no witness, and the primary may be running.
+
+use std::net::{IpAddr, SocketAddr};
+use std::time::{Duration, Instant};
+
+use tandem_model::CallId;
+
+use super::{Protocol, TICK};
+use crate::held::Replica;
+use crate::own::{Attempt, AttemptKind, OwnCall, State};
+use crate::tombstones::Tombstone;
+use crate::{
+    Advice, Approach, Batch, CallCopy, NoticeKind, Orphan, Output, Ownership, PortState, Process,
+};
+
+/// For this long after an address has arrived, its calls are checked although their primary seems to have it too. That
+/// host may have just lost its power.
+const ARRIVAL_TIME: Duration = Duration::from_secs(1);
+
+/// The next action of a standby for a call at a floating address.
+#[derive(Clone, Copy)]
+enum Step {
+    Check {
+        ip: IpAddr,
+        is_shared: bool,
+    },
+    /// Stop the re-INVITE from this node's own address, so that a check can follow.
+    Abandon,
+    /// The address has left a running primary, and no node has continued the call there.
+    Reinvite,
+}
+
+impl Protocol {
+    /// Replaces the floating addresses that this node has.
+    pub fn set_held_ips(&mut self, ips: &[IpAddr], now: Instant) {
+        for (id, call) in self.own.iter() {
+            let port = call.copy.saved.floating_port;
+            if let Some(port) = port.filter(|_| call.attempt().is_none())
+                && let is_held = ips.contains(&port.address.ip())
+                && is_held != self.own.held_ips().covers(port)
+            {
+                self.outputs
+                    .push_back(Output::Advise(id.clone(), Advice::Address { is_held }));
+            }
+        }
+        if self.own.set_held_ips(ips, now) {
+            self.held.forget_checks();
+            self.follows_addresses_at = None;
+        }
+    }
+
+    /// The RTP ports that the calls of other processes have at floating addresses. No new call must get one of them.
+    #[must_use]
+    pub fn floating_ports(&self) -> Vec<SocketAddr> {
+        self.held
+            .replicas()
+            .flat_map(|replica| replica.copies().values())
+            .filter_map(|copy| Some(copy.saved.floating_port?.address))
+            .collect()
+    }
+
+    /// Notes that the dialog of a call is over. [`Self::end`] must follow.
+    ///
+    /// An address may go to another node and return while the two are cut off from each other. That node then has the call
+    /// in a later epoch, and must not end it a second time.
+    pub fn close_dialog(&mut self, id: &CallId, now: Instant) {
+        let is_floating = self.own.get(id).is_some_and(|call| {
+            call.state == State::Carried && call.copy.saved.floating_port.is_some()
+        });
+        if is_floating && self.ownership(id, now) != Ownership::Certain {
+            let tombstone = Tombstone {
+                epoch: u32::MAX,
+                kind: NoticeKind::Moved,
+            };
+            self.record_own(id, tombstone);
+        }
+    }
+
+    /// Whether the address of a call has left this node, and another one may still continue the call there.
+    pub(super) fn has_lost_address(&self, call: &OwnCall, now: Instant) -> bool {
+        let held_ips = self.own.held_ips();
+        let port = call.copy.saved.floating_port;
+        port.is_some_and(|port| !held_ips.covers(port))
+            && held_ips.has_changed_within(self.config.max_outage, now)
+            && self.config.is_clustered
+    }
+
+    /// Whether this node has the address of a call, and has yet to check it there.
+    pub(super) fn awaits_check(&self, replica: &Replica, id: &CallId, copy: &CallCopy) -> bool {
+        let port = copy.saved.floating_port;
+        port.is_some_and(|port| self.own.held_ips().covers(port))
+            && !replica.floating().is_checked(id)
+    }
+
+    /// Stops the checks whose calls have changed or ended at their primary, so that no outdated state is continued.
+    pub(super) fn abandon_outdated_checks(&mut self, batch: &Batch) {
+        let changed = batch.saved.iter().filter(|(id, copy)| {
+            self.own
+                .get(id)
+                .is_some_and(|call| call.copy.saved.state != copy.saved.state)
+        });
+        let outdated: Vec<&CallId> = changed.map(|(id, _)| id).chain(&batch.ended).collect();
+        for id in outdated {
+            let attempt = self.own.get(id).and_then(OwnCall::attempt);
+            if attempt.is_some_and(|attempt| attempt.is_check() && attempt.former == batch.primary)
+            {
+                self.withdraw(id);
+            }
+        }
+    }
+
+    pub(super) fn follow_addresses(&mut self, now: Instant) {
+        // This reads all copies, and a busy gateway advances far more often than every tick.
+        if self.follows_addresses_at.is_some_and(|at| now < at) {
+            return;
+        }
+        self.follows_addresses_at = Some(now + TICK);
+        let mut steps = Vec::new();
+        for replica in self.held.replicas() {
+            for (id, copy) in replica.copies() {
+                if let Some(step) = self.next_step(replica, id, copy, now)
+                    && let Some((latest, _)) = self.held.latest(id)
+                    && latest.primary() == replica.primary()
+                {
+                    steps.push((replica.primary(), id.clone(), step));
+                }
+            }
+        }
+        for (primary, id, step) in steps {
+            self.take_step(primary, &id, step, now);
+        }
+    }
+
+    fn next_step(
+        &self,
+        replica: &Replica,
+        id: &CallId,
+        copy: &CallCopy,
+        now: Instant,
+    ) -> Option<Step> {
+        let port = copy.saved.floating_port?;
+        let primary = replica.primary();
+        let outage = replica.outage(now);
+        // The copies on this node's disk may be obsolete, until the other nodes have been asked.
+        let is_unverified = primary.node == self.process.node && !replica.has_failed();
+        if !copy.has_state() || copy.is_bye || is_unverified || self.config.is_too_old(outage) {
+            return None;
+        }
+        let floating = replica.floating();
+        let at_primary = floating.at_primary();
+        let has_ended = primary.node == self.process.node || self.members.has_ended(primary);
+        let is_heard = !has_ended && outage < self.config.silence_timeout;
+        let is_shared = !has_ended && at_primary.covers(port);
+        let here = self.own.held_ips();
+        let may_have_moved = match port.state {
+            PortState::Ringing => false,
+            PortState::Active => here.has_changed_within(ARRIVAL_TIME, now),
+            PortState::Stalled => true,
+        };
+        if is_shared && is_heard && !may_have_moved {
+            return None;
+        }
+        if let Some(call) = self.own.get(id) {
+            let is_inviting = !call.attempt()?.is_check();
+            let is_needless = !(is_shared && is_heard) && self.awaits_check(replica, id, copy);
+            return (is_inviting && is_needless).then_some(Step::Abandon);
+        }
+        if here.covers(port) && floating.is_check_due(id, now) {
+            let ip = port.address.ip();
+            return Some(Step::Check { ip, is_shared });
+        }
+        let is_stranded = is_heard
+            && !is_shared
+            && !at_primary.has_changed_within(self.config.address_timeout(), now);
+        (is_stranded && replica.rank() == 0 && !floating.is_reinvited(id)).then_some(Step::Reinvite)
+    }
+
+    fn take_step(&mut self, primary: Process, id: &CallId, step: Step, now: Instant) {
+        let Some(replica) = self.held.get_mut(primary) else {
+            return;
+        };
+        let Some(mut copy) = replica.copies().get(id).cloned() else {
+            return;
+        };
+        copy.add_parties(replica.line().iter().copied());
+        let output = match step {
+            Step::Abandon => Output::Advise(id.clone(), Advice::Abandon),
+            Step::Reinvite => {
+                replica.floating_mut().note_reinvite(id);
+                Output::Resume(self.begin_attempt(id, copy, 1, Attempt::planned(primary)))
+            }
+            Step::Check { ip, is_shared } => {
+                replica.floating_mut().note_check(id, now);
+                // Each standby, and the restarted primary, may have sent a re-INVITE while the address was late.
+                let rivals = u32::try_from(replica.line().len() + 1).unwrap_or(u32::MAX);
+                let epochs = replica.next_epochs(id).saturating_add(rivals);
+                let attempt = Attempt {
+                    kind: AttemptKind::Check,
+                    ..Attempt::after_failure(primary, true)
+                };
+                Output::Resume(Orphan {
+                    outage: replica.outage(now),
+                    approach: Approach::AtAddress { ip, is_shared },
+                    ..self.begin_attempt(id, copy, epochs, attempt)
+                })
+            }
+        };
+        self.outputs.push_back(output);
+    }
+}

@@ -1,0 +1,156 @@
+//! Calls at a floating address, which the gateways of region 1 share.
+
+use std::net::{IpAddr, Ipv4Addr};
+use std::time::Duration;
+
+use rand::seq::IndexedRandom;
+use tandem_failover::NodeId;
+
+use crate::calls::Manner;
+use crate::faults::{Fault, Mix};
+use crate::network::region_of;
+use crate::world::{World, is_gateway};
+use crate::{for_each_seed, run_mix, run_seeds, seconds};
+
+pub(crate) const FLOATING_IP: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 100));
+
+pub(crate) fn may_get_address(node: NodeId) -> bool {
+    region_of(node) == 1 && is_gateway(node)
+}
+
+/// A world whose gateway 11 has the address, and a call there with each kind of peer.
+fn world_with_calls(seed: u64) -> World {
+    let mut world = World::with_floating_address(seed, &[11, 12, 13, 21]);
+    for manner in [Manner::Accepts, Manner::Refuses, Manner::Deaf] {
+        world.start_call(11, &[], manner);
+    }
+    world.run_for(seconds(2));
+    world
+}
+
+#[test]
+fn random_faults() {
+    run_seeds(Mix::Addresses);
+}
+
+#[test]
+fn seeds_that_have_found_bugs() {
+    for seed in [128, 269, 284, 732] {
+        run_mix(seed, Mix::Addresses);
+    }
+}
+
+/// Unlike [`random_faults`], these leave a way to every peer, so no call may end.
+#[test]
+fn random_moves_lose_no_call() {
+    for_each_seed(|seed| {
+        let mut world = world_with_calls(seed);
+        let mut holder = 11;
+        for _ in 0..4 {
+            let faults = [
+                Fault::Kill(holder),
+                Fault::PowerOff(holder),
+                Fault::Pause(holder, seconds(3)),
+                Fault::Isolate(holder),
+                Fault::RemoveAddress,
+                Fault::Heal,
+            ];
+            faults
+                .choose(&mut world.random)
+                .expect("a fault")
+                .inject(&mut world);
+            let others: Vec<NodeId> = (11..=13).filter(|node| *node != holder).collect();
+            let failed = holder;
+            for _ in 0..2 {
+                let delay = *[0, 30, 300, 1900, 2100, 6000]
+                    .choose(&mut world.random)
+                    .expect("a delay");
+                world.run_for(Duration::from_millis(delay));
+                holder = *others.choose(&mut world.random).expect("a node");
+                let moves = [Fault::MoveAddress(holder), Fault::ShareAddress(holder)];
+                moves
+                    .choose(&mut world.random)
+                    .expect("a move")
+                    .inject(&mut world);
+            }
+            world.run_for(seconds(12));
+            assert_eq!(
+                world.calls.followed_nodes()[1..],
+                [holder; 2],
+                "seed {seed}"
+            );
+            world.network.heal();
+            Fault::Restart(failed).inject(&mut world);
+            world.run_for(seconds(4));
+        }
+        assert_eq!(world.calls.ends(), [0; 3], "seed {seed}");
+        world.heal_and_check();
+    });
+}
+
+#[test]
+fn calls_follow_at_once_without_a_witness() {
+    let mut world = world_with_calls(1);
+    for node in [11, 12, 21] {
+        Fault::PowerOff(node).inject(&mut world);
+    }
+    Fault::MoveAddress(13).inject(&mut world);
+    world.run_for(Duration::from_millis(200));
+    assert_eq!(world.calls.followed_nodes(), [13; 3]);
+    world.heal_and_check();
+}
+
+#[test]
+fn rejected_reinvite_leaves_the_call_to_a_late_address() {
+    let mut world = world_with_calls(1);
+    Fault::Kill(11).inject(&mut world);
+    world.run_for(seconds(40));
+    Fault::MoveAddress(13).inject(&mut world);
+    world.run_for(Duration::from_millis(300));
+    assert_eq!(world.calls.followed_nodes(), [12, 13, 13]);
+    assert_eq!(world.calls.ends(), [0; 3]);
+    world.heal_and_check();
+}
+
+#[test]
+fn reinvite_stands_in_for_an_address_that_never_arrives() {
+    for fault in [Fault::Kill(11), Fault::PowerOff(11), Fault::RemoveAddress] {
+        let mut world = world_with_calls(1);
+        fault.inject(&mut world);
+        world.run_for(seconds(3));
+        assert_eq!(world.calls.followed_nodes(), [12, 11, 11], "{fault:?}");
+        world.run_for(seconds(90));
+        assert_eq!(world.calls.ends(), [0, 1, 1], "{fault:?}");
+        world.heal_and_check();
+    }
+}
+
+#[test]
+fn address_without_packets_takes_no_call() {
+    for fault in [Fault::Isolate(12), Fault::Heal] {
+        let mut world = world_with_calls(1);
+        fault.inject(&mut world);
+        Fault::ShareAddress(12).inject(&mut world);
+        Fault::ShareAddress(11).inject(&mut world);
+        world.run_for(seconds(90));
+        world.network.heal();
+        world.run_for(seconds(10));
+        assert_eq!(world.carriers_of_calls(), [[11]; 3], "{fault:?}");
+        assert_eq!(world.calls.ends(), [0; 3], "{fault:?}");
+        world.heal_and_check();
+    }
+}
+
+#[test]
+fn address_that_returns_during_a_partition_ends_calls_once() {
+    let mut world = world_with_calls(1);
+    Fault::LoseCluster(11).inject(&mut world);
+    Fault::MoveAddress(12).inject(&mut world);
+    world.run_for(Duration::from_millis(300));
+    Fault::MoveAddress(11).inject(&mut world);
+    world.run_for(seconds(1));
+    world.hang_up_all();
+    world.run_for(seconds(5));
+    world.heal_and_check();
+    assert_eq!(world.calls.ends(), [1; 3]);
+}

@@ -1,0 +1,95 @@
+//! Continues a call whose floating address has come to this node.
+//!
+//! Another host may have the address too, and still get the peer's packets. So the restored call sends no audio and no
+//! re-INVITE until the peer shows that it reaches this host: by its audio, by a request, or by its response to an
+//! OPTIONS. The call then goes on at its former RTP port, as after a restart (`in_place.rs`).
+
+use std::net::SocketAddr;
+
+use tandem_sip_proto::Method;
+
+use super::seat::Seat;
+use super::{fence, floating_port, in_place, resume};
+use crate::call::media::probe;
+use crate::call::{CallContext, LiveCall};
+
+/// Takes the next step of the check, and returns whether the call has one.
+pub(super) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) -> bool {
+    let Some(check) = call.failover.address_check() else {
+        return false;
+    };
+    if check.has_failed(cx.now) {
+        tracing::debug!(call = %call.id, "the peer of a call is not heard at its floating address");
+        fence::give_back(call, cx);
+    } else if check.poll_probe(cx.now) {
+        // If the OPTIONS cannot be sent, only the peer's own packets count.
+        let _ = call.ask(probe(), cx.endpoint, cx.now);
+    }
+    true
+}
+
+/// Handles the first audio at the call's port. A peer behind NAT has an unknown source, and must answer the OPTIONS.
+pub(super) fn handle_audio(call: &mut LiveCall, source: SocketAddr, cx: &mut CallContext<'_>) {
+    let in_place = call.failover.in_place.as_ref();
+    if call.peer.has_address(source.ip()) || in_place.is_some_and(|one| one.expects(source)) {
+        pass_and_invite(call, cx);
+    }
+}
+
+/// Handles the final response to the OPTIONS. Even an error shows where the peer's packets go.
+pub(super) fn handle_probe(call: &mut LiveCall, status: u16, cx: &mut CallContext<'_>) {
+    if status == 481 {
+        // The former primary may have ended the call and reported that, so the usual failover decides.
+        cx.services.replication.copies().note_refusal(&call.id);
+        fence::give_back(call, cx);
+    } else {
+        pass_and_invite(call, cx);
+    }
+}
+
+/// Handles a request of the peer, before it takes effect. No re-INVITE follows, because it could cross the
+/// peer's own.
+pub(in crate::call) fn handle_request(
+    call: &mut LiveCall,
+    method: Method<'_>,
+    cx: &mut CallContext<'_>,
+) {
+    if call.failover.address_check().is_some() && method != Method::Bye {
+        pass(call, cx);
+        in_place::keep_former_stream(call, cx);
+        call.failover.in_place = None;
+        call.drive(cx);
+    } else if method == Method::Invite
+        && !call.failover.is_resuming()
+        && floating_port(call, cx).is_some()
+        && call.failover.in_place.take().is_some()
+    {
+        // The peer may be ignoring our re-INVITE, which must not cause a 491.
+        resume::abandon_invite(&mut call.requests, &mut call.media);
+    }
+}
+
+/// The call does not wait for the re-INVITE. That connects again over TCP and TLS, refreshes the session, and wins back a
+/// peer that has just followed a standby. A call without its former port needs the re-INVITE, and `resume.rs` sends it.
+fn pass_and_invite(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+    pass(call, cx);
+    if call.failover.is_in_place()
+        && let Some(take_over) = &call.failover.take_over
+        && let Some(invite) = take_over.invite(&mut call.media)
+    {
+        let _ = call.ask(invite, cx.endpoint, cx.now);
+        in_place::keep_former_stream(call, cx);
+    }
+}
+
+fn pass(call: &mut LiveCall, cx: &CallContext<'_>) {
+    call.failover.seat = Seat::Inherited(cx.now);
+    tracing::debug!(call = %call.id, "the peer of a call is heard at its floating address");
+    if let Some(take_over) = &mut call.failover.take_over
+        && let Some(check) = take_over.take_address_check()
+        && let Some(dialog) = call.side.dialog()
+    {
+        dialog.skip(check.skipped_requests());
+    }
+    call.media.pause_sending(false, cx.services);
+}
