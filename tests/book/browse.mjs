@@ -10,6 +10,7 @@ const RESULTS_READ = 3;
 const TERMS = {
   "docs/event-sourcing": ["event-sourced", "event sourcing"],
   "docs/failover": ["failover"],
+  "docs/floating-ip": ["floating IP", "keepalived"],
   "docs/grpc": ["gRPC"],
   "docs/high-availability": ["high availability"],
   "docs/not-built": ["fax", "SMS"],

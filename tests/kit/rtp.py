@@ -14,7 +14,8 @@ SILENCE = b"\xff" * PACKET_SAMPLES
 def sdp(ip, port=9, has_keys=False):
     """Returns an offer or an answer. Port 9 is for calls whose audio does not matter."""
     formats = f"{PCMU} {TELEPHONE_EVENT}\r\na=rtpmap:{TELEPHONE_EVENT} telephone-event/{RATE}" if has_keys else PCMU
-    return f"v=0\r\no=- 1 1 IN IP4 {ip}\r\ns=-\r\nc=IN IP4 {ip}\r\nt=0 0\r\nm=audio {port} RTP/AVP {formats}\r\n"
+    address = f"IN IP6 {ip}" if ":" in ip else f"IN IP4 {ip}"
+    return f"v=0\r\no=- 1 1 {address}\r\ns=-\r\nc={address}\r\nt=0 0\r\nm=audio {port} RTP/AVP {formats}\r\n"
 
 
 def packet(payload, sequence, payload_type=PCMU, timestamp=None, ssrc=1):
@@ -43,12 +44,18 @@ class Stream:
 
     def __init__(self, udp, has_keys=False):
         self.socket = udp
-        self.sdp = sdp(*udp.getsockname(), has_keys)
+        self.sdp = sdp(*udp.getsockname()[:2], has_keys)
         self.packets_sent = 0
 
     def send(self, payload, destination):
-        self.socket.sendto(packet(payload, self.packets_sent, ssrc=self.socket.getsockname()[1]), destination)
+        self.socket.sendto(self.encode(payload), destination)
         self.packets_sent += 1
+
+    def encode(self, payload):
+        return packet(payload, self.packets_sent, ssrc=self.socket.getsockname()[1])
+
+    def decode(self, octets):
+        return parse(octets)
 
     def received(self):
         """Yields the payload type and the payload of each packet that has arrived, without waiting."""
@@ -60,5 +67,5 @@ class Stream:
                 octets, source = self.socket.recvfrom(2048, socket.MSG_DONTWAIT)
             except BlockingIOError:
                 return
-            payload_type, _, payload = parse(octets)
-            yield payload_type, payload, source
+            payload_type, _, payload = self.decode(octets)
+            yield payload_type, payload, source[:2]

@@ -19,6 +19,10 @@ TIMEOUT_SECONDS = 30
 RETRANSMIT_SECONDS = 0.5
 
 
+def host_port(ip, port):
+    return f"[{ip}]:{port}" if ":" in ip else f"{ip}:{port}"
+
+
 class Message:
     """A request or a response. `kind` is its method or its status. `message[name]` is a header, or empty."""
 
@@ -57,7 +61,7 @@ class Message:
     def media_address(self):
         """Returns the address for audio in the SDP, or None without one."""
         audio = re.search(r"m=audio (\d+)", self.body)
-        return audio and (re.search(r"c=IN IP4 (\S+)", self.body)[1], int(audio[1]))
+        return audio and (re.search(r"c=IN IP[46] (\S+)", self.body)[1], int(audio[1]))
 
 
 class Phone:
@@ -76,8 +80,8 @@ class Phone:
         self.gateway = gateway
         self.socket = bound or rtp.udp_socket()
         self.loop = loop
-        self.ip, self.port = self.socket.getsockname()
-        self.address = f"{self.ip}:{self.port}"
+        self.ip, self.port = self.socket.getsockname()[:2]
+        self.address = host_port(self.ip, self.port)
         self.sdp = rtp.sdp(self.ip)
         self.unread = []
         self.seen = set()
@@ -174,7 +178,7 @@ class Phone:
     def dialog_to(self, user, shown=None, call_id=None, gateway=None):
         """Returns a dialog that has sent nothing yet. `shown` is its From header."""
         gateway = gateway or self.gateway
-        domain = "%s:%d" % gateway
+        domain = host_port(*gateway)
         own = shown or f"<sip:{self.user}@{domain}>"
         return Dialog(self, gateway, call_id or secrets.token_hex(16), self.tagged(own), f"<sip:{user}@{domain}>")
 

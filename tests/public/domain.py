@@ -55,7 +55,7 @@ def only_announced_ports_are_public():
     with simulated_internet() as internet:
         node = found_cluster(internet, Pebble(internet))
         banner = node.log_file.read_text()
-        for text in f"https://{DOMAIN}", node.public_ip, f"sip:{DOMAIN}:{SIPS_PORT};transport=tls":
+        for text in f"https://{DOMAIN}", node.public_ip, f"sip:{DOMAIN};transport=tls":
             assert text in banner, f"the banner lacks {text}"
         assert node.variables("admin")["LIVEKIT_URL"] == f"https://{DOMAIN}"
 

@@ -79,7 +79,7 @@ class Audit:
         while True:
             time.sleep(SAMPLE_SECONDS)
             for leg in self.overdue():
-                if any(leg.admits(node.ip) and self.world.reaches(node, leg.carrier.host) for node in self.world.nodes):
+                if any(leg.admits(ip) and self.world.reaches(node, leg.carrier.host) for ip, node in self.world.nodes_by_ip().items()):
                     self.overstays[leg] += SAMPLE_SECONDS
             for leg in self.legs():
                 if leg.signalled_address and (leg.ended_at or time.time()) > time.time() - TRANSACTION_SECONDS:
@@ -87,9 +87,13 @@ class Audit:
 
     def watch_audio(self, leg):
         """Watches a leg that is live, or whose BYE may still be on its way."""
-        gateway = next(node for node in self.world.nodes if node.ip == leg.signalled_address[0])
+        nodes = self.world.nodes_by_ip()
+        gateway = nodes.get(leg.signalled_address[0])
         # The gateway at which the leg's requests arrive may be another one.
-        target = next(node for node in self.world.nodes if node.ip == leg.dialog.peer[0])
+        target = nodes.get(leg.dialog.peer[0])
+        if not gateway or not target:
+            self.obstructed_at[leg] = time.time()
+            return
         is_obstructed = self.world.is_obstructed(gateway, leg.carrier.host)
         can_pass_on = target is gateway or self.world.reaches(target, gateway)
         if not leg.bye_rejected_at and (is_obstructed or not can_pass_on):

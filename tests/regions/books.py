@@ -28,6 +28,10 @@ class Quirk(enum.Enum):
     LATCHES = "latches"
     # The peer sends all requests to the gateway with which the call began, as Sippy does. Its audio follows the SDP.
     KEEPS_CONTACT = "keeps the first Contact"
+    # The peer answers each re-INVITE with 488.
+    REJECTS = "rejects re-INVITEs"
+    # Both NAT and REJECTS.
+    STRICT = "admits one address and rejects re-INVITEs"
 
 
 class Leg:
@@ -41,7 +45,7 @@ class Leg:
         self.dialog = dialog
         self.caller = caller
         self.quirk = quirk
-        self.nat_peer = dialog.peer[0] if quirk is Quirk.NAT else None
+        self.nat_peer = dialog.peer[0] if quirk in (Quirk.NAT, Quirk.STRICT) else None
         self.stream = rtp.Stream(carrier.host.socket(socket.SOCK_DGRAM))
         self.answered_at = None
         self.heard_at = None
@@ -138,6 +142,8 @@ class Leg:
             return 500
         self.remote_sequence = sequence
         if request.method == "INVITE":
+            if self.signalled_address and self.quirk in (Quirk.REJECTS, Quirk.STRICT):
+                return 488
             self.follow(request)
         elif request.method == "BYE":
             self.end("tandem")

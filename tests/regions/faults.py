@@ -1,4 +1,4 @@
-"""Faults that may overlap, in a world whose nodes have small disks of their own."""
+"""Faults that may overlap, in a world whose nodes have small disks of their own, and whose regions each have a floating address."""
 import contextlib
 import os
 import shutil
@@ -6,6 +6,8 @@ import subprocess
 import threading
 import time
 
+from floating_address import FloatingAddress
+from kit.node import SIP_PORT
 from network import LIBC, check_libc
 from world import World
 
@@ -33,6 +35,20 @@ class FaultyWorld(World):
         self.cuts_lock = threading.Lock()
         self.paused = set()
         return nodes
+
+    def create_cluster(self):
+        self.floating = {region: FloatingAddress(self, region) for region in self.phone_hosts}
+        for node in self.nodes:
+            node.settings["sip.floating_ips"] = [self.floating[node.region].ip]
+            node.settings["sip.listeners"] = [{"transport": "udp", "address": f"0.0.0.0:{SIP_PORT}"}]
+        super().create_cluster()
+        for address in self.floating.values():
+            self.cleanup.enter_context(address)
+
+    def nodes_by_ip(self):
+        """Returns the node that gets the packets of each address. A floating address without a holder is left out."""
+        holders = {address.ip: holder for address in self.floating.values() if (holder := address.holder)}
+        return {node.ip: node for node in self.nodes} | holders
 
     def reaches(self, node, host):
         """Whether a node runs, and has a link to a host."""
@@ -127,6 +143,38 @@ class FaultyWorld(World):
         yield
         node.ask("Admin/RotateAuthority", {})
 
+    @contextlib.contextmanager
+    def address_moved(self, node):
+        """Moves the floating address of the node's region to another node, and then to this one."""
+        address = self.floating[node.region]
+        address.move(next(other for other in address.candidates if other is not node))
+        yield
+        address.move(node)
+
+    @contextlib.contextmanager
+    def address_doubled(self, node):
+        """Gives the address to all nodes of the region. This node gets its packets."""
+        address = self.floating[node.region]
+        with address.frozen():
+            address.move(node)
+            for other in address.candidates:
+                address.add(other)
+            yield
+
+    @contextlib.contextmanager
+    def address_missing(self, node):
+        address = self.floating[node.region]
+        with address.frozen():
+            address.move(None)
+            yield
+
+    @contextlib.contextmanager
+    def address_late(self, node):
+        """The node loses power. If it has the address, no other node gets that until the fault ends."""
+        with self.without_power(node), self.floating[node.region].frozen():
+            yield
+
     FAULTS = [
         killed, stopped, pause, without_power, isolated, cut_from_cluster, region_isolated, link_broken, disk_full, drained, rotation,
+        address_moved, address_doubled, address_missing, address_late,
     ]

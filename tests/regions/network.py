@@ -74,10 +74,35 @@ def restoring_namespace():
             check_libc(LIBC.setns(former.fileno(), CLONE_NEWNET))
 
 
-class Host:
+class Namespace:
+    """A new network namespace."""
+
+    def __init__(self):
+        with restoring_namespace():
+            check_libc(LIBC.unshare(CLONE_NEWNET))
+            self.namespace = os.open(OWN_NAMESPACE, os.O_RDONLY)
+
+    def close(self):
+        os.close(self.namespace)
+
+    @contextlib.contextmanager
+    def inside(self):
+        """Sockets and processes that this thread creates meanwhile belong to the host."""
+        with restoring_namespace():
+            check_libc(LIBC.setns(self.namespace, CLONE_NEWNET))
+            yield
+
+    def run_ip(self, commands):
+        """Runs commands of ip(8), one on each line, and returns their output."""
+        with self.inside():
+            return subprocess.check_output(["ip", "-batch", "-"], input=commands, text=True)
+
+
+class Host(Namespace):
     """A network namespace with the address 10.77.0.`number`."""
 
     def __init__(self, number):
+        Namespace.__init__(self)
         self.number = number
         self.region = REGIONS[(number // 10 - 1) % len(REGIONS) + 1]
         self.ip = f"10.77.0.{number}"
@@ -88,23 +113,14 @@ class Host:
             link set eth0 txqueuelen 10000 up
             route add default dev eth0 congctl cubic
         """
-        with restoring_namespace():
-            check_libc(LIBC.unshare(CLONE_NEWNET))
-            self.namespace = os.open(OWN_NAMESPACE, os.O_RDONLY)
+        with self.inside():
             self.tun = os.open("/dev/net/tun", os.O_RDWR | os.O_NONBLOCK)
             fcntl.ioctl(self.tun, TUNSETIFF, struct.pack("16sH22x", b"eth0", IFF_TUN | IFF_NO_PI))
-            subprocess.run(["ip", "-batch", "-"], input=setup, text=True, check=True)
+        self.run_ip(setup)
 
     def close(self):
         os.close(self.tun)
-        os.close(self.namespace)
-
-    @contextlib.contextmanager
-    def inside(self):
-        """Sockets and processes that this thread creates meanwhile belong to the host."""
-        with restoring_namespace():
-            check_libc(LIBC.setns(self.namespace, CLONE_NEWNET))
-            yield
+        super().close()
 
     def socket(self, kind):
         """Returns a socket that is bound to a free port of the host."""
@@ -132,6 +148,7 @@ class Link(ctypes.Structure):
         ("max_bytes", ctypes.c_uint64),
         ("last_due_ns", ctypes.c_uint64),
         ("udp_packets", ctypes.c_uint64),
+        ("holder", ctypes.c_uint64),
     ]
 
 
@@ -168,6 +185,11 @@ class Network:
 
     def link(self, sender, receiver):
         return self.table[sender.number][receiver.number]
+
+    def route(self, number, holder):
+        """Carries the packets for the address with this last octet to a host, or drops them for None."""
+        for sender in self.hosts:
+            self.table[sender.number][number].holder = holder.number if holder else 0
 
     def round_trip_ms(self, one, other):
         if one is other:

@@ -45,6 +45,8 @@ struct link {
     uint64_t last_due_ns;
     // The UDP packets that the link has carried: SIP and audio. Nodes exchange everything else over TCP.
     uint64_t udp_packets;
+    // Unless this is 0, the destination is a floating address, and its packets take the link to this host.
+    uint64_t holder;
 };
 
 struct packet {
@@ -101,7 +103,10 @@ static struct packet *pop(void) {
 static void carry(int sender, const unsigned char *data, int length) {
     if (length < IP_HEADER_BYTES || data[0] >> 4 != 4) return;
     int receiver = data[IP_HEADER_BYTES - 1];
-    if (receiver >= HOSTS || !tuns[receiver]) return;
+    if (receiver >= HOSTS) return;
+    int holder = links[sender][receiver].holder;
+    if (holder) receiver = holder;
+    if (!tuns[receiver]) return;
 
     struct link *link = &links[sender][receiver];
     if (link->bytes >= link->max_bytes || queued == MAX_QUEUED) return;
