@@ -43,6 +43,11 @@ impl GatewayService {
     ) -> Result<Answer<wire::ListGatewaysResponse>, ApiError> {
         context.caller.check(Grant::SipRead)?;
         let region = region_filter(&request.region)?;
+        let token = &request.page_token;
+        if !token.is_empty() {
+            let text = format!("page_token is {token:?}, but this list has one page: omit it");
+            return Err(ApiError::invalid(text).with("field", "page_token"));
+        }
         Ok(self.list(region.as_ref()).await.into())
     }
 

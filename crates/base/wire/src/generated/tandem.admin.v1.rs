@@ -1178,6 +1178,9 @@ pub struct ListGatewaysRequest {
     /// Only the gateways of this region. Empty for all regions.
     #[prost(string, tag = "1")]
     pub region: ::prost::alloc::string::String,
+    /// Must be empty. The list has one page, so that no DNS zone is written from a part of it.
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListGatewaysResponse {

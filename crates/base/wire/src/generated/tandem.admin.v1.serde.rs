@@ -17624,9 +17624,15 @@ impl serde::Serialize for ListGatewaysRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListGatewaysRequest", len)?;
         if true {
             struct_ser.serialize_field("region", &self.region)?;
+        }
+        if true {
+            struct_ser.serialize_field("page_token", &self.page_token)?;
         }
         struct_ser.end()
     }
@@ -17639,11 +17645,14 @@ impl<'de> serde::Deserialize<'de> for ListGatewaysRequest {
     {
         const FIELDS: &[&str] = &[
             "region",
+            "page_token",
+            "pageToken",
         ];
 
         #[allow(clippy::enum_variant_names)]
         enum GeneratedField {
             Region,
+            PageToken,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -17667,6 +17676,7 @@ impl<'de> serde::Deserialize<'de> for ListGatewaysRequest {
                     {
                         match value {
                             "region" => Ok(GeneratedField::Region),
+                            "pageToken" | "page_token" => Ok(GeneratedField::PageToken),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -17687,6 +17697,7 @@ impl<'de> serde::Deserialize<'de> for ListGatewaysRequest {
                     V: serde::de::MapAccess<'de>,
             {
                 let mut region__ = None;
+                let mut page_token__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Region => {
@@ -17695,6 +17706,12 @@ impl<'de> serde::Deserialize<'de> for ListGatewaysRequest {
                             }
                             region__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::PageToken => {
+                            if page_token__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("pageToken"));
+                            }
+                            page_token__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -17702,6 +17719,7 @@ impl<'de> serde::Deserialize<'de> for ListGatewaysRequest {
                 }
                 Ok(ListGatewaysRequest {
                     region: region__.unwrap_or_default(),
+                    page_token: page_token__.unwrap_or_default(),
                 })
             }
         }

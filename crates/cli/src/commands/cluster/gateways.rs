@@ -55,6 +55,7 @@ struct Row {
 pub(super) fn run(args: &GatewaysArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let request = ListGatewaysRequest {
         region: args.region.clone().unwrap_or_default(),
+        page_token: String::new(),
     };
     args.view
         .show(&methods::LIST_GATEWAYS, &request, out, |output, list| {
