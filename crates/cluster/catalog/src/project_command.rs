@@ -1,7 +1,8 @@
 //! The commands with which the operator manages projects.
 
 use tandem_model::{
-    ApiKeyForm, PhoneNumber, ProjectId, ProjectSpec, ProjectState, Residency, Sealed, TrunkId,
+    ApiKeyForm, PhoneNumber, ProjectId, ProjectLimits, ProjectSpec, ProjectState, Residency,
+    Sealed, TrunkId,
 };
 
 use crate::merge::set;
@@ -48,6 +49,20 @@ pub struct ProjectUpdate {
     pub workers: Option<u32>,
     /// Objects in its catalog.
     pub objects: Option<u32>,
+    /// Size of all its objects and policy tests.
+    pub object_megabytes: Option<u32>,
+    /// Size of the changes that it adds to the log in a day (UTC).
+    pub log_megabytes_per_day: Option<u32>,
+    /// Combinations of trunk, caller and called number in all its rules and inbound trunks.
+    pub rule_work: Option<u32>,
+    /// Size of its webhooks that wait for delivery, at each node.
+    pub webhook_megabytes: Option<u32>,
+    /// Size of the metadata and attributes in its rooms, at each node.
+    pub metadata_megabytes: Option<u32>,
+    /// Recordings that run at once, at each node.
+    pub concurrent_recordings: Option<u32>,
+    /// Size of its recordings on the disk of each node.
+    pub recording_megabytes: Option<u32>,
 }
 
 impl ProjectUpdate {
@@ -61,7 +76,17 @@ impl ProjectUpdate {
         set(&mut spec.numbers, self.numbers.as_ref());
         set(&mut spec.carriers, self.carriers.as_ref());
         set(&mut spec.residency, self.residency.as_ref());
-        let limits = &mut spec.limits;
+        self.set_limits(&mut spec.limits);
+        spec.domain.make_ascii_lowercase();
+        if spec.state == ProjectState::Closed {
+            spec.domain = Box::default();
+            spec.numbers.clear();
+            spec.carriers.clear();
+        }
+        spec
+    }
+
+    fn set_limits(&self, limits: &mut ProjectLimits) {
         set(&mut limits.quota.calls_per_day, self.calls_per_day.as_ref());
         set(
             &mut limits.quota.minutes_per_day,
@@ -82,12 +107,27 @@ impl ProjectUpdate {
         set(&mut limits.rooms, self.rooms.as_ref());
         set(&mut limits.workers, self.workers.as_ref());
         set(&mut limits.objects, self.objects.as_ref());
-        spec.domain.make_ascii_lowercase();
-        if spec.state == ProjectState::Closed {
-            spec.domain = Box::default();
-            spec.numbers.clear();
-            spec.carriers.clear();
-        }
-        spec
+        set(&mut limits.object_megabytes, self.object_megabytes.as_ref());
+        set(
+            &mut limits.log_megabytes_per_day,
+            self.log_megabytes_per_day.as_ref(),
+        );
+        set(&mut limits.rule_work, self.rule_work.as_ref());
+        set(
+            &mut limits.webhook_megabytes,
+            self.webhook_megabytes.as_ref(),
+        );
+        set(
+            &mut limits.metadata_megabytes,
+            self.metadata_megabytes.as_ref(),
+        );
+        set(
+            &mut limits.concurrent_recordings,
+            self.concurrent_recordings.as_ref(),
+        );
+        set(
+            &mut limits.recording_megabytes,
+            self.recording_megabytes.as_ref(),
+        );
     }
 }

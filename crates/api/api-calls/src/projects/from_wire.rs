@@ -33,6 +33,13 @@ pub(super) fn update(settings: wire::ProjectSettings) -> Result<ProjectUpdate, A
         rooms: limits.rooms,
         workers: limits.workers,
         objects: limits.objects,
+        object_megabytes: limits.object_megabytes,
+        log_megabytes_per_day: limits.log_megabytes_per_day,
+        rule_work: limits.rule_work,
+        webhook_megabytes: limits.webhook_megabytes,
+        metadata_megabytes: limits.metadata_megabytes,
+        concurrent_recordings: limits.concurrent_recordings,
+        recording_megabytes: limits.recording_megabytes,
     })
 }
 

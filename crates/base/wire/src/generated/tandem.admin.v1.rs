@@ -1712,6 +1712,27 @@ pub struct ProjectLimits {
     /// Trunks, route sets, rules, country routes, webhooks and accounts. Default: 10,000.
     #[prost(uint32, optional, tag = "8")]
     pub objects: ::core::option::Option<u32>,
+    /// Size of all its objects and policy tests. Default: 16.
+    #[prost(uint32, optional, tag = "9")]
+    pub object_megabytes: ::core::option::Option<u32>,
+    /// Size of the changes that it adds to the log in a day (UTC). Default: 50.
+    #[prost(uint32, optional, tag = "10")]
+    pub log_megabytes_per_day: ::core::option::Option<u32>,
+    /// Combinations of trunk, caller and called number in all its rules and inbound trunks. Default: 50,000.
+    #[prost(uint32, optional, tag = "11")]
+    pub rule_work: ::core::option::Option<u32>,
+    /// Size of its webhooks that wait for delivery, at each node. Default: 32.
+    #[prost(uint32, optional, tag = "12")]
+    pub webhook_megabytes: ::core::option::Option<u32>,
+    /// Size of the metadata and attributes in its rooms, at each node. Default: 32.
+    #[prost(uint32, optional, tag = "13")]
+    pub metadata_megabytes: ::core::option::Option<u32>,
+    /// Recordings that run at once, at each node. Default: 100.
+    #[prost(uint32, optional, tag = "14")]
+    pub concurrent_recordings: ::core::option::Option<u32>,
+    /// Size of its recordings on the disk of each node. Default: 50,000.
+    #[prost(uint32, optional, tag = "15")]
+    pub recording_megabytes: ::core::option::Option<u32>,
 }
 /// The settings that a request sets, as in Project. An absent field keeps its value or its default.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

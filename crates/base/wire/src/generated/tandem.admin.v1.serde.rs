@@ -24637,6 +24637,27 @@ impl serde::Serialize for ProjectLimits {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ProjectLimits", len)?;
         if let Some(v) = self.calls_per_day.as_ref() {
             struct_ser.serialize_field("calls_per_day", v)?;
@@ -24662,6 +24683,27 @@ impl serde::Serialize for ProjectLimits {
         if let Some(v) = self.objects.as_ref() {
             struct_ser.serialize_field("objects", v)?;
         }
+        if let Some(v) = self.object_megabytes.as_ref() {
+            struct_ser.serialize_field("object_megabytes", v)?;
+        }
+        if let Some(v) = self.log_megabytes_per_day.as_ref() {
+            struct_ser.serialize_field("log_megabytes_per_day", v)?;
+        }
+        if let Some(v) = self.rule_work.as_ref() {
+            struct_ser.serialize_field("rule_work", v)?;
+        }
+        if let Some(v) = self.webhook_megabytes.as_ref() {
+            struct_ser.serialize_field("webhook_megabytes", v)?;
+        }
+        if let Some(v) = self.metadata_megabytes.as_ref() {
+            struct_ser.serialize_field("metadata_megabytes", v)?;
+        }
+        if let Some(v) = self.concurrent_recordings.as_ref() {
+            struct_ser.serialize_field("concurrent_recordings", v)?;
+        }
+        if let Some(v) = self.recording_megabytes.as_ref() {
+            struct_ser.serialize_field("recording_megabytes", v)?;
+        }
         struct_ser.end()
     }
 }
@@ -24685,6 +24727,20 @@ impl<'de> serde::Deserialize<'de> for ProjectLimits {
             "rooms",
             "workers",
             "objects",
+            "object_megabytes",
+            "objectMegabytes",
+            "log_megabytes_per_day",
+            "logMegabytesPerDay",
+            "rule_work",
+            "ruleWork",
+            "webhook_megabytes",
+            "webhookMegabytes",
+            "metadata_megabytes",
+            "metadataMegabytes",
+            "concurrent_recordings",
+            "concurrentRecordings",
+            "recording_megabytes",
+            "recordingMegabytes",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -24697,6 +24753,13 @@ impl<'de> serde::Deserialize<'de> for ProjectLimits {
             Rooms,
             Workers,
             Objects,
+            ObjectMegabytes,
+            LogMegabytesPerDay,
+            RuleWork,
+            WebhookMegabytes,
+            MetadataMegabytes,
+            ConcurrentRecordings,
+            RecordingMegabytes,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -24727,6 +24790,13 @@ impl<'de> serde::Deserialize<'de> for ProjectLimits {
                             "rooms" => Ok(GeneratedField::Rooms),
                             "workers" => Ok(GeneratedField::Workers),
                             "objects" => Ok(GeneratedField::Objects),
+                            "objectMegabytes" | "object_megabytes" => Ok(GeneratedField::ObjectMegabytes),
+                            "logMegabytesPerDay" | "log_megabytes_per_day" => Ok(GeneratedField::LogMegabytesPerDay),
+                            "ruleWork" | "rule_work" => Ok(GeneratedField::RuleWork),
+                            "webhookMegabytes" | "webhook_megabytes" => Ok(GeneratedField::WebhookMegabytes),
+                            "metadataMegabytes" | "metadata_megabytes" => Ok(GeneratedField::MetadataMegabytes),
+                            "concurrentRecordings" | "concurrent_recordings" => Ok(GeneratedField::ConcurrentRecordings),
+                            "recordingMegabytes" | "recording_megabytes" => Ok(GeneratedField::RecordingMegabytes),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -24754,6 +24824,13 @@ impl<'de> serde::Deserialize<'de> for ProjectLimits {
                 let mut rooms__ = None;
                 let mut workers__ = None;
                 let mut objects__ = None;
+                let mut object_megabytes__ = None;
+                let mut log_megabytes_per_day__ = None;
+                let mut rule_work__ = None;
+                let mut webhook_megabytes__ = None;
+                let mut metadata_megabytes__ = None;
+                let mut concurrent_recordings__ = None;
+                let mut recording_megabytes__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::CallsPerDay => {
@@ -24820,6 +24897,62 @@ impl<'de> serde::Deserialize<'de> for ProjectLimits {
                                 map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
                             ;
                         }
+                        GeneratedField::ObjectMegabytes => {
+                            if object_megabytes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("objectMegabytes"));
+                            }
+                            object_megabytes__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::LogMegabytesPerDay => {
+                            if log_megabytes_per_day__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("logMegabytesPerDay"));
+                            }
+                            log_megabytes_per_day__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::RuleWork => {
+                            if rule_work__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("ruleWork"));
+                            }
+                            rule_work__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::WebhookMegabytes => {
+                            if webhook_megabytes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("webhookMegabytes"));
+                            }
+                            webhook_megabytes__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::MetadataMegabytes => {
+                            if metadata_megabytes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("metadataMegabytes"));
+                            }
+                            metadata_megabytes__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::ConcurrentRecordings => {
+                            if concurrent_recordings__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("concurrentRecordings"));
+                            }
+                            concurrent_recordings__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::RecordingMegabytes => {
+                            if recording_megabytes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("recordingMegabytes"));
+                            }
+                            recording_megabytes__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -24834,6 +24967,13 @@ impl<'de> serde::Deserialize<'de> for ProjectLimits {
                     rooms: rooms__,
                     workers: workers__,
                     objects: objects__,
+                    object_megabytes: object_megabytes__,
+                    log_megabytes_per_day: log_megabytes_per_day__,
+                    rule_work: rule_work__,
+                    webhook_megabytes: webhook_megabytes__,
+                    metadata_megabytes: metadata_megabytes__,
+                    concurrent_recordings: concurrent_recordings__,
+                    recording_megabytes: recording_megabytes__,
                 })
             }
         }

@@ -44,6 +44,27 @@ pub(super) struct Settings {
     /// Most trunks, rules, accounts and other objects [new projects: 10000]
     #[arg(long, value_name = "N", help_heading = LIMITS)]
     objects: Option<u32>,
+    /// Most megabytes of all its objects [new projects: 16]
+    #[arg(long, value_name = "N", help_heading = LIMITS)]
+    object_megabytes: Option<u32>,
+    /// Most megabytes of changes in a day (UTC) [new projects: 50]
+    #[arg(long, value_name = "N", help_heading = LIMITS)]
+    log_megabytes_per_day: Option<u32>,
+    /// Most combinations of trunk, caller and called number in its rules and trunks [new projects: 50000]
+    #[arg(long, value_name = "N", help_heading = LIMITS)]
+    rule_work: Option<u32>,
+    /// Most megabytes of undelivered webhooks at each node [new projects: 32]
+    #[arg(long, value_name = "N", help_heading = LIMITS)]
+    webhook_megabytes: Option<u32>,
+    /// Most megabytes of metadata in its rooms at each node [new projects: 32]
+    #[arg(long, value_name = "N", help_heading = LIMITS)]
+    metadata_megabytes: Option<u32>,
+    /// Most recordings that run at once at each node [new projects: 100]
+    #[arg(long, value_name = "N", help_heading = LIMITS)]
+    concurrent_recordings: Option<u32>,
+    /// Most megabytes of recordings on each node's disk [new projects: 50000]
+    #[arg(long, value_name = "N", help_heading = LIMITS)]
+    recording_megabytes: Option<u32>,
 }
 
 impl Settings {
@@ -57,6 +78,13 @@ impl Settings {
             rooms: self.rooms,
             workers: self.workers,
             objects: self.objects,
+            object_megabytes: self.object_megabytes,
+            log_megabytes_per_day: self.log_megabytes_per_day,
+            rule_work: self.rule_work,
+            webhook_megabytes: self.webhook_megabytes,
+            metadata_megabytes: self.metadata_megabytes,
+            concurrent_recordings: self.concurrent_recordings,
+            recording_megabytes: self.recording_megabytes,
         };
         ProjectSettings {
             name,

@@ -29,6 +29,10 @@ pub(super) fn decode(event: wire::ProjectEvent) -> Parsed<ProjectEvent> {
 fn encode_project(project: &Project) -> wire::Project {
     let spec = &project.spec;
     let limits = spec.limits;
+    // Release 0.2.0 lacks some limits, and can still read a project that leaves them at their defaults.
+    let unless_default = |limit: fn(ProjectLimits) -> u32| {
+        Some(limit(limits)).filter(|value| *value != limit(ProjectLimits::default()))
+    };
     wire::Project {
         id: project.id.to_string(),
         stamps: Some(encode_stamps(project.stamps)),
@@ -51,10 +55,18 @@ fn encode_project(project: &Project) -> wire::Project {
         rooms: limits.rooms,
         workers: limits.workers,
         objects: limits.objects,
+        object_megabytes: unless_default(|limits| limits.object_megabytes),
+        log_megabytes_per_day: unless_default(|limits| limits.log_megabytes_per_day),
+        rule_work: unless_default(|limits| limits.rule_work),
+        webhook_megabytes: unless_default(|limits| limits.webhook_megabytes),
+        metadata_megabytes: unless_default(|limits| limits.metadata_megabytes),
+        concurrent_recordings: unless_default(|limits| limits.concurrent_recordings),
+        recording_megabytes: unless_default(|limits| limits.recording_megabytes),
     }
 }
 
 fn decode_project(project: wire::Project) -> Parsed<Project> {
+    let defaults = ProjectLimits::default();
     let limits = ProjectLimits {
         quota: Quota {
             calls_per_day: project.calls_per_day,
@@ -66,6 +78,25 @@ fn decode_project(project: wire::Project) -> Parsed<Project> {
         rooms: project.rooms,
         workers: project.workers,
         objects: project.objects,
+        object_megabytes: project
+            .object_megabytes
+            .unwrap_or(defaults.object_megabytes),
+        log_megabytes_per_day: project
+            .log_megabytes_per_day
+            .unwrap_or(defaults.log_megabytes_per_day),
+        rule_work: project.rule_work.unwrap_or(defaults.rule_work),
+        webhook_megabytes: project
+            .webhook_megabytes
+            .unwrap_or(defaults.webhook_megabytes),
+        metadata_megabytes: project
+            .metadata_megabytes
+            .unwrap_or(defaults.metadata_megabytes),
+        concurrent_recordings: project
+            .concurrent_recordings
+            .unwrap_or(defaults.concurrent_recordings),
+        recording_megabytes: project
+            .recording_megabytes
+            .unwrap_or(defaults.recording_megabytes),
     };
     let spec = ProjectSpec {
         name: project.name.into(),

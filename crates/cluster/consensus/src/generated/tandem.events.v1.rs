@@ -458,6 +458,21 @@ pub struct Project {
     pub workers: u32,
     #[prost(uint32, tag = "17")]
     pub objects: u32,
+    /// These limits are absent while they have their defaults.
+    #[prost(uint32, optional, tag = "20")]
+    pub object_megabytes: ::core::option::Option<u32>,
+    #[prost(uint32, optional, tag = "21")]
+    pub log_megabytes_per_day: ::core::option::Option<u32>,
+    #[prost(uint32, optional, tag = "22")]
+    pub rule_work: ::core::option::Option<u32>,
+    #[prost(uint32, optional, tag = "23")]
+    pub webhook_megabytes: ::core::option::Option<u32>,
+    #[prost(uint32, optional, tag = "24")]
+    pub metadata_megabytes: ::core::option::Option<u32>,
+    #[prost(uint32, optional, tag = "25")]
+    pub concurrent_recordings: ::core::option::Option<u32>,
+    #[prost(uint32, optional, tag = "26")]
+    pub recording_megabytes: ::core::option::Option<u32>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct VaultEvent {
