@@ -99,7 +99,7 @@ pub use profile::{
     IdentityHeader, LocationObject, NumberFormat, Preset, PrivacyStyle, TrunkProfile,
     UnknownChoice,
 };
-pub use project::{Project, ProjectLimits, ProjectSpec, ProjectState};
+pub use project::{OwnTrunks, Project, ProjectLimits, ProjectSpec, ProjectState};
 pub use project_id::ProjectId;
 pub use reason::ReasonCode;
 pub use registration::Registration;

@@ -37,12 +37,46 @@ pub struct ProjectSpec {
     pub domain: Box<str>,
     /// Numbers, prefixes and ranges that no other project can list.
     pub numbers: Vec<PhoneNumber>,
-    /// Outbound trunks of the default project that it may call over, with its reserved numbers as caller ID.
+    /// Trunks of both directions and route sets of the default project, which it may use with its reserved numbers.
     pub carriers: Vec<TrunkId>,
+    /// Whether it may use trunks of its own beside those.
+    pub own_trunks: OwnTrunks,
     /// The regions that its calls never leave.
     pub residency: Residency,
     /// Its share of the cluster.
     pub limits: ProjectLimits,
+}
+
+/// Whether a project may use trunks of its own, beside those that the operator has lent to it.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub enum OwnTrunks {
+    /// They may lead anywhere but to the operator's carriers, which may trust the cluster's address.
+    #[default]
+    Allowed,
+    /// The project has only its lent carriers.
+    Forbidden,
+    /// They may also lead to the operator's carriers, for a customer that has its own account there.
+    OperatorCarriers,
+}
+
+impl OwnTrunks {
+    /// The name in messages.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Allowed => "allowed",
+            Self::Forbidden => "forbidden",
+            Self::OperatorCarriers => "operator-carriers",
+        }
+    }
+
+    /// Reads the output of [`Self::name`].
+    #[must_use]
+    pub fn from_name(name: &str) -> Option<Self> {
+        [Self::Allowed, Self::Forbidden, Self::OperatorCarriers]
+            .into_iter()
+            .find(|value| value.name() == name)
+    }
 }
 
 /// Whether a project is served.

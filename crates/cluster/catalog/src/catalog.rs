@@ -7,6 +7,7 @@
 //! of PIN, trunk, caller and called number that an inbound trunk or a dispatch rule matches. Two trunks, or two rules,
 //! conflict if they share a claim.
 
+mod lending;
 pub(crate) mod projects;
 pub(crate) mod secrets;
 
@@ -23,6 +24,7 @@ use tandem_model::{
 use self::projects::Projects;
 use crate::claims::{Claim, ClaimIndex, Scope};
 use crate::joining::Joining;
+use crate::lent::LentCarriers;
 use crate::number_owners::NumberOwners;
 use crate::numbers::{NumberIndex, contains_number};
 use crate::trust::TrustState;
@@ -59,8 +61,8 @@ pub struct Catalog {
     project: Option<Arc<Project>>,
     /// Empty unless this is the root catalog.
     projects: Projects,
-    /// The operator's trunks that the project may call over. They are not among its objects.
-    lent_trunks: OrdMap<TrunkId, Arc<OutboundTrunk>>,
+    /// The operator's trunks and route sets that the project may use. They are not among its objects.
+    lent: Arc<LentCarriers>,
     /// The numbers that are reserved for the project.
     reserved: NumberOwners,
 }
@@ -78,10 +80,12 @@ impl Catalog {
         self.revisions_since_change
     }
 
-    /// The inbound trunk of this id.
+    /// The inbound trunk of this id, which may be a lent one.
     #[must_use]
     pub fn inbound_trunk(&self, id: &TrunkId) -> Option<&Arc<InboundTrunk>> {
-        self.inbound_trunks.get(id)
+        self.inbound_trunks
+            .get(id)
+            .or_else(|| self.lent.inbound_trunks().get(id))
     }
 
     /// The outbound trunk of this id, which may be a lent one.
@@ -89,13 +93,15 @@ impl Catalog {
     pub fn outbound_trunk(&self, id: &TrunkId) -> Option<&Arc<OutboundTrunk>> {
         self.outbound_trunks
             .get(id)
-            .or_else(|| self.lent_trunks.get(id))
+            .or_else(|| self.lent.outbound_trunks().get(id))
     }
 
-    /// The route set of this id.
+    /// The route set of this id, which may be a lent one.
     #[must_use]
     pub fn route_set(&self, id: &TrunkId) -> Option<&Arc<RouteSet>> {
-        self.route_sets.get(id)
+        self.route_sets
+            .get(id)
+            .or_else(|| self.lent.route_sets().get(id))
     }
 
     /// Route sets by ascending id.
@@ -105,10 +111,11 @@ impl Catalog {
         self.route_sets.values()
     }
 
-    /// Whether calls can leave through this id: it belongs to an outbound trunk or to a route set.
+    /// Whether calls can leave through this id: it belongs to an outbound trunk or to a route set that the project may choose.
     #[must_use]
     pub fn is_outbound_target(&self, id: &TrunkId) -> bool {
-        self.outbound_trunk(id).is_some() || self.route_sets.contains_key(id)
+        (self.outbound_trunk(id).is_some() || self.route_set(id).is_some())
+            && !self.is_lent_indirectly(id)
     }
 
     /// Trunks of both directions and route sets share one space of ids.
@@ -453,9 +460,11 @@ impl Catalog {
             Event::DispatchRuleDeleted(id) => self.fold_dispatch_rule(id, None),
             Event::RouteSetCreated(set) | Event::RouteSetUpdated(set) => {
                 self.route_sets.insert(set.id.clone(), Arc::clone(set));
+                self.update_borrowers(&set.id);
             }
             Event::RouteSetDeleted(id) => {
                 self.route_sets.remove(id);
+                self.update_borrowers(id);
             }
             Event::CountryRouteSet(route) => {
                 self.country_routes
@@ -504,6 +513,7 @@ impl Catalog {
             self.trunk_claims.insert(now);
             self.inbound_numbers.change(id, &now.spec.numbers, true);
         }
+        self.update_borrowers(id);
     }
 
     fn fold_outbound_trunk(&mut self, id: &TrunkId, now: Option<&Arc<OutboundTrunk>>) {
@@ -518,7 +528,7 @@ impl Catalog {
         if let Some(now) = now {
             self.outbound_numbers.change(id, &now.spec.numbers, true);
         }
-        self.update_lent_trunk(id);
+        self.update_borrowers(id);
     }
 
     fn fold_dispatch_rule(&mut self, id: &DispatchRuleId, now: Option<&Arc<DispatchRule>>) {

@@ -17,6 +17,7 @@ mod decide;
 mod draft;
 mod event;
 pub mod joining;
+mod lent;
 mod list_change;
 mod merge;
 mod number_owners;

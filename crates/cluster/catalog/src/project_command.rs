@@ -1,8 +1,8 @@
 //! The commands with which the operator manages projects.
 
 use tandem_model::{
-    ApiKeyForm, PhoneNumber, ProjectId, ProjectLimits, ProjectSpec, ProjectState, Residency,
-    Sealed, TrunkId,
+    ApiKeyForm, OwnTrunks, PhoneNumber, ProjectId, ProjectLimits, ProjectSpec, ProjectState,
+    Residency, Sealed, TrunkId,
 };
 
 use crate::merge::set;
@@ -29,8 +29,10 @@ pub struct ProjectUpdate {
     pub domain: Option<Box<str>>,
     /// Replaces all reserved numbers.
     pub numbers: Option<Vec<PhoneNumber>>,
-    /// Replaces all lent trunks.
+    /// Replaces all lent trunks and route sets.
     pub carriers: Option<Vec<TrunkId>>,
+    /// Whether it may use trunks of its own.
+    pub own_trunks: Option<OwnTrunks>,
     /// The regions that its calls never leave.
     pub residency: Option<Residency>,
     /// Calls that begin in a day.
@@ -75,6 +77,7 @@ impl ProjectUpdate {
         set(&mut spec.domain, self.domain.as_ref());
         set(&mut spec.numbers, self.numbers.as_ref());
         set(&mut spec.carriers, self.carriers.as_ref());
+        set(&mut spec.own_trunks, self.own_trunks.as_ref());
         set(&mut spec.residency, self.residency.as_ref());
         self.set_limits(&mut spec.limits);
         spec.domain.make_ascii_lowercase();

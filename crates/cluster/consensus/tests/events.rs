@@ -16,11 +16,11 @@ use tandem_model::{
     CodecChoice, CountryCode, CountryRoute, CountryRouteSpec, Destination, DispatchRule,
     DispatchRuleId, DispatchRuleSpec, EventId, HeaderRules, Headers, InboundTrunk,
     InboundTrunkSpec, IncludeHeaders, MediaConfig, MediaEncryption, OutboundTrunk,
-    OutboundTrunkSpec, PhoneNumber, PinTag, Project, ProjectId, ProjectLimits, ProjectSpec,
-    ProjectState, Quota, Region, Registration, Residency, Revision, RoomConfig, RoomName,
-    RoomOptions, RoutePolicy, RuleDirection, RuleKind, RuleOptions, RuleScope, Sealed, SealedPin,
-    SipTransport, Stamps, Timestamp, TrunkId, TrunkOptions, Webhook, WebhookEvent, WebhookId,
-    WebhookKey, WebhookSpec, WebhookUrl,
+    OutboundTrunkSpec, OwnTrunks, PhoneNumber, PinTag, Project, ProjectId, ProjectLimits,
+    ProjectSpec, ProjectState, Quota, Region, Registration, Residency, Revision, RoomConfig,
+    RoomName, RoomOptions, RoutePolicy, RuleDirection, RuleKind, RuleOptions, RuleScope, Sealed,
+    SealedPin, SipTransport, Stamps, Timestamp, TrunkId, TrunkOptions, Webhook, WebhookEvent,
+    WebhookId, WebhookKey, WebhookSpec, WebhookUrl,
 };
 
 #[test]
@@ -135,6 +135,7 @@ fn project_samples() -> Vec<Envelope> {
         domain: "ann.example.com".into(),
         numbers: numbers(&["+4930*"]),
         carriers: vec![outbound_trunk().id],
+        own_trunks: OwnTrunks::Allowed,
         residency: Residency::from_names(&["eu".to_owned()]).expect("a region"),
         limits: ProjectLimits {
             quota,

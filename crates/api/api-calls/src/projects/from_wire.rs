@@ -3,7 +3,7 @@
 use chrono::{Datelike as _, NaiveDate};
 use tandem_api_base::ApiError;
 use tandem_catalog::ProjectUpdate;
-use tandem_model::{PhoneNumber, ProjectState, TrunkId};
+use tandem_model::{OwnTrunks, PhoneNumber, ProjectState, TrunkId};
 use tandem_settings::read_residency;
 use tandem_wire::admin as wire;
 
@@ -21,6 +21,7 @@ pub(super) fn update(settings: wire::ProjectSettings) -> Result<ProjectUpdate, A
         domain: settings.domain.map(Into::into),
         numbers: settings.numbers.map(numbers),
         carriers: settings.carriers.as_ref().map(carriers).transpose()?,
+        own_trunks: settings.own_trunks.as_deref().map(own_trunks).transpose()?,
         residency: settings
             .regions
             .map(|list| read_residency(&list.values))
@@ -49,6 +50,15 @@ fn state(name: &str) -> Result<ProjectState, ApiError> {
             "state is {name:.40?}: write active, suspended or closed"
         ))
         .with("field", "state")
+    })
+}
+
+fn own_trunks(name: &str) -> Result<OwnTrunks, ApiError> {
+    OwnTrunks::from_name(name).ok_or_else(|| {
+        ApiError::invalid(format!(
+            "own_trunks is {name:.40?}: write allowed, forbidden or operator-carriers"
+        ))
+        .with("field", "own_trunks")
     })
 }
 

@@ -20,6 +20,7 @@ pub(super) fn project(project: &Project) -> wire::Project {
             .map(|number| number.as_str().to_owned())
             .collect(),
         carriers: spec.carriers.iter().map(ToString::to_string).collect(),
+        own_trunks: spec.own_trunks.name().to_owned(),
         regions: spec.residency.names(),
         limits: Some(wire::ProjectLimits {
             calls_per_day: Some(limits.quota.calls_per_day),
@@ -51,7 +52,13 @@ pub fn change(event: &ProjectEvent) -> wire::ObjectChange {
             let is_new = changed.stamps.created_at == changed.stamps.updated_at;
             let shown = serde_json::to_value(project(changed)).unwrap_or_default();
             let settings = [
-                "state", "domain", "numbers", "carriers", "regions", "limits",
+                "state",
+                "domain",
+                "numbers",
+                "carriers",
+                "own_trunks",
+                "regions",
+                "limits",
             ];
             wire::ObjectChange {
                 action: if is_new { "create" } else { "update" }.to_owned(),

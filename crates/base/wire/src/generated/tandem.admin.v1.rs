@@ -1669,9 +1669,13 @@ pub struct Project {
     /// Numbers, prefixes ("+4930\*") and ranges ("+4930100..+4930149") that are reserved for it.
     #[prost(string, repeated, tag = "5")]
     pub numbers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// The ids of the operator's outbound trunks that it may call over.
+    /// The ids of the operator's inbound trunks, outbound trunks and route sets that it may use with its reserved numbers.
     #[prost(string, repeated, tag = "6")]
     pub carriers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whether it may use trunks of its own: "allowed" (the default; but not to the operator's carriers), "forbidden", or
+    /// "operator-carriers" (also to those).
+    #[prost(string, tag = "20")]
+    pub own_trunks: ::prost::alloc::string::String,
     /// The regions that its calls never leave. Empty for all.
     #[prost(string, repeated, tag = "7")]
     pub regions: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
@@ -1747,8 +1751,11 @@ pub struct ProjectSettings {
     pub domain: ::core::option::Option<::prost::alloc::string::String>,
     #[prost(message, optional, tag = "4")]
     pub numbers: ::core::option::Option<ProjectValues>,
+    /// Ids or names.
     #[prost(message, optional, tag = "5")]
     pub carriers: ::core::option::Option<ProjectValues>,
+    #[prost(string, optional, tag = "8")]
+    pub own_trunks: ::core::option::Option<::prost::alloc::string::String>,
     #[prost(message, optional, tag = "6")]
     pub regions: ::core::option::Option<ProjectValues>,
     #[prost(message, optional, tag = "7")]
@@ -1778,6 +1785,7 @@ pub struct CreateProjectResponse {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct UpdateProjectRequest {
+    /// The project's id or name.
     #[prost(string, tag = "1")]
     pub id: ::prost::alloc::string::String,
     #[prost(message, optional, tag = "2")]
@@ -1785,7 +1793,7 @@ pub struct UpdateProjectRequest {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetProjectRequest {
-    /// Empty for the project of the request.
+    /// The project's id or name. Empty for the project of the request.
     #[prost(string, tag = "1")]
     pub id: ::prost::alloc::string::String,
 }

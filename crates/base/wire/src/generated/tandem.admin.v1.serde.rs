@@ -24384,6 +24384,9 @@ impl serde::Serialize for Project {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Project", len)?;
         if true {
             struct_ser.serialize_field("id", &self.id)?;
@@ -24402,6 +24405,9 @@ impl serde::Serialize for Project {
         }
         if true {
             struct_ser.serialize_field("carriers", &self.carriers)?;
+        }
+        if true {
+            struct_ser.serialize_field("own_trunks", &self.own_trunks)?;
         }
         if true {
             struct_ser.serialize_field("regions", &self.regions)?;
@@ -24428,6 +24434,8 @@ impl<'de> serde::Deserialize<'de> for Project {
             "domain",
             "numbers",
             "carriers",
+            "own_trunks",
+            "ownTrunks",
             "regions",
             "limits",
             "first_key",
@@ -24446,6 +24454,7 @@ impl<'de> serde::Deserialize<'de> for Project {
             Domain,
             Numbers,
             Carriers,
+            OwnTrunks,
             Regions,
             Limits,
             FirstKey,
@@ -24479,6 +24488,7 @@ impl<'de> serde::Deserialize<'de> for Project {
                             "domain" => Ok(GeneratedField::Domain),
                             "numbers" => Ok(GeneratedField::Numbers),
                             "carriers" => Ok(GeneratedField::Carriers),
+                            "ownTrunks" | "own_trunks" => Ok(GeneratedField::OwnTrunks),
                             "regions" => Ok(GeneratedField::Regions),
                             "limits" => Ok(GeneratedField::Limits),
                             "firstKey" | "first_key" => Ok(GeneratedField::FirstKey),
@@ -24509,6 +24519,7 @@ impl<'de> serde::Deserialize<'de> for Project {
                 let mut domain__ = None;
                 let mut numbers__ = None;
                 let mut carriers__ = None;
+                let mut own_trunks__ = None;
                 let mut regions__ = None;
                 let mut limits__ = None;
                 let mut first_key__ = None;
@@ -24552,6 +24563,12 @@ impl<'de> serde::Deserialize<'de> for Project {
                             }
                             carriers__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::OwnTrunks => {
+                            if own_trunks__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("ownTrunks"));
+                            }
+                            own_trunks__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::Regions => {
                             if regions__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("regions"));
@@ -24594,6 +24611,7 @@ impl<'de> serde::Deserialize<'de> for Project {
                     domain: domain__.unwrap_or_default(),
                     numbers: numbers__.unwrap_or_default(),
                     carriers: carriers__.unwrap_or_default(),
+                    own_trunks: own_trunks__.unwrap_or_default(),
                     regions: regions__.unwrap_or_default(),
                     limits: limits__,
                     first_key: first_key__.unwrap_or_default(),
@@ -25009,6 +25027,9 @@ impl serde::Serialize for ProjectSettings {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ProjectSettings", len)?;
         if let Some(v) = self.name.as_ref() {
             struct_ser.serialize_field("name", v)?;
@@ -25021,6 +25042,9 @@ impl serde::Serialize for ProjectSettings {
         }
         struct_ser.serialize_field("numbers", &self.numbers)?;
         struct_ser.serialize_field("carriers", &self.carriers)?;
+        if let Some(v) = self.own_trunks.as_ref() {
+            struct_ser.serialize_field("own_trunks", v)?;
+        }
         struct_ser.serialize_field("regions", &self.regions)?;
         struct_ser.serialize_field("limits", &self.limits)?;
         struct_ser.end()
@@ -25038,6 +25062,8 @@ impl<'de> serde::Deserialize<'de> for ProjectSettings {
             "domain",
             "numbers",
             "carriers",
+            "own_trunks",
+            "ownTrunks",
             "regions",
             "limits",
         ];
@@ -25049,6 +25075,7 @@ impl<'de> serde::Deserialize<'de> for ProjectSettings {
             Domain,
             Numbers,
             Carriers,
+            OwnTrunks,
             Regions,
             Limits,
             __SkipField__,
@@ -25078,6 +25105,7 @@ impl<'de> serde::Deserialize<'de> for ProjectSettings {
                             "domain" => Ok(GeneratedField::Domain),
                             "numbers" => Ok(GeneratedField::Numbers),
                             "carriers" => Ok(GeneratedField::Carriers),
+                            "ownTrunks" | "own_trunks" => Ok(GeneratedField::OwnTrunks),
                             "regions" => Ok(GeneratedField::Regions),
                             "limits" => Ok(GeneratedField::Limits),
                             _ => Ok(GeneratedField::__SkipField__),
@@ -25104,6 +25132,7 @@ impl<'de> serde::Deserialize<'de> for ProjectSettings {
                 let mut domain__ = None;
                 let mut numbers__ = None;
                 let mut carriers__ = None;
+                let mut own_trunks__ = None;
                 let mut regions__ = None;
                 let mut limits__ = None;
                 while let Some(k) = map_.next_key()? {
@@ -25138,6 +25167,12 @@ impl<'de> serde::Deserialize<'de> for ProjectSettings {
                             }
                             carriers__ = map_.next_value()?;
                         }
+                        GeneratedField::OwnTrunks => {
+                            if own_trunks__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("ownTrunks"));
+                            }
+                            own_trunks__ = map_.next_value()?;
+                        }
                         GeneratedField::Regions => {
                             if regions__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("regions"));
@@ -25161,6 +25196,7 @@ impl<'de> serde::Deserialize<'de> for ProjectSettings {
                     domain: domain__,
                     numbers: numbers__,
                     carriers: carriers__,
+                    own_trunks: own_trunks__,
                     regions: regions__,
                     limits: limits__,
                 })

@@ -64,7 +64,7 @@ pub struct CreateArgs {
 /// The project to show.
 #[derive(Debug, Args)]
 pub struct GetArgs {
-    /// Id of the project [default: that of the API key]
+    /// Name or id of the project [default: that of the API key]
     id: Option<String>,
     #[command(flatten)]
     view: View,
@@ -73,7 +73,7 @@ pub struct GetArgs {
 /// A change of a project.
 #[derive(Debug, Args)]
 pub struct UpdateArgs {
-    /// Id of the project
+    /// Name or id of the project
     id: String,
     /// A label for people
     #[arg(long)]
@@ -87,7 +87,7 @@ pub struct UpdateArgs {
 /// The project whose state changes.
 #[derive(Debug, Args)]
 pub struct StateArgs {
-    /// Id of the project
+    /// Name or id of the project
     id: String,
     #[command(flatten)]
     write: WriteArgs,
@@ -106,7 +106,7 @@ pub struct CloseArgs {
 /// The usage to show.
 #[derive(Debug, Args)]
 pub struct UsageArgs {
-    /// Id of one project, or "default" [default: all that the API key sees]
+    /// Name or id of one project, or "default" [default: all that the API key sees]
     id: Option<String>,
     /// A month in UTC [default: the present one]
     #[arg(long, value_name = "YYYY-MM")]

@@ -14,9 +14,12 @@ pub(super) struct Settings {
     /// Reserved numbers, prefixes (+4930*) and ranges (+4930100..+4930149); "" for none
     #[arg(long, value_delimiter = ',')]
     numbers: Option<Vec<String>>,
-    /// Ids of your outbound trunks that it may call over; "" for none
+    /// Names or ids of your inbound trunks, outbound trunks and route sets that it may use; "" for none
     #[arg(long, value_delimiter = ',', value_name = "TRUNKS")]
     carriers: Option<Vec<String>>,
+    /// Whether it may use trunks of its own; only operator-carriers lets them lead to your carriers [new projects: allowed]
+    #[arg(long, value_parser = ["allowed", "forbidden", "operator-carriers"])]
+    own_trunks: Option<String>,
     /// Regions that its calls never leave; "" for all
     #[arg(long, value_delimiter = ',')]
     regions: Option<Vec<String>>,
@@ -92,6 +95,7 @@ impl Settings {
             domain: self.domain,
             numbers: self.numbers.map(list),
             carriers: self.carriers.map(list),
+            own_trunks: self.own_trunks,
             regions: self.regions.map(list),
             limits: Some(limits),
         }

@@ -14,6 +14,7 @@ pub(super) const COLUMNS: &[Column<Project>] = &[
 
 pub(super) const WIDE: &[Column<Project>] = &[
     ("DOMAIN", |project| Cell::text(&project.domain)),
+    ("OWN TRUNKS", |project| Cell::text(&project.own_trunks)),
     ("REGIONS", |project| Cell::text(&project.regions)),
     ("LIMITS", limits),
 ];

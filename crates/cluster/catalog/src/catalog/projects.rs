@@ -9,8 +9,8 @@ use std::sync::Arc;
 use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
 use tandem_model::{
-    ApiKeyId, ForwardingStyle, NumberBlock, OutboundTrunk, PhoneNumber, Project, ProjectId,
-    ProjectSpec, ProjectState, Residency, Revision, Timestamp, TrunkId, normalize,
+    ApiKeyId, PhoneNumber, Project, ProjectId, ProjectSpec, ProjectState, Residency, Revision,
+    Timestamp, normalize,
 };
 
 use crate::number_owners::{NumberOwners, Pattern};
@@ -247,7 +247,7 @@ impl Catalog {
     #[must_use]
     pub fn available_id(&self, project: ProjectId, chosen: &str) -> String {
         let substitute = project.substitute_id(chosen);
-        let is_lent = self.objects_of(project).lent_trunks.contains_key(chosen);
+        let is_lent = self.objects_of(project).lent.contains(chosen);
         let is_available = match self.project_of_id(chosen) {
             Some(owner) => owner == project || is_lent,
             None => self.project_of_id(&substitute) != Some(project),
@@ -282,17 +282,6 @@ impl Catalog {
         !self.accounts.is_empty() || self.projects.accounts > 0
     }
 
-    /// Whether the operator has lent this outbound trunk to the catalog's project.
-    #[must_use]
-    pub fn is_lent(&self, id: &TrunkId) -> bool {
-        self.lent_trunks.contains_key(id)
-    }
-
-    /// The trunks that the operator has lent to the catalog's project, by ascending id.
-    pub fn lent_trunks(&self) -> impl DoubleEndedIterator<Item = &Arc<OutboundTrunk>> {
-        self.lent_trunks.values()
-    }
-
     /// Whether the operator has reserved this number, prefix or range for the catalog's project.
     #[must_use]
     pub fn has_reserved(&self, entry: &PhoneNumber) -> bool {
@@ -305,7 +294,7 @@ impl Catalog {
         match event {
             ProjectEvent::Set(project) => {
                 self.projects.set(project);
-                self.lend_trunks(project);
+                self.lend_carriers(project);
                 if let Some(catalog) = self.projects.catalog_mut(project.id) {
                     catalog.reserved = NumberOwners::of(project.id, &project.spec.numbers);
                 }
@@ -316,61 +305,9 @@ impl Catalog {
         }
     }
 
-    /// Passes a change of an outbound trunk on to the projects that have borrowed it.
-    pub(super) fn update_lent_trunk(&mut self, id: &TrunkId) {
-        let borrowers = self
-            .projects
-            .iter()
-            .filter(|project| project.spec.carriers.contains(id));
-        for project in Vec::from_iter(borrowers.cloned()) {
-            self.lend_trunks(&project);
-        }
-    }
-
-    fn lend_trunks(&mut self, project: &Project) {
-        let lend = |id: &TrunkId| {
-            Some((
-                id.clone(),
-                Arc::new(lent_to(project, self.outbound_trunk(id)?)),
-            ))
-        };
-        let lent = project.spec.carriers.iter().filter_map(lend).collect();
-        if let Some(catalog) = self.projects.catalog_mut(project.id) {
-            catalog.lent_trunks = lent;
-        }
-    }
-
     pub(super) fn note_change_of(&mut self, project: ProjectId, revision: Revision) {
         if let Some(catalog) = self.projects.catalog_mut(project) {
             catalog.revision = revision;
         }
     }
-}
-
-/// The operator's trunk as a project uses it: with that project's numbers, and without a way to show any other.
-fn lent_to(project: &Project, trunk: &OutboundTrunk) -> OutboundTrunk {
-    let mut lent = trunk.clone();
-    lent.spec.numbers = project
-        .spec
-        .numbers
-        .iter()
-        .filter_map(first_number)
-        .collect();
-    let options = lent.spec.options.get_or_insert_default();
-    let forwarding = &mut options.profile.get_or_insert_default().forwarding;
-    // The other styles put the original caller into From, and a project can make up any caller.
-    if *forwarding != Some(ForwardingStyle::Off) {
-        *forwarding = Some(ForwardingStyle::DisplayName);
-    }
-    lent
-}
-
-/// A number itself, or the first one of a range. A prefix has none.
-fn first_number(entry: &PhoneNumber) -> Option<PhoneNumber> {
-    let Some(block) = NumberBlock::of(entry) else {
-        return Some(entry.clone());
-    };
-    let stem = block.stems().first()?;
-    let length = stem.length()?;
-    Some(PhoneNumber::new(&format!("+{:0<length$}", stem.digits())))
 }

@@ -130,10 +130,10 @@ fn check_spec(
         return Err(Refusal::invalid("name", text));
     }
     check_domain(root.projects(), id, &spec.domain)?;
-    let is_unknown = |id| !before.carriers.contains(id) && root.outbound_trunk(id).is_none();
+    let is_unknown = |id| !before.carriers.contains(id) && root.carrier(id).is_none();
     if let Some(unknown) = spec.carriers.iter().find(|id| is_unknown(id)) {
         let text = format!(
-            "carriers has {unknown}, which is not an outbound trunk of the default project: see `tandem trunk list`"
+            "carriers has {unknown}, which is not a trunk or route set of the default project: write the name or id of one"
         );
         return Err(Refusal::invalid("carriers", text));
     }
@@ -247,7 +247,9 @@ fn check_id(root: &Catalog, own: &Catalog, event: &Event) -> Result<(), Refusal>
     {
         return Ok(());
     }
-    let text = if let ObjectId::OutboundTrunk(id) = &id
+    let text = if let ObjectId::InboundTrunk(id)
+    | ObjectId::OutboundTrunk(id)
+    | ObjectId::RouteSet(id) = &id
         && own.is_lent(id)
     {
         format!("{id} is a lent carrier: only the operator can change it")

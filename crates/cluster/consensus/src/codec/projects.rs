@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use tandem_catalog::ProjectEvent;
 use tandem_model::{
-    ApiKeyId, PhoneNumber, Project, ProjectId, ProjectLimits, ProjectSpec, ProjectState, Quota,
-    Residency,
+    ApiKeyId, OwnTrunks, PhoneNumber, Project, ProjectId, ProjectLimits, ProjectSpec, ProjectState,
+    Quota, Residency,
 };
 
 use super::fields::{Parsed, decode_stamps, encode_stamps, invalid, required, trunk_id};
@@ -46,6 +46,8 @@ fn encode_project(project: &Project) -> wire::Project {
             .map(|number| number.as_str().to_owned())
             .collect(),
         carriers: spec.carriers.iter().map(ToString::to_string).collect(),
+        own_trunks: (spec.own_trunks != OwnTrunks::Allowed)
+            .then(|| spec.own_trunks.name().to_owned()),
         regions: spec.residency.names(),
         calls_per_day: limits.quota.calls_per_day,
         minutes_per_day: limits.quota.minutes_per_day,
@@ -112,6 +114,10 @@ fn decode_project(project: wire::Project) -> Parsed<Project> {
             .into_iter()
             .map(trunk_id)
             .collect::<Parsed<_>>()?,
+        own_trunks: match &project.own_trunks {
+            Some(name) => required(OwnTrunks::from_name(name), "project.own_trunks")?,
+            None => OwnTrunks::Allowed,
+        },
         residency: Residency::from_names(&project.regions)
             .map_err(|_| invalid("project.regions"))?,
         limits,

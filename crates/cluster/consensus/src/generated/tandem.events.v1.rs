@@ -440,6 +440,9 @@ pub struct Project {
     pub numbers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(string, repeated, tag = "8")]
     pub carriers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// "forbidden" or "operator-carriers". Absent for "allowed".
+    #[prost(string, optional, tag = "30")]
+    pub own_trunks: ::core::option::Option<::prost::alloc::string::String>,
     #[prost(string, repeated, tag = "9")]
     pub regions: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(uint32, tag = "10")]
