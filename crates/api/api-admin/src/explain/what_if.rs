@@ -116,6 +116,7 @@ impl ExplainService {
             report.calls.push(wire::ChangedCall {
                 call_id: record.id.to_string(),
                 node_id,
+                project: record.id.project().to_field(),
                 started_at,
                 from: record.parties.from.as_str().to_owned(),
                 to: record.parties.to.as_str().to_owned(),

@@ -879,6 +879,9 @@ pub struct ExplainResponse {
     /// Only for a recorded call whose rule has a routing callback.
     #[prost(message, optional, tag = "19")]
     pub route_callback: ::core::option::Option<RouteCallback>,
+    /// The id of the project that gets the call, or "default". Empty in a cluster without projects.
+    #[prost(string, tag = "20")]
+    pub project: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Candidate {
@@ -1002,6 +1005,9 @@ pub struct ChangedCall {
     pub before: ::core::option::Option<CallRouting>,
     #[prost(message, optional, tag = "9")]
     pub after: ::core::option::Option<CallRouting>,
+    /// The id of the project that has the call's record. Empty for the default project.
+    #[prost(string, tag = "10")]
+    pub project: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RunPolicyTestsRequest {

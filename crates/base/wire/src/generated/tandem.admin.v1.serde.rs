@@ -4707,6 +4707,9 @@ impl serde::Serialize for ChangedCall {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ChangedCall", len)?;
         if true {
             struct_ser.serialize_field("call_id", &self.call_id)?;
@@ -4731,6 +4734,9 @@ impl serde::Serialize for ChangedCall {
         }
         struct_ser.serialize_field("before", &self.before)?;
         struct_ser.serialize_field("after", &self.after)?;
+        if true {
+            struct_ser.serialize_field("project", &self.project)?;
+        }
         struct_ser.end()
     }
 }
@@ -4753,6 +4759,7 @@ impl<'de> serde::Deserialize<'de> for ChangedCall {
             "changes",
             "before",
             "after",
+            "project",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -4766,6 +4773,7 @@ impl<'de> serde::Deserialize<'de> for ChangedCall {
             Changes,
             Before,
             After,
+            Project,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -4797,6 +4805,7 @@ impl<'de> serde::Deserialize<'de> for ChangedCall {
                             "changes" => Ok(GeneratedField::Changes),
                             "before" => Ok(GeneratedField::Before),
                             "after" => Ok(GeneratedField::After),
+                            "project" => Ok(GeneratedField::Project),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -4825,6 +4834,7 @@ impl<'de> serde::Deserialize<'de> for ChangedCall {
                 let mut changes__ = None;
                 let mut before__ = None;
                 let mut after__ = None;
+                let mut project__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::CallId => {
@@ -4883,6 +4893,12 @@ impl<'de> serde::Deserialize<'de> for ChangedCall {
                             }
                             after__ = map_.next_value()?;
                         }
+                        GeneratedField::Project => {
+                            if project__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("project"));
+                            }
+                            project__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -4898,6 +4914,7 @@ impl<'de> serde::Deserialize<'de> for ChangedCall {
                     changes: changes__.unwrap_or_default(),
                     before: before__,
                     after: after__,
+                    project: project__.unwrap_or_default(),
                 })
             }
         }
@@ -11134,6 +11151,9 @@ impl serde::Serialize for ExplainResponse {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ExplainResponse", len)?;
         if true {
             struct_ser.serialize_field("verdict", &self.verdict)?;
@@ -11190,6 +11210,9 @@ impl serde::Serialize for ExplainResponse {
             struct_ser.serialize_field("residency", &self.residency)?;
         }
         struct_ser.serialize_field("route_callback", &self.route_callback)?;
+        if true {
+            struct_ser.serialize_field("project", &self.project)?;
+        }
         struct_ser.end()
     }
 }
@@ -11227,6 +11250,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
             "residency",
             "route_callback",
             "routeCallback",
+            "project",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -11250,6 +11274,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
             SipAccountId,
             Residency,
             RouteCallback,
+            Project,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -11291,6 +11316,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                             "sipAccountId" | "sip_account_id" => Ok(GeneratedField::SipAccountId),
                             "residency" => Ok(GeneratedField::Residency),
                             "routeCallback" | "route_callback" => Ok(GeneratedField::RouteCallback),
+                            "project" => Ok(GeneratedField::Project),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -11329,6 +11355,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                 let mut sip_account_id__ = None;
                 let mut residency__ = None;
                 let mut route_callback__ = None;
+                let mut project__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Verdict => {
@@ -11453,6 +11480,12 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                             }
                             route_callback__ = map_.next_value()?;
                         }
+                        GeneratedField::Project => {
+                            if project__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("project"));
+                            }
+                            project__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -11478,6 +11511,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                     sip_account_id: sip_account_id__.unwrap_or_default(),
                     residency: residency__.unwrap_or_default(),
                     route_callback: route_callback__,
+                    project: project__.unwrap_or_default(),
                 })
             }
         }
