@@ -1066,6 +1066,9 @@ pub struct WatchCallsRequest {
     /// `resume_token` of the last response that the client has handled, from any node. Empty to begin now.
     #[prost(string, tag = "1")]
     pub resume_token: ::prost::alloc::string::String,
+    /// Includes the calls of all projects. Only for admins of the default project.
+    #[prost(bool, tag = "2")]
+    pub all_projects: bool,
 }
 /// Events of one node are missing, or may be. ListCalls with this `node_id` shows the present state of its calls.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1853,6 +1856,25 @@ pub struct ProjectUsage {
     /// Why the figures may be too low. Bill only when this is empty.
     #[prost(string, repeated, tag = "5")]
     pub problems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Calls over trunks that the operator has lent. This and the next three parts add up to `inbound` and `outbound`.
+    #[prost(message, optional, tag = "6")]
+    pub lent_carriers: ::core::option::Option<UsagePart>,
+    /// Calls over the project's own trunks.
+    #[prost(message, optional, tag = "7")]
+    pub own_carriers: ::core::option::Option<UsagePart>,
+    /// Calls from and to the project's phones, without a carrier. A call between two phones counts once in each direction.
+    #[prost(message, optional, tag = "8")]
+    pub extensions: ::core::option::Option<UsagePart>,
+    /// Calls that a node with release 0.2.0 has counted, which does not tell the three kinds apart.
+    #[prost(message, optional, tag = "9")]
+    pub unclassified: ::core::option::Option<UsagePart>,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UsagePart {
+    #[prost(message, optional, tag = "1")]
+    pub inbound: ::core::option::Option<DirectionUsage>,
+    #[prost(message, optional, tag = "2")]
+    pub outbound: ::core::option::Option<DirectionUsage>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DirectionUsage {
@@ -1930,7 +1952,7 @@ pub struct Impairment {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetCallStatsRequest {
-    /// "trunk", "rule", "country", "region", "reason" or "agent". Empty for no groups.
+    /// "trunk", "rule", "country", "region", "reason", "agent" or "project", which implies `all_projects`. Empty for no groups.
     #[prost(string, tag = "1")]
     pub by: ::prost::alloc::string::String,
     /// Counts calls that began at this time or later. 24 hours before `until` by default.
@@ -1952,6 +1974,10 @@ pub struct GetCallStatsRequest {
     /// The most groups, those with the most attempts first: 100 by default, and at most 1,000.
     #[prost(uint32, tag = "7")]
     pub limit: u32,
+    /// Includes the calls of all projects. Only for admins of the default project. Without it, they still get the calls
+    /// that other projects make over a lent trunk, if they group by trunk or set `trunk_id`.
+    #[prost(bool, tag = "8")]
+    pub all_projects: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct GetCallStatsResponse {
@@ -1978,10 +2004,10 @@ pub struct GetCallStatsResponse {
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CallStatsGroup {
-    /// The id of the trunk or rule, the country's code, the region, the reason code or the agent's name. Empty for calls without one.
+    /// The id of the trunk, rule or project, the country's code, the region, the reason code or the agent's name. Empty for calls without one.
     #[prost(string, tag = "1")]
     pub key: ::prost::alloc::string::String,
-    /// The name of the trunk or rule, if it still exists.
+    /// The name of the trunk, rule or project, if it still exists.
     #[prost(string, tag = "2")]
     pub name: ::prost::alloc::string::String,
     /// The whole period.
@@ -1990,6 +2016,9 @@ pub struct CallStatsGroup {
     /// The steps that have calls, oldest first. Empty without `step_seconds`.
     #[prost(message, repeated, tag = "4")]
     pub steps: ::prost::alloc::vec::Vec<CallStatsStep>,
+    /// The project of the trunk, rule or agent, or the project that is the group. Empty for other groups.
+    #[prost(string, tag = "5")]
+    pub project: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, PartialEq, ::prost::Message)]
 pub struct CallStatsStep {
@@ -2351,6 +2380,9 @@ pub struct ListCallsRequest {
     /// The whole name of the agent.
     #[prost(string, tag = "18")]
     pub agent_name: ::prost::alloc::string::String,
+    /// Includes the calls of all projects. Only for admins of the default project.
+    #[prost(bool, tag = "19")]
+    pub all_projects: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListCallsResponse {
@@ -2370,6 +2402,9 @@ pub struct ListCallsResponse {
     /// Why stored calls are missing, such as a database that does not answer. Empty if none are.
     #[prost(string, repeated, tag = "5")]
     pub problems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whether the list covers all projects. A node with release 0.2.0 ignores that field of the request.
+    #[prost(bool, tag = "6")]
+    pub all_projects: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct HangUpCallRequest {
@@ -2585,6 +2620,9 @@ pub struct Call {
     /// Everybody whom the call concerns, such as asserted and forwarding numbers. An erasure finds the call by each of them.
     #[prost(message, repeated, tag = "111")]
     pub parties: ::prost::alloc::vec::Vec<CallParty>,
+    /// The id of the call's project, or "default".
+    #[prost(string, tag = "120")]
+    pub project: ::prost::alloc::string::String,
 }
 /// The timing of the talk between a call's peer and an agent.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -2944,6 +2982,9 @@ pub struct WatchRequest {
     /// The first revision to send. 0 and 1 mean the first recorded one. The stream waits for a future revision.
     #[prost(uint64, tag = "1")]
     pub from: u64,
+    /// Includes the changes of all projects. Only for admins of the default project.
+    #[prost(bool, tag = "2")]
+    pub all_projects: bool,
 }
 /// A response without a change is a heartbeat.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -3013,6 +3054,9 @@ pub struct Change {
     pub expected_revision: ::core::option::Option<u64>,
     #[prost(message, repeated, tag = "7")]
     pub events: ::prost::alloc::vec::Vec<ChangeEvent>,
+    /// The id of the project in which the change was made, or "default".
+    #[prost(string, tag = "8")]
+    pub project: ::prost::alloc::string::String,
 }
 /// The whole object after the change, without passwords and PINs. For a deleted object, its id.
 #[derive(Clone, PartialEq, ::prost::Message)]

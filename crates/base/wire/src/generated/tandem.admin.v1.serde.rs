@@ -978,6 +978,9 @@ impl serde::Serialize for Call {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Call", len)?;
         if true {
             struct_ser.serialize_field("call_id", &self.call_id)?;
@@ -1141,6 +1144,9 @@ impl serde::Serialize for Call {
         if true {
             struct_ser.serialize_field("parties", &self.parties)?;
         }
+        if true {
+            struct_ser.serialize_field("project", &self.project)?;
+        }
         struct_ser.end()
     }
 }
@@ -1244,6 +1250,7 @@ impl<'de> serde::Deserialize<'de> for Call {
             "recording_ids",
             "recordingIds",
             "parties",
+            "project",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -1306,6 +1313,7 @@ impl<'de> serde::Deserialize<'de> for Call {
             Quality,
             RecordingIds,
             Parties,
+            Project,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -1386,6 +1394,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                             "quality" => Ok(GeneratedField::Quality),
                             "recordingIds" | "recording_ids" => Ok(GeneratedField::RecordingIds),
                             "parties" => Ok(GeneratedField::Parties),
+                            "project" => Ok(GeneratedField::Project),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -1463,6 +1472,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                 let mut quality__ = None;
                 let mut recording_ids__ = None;
                 let mut parties__ = None;
+                let mut project__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::CallId => {
@@ -1829,6 +1839,12 @@ impl<'de> serde::Deserialize<'de> for Call {
                             }
                             parties__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Project => {
+                            if project__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("project"));
+                            }
+                            project__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -1893,6 +1909,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                     quality: quality__.unwrap_or_default(),
                     recording_ids: recording_ids__.unwrap_or_default(),
                     parties: parties__.unwrap_or_default(),
+                    project: project__.unwrap_or_default(),
                 })
             }
         }
@@ -3148,6 +3165,9 @@ impl serde::Serialize for CallStatsGroup {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.CallStatsGroup", len)?;
         if true {
             struct_ser.serialize_field("key", &self.key)?;
@@ -3158,6 +3178,9 @@ impl serde::Serialize for CallStatsGroup {
         struct_ser.serialize_field("stats", &self.stats)?;
         if true {
             struct_ser.serialize_field("steps", &self.steps)?;
+        }
+        if true {
+            struct_ser.serialize_field("project", &self.project)?;
         }
         struct_ser.end()
     }
@@ -3173,6 +3196,7 @@ impl<'de> serde::Deserialize<'de> for CallStatsGroup {
             "name",
             "stats",
             "steps",
+            "project",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -3181,6 +3205,7 @@ impl<'de> serde::Deserialize<'de> for CallStatsGroup {
             Name,
             Stats,
             Steps,
+            Project,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -3207,6 +3232,7 @@ impl<'de> serde::Deserialize<'de> for CallStatsGroup {
                             "name" => Ok(GeneratedField::Name),
                             "stats" => Ok(GeneratedField::Stats),
                             "steps" => Ok(GeneratedField::Steps),
+                            "project" => Ok(GeneratedField::Project),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -3230,6 +3256,7 @@ impl<'de> serde::Deserialize<'de> for CallStatsGroup {
                 let mut name__ = None;
                 let mut stats__ = None;
                 let mut steps__ = None;
+                let mut project__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Key => {
@@ -3256,6 +3283,12 @@ impl<'de> serde::Deserialize<'de> for CallStatsGroup {
                             }
                             steps__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Project => {
+                            if project__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("project"));
+                            }
+                            project__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -3266,6 +3299,7 @@ impl<'de> serde::Deserialize<'de> for CallStatsGroup {
                     name: name__.unwrap_or_default(),
                     stats: stats__,
                     steps: steps__.unwrap_or_default(),
+                    project: project__.unwrap_or_default(),
                 })
             }
         }
@@ -3985,6 +4019,9 @@ impl serde::Serialize for Change {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Change", len)?;
         if true {
             #[allow(clippy::needless_borrow)]
@@ -4009,6 +4046,9 @@ impl serde::Serialize for Change {
         if true {
             struct_ser.serialize_field("events", &self.events)?;
         }
+        if true {
+            struct_ser.serialize_field("project", &self.project)?;
+        }
         struct_ser.end()
     }
 }
@@ -4029,6 +4069,7 @@ impl<'de> serde::Deserialize<'de> for Change {
             "expected_revision",
             "expectedRevision",
             "events",
+            "project",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -4040,6 +4081,7 @@ impl<'de> serde::Deserialize<'de> for Change {
             Comment,
             ExpectedRevision,
             Events,
+            Project,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -4069,6 +4111,7 @@ impl<'de> serde::Deserialize<'de> for Change {
                             "comment" => Ok(GeneratedField::Comment),
                             "expectedRevision" | "expected_revision" => Ok(GeneratedField::ExpectedRevision),
                             "events" => Ok(GeneratedField::Events),
+                            "project" => Ok(GeneratedField::Project),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -4095,6 +4138,7 @@ impl<'de> serde::Deserialize<'de> for Change {
                 let mut comment__ = None;
                 let mut expected_revision__ = None;
                 let mut events__ = None;
+                let mut project__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Revision => {
@@ -4143,6 +4187,12 @@ impl<'de> serde::Deserialize<'de> for Change {
                             }
                             events__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Project => {
+                            if project__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("project"));
+                            }
+                            project__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -4156,6 +4206,7 @@ impl<'de> serde::Deserialize<'de> for Change {
                     comment: comment__.unwrap_or_default(),
                     expected_revision: expected_revision__,
                     events: events__.unwrap_or_default(),
+                    project: project__.unwrap_or_default(),
                 })
             }
         }
@@ -12963,6 +13014,9 @@ impl serde::Serialize for GetCallStatsRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.GetCallStatsRequest", len)?;
         if true {
             struct_ser.serialize_field("by", &self.by)?;
@@ -12980,6 +13034,9 @@ impl serde::Serialize for GetCallStatsRequest {
         }
         if true {
             struct_ser.serialize_field("limit", &self.limit)?;
+        }
+        if true {
+            struct_ser.serialize_field("all_projects", &self.all_projects)?;
         }
         struct_ser.end()
     }
@@ -13000,6 +13057,8 @@ impl<'de> serde::Deserialize<'de> for GetCallStatsRequest {
             "trunkId",
             "direction",
             "limit",
+            "all_projects",
+            "allProjects",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -13011,6 +13070,7 @@ impl<'de> serde::Deserialize<'de> for GetCallStatsRequest {
             TrunkId,
             Direction,
             Limit,
+            AllProjects,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -13040,6 +13100,7 @@ impl<'de> serde::Deserialize<'de> for GetCallStatsRequest {
                             "trunkId" | "trunk_id" => Ok(GeneratedField::TrunkId),
                             "direction" => Ok(GeneratedField::Direction),
                             "limit" => Ok(GeneratedField::Limit),
+                            "allProjects" | "all_projects" => Ok(GeneratedField::AllProjects),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -13066,6 +13127,7 @@ impl<'de> serde::Deserialize<'de> for GetCallStatsRequest {
                 let mut trunk_id__ = None;
                 let mut direction__ = None;
                 let mut limit__ = None;
+                let mut all_projects__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::By => {
@@ -13114,6 +13176,12 @@ impl<'de> serde::Deserialize<'de> for GetCallStatsRequest {
                                 Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
                             ;
                         }
+                        GeneratedField::AllProjects => {
+                            if all_projects__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allProjects"));
+                            }
+                            all_projects__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -13127,6 +13195,7 @@ impl<'de> serde::Deserialize<'de> for GetCallStatsRequest {
                     trunk_id: trunk_id__.unwrap_or_default(),
                     direction: direction__.unwrap_or_default(),
                     limit: limit__.unwrap_or_default(),
+                    all_projects: all_projects__.unwrap_or_default(),
                 })
             }
         }
@@ -16916,6 +16985,9 @@ impl serde::Serialize for ListCallsRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListCallsRequest", len)?;
         if true {
             struct_ser.serialize_field("which", &self.which)?;
@@ -16969,6 +17041,9 @@ impl serde::Serialize for ListCallsRequest {
         if true {
             struct_ser.serialize_field("agent_name", &self.agent_name)?;
         }
+        if true {
+            struct_ser.serialize_field("all_projects", &self.all_projects)?;
+        }
         struct_ser.end()
     }
 }
@@ -17006,6 +17081,8 @@ impl<'de> serde::Deserialize<'de> for ListCallsRequest {
             "maxMos",
             "agent_name",
             "agentName",
+            "all_projects",
+            "allProjects",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -17028,6 +17105,7 @@ impl<'de> serde::Deserialize<'de> for ListCallsRequest {
             FinalStatus,
             MaxMos,
             AgentName,
+            AllProjects,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -17068,6 +17146,7 @@ impl<'de> serde::Deserialize<'de> for ListCallsRequest {
                             "finalStatus" | "final_status" => Ok(GeneratedField::FinalStatus),
                             "maxMos" | "max_mos" => Ok(GeneratedField::MaxMos),
                             "agentName" | "agent_name" => Ok(GeneratedField::AgentName),
+                            "allProjects" | "all_projects" => Ok(GeneratedField::AllProjects),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -17105,6 +17184,7 @@ impl<'de> serde::Deserialize<'de> for ListCallsRequest {
                 let mut final_status__ = None;
                 let mut max_mos__ = None;
                 let mut agent_name__ = None;
+                let mut all_projects__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Which => {
@@ -17223,6 +17303,12 @@ impl<'de> serde::Deserialize<'de> for ListCallsRequest {
                             }
                             agent_name__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::AllProjects => {
+                            if all_projects__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allProjects"));
+                            }
+                            all_projects__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -17247,6 +17333,7 @@ impl<'de> serde::Deserialize<'de> for ListCallsRequest {
                     final_status: final_status__.unwrap_or_default(),
                     max_mos: max_mos__,
                     agent_name: agent_name__.unwrap_or_default(),
+                    all_projects: all_projects__.unwrap_or_default(),
                 })
             }
         }
@@ -17276,6 +17363,9 @@ impl serde::Serialize for ListCallsResponse {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListCallsResponse", len)?;
         if true {
             struct_ser.serialize_field("calls", &self.calls)?;
@@ -17289,6 +17379,9 @@ impl serde::Serialize for ListCallsResponse {
         struct_ser.serialize_field("listed_at", &self.listed_at)?;
         if true {
             struct_ser.serialize_field("problems", &self.problems)?;
+        }
+        if true {
+            struct_ser.serialize_field("all_projects", &self.all_projects)?;
         }
         struct_ser.end()
     }
@@ -17308,6 +17401,8 @@ impl<'de> serde::Deserialize<'de> for ListCallsResponse {
             "listed_at",
             "listedAt",
             "problems",
+            "all_projects",
+            "allProjects",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -17317,6 +17412,7 @@ impl<'de> serde::Deserialize<'de> for ListCallsResponse {
             UnreachableNodes,
             ListedAt,
             Problems,
+            AllProjects,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -17344,6 +17440,7 @@ impl<'de> serde::Deserialize<'de> for ListCallsResponse {
                             "unreachableNodes" | "unreachable_nodes" => Ok(GeneratedField::UnreachableNodes),
                             "listedAt" | "listed_at" => Ok(GeneratedField::ListedAt),
                             "problems" => Ok(GeneratedField::Problems),
+                            "allProjects" | "all_projects" => Ok(GeneratedField::AllProjects),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -17368,6 +17465,7 @@ impl<'de> serde::Deserialize<'de> for ListCallsResponse {
                 let mut unreachable_nodes__ = None;
                 let mut listed_at__ = None;
                 let mut problems__ = None;
+                let mut all_projects__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Calls => {
@@ -17402,6 +17500,12 @@ impl<'de> serde::Deserialize<'de> for ListCallsResponse {
                             }
                             problems__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::AllProjects => {
+                            if all_projects__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allProjects"));
+                            }
+                            all_projects__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -17413,6 +17517,7 @@ impl<'de> serde::Deserialize<'de> for ListCallsResponse {
                     unreachable_nodes: unreachable_nodes__.unwrap_or_default(),
                     listed_at: listed_at__,
                     problems: problems__.unwrap_or_default(),
+                    all_projects: all_projects__.unwrap_or_default(),
                 })
             }
         }
@@ -25262,6 +25367,18 @@ impl serde::Serialize for ProjectUsage {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ProjectUsage", len)?;
         if true {
             struct_ser.serialize_field("id", &self.id)?;
@@ -25274,6 +25391,10 @@ impl serde::Serialize for ProjectUsage {
         if true {
             struct_ser.serialize_field("problems", &self.problems)?;
         }
+        struct_ser.serialize_field("lent_carriers", &self.lent_carriers)?;
+        struct_ser.serialize_field("own_carriers", &self.own_carriers)?;
+        struct_ser.serialize_field("extensions", &self.extensions)?;
+        struct_ser.serialize_field("unclassified", &self.unclassified)?;
         struct_ser.end()
     }
 }
@@ -25289,6 +25410,12 @@ impl<'de> serde::Deserialize<'de> for ProjectUsage {
             "inbound",
             "outbound",
             "problems",
+            "lent_carriers",
+            "lentCarriers",
+            "own_carriers",
+            "ownCarriers",
+            "extensions",
+            "unclassified",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -25298,6 +25425,10 @@ impl<'de> serde::Deserialize<'de> for ProjectUsage {
             Inbound,
             Outbound,
             Problems,
+            LentCarriers,
+            OwnCarriers,
+            Extensions,
+            Unclassified,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -25325,6 +25456,10 @@ impl<'de> serde::Deserialize<'de> for ProjectUsage {
                             "inbound" => Ok(GeneratedField::Inbound),
                             "outbound" => Ok(GeneratedField::Outbound),
                             "problems" => Ok(GeneratedField::Problems),
+                            "lentCarriers" | "lent_carriers" => Ok(GeneratedField::LentCarriers),
+                            "ownCarriers" | "own_carriers" => Ok(GeneratedField::OwnCarriers),
+                            "extensions" => Ok(GeneratedField::Extensions),
+                            "unclassified" => Ok(GeneratedField::Unclassified),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -25349,6 +25484,10 @@ impl<'de> serde::Deserialize<'de> for ProjectUsage {
                 let mut inbound__ = None;
                 let mut outbound__ = None;
                 let mut problems__ = None;
+                let mut lent_carriers__ = None;
+                let mut own_carriers__ = None;
+                let mut extensions__ = None;
+                let mut unclassified__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Id => {
@@ -25381,6 +25520,30 @@ impl<'de> serde::Deserialize<'de> for ProjectUsage {
                             }
                             problems__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::LentCarriers => {
+                            if lent_carriers__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("lentCarriers"));
+                            }
+                            lent_carriers__ = map_.next_value()?;
+                        }
+                        GeneratedField::OwnCarriers => {
+                            if own_carriers__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("ownCarriers"));
+                            }
+                            own_carriers__ = map_.next_value()?;
+                        }
+                        GeneratedField::Extensions => {
+                            if extensions__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("extensions"));
+                            }
+                            extensions__ = map_.next_value()?;
+                        }
+                        GeneratedField::Unclassified => {
+                            if unclassified__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("unclassified"));
+                            }
+                            unclassified__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -25392,6 +25555,10 @@ impl<'de> serde::Deserialize<'de> for ProjectUsage {
                     inbound: inbound__,
                     outbound: outbound__,
                     problems: problems__.unwrap_or_default(),
+                    lent_carriers: lent_carriers__,
+                    own_carriers: own_carriers__,
+                    extensions: extensions__,
+                    unclassified: unclassified__,
                 })
             }
         }
@@ -33544,6 +33711,114 @@ impl<'de> serde::Deserialize<'de> for Usage {
         deserializer.deserialize_struct("tandem.admin.v1.Usage", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for UsagePart {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.UsagePart", len)?;
+        struct_ser.serialize_field("inbound", &self.inbound)?;
+        struct_ser.serialize_field("outbound", &self.outbound)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for UsagePart {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "inbound",
+            "outbound",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Inbound,
+            Outbound,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "inbound" => Ok(GeneratedField::Inbound),
+                            "outbound" => Ok(GeneratedField::Outbound),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = UsagePart;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.UsagePart")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<UsagePart, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut inbound__ = None;
+                let mut outbound__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Inbound => {
+                            if inbound__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("inbound"));
+                            }
+                            inbound__ = map_.next_value()?;
+                        }
+                        GeneratedField::Outbound => {
+                            if outbound__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("outbound"));
+                            }
+                            outbound__ = map_.next_value()?;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(UsagePart {
+                    inbound: inbound__,
+                    outbound: outbound__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.UsagePart", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for Utterance {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -34105,9 +34380,15 @@ impl serde::Serialize for WatchCallsRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.WatchCallsRequest", len)?;
         if true {
             struct_ser.serialize_field("resume_token", &self.resume_token)?;
+        }
+        if true {
+            struct_ser.serialize_field("all_projects", &self.all_projects)?;
         }
         struct_ser.end()
     }
@@ -34121,11 +34402,14 @@ impl<'de> serde::Deserialize<'de> for WatchCallsRequest {
         const FIELDS: &[&str] = &[
             "resume_token",
             "resumeToken",
+            "all_projects",
+            "allProjects",
         ];
 
         #[allow(clippy::enum_variant_names)]
         enum GeneratedField {
             ResumeToken,
+            AllProjects,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -34149,6 +34433,7 @@ impl<'de> serde::Deserialize<'de> for WatchCallsRequest {
                     {
                         match value {
                             "resumeToken" | "resume_token" => Ok(GeneratedField::ResumeToken),
+                            "allProjects" | "all_projects" => Ok(GeneratedField::AllProjects),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -34169,6 +34454,7 @@ impl<'de> serde::Deserialize<'de> for WatchCallsRequest {
                     V: serde::de::MapAccess<'de>,
             {
                 let mut resume_token__ = None;
+                let mut all_projects__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::ResumeToken => {
@@ -34177,6 +34463,12 @@ impl<'de> serde::Deserialize<'de> for WatchCallsRequest {
                             }
                             resume_token__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::AllProjects => {
+                            if all_projects__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allProjects"));
+                            }
+                            all_projects__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -34184,6 +34476,7 @@ impl<'de> serde::Deserialize<'de> for WatchCallsRequest {
                 }
                 Ok(WatchCallsRequest {
                     resume_token: resume_token__.unwrap_or_default(),
+                    all_projects: all_projects__.unwrap_or_default(),
                 })
             }
         }
@@ -34446,11 +34739,17 @@ impl serde::Serialize for WatchRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.WatchRequest", len)?;
         if true {
             #[allow(clippy::needless_borrow)]
             #[allow(clippy::needless_borrows_for_generic_args)]
             struct_ser.serialize_field("from", ToString::to_string(&self.from).as_str())?;
+        }
+        if true {
+            struct_ser.serialize_field("all_projects", &self.all_projects)?;
         }
         struct_ser.end()
     }
@@ -34463,11 +34762,14 @@ impl<'de> serde::Deserialize<'de> for WatchRequest {
     {
         const FIELDS: &[&str] = &[
             "from",
+            "all_projects",
+            "allProjects",
         ];
 
         #[allow(clippy::enum_variant_names)]
         enum GeneratedField {
             From,
+            AllProjects,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -34491,6 +34793,7 @@ impl<'de> serde::Deserialize<'de> for WatchRequest {
                     {
                         match value {
                             "from" => Ok(GeneratedField::From),
+                            "allProjects" | "all_projects" => Ok(GeneratedField::AllProjects),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -34511,6 +34814,7 @@ impl<'de> serde::Deserialize<'de> for WatchRequest {
                     V: serde::de::MapAccess<'de>,
             {
                 let mut from__ = None;
+                let mut all_projects__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::From => {
@@ -34521,6 +34825,12 @@ impl<'de> serde::Deserialize<'de> for WatchRequest {
                                 Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
                             ;
                         }
+                        GeneratedField::AllProjects => {
+                            if all_projects__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allProjects"));
+                            }
+                            all_projects__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -34528,6 +34838,7 @@ impl<'de> serde::Deserialize<'de> for WatchRequest {
                 }
                 Ok(WatchRequest {
                     from: from__.unwrap_or_default(),
+                    all_projects: all_projects__.unwrap_or_default(),
                 })
             }
         }

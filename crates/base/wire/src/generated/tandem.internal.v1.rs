@@ -2524,6 +2524,9 @@ pub struct StoredDetails {
     pub answered_by: ::prost::alloc::string::String,
     #[prost(message, optional, tag = "114")]
     pub conversation: ::core::option::Option<StoredConversation>,
+    /// "lent-carrier", "own-carrier" or "extension". Empty until the answer.
+    #[prost(string, tag = "115")]
+    pub peer_kind: ::prost::alloc::string::String,
 }
 /// All times are in milliseconds.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -2736,6 +2739,9 @@ pub struct StatsRequest {
     pub trunk_id: ::prost::alloc::string::String,
     #[prost(string, tag = "6")]
     pub direction: ::prost::alloc::string::String,
+    /// Reads the dimension in every project. The key of each row then begins with its project, as in "p-k3x9/DE".
+    #[prost(bool, tag = "7")]
+    pub all_projects: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct StatsReply {
@@ -2750,6 +2756,9 @@ pub struct StatsReply {
     /// The other origins of which the node has statistics in this period.
     #[prost(uint64, repeated, tag = "4")]
     pub copied_origins: ::prost::alloc::vec::Vec<u64>,
+    /// Whether the node has applied that field of the request.
+    #[prost(bool, tag = "5")]
+    pub all_projects: bool,
 }
 /// The sums of one group in one step, for the records of one origin.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -11406,6 +11415,8 @@ pub struct ReplicaReports {
 pub struct ReportReply {}
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct HandOverRequest {}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListReportsRequest {}
 /// Where the data of one node has its other copies.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ReplicaReport {
@@ -11563,6 +11574,28 @@ pub mod outboxes_client {
                 .insert(GrpcMethod::new("tandem.internal.v1.Outboxes", "HandOver"));
             self.inner.unary(req, path, codec).await
         }
+        /// Returns the reports that a voter knows.
+        pub async fn list_reports(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListReportsRequest>,
+        ) -> std::result::Result<tonic::Response<super::ReplicaReports>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Outboxes/ListReports",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Outboxes", "ListReports"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -11588,6 +11621,11 @@ pub mod outboxes_server {
             &self,
             request: tonic::Request<super::HandOverRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<super::ReplicaReport>, tonic::Status>> + Send;
+        /// Returns the reports that a voter knows.
+        fn list_reports(
+            &self,
+            request: tonic::Request<super::ListReportsRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::ReplicaReports>, tonic::Status>> + Send;
     }
     #[derive(Debug)]
     pub struct OutboxesServer<T> {
@@ -11736,6 +11774,51 @@ pub mod outboxes_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = HandOverSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Outboxes/ListReports" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListReportsSvc<T: Outboxes>(pub Arc<T>);
+                    impl<
+                        T: Outboxes,
+                    > tonic::server::UnaryService<super::ListReportsRequest>
+                    for ListReportsSvc<T> {
+                        type Response = super::ReplicaReports;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListReportsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Outboxes>::list_reports(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListReportsSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
