@@ -7,14 +7,17 @@ const MASK: u8 = b'x';
 
 /// Returns a copy of a message in which secrets are masked octet by octet, so that all lengths stay correct.
 ///
-/// Masks digest responses and other credentials, media keys (`a=crypto`, `a=key-mgmt`, `k=`), ICE passwords and DTMF
-/// digits in INFO.
+/// Masks digest responses and other credentials, media keys (`a=crypto`, `a=key-mgmt`, `k=`), ICE passwords and the whole
+/// body of an INFO, because DTMF digits have more forms than any parser knows.
 /// Accepts any octets, even if they are not a valid message.
 #[must_use]
 pub fn masked(message: &[u8]) -> Vec<u8> {
     let mut shown = message.to_vec();
-    let (head, body) = shown.split_at_mut(head_length(message));
-    let mut is_dtmf_body = false;
+    // Empty lines before the start line do not end the header (RFC 3261 §7.5).
+    let message = &mut shown[count_while(message, is_space)..];
+    let mut may_have_digits = starts_with(message, b"INFO");
+    let body_start = head_length(message);
+    let (head, body) = message.split_at_mut(body_start);
     let mut rest = head;
     while !rest.is_empty() {
         let (field, others) = rest.split_at_mut(field_length(rest));
@@ -22,20 +25,14 @@ pub fn masked(message: &[u8]) -> Vec<u8> {
         match Field::of(field) {
             Field::Credentials => mask_credentials(field),
             Field::AuthenticationInfo => mask_parameter(field, b"rspauth"),
-            Field::ContentType => {
-                let media_type = field
-                    .split(|octet| *octet == b';')
-                    .next()
-                    .unwrap_or_default();
-                is_dtmf_body |= ends_with(media_type, b"application/dtmf");
-            }
+            Field::ContentType => may_have_digits |= find(field, b"dtmf").is_some(),
             Field::Other => {}
         }
     }
-    if is_dtmf_body {
+    if may_have_digits {
         mask(body);
     } else {
-        lines(body).for_each(mask_body);
+        lines(body).for_each(mask_sdp_line);
     }
     shown
 }
@@ -131,7 +128,7 @@ fn mask_parameter(field: &mut [u8], name: &[u8]) {
     }
 }
 
-fn mask_body(line: &mut [u8]) {
+fn mask_sdp_line(line: &mut [u8]) {
     if starts_with(line, b"a=crypto") {
         let mut from = 0;
         while let Some(found) = find(&line[from..], b"inline:") {
@@ -147,9 +144,6 @@ fn mask_body(line: &mut [u8]) {
         || starts_with(line, b"k=")
     {
         let secret = count_while(line, |octet| !matches!(octet, b':' | b' '));
-        mask(&mut line[secret..]);
-    } else if starts_with(line, b"signal") {
-        let secret = count_while(line, |octet| octet != b'=');
         mask(&mut line[secret..]);
     }
 }
@@ -176,11 +170,6 @@ fn starts_with(text: &[u8], start: &[u8]) -> bool {
         .is_some_and(|begin| begin.eq_ignore_ascii_case(start))
 }
 
-fn ends_with(text: &[u8], end: &[u8]) -> bool {
-    let text = trim(text.trim_ascii_end());
-    text.len() >= end.len() && text[text.len() - end.len()..].eq_ignore_ascii_case(end)
-}
-
 fn find(text: &[u8], word: &[u8]) -> Option<usize> {
     text.windows(word.len())
         .position(|window| window.eq_ignore_ascii_case(word))
@@ -189,6 +178,18 @@ fn find(text: &[u8], word: &[u8]) -> Option<usize> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn no_form_of_info_shows_a_digit() {
+        for start in ["INFO", "\r\nINFO", "info"] {
+            for kind in ["application/dtmf-relay", "text/plain", "multipart/mixed"] {
+                for body in [" Signal=7", "Duration=1\rSignal=7", "Signal: 7", "<d>7</d>"] {
+                    let message = format!("{start} sip:x SIP/2.0\r\nc: {kind}\r\n\r\n{body}");
+                    assert!(!masked(message.as_bytes()).contains(&b'7'), "{message:?}");
+                }
+            }
+        }
+    }
 
     #[test]
     fn only_secrets_are_masked() {
@@ -219,7 +220,7 @@ mod tests {
             ),
             (
                 "INFO sip:x SIP/2.0\r\nContent-Type: application/dtmf-relay\r\n\r\nSignal=5\r\nDuration=160\r\n",
-                "INFO sip:x SIP/2.0\r\nContent-Type: application/dtmf-relay\r\n\r\nSignal=x\r\nDuration=160\r\n",
+                "INFO sip:x SIP/2.0\r\nContent-Type: application/dtmf-relay\r\n\r\nxxxxxx=x\r\nxxxxxxxx=xxx\r\n",
             ),
             (
                 "INFO sip:x SIP/2.0\r\nc: application/dtmf\r\n\r\n5",
