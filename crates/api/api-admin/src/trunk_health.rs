@@ -84,13 +84,15 @@ impl TrunkHealthService {
         state: &TrunkState,
         failure: Option<&TrunkFailure>,
     ) -> wire::TrunkHealth {
-        let catalog = self.plane.catalog();
+        let root = self.plane.catalog_of(ProjectId::DEFAULT);
+        let catalog = root.containing(id.as_str());
         let name = catalog
             .outbound_trunk(id)
             .map(|trunk| trunk.spec.name.to_string());
         wire::TrunkHealth {
             trunk_id: id.to_string(),
             name: name.unwrap_or_default(),
+            project: catalog.project_id().to_string(),
             node_id: self.plane.node_id(),
             fault: state.fault.as_deref().unwrap_or_default().to_owned(),
             targets: state.targets.iter().map(target).collect(),

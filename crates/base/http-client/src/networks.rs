@@ -65,6 +65,12 @@ impl Networks {
         }
     }
 
+    /// All networks that are not public, including the allowed ones.
+    #[must_use]
+    pub fn not_public(&self) -> &[IpNet] {
+        &self.not_public
+    }
+
     /// Whether requests may be sent to this address.
     #[must_use]
     pub fn allows(&self, address: IpAddr) -> bool {

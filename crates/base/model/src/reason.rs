@@ -293,7 +293,7 @@ reasons! {
     /// The project of a call is suspended or closed.
     ProjectSuspended = "project-suspended", "The operator has suspended or closed the call's project.", "Ask the operator, who can run `tandem project resume`.";
     /// A call over a lent carrier would show a foreign number, or choose its own headers.
-    CarrierRestricted = "carrier-restricted", "On a lent carrier, a project shows only its reserved numbers, and sets no addresses of its own.", "Call from a number that `tandem project get` lists, or use a trunk of your own.";
+    CarrierRestricted = "carrier-restricted", "On a lent carrier, a project shows only its reserved numbers, and sets no addresses of its own. Its own trunks may be forbidden, and neither reach the operator's carriers nor show the numbers of others.", "Call from a number that `tandem project get` lists, over a lent trunk, or ask the operator.";
     /// A request to an application could not be signed.
     NotSigned = "not-signed", "The gateway lacks the secret of the API key that signs, and no voter has signed for it.", "Use a key with the role application, or restore the link to the voters.";
     /// One call has dialled too many numbers.

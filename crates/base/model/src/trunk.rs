@@ -76,6 +76,9 @@ pub struct OutboundTrunk {
     pub stamps: Stamps,
     /// The settings that clients write.
     pub spec: OutboundTrunkSpec,
+    /// Whether the trunk must stay out of inner networks and away from the operator's carriers. It is set when a project
+    /// other than the default one writes a destination, so the trunks that release 0.2.0 has stored keep working.
+    pub is_guarded: bool,
 }
 
 /// The settings of an outbound trunk that clients write.
@@ -129,6 +132,27 @@ impl OutboundTrunkSpec {
     pub fn outbound_proxy(&self) -> Option<&str> {
         let proxy = &*self.own_profile()?.outbound_proxy;
         Some(proxy).filter(|proxy| !proxy.is_empty())
+    }
+
+    /// The value of a custom Route field, which leads INVITEs to another server than `address`.
+    #[must_use]
+    pub fn custom_route(&self) -> Option<&str> {
+        self.headers
+            .literal
+            .iter()
+            .find(|(name, _)| name.eq_ignore_ascii_case("Route"))
+            .map(|(_, value)| &**value)
+    }
+
+    /// Whether the requests of both trunks go to the same servers.
+    #[must_use]
+    pub fn has_same_destination(&self, other: &Self) -> bool {
+        self.address == other.address
+            && self.transport == other.transport
+            && self.outbound_proxy() == other.outbound_proxy()
+            && self.registrar().unwrap_or(&self.address)
+                == other.registrar().unwrap_or(&other.address)
+            && self.custom_route() == other.custom_route()
     }
 
     /// The user in From; `None` if that is the calling number.

@@ -35,6 +35,7 @@ fn catalog(routes: Vec<PrefixRoute>) -> Catalog {
         Event::OutboundTrunkCreated(Arc::new(OutboundTrunk {
             id: id(name),
             stamps: Stamps::default(),
+            is_guarded: false,
             spec: OutboundTrunkSpec {
                 numbers: vec![PhoneNumber::new("+4930901820")],
                 ..OutboundTrunkSpec::default()
@@ -184,6 +185,7 @@ fn line_groups(routes: &[&[&str]]) -> Vec<String> {
         Event::OutboundTrunkCreated(Arc::new(OutboundTrunk {
             id: id(name),
             stamps: Stamps::default(),
+            is_guarded: false,
             spec: OutboundTrunkSpec {
                 address: name[..1].into(),
                 options: options.boxed(),

@@ -9,6 +9,7 @@ mod api_key;
 mod follow;
 mod inbound;
 mod outbound;
+mod own_trunks;
 
 mod project;
 mod route;
@@ -47,8 +48,9 @@ pub struct Facts {
 pub fn decide(root: &Catalog, command: &Command, facts: Facts) -> Result<Envelope, Refusal> {
     let own = root.of_project(facts.actor.project);
     check_expected(&own, facts.expected_revision)?;
-    let events = all_events_of(&own, command, &facts)?;
+    let mut events = all_events_of(&own, command, &facts)?;
     project::check_events(root, &own, &events)?;
+    own_trunks::guard(&own, &mut events)?;
     Ok(Envelope {
         event_id: facts.event_id,
         actor: facts.actor,

@@ -13,7 +13,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use openraft::async_runtime::watch::WatchReceiver;
-use tandem_catalog::Catalog;
+use tandem_catalog::{Catalog, Envelope};
 use tandem_model::{EventId, Revision};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until, timeout};
@@ -214,7 +214,7 @@ impl Decider {
             };
             return batch.add(proposal, Verdict::Unchanged(unchanged));
         }
-        let record = Record::new(envelope);
+        let record = self.compatible_record(envelope);
         // Before the envelope is applied, so that later decisions do not rest on a rejected one.
         if let Err(reason) = self.check_envelope(&record.bytes) {
             return proposal.answer(Err(Failure::NotApplied(reason)));
@@ -228,6 +228,19 @@ impl Decider {
             self.by_event.insert(event_id.clone(), pending);
         }
         batch.add_written(proposal, record);
+    }
+
+    /// Leaves out the marks of guarded trunks while a member cannot read them. No client has asked for the marks, so they
+    /// must not keep projects from creating trunks during an upgrade.
+    fn compatible_record(&self, envelope: Envelope) -> Record {
+        let record = Record::new(envelope);
+        match self.check_envelope(&record.bytes) {
+            Err(NotApplied::UpgradeNeeded {
+                field: "OutboundTrunk.is_guarded",
+                ..
+            }) => Record::new(Arc::unwrap_or_clone(record.envelope).with_unguarded_trunks()),
+            Ok(()) | Err(_) => record,
+        }
     }
 
     /// Fails unless every member can receive and read the envelope.

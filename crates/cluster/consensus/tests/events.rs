@@ -217,6 +217,7 @@ fn samples() -> Vec<Envelope> {
             Event::OutboundTrunkUpdated(Arc::new(OutboundTrunk {
                 id: trunk_id.clone(),
                 stamps: Stamps::default(),
+                is_guarded: false,
                 spec: OutboundTrunkSpec::default(),
             })),
             Event::DispatchRuleUpdated(Arc::new(small_rule())),
@@ -523,6 +524,7 @@ fn outbound_trunk() -> OutboundTrunk {
     OutboundTrunk {
         id: TrunkId::try_new("ST_out").expect("an id"),
         stamps: stamps(),
+        is_guarded: false,
         spec: OutboundTrunkSpec {
             name: "outbound".into(),
             metadata: "m".into(),

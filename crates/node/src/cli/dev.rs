@@ -134,6 +134,7 @@ impl DevArgs {
         config.webhooks.ca.clone_from(&self.webhook_ca);
         // A developer's endpoints run on the same machine.
         config.webhooks.allowed_networks = Network::loopback();
+        config.sip.outbound.allowed_networks = Network::loopback();
         for file in &self.sound {
             let name = file.file_stem().unwrap_or_default().to_string_lossy();
             config.sounds.insert(name.into_owned(), file.clone());

@@ -13,6 +13,7 @@ use super::rooms::WebRtc;
 pub(super) fn publish(config: &Config, node: &Node) {
     let fixed = DiagnoseResponse {
         time: None,
+        all_projects: false,
         findings: warnings(config),
         ports: public_ports(config, node),
         domain: config

@@ -60,6 +60,9 @@ pub enum LookupError {
     /// All addresses are in [`ResolverConfig::refused`].
     #[error("the host's addresses are in forbidden networks")]
     Refused,
+    /// The resolver's user has dropped all addresses, because their project must not reach them.
+    #[error("the project may not use this server: ask the operator")]
+    Restricted,
     /// All addresses and ports belong to this node.
     #[error("the address and port belong to this node")]
     Own,

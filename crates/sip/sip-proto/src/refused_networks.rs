@@ -16,6 +16,7 @@ pub struct RefusedNetworks {
     /// Networks and whether each is refused, the narrowest first.
     networks: Arc<[(IpNet, bool)]>,
     own: Arc<[OwnPort]>,
+    inner: Arc<[IpNet]>,
 }
 
 /// A port that this node listens on.
@@ -53,7 +54,43 @@ impl RefusedNetworks {
         Self {
             networks: networks.into(),
             own: Arc::from([]),
+            inner: Arc::from([]),
         }
+    }
+
+    /// Sets the networks for [`Self::is_inner`].
+    #[must_use]
+    pub fn with_inner_networks(self, networks: &[IpNet]) -> Self {
+        Self {
+            inner: networks.into(),
+            ..self
+        }
+    }
+
+    /// Whether an address is in a network that only the operator may reach, and that is not allowed explicitly.
+    #[must_use]
+    pub fn is_inner(&self, ip: IpAddr) -> bool {
+        let ip = ip.to_canonical();
+        self.inner.iter().any(|network| network.contains(&ip)) && !self.is_allowed(ip)
+    }
+
+    /// Whether an address is in one of the allowed networks.
+    #[must_use]
+    pub fn is_allowed(&self, ip: IpAddr) -> bool {
+        let ip = ip.to_canonical();
+        self.networks
+            .iter()
+            .any(|(network, is_refused)| !is_refused && network.contains(&ip))
+    }
+
+    /// Also refuses this host.
+    #[must_use]
+    pub fn with_refused_host(self, ip: IpAddr) -> Self {
+        let host = (IpNet::from(ip.to_canonical()), true);
+        let networks = std::iter::once(host)
+            .chain(self.networks.iter().copied())
+            .collect();
+        Self { networks, ..self }
     }
 
     /// Adds ports of this node.

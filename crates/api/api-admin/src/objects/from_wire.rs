@@ -52,7 +52,12 @@ pub(super) fn object(
                 let options = options.unwrap_or_default();
                 check_idle(options.idle, &spec.numbers)?;
                 add_trunk_options(&mut spec.options, options)?;
-                Object::OutboundTrunk(Arc::new(OutboundTrunk { id, stamps, spec }))
+                Object::OutboundTrunk(Arc::new(OutboundTrunk {
+                    id,
+                    stamps,
+                    spec,
+                    is_guarded: false,
+                }))
             }
             (ObjectId::DispatchRule(id), Some(Kind::DispatchRule(rule)), None, options) => {
                 if rule.rule.as_ref().is_none_or(|rule| rule.rule.is_none()) {

@@ -189,6 +189,7 @@ mod tests {
         let mut trunk = OutboundTrunk {
             id: id.clone(),
             stamps: Stamps::default(),
+            is_guarded: false,
             spec: OutboundTrunkSpec::default(),
         };
         trunk.spec.address = "127.0.0.1:5060".into();

@@ -1155,6 +1155,9 @@ pub struct DiagnoseResponse {
     /// Whether the node renews its public certificate by ACME.
     #[prost(bool, tag = "6")]
     pub renews_certificate: bool,
+    /// Whether the findings cover other projects too, which they do for an admin. Their texts then begin with the project.
+    #[prost(bool, tag = "7")]
+    pub all_projects: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Finding {
@@ -3317,6 +3320,9 @@ pub struct ListTrunkHealthRequest {
     /// `next_page_token` of the previous page.
     #[prost(string, tag = "3")]
     pub page_token: ::prost::alloc::string::String,
+    /// The trunks of all projects. Only for an admin of the default project.
+    #[prost(bool, tag = "4")]
+    pub all_projects: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListTrunkHealthResponse {
@@ -3352,6 +3358,9 @@ pub struct TrunkHealth {
     /// Present while the route sets of this gateway skip the trunk, because its last calls have failed.
     #[prost(message, optional, tag = "7")]
     pub failure: ::core::option::Option<TrunkFailure>,
+    /// The trunk's project: "default" or an id.
+    #[prost(string, tag = "8")]
+    pub project: ::prost::alloc::string::String,
 }
 /// The last failure of a call over a trunk.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -8810,6 +8810,9 @@ impl serde::Serialize for DiagnoseResponse {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.DiagnoseResponse", len)?;
         struct_ser.serialize_field("time", &self.time)?;
         if true {
@@ -8826,6 +8829,9 @@ impl serde::Serialize for DiagnoseResponse {
         }
         if true {
             struct_ser.serialize_field("renews_certificate", &self.renews_certificate)?;
+        }
+        if true {
+            struct_ser.serialize_field("all_projects", &self.all_projects)?;
         }
         struct_ser.end()
     }
@@ -8845,6 +8851,8 @@ impl<'de> serde::Deserialize<'de> for DiagnoseResponse {
             "advertisedIp",
             "renews_certificate",
             "renewsCertificate",
+            "all_projects",
+            "allProjects",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -8855,6 +8863,7 @@ impl<'de> serde::Deserialize<'de> for DiagnoseResponse {
             Domain,
             AdvertisedIp,
             RenewsCertificate,
+            AllProjects,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -8883,6 +8892,7 @@ impl<'de> serde::Deserialize<'de> for DiagnoseResponse {
                             "domain" => Ok(GeneratedField::Domain),
                             "advertisedIp" | "advertised_ip" => Ok(GeneratedField::AdvertisedIp),
                             "renewsCertificate" | "renews_certificate" => Ok(GeneratedField::RenewsCertificate),
+                            "allProjects" | "all_projects" => Ok(GeneratedField::AllProjects),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -8908,6 +8918,7 @@ impl<'de> serde::Deserialize<'de> for DiagnoseResponse {
                 let mut domain__ = None;
                 let mut advertised_ip__ = None;
                 let mut renews_certificate__ = None;
+                let mut all_projects__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Time => {
@@ -8946,6 +8957,12 @@ impl<'de> serde::Deserialize<'de> for DiagnoseResponse {
                             }
                             renews_certificate__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::AllProjects => {
+                            if all_projects__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allProjects"));
+                            }
+                            all_projects__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -8958,6 +8975,7 @@ impl<'de> serde::Deserialize<'de> for DiagnoseResponse {
                     domain: domain__.unwrap_or_default(),
                     advertised_ip: advertised_ip__.unwrap_or_default(),
                     renews_certificate: renews_certificate__.unwrap_or_default(),
+                    all_projects: all_projects__.unwrap_or_default(),
                 })
             }
         }
@@ -20418,6 +20436,9 @@ impl serde::Serialize for ListTrunkHealthRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListTrunkHealthRequest", len)?;
         if true {
             struct_ser.serialize_field("trunk_ids", &self.trunk_ids)?;
@@ -20427,6 +20448,9 @@ impl serde::Serialize for ListTrunkHealthRequest {
         }
         if true {
             struct_ser.serialize_field("page_token", &self.page_token)?;
+        }
+        if true {
+            struct_ser.serialize_field("all_projects", &self.all_projects)?;
         }
         struct_ser.end()
     }
@@ -20443,6 +20467,8 @@ impl<'de> serde::Deserialize<'de> for ListTrunkHealthRequest {
             "limit",
             "page_token",
             "pageToken",
+            "all_projects",
+            "allProjects",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -20450,6 +20476,7 @@ impl<'de> serde::Deserialize<'de> for ListTrunkHealthRequest {
             TrunkIds,
             Limit,
             PageToken,
+            AllProjects,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -20475,6 +20502,7 @@ impl<'de> serde::Deserialize<'de> for ListTrunkHealthRequest {
                             "trunkIds" | "trunk_ids" => Ok(GeneratedField::TrunkIds),
                             "limit" => Ok(GeneratedField::Limit),
                             "pageToken" | "page_token" => Ok(GeneratedField::PageToken),
+                            "allProjects" | "all_projects" => Ok(GeneratedField::AllProjects),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -20497,6 +20525,7 @@ impl<'de> serde::Deserialize<'de> for ListTrunkHealthRequest {
                 let mut trunk_ids__ = None;
                 let mut limit__ = None;
                 let mut page_token__ = None;
+                let mut all_projects__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::TrunkIds => {
@@ -20519,6 +20548,12 @@ impl<'de> serde::Deserialize<'de> for ListTrunkHealthRequest {
                             }
                             page_token__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::AllProjects => {
+                            if all_projects__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allProjects"));
+                            }
+                            all_projects__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -20528,6 +20563,7 @@ impl<'de> serde::Deserialize<'de> for ListTrunkHealthRequest {
                     trunk_ids: trunk_ids__.unwrap_or_default(),
                     limit: limit__.unwrap_or_default(),
                     page_token: page_token__.unwrap_or_default(),
+                    all_projects: all_projects__.unwrap_or_default(),
                 })
             }
         }
@@ -32294,6 +32330,9 @@ impl serde::Serialize for TrunkHealth {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.TrunkHealth", len)?;
         if true {
             struct_ser.serialize_field("trunk_id", &self.trunk_id)?;
@@ -32314,6 +32353,9 @@ impl serde::Serialize for TrunkHealth {
         }
         struct_ser.serialize_field("registration", &self.registration)?;
         struct_ser.serialize_field("failure", &self.failure)?;
+        if true {
+            struct_ser.serialize_field("project", &self.project)?;
+        }
         struct_ser.end()
     }
 }
@@ -32333,6 +32375,7 @@ impl<'de> serde::Deserialize<'de> for TrunkHealth {
             "targets",
             "registration",
             "failure",
+            "project",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -32344,6 +32387,7 @@ impl<'de> serde::Deserialize<'de> for TrunkHealth {
             Targets,
             Registration,
             Failure,
+            Project,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -32373,6 +32417,7 @@ impl<'de> serde::Deserialize<'de> for TrunkHealth {
                             "targets" => Ok(GeneratedField::Targets),
                             "registration" => Ok(GeneratedField::Registration),
                             "failure" => Ok(GeneratedField::Failure),
+                            "project" => Ok(GeneratedField::Project),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -32399,6 +32444,7 @@ impl<'de> serde::Deserialize<'de> for TrunkHealth {
                 let mut targets__ = None;
                 let mut registration__ = None;
                 let mut failure__ = None;
+                let mut project__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::TrunkId => {
@@ -32445,6 +32491,12 @@ impl<'de> serde::Deserialize<'de> for TrunkHealth {
                             }
                             failure__ = map_.next_value()?;
                         }
+                        GeneratedField::Project => {
+                            if project__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("project"));
+                            }
+                            project__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -32458,6 +32510,7 @@ impl<'de> serde::Deserialize<'de> for TrunkHealth {
                     targets: targets__.unwrap_or_default(),
                     registration: registration__,
                     failure: failure__,
+                    project: project__.unwrap_or_default(),
                 })
             }
         }

@@ -217,7 +217,9 @@ pub(crate) async fn look_up_targets(
     let found = found.await.map_err(stopped)?;
     let mut targets = found.map_err(|error| {
         let reason = match error {
-            LookupError::Refused | LookupError::Own => ReasonCode::AddressRefused,
+            LookupError::Refused | LookupError::Restricted | LookupError::Own => {
+                ReasonCode::AddressRefused
+            }
             LookupError::NoAddress
             | LookupError::NoListener(_)
             | LookupError::Unanswered

@@ -27,6 +27,7 @@ pub(super) fn create(
     Ok(vec![Event::OutboundTrunkCreated(Arc::new(OutboundTrunk {
         id: free_trunk_id(catalog, random),
         stamps: stamps(None, now),
+        is_guarded: false,
         spec,
     }))])
 }
@@ -92,6 +93,7 @@ fn decide_update(
     Ok(vec![Event::OutboundTrunkUpdated(Arc::new(OutboundTrunk {
         id: stored.id.clone(),
         stamps: stamps(Some(stored.stamps), now),
+        is_guarded: false,
         spec,
     }))])
 }

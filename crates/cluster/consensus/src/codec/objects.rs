@@ -47,6 +47,7 @@ pub(super) fn encode_outbound_trunk(trunk: &OutboundTrunk) -> wire::OutboundTrun
     wire::OutboundTrunk {
         id: trunk.id.to_string(),
         stamps: Some(encode_stamps(trunk.stamps)),
+        is_guarded: trunk.is_guarded,
         ..encode_outbound_spec(&trunk.spec)
     }
 }
@@ -55,6 +56,7 @@ pub(super) fn decode_outbound_trunk(mut trunk: wire::OutboundTrunk) -> Parsed<Ar
     Ok(Arc::new(OutboundTrunk {
         id: trunk_id(std::mem::take(&mut trunk.id))?,
         stamps: stamps(trunk.stamps)?,
+        is_guarded: trunk.is_guarded,
         spec: decode_outbound_spec(trunk)?,
     }))
 }

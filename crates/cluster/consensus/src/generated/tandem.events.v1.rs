@@ -168,6 +168,9 @@ pub struct OutboundTrunk {
     pub options: ::core::option::Option<::tandem_wire::admin::TrunkOptions>,
     #[prost(bytes = "bytes", optional, tag = "5")]
     pub sealed_password: ::core::option::Option<::prost::bytes::Bytes>,
+    /// Absent in the default project, and for a destination that release 0.2.0 has stored.
+    #[prost(bool, tag = "6")]
+    pub is_guarded: bool,
 }
 /// A rule that decides which room a call enters.
 #[derive(Clone, PartialEq, ::prost::Message)]

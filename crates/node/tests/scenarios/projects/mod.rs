@@ -20,7 +20,7 @@ use crate::toll_fraud::Carrier;
 
 const ANNS_NUMBER: &str = "+15550100";
 const BOBS_NUMBER: &str = "+15550200";
-const SECTIONS: &str = "[webhooks]\nallowed_networks = [\"127.0.0.0/8\"]\n";
+const SECTIONS: &str = "[sip.outbound]\nallowed_networks = [\"127.0.0.0/8\"]\n[webhooks]\nallowed_networks = [\"127.0.0.0/8\"]\n";
 
 fn start() -> (TempDir, Node) {
     let data = tempfile::tempdir().expect("a folder");

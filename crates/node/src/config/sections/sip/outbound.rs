@@ -2,6 +2,7 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_http_client::Networks;
 use tandem_model::AllowedAddress;
 use tandem_sip_proto::RefusedNetworks;
 
@@ -45,7 +46,8 @@ pub struct Outbound {
     #[serde(deserialize_with = "distinct")]
     pub refused_networks: Vec<Network>,
     /// Networks that may be called although they are refused. Link-local addresses and the metadata services of clouds
-    /// are refused by default. The narrowest network decides.
+    /// are refused by default. The narrowest network decides. The own trunks of projects other than the default one reach
+    /// only public addresses and these networks.
     #[serde(deserialize_with = "distinct")]
     pub allowed_networks: Vec<Network>,
 }
@@ -87,5 +89,6 @@ impl Outbound {
                 .chain(local_services),
             self.allowed_networks.iter().map(network),
         )
+        .with_inner_networks(Networks::public_and(Vec::new()).not_public())
     }
 }

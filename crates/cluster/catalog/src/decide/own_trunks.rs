@@ -1,0 +1,49 @@
+//! The rules for the outbound trunks that a project writes itself, whichever command has led to them.
+
+use std::sync::Arc;
+
+use tandem_model::{OutboundTrunk, OwnTrunks};
+
+use crate::{Catalog, Envelope, Event, Refusal};
+
+/// Sets [`OutboundTrunk::is_guarded`] for each trunk that gets a new destination. Other trunks keep their value.
+///
+/// # Errors
+/// For a new destination in a project that is kept to its lent trunks.
+pub(super) fn guard(own: &Catalog, events: &mut [Event]) -> Result<(), Refusal> {
+    let Some(project) = own.project() else {
+        return Ok(());
+    };
+    for trunk in events.iter_mut().filter_map(written_trunk) {
+        let unmoved = own
+            .outbound_trunk(&trunk.id)
+            .filter(|stored| stored.spec.has_same_destination(&trunk.spec));
+        if unmoved.is_none() && project.spec.own_trunks == OwnTrunks::Forbidden {
+            let text = format!(
+                "trunk.address is {:?}, but this project may call only over lent trunks: use one that `tandem trunk list` shows, or ask the operator",
+                trunk.spec.address
+            );
+            return Err(Refusal::invalid("trunk.address", text));
+        }
+        trunk.is_guarded = unmoved.is_none_or(|stored| stored.is_guarded);
+    }
+    Ok(())
+}
+
+impl Envelope {
+    /// The same change as release 0.2.0 would record it, which does not know [`OutboundTrunk::is_guarded`].
+    #[must_use]
+    pub fn with_unguarded_trunks(mut self) -> Self {
+        for trunk in self.events.iter_mut().filter_map(written_trunk) {
+            trunk.is_guarded = false;
+        }
+        self
+    }
+}
+
+fn written_trunk(event: &mut Event) -> Option<&mut OutboundTrunk> {
+    let (Event::OutboundTrunkCreated(trunk) | Event::OutboundTrunkUpdated(trunk)) = event else {
+        return None;
+    };
+    Some(Arc::make_mut(trunk))
+}
