@@ -4,6 +4,7 @@
 //! a whole. A user's attempts are first delayed, and then refused for a while, which is a *lock-out*. A source that
 //! reaches its own, higher limit is locked out for all users that have not authenticated from it before.
 
+use std::hash::Hash;
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
@@ -62,13 +63,15 @@ pub enum LockScope {
 
 /// Slows down and then stops the guessing of passwords. A user is never locked out at other sources, or any stranger
 /// could lock out any user. Report only attempts whose source address is verified, by a connection or a nonce.
+///
+/// `S` is the source, together with the project if user names belong to projects.
 #[derive(Debug)]
-pub struct Lockout {
+pub struct Lockout<S = Source> {
     policy: LockoutPolicy,
     /// Users are stored as hashes of source and name, because the peer chooses the length of a name.
     hasher: RandomState,
     users: RecentMap<u64, Failures>,
-    sources: RecentMap<Source, Failures>,
+    sources: RecentMap<S, Failures>,
     succeeded: RecentMap<u64, ()>,
 }
 
@@ -98,7 +101,7 @@ impl Failures {
     }
 }
 
-impl Lockout {
+impl<S: Copy + Eq + Hash> Lockout<S> {
     /// Begins without failures.
     #[must_use]
     pub fn new(policy: LockoutPolicy) -> Self {
@@ -111,17 +114,9 @@ impl Lockout {
         }
     }
 
-    /// Whether a source has failed lately, with any user.
-    #[must_use]
-    pub fn has_failures(&self, source: Source, now: Instant) -> bool {
-        self.sources
-            .get(&source)
-            .is_some_and(|one| one.current(now).is_some())
-    }
-
     /// Call this before checking credentials, whether the user exists or not.
     #[must_use]
-    pub fn penalty(&self, source: Source, user: &[u8], now: Instant) -> Penalty {
+    pub fn penalty(&self, source: S, user: &[u8], now: Instant) -> Penalty {
         let key = self.hasher.hash_one((source, user));
         if let Some((count, left)) = self.sources.get(&source).and_then(|one| one.current(now))
             && count >= self.source_limit()
@@ -139,12 +134,7 @@ impl Lockout {
     }
 
     /// Counts wrong credentials. Returns the lock-out that begins with them. Attempts do not prolong a lock-out.
-    pub fn record_failure(
-        &mut self,
-        source: Source,
-        user: &[u8],
-        now: Instant,
-    ) -> Option<LockScope> {
+    pub fn record_failure(&mut self, source: S, user: &[u8], now: Instant) -> Option<LockScope> {
         let LockoutPolicy { failures, duration } = self.policy;
         if failures == 0 || matches!(self.penalty(source, user, now), Penalty::Locked(_)) {
             return None;
@@ -160,7 +150,7 @@ impl Lockout {
     }
 
     /// Forgets the failures of a user. The count of its source stays, or one valid account would allow endless guessing.
-    pub fn record_success(&mut self, source: Source, user: &[u8]) {
+    pub fn record_success(&mut self, source: S, user: &[u8]) {
         let key = self.hasher.hash_one((source, user));
         // Two trunks may share a user name. The password of one must not allow endless guessing at the other.
         if self

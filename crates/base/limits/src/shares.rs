@@ -3,21 +3,23 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
+use std::hash::Hash;
 
 use ahash::HashMap;
 
 use crate::Source;
 
 /// The items of a pool by their source, such as connections. Chooses the item to evict from a full pool, in logarithmic
-/// time. Older items must sort first. The size of the pool bounds the memory.
+/// time. Older items must sort first. The size of the pool bounds the memory. `S` can be another kind of owner, such
+/// as a project.
 #[derive(Debug)]
-pub struct Shares<T> {
-    items: HashMap<Source, BTreeSet<T>>,
+pub struct Shares<T, S = Source> {
+    items: HashMap<S, BTreeSet<T>>,
     /// The number of items and the oldest item of each source.
-    ranking: BTreeSet<(usize, Reverse<T>, Source)>,
+    ranking: BTreeSet<(usize, Reverse<T>, S)>,
 }
 
-impl<T> Default for Shares<T> {
+impl<T, S> Default for Shares<T, S> {
     fn default() -> Self {
         Self {
             items: HashMap::default(),
@@ -26,38 +28,38 @@ impl<T> Default for Shares<T> {
     }
 }
 
-impl<T: Copy + Ord> Shares<T> {
+impl<T: Copy + Ord, S: Copy + Ord + Hash> Shares<T, S> {
     /// Returns whether the item is new.
-    pub fn insert(&mut self, source: Source, item: T) -> bool {
+    pub fn insert(&mut self, source: S, item: T) -> bool {
         self.change(source, |items| items.insert(item))
     }
 
     /// Returns whether the source had the item.
-    pub fn remove(&mut self, source: Source, item: T) -> bool {
+    pub fn remove(&mut self, source: S, item: T) -> bool {
         self.items.contains_key(&source) && self.change(source, |items| items.remove(&item))
     }
 
     /// The number of items of a source.
     #[must_use]
-    pub fn count(&self, source: Source) -> usize {
+    pub fn count(&self, source: S) -> usize {
         self.items.get(&source).map_or(0, BTreeSet::len)
     }
 
     /// The oldest item of a source.
     #[must_use]
-    pub fn oldest_of(&self, source: Source) -> Option<T> {
+    pub fn oldest_of(&self, source: S) -> Option<T> {
         self.items.get(&source)?.first().copied()
     }
 
     /// The source with the most items, and its oldest item. Among equal sources, the oldest item decides.
     #[must_use]
-    pub fn largest(&self) -> Option<(Source, T)> {
+    pub fn largest(&self) -> Option<(S, T)> {
         self.ranking
             .last()
             .map(|(_, Reverse(item), source)| (*source, *item))
     }
 
-    fn change(&mut self, source: Source, change: impl FnOnce(&mut BTreeSet<T>) -> bool) -> bool {
+    fn change(&mut self, source: S, change: impl FnOnce(&mut BTreeSet<T>) -> bool) -> bool {
         let rank = |items: &BTreeSet<T>| Some((items.len(), Reverse(*items.first()?), source));
         let items = self.items.entry(source).or_default();
         if let Some(before) = rank(items) {
@@ -80,7 +82,7 @@ mod tests {
 
     #[test]
     fn largest_source_loses_its_oldest_item() {
-        let mut shares = Shares::default();
+        let mut shares = Shares::<usize>::default();
         for (item, host) in [1, 2, 2, 3, 2].into_iter().enumerate() {
             shares.insert(IpAddr::from([192, 0, 2, host]).into(), item);
         }

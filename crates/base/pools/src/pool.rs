@@ -3,12 +3,10 @@
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 
+use tandem_limits::units_to_leave;
 use tandem_tasks::lock;
 
 use crate::PoolKind;
-
-/// One unit in this many is kept for small owners.
-const RESERVED_PART: usize = 8;
 
 /// A number of units, such as streams or requests. Clones share them.
 ///
@@ -20,7 +18,7 @@ pub struct Pool(Arc<Shared>);
 
 struct Shared {
     kind: PoolKind,
-    reserved: usize,
+    size: usize,
     counts: Mutex<Counts>,
 }
 
@@ -47,7 +45,7 @@ impl Pool {
         };
         Self(Arc::new(Shared {
             kind,
-            reserved: size.div_ceil(RESERVED_PART),
+            size,
             counts: Mutex::new(counts),
         }))
     }
@@ -64,7 +62,7 @@ impl Pool {
         let mut counts = lock(&self.0.counts);
         let free = counts.free;
         let held = counts.by_owner.get(owner).copied().unwrap_or(0);
-        if held >= max_units || (free <= self.0.reserved && held >= free) {
+        if held >= max_units || free <= units_to_leave(held, self.0.size) {
             // The owner is left out, because it may be a client's address.
             tracing::debug!(pool = ?self.0.kind, held, free, "an owner has its share of a pool");
             return None;

@@ -177,7 +177,7 @@ impl Gateway {
         if self.siprec.take_request(request, endpoint, now) {
             return;
         }
-        match self.auth.delay_of(&message, flow.peer.ip(), now) {
+        match self.auth.delay_of(request, now) {
             Some(delay) if self.delayed.has_room() => {
                 self.delayed.insert(now + delay, tx, message, flow)
             }

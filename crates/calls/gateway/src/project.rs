@@ -2,11 +2,24 @@
 
 use tandem_control_plane::ControlPlane;
 use tandem_dispatch::{Attempt, ClusterRouting};
-use tandem_model::{PinInput, ProjectId};
-use tandem_sip_proto::{Message, Uri};
+use tandem_model::{CallId, PinInput, ProjectId};
+use tandem_sip_proto::{Message, Method, Uri};
 
 use crate::call_info::CallInfo;
 use crate::sip::request::IncomingRequest;
+
+/// The project whose passwords a request is checked against.
+pub(crate) fn of_request(request: IncomingRequest<'_>, plane: &ControlPlane) -> ProjectId {
+    let message = request.message;
+    if matches!(message.method(), Method::Register | Method::Subscribe) {
+        return of_phone(message, plane);
+    }
+    match message.to().ok().and_then(|to| to.tag()) {
+        // Our tag in a dialog begins with the id of its call.
+        Some(tag) => CallId::project_of(&String::from_utf8_lossy(tag)),
+        None => of_invite(request, &CallInfo::of_invite(message), plane),
+    }
+}
 
 /// The project of a phone's REGISTER or SUBSCRIBE.
 pub(crate) fn of_phone(request: &Message, plane: &ControlPlane) -> ProjectId {

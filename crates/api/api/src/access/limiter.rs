@@ -12,6 +12,7 @@ use tandem_api_base::events::queue::EventQueue;
 use tandem_api_base::key_lookup::KeyLookup;
 use tandem_call_log::{CallObserver as _, LockoutEvent};
 use tandem_limits::{Lockout, Penalty, Rate, RecentMap, Source, TokenBucket, TrustedProxies};
+use tandem_model::{ApiKeyId, ProjectId};
 use tandem_tasks::lock;
 use tandem_tcp_io::Connection;
 use tandem_telemetry::instruments;
@@ -45,8 +46,9 @@ pub(crate) struct Limiter {
     pub(super) proxies: TrustedProxies,
     limits: ClientLimits,
     keys: KeyShares,
-    /// Separate from `anonymous`, so that strangers behind a proxy use up nothing of its other clients.
-    authenticated: Mutex<RecentMap<Source, TokenBucket>>,
+    /// Separate from `anonymous`, so that strangers behind a proxy use up nothing of its other clients. For the same
+    /// reason, a source has a rate in each project.
+    authenticated: Mutex<RecentMap<(ProjectId, Source), TokenBucket>>,
     anonymous: Mutex<RecentMap<Source, TokenBucket>>,
     lockout: Mutex<Lockout>,
     reports: Mutex<TokenBucket>,
@@ -104,7 +106,9 @@ impl Limiter {
     fn admit_key(&self, key: &str, source: Source, connection: &Connection) -> Result<(), Limited> {
         let limit = self.limits.requests_per_second;
         if exceeds(limit, |rate, now| {
-            lock(&self.authenticated).entry(source).take(rate, now)
+            lock(&self.authenticated)
+                .entry((ApiKeyId::project_of(key), source))
+                .take(rate, now)
         }) {
             return Err(reached("source", "requests_per_second", limit));
         }

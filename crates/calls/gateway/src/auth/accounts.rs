@@ -31,6 +31,7 @@ impl Authenticator {
         if let Some(credentials) = Self::account_credentials(request.message) {
             let account = self.proven_account(project, &credentials, request.message, source);
             match self.judge_digest(
+                project,
                 Principal::Account,
                 &credentials,
                 account.is_some(),

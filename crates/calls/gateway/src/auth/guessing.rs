@@ -1,22 +1,55 @@
-//! Delays and then locks out sources that send wrong passwords.
+//! Delays and then locks out sources that send wrong passwords. Each project has its own counts, because projects
+//! share carriers and choose their user names freely.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::time::{Duration, Instant};
 
 use tandem_call_log::LockoutEvent;
-use tandem_limits::{LockScope, Penalty, Source};
+use tandem_limits::{LockScope, Lockout, LockoutPolicy, Penalty, RecentMap, Source};
+use tandem_model::ProjectId;
 use tandem_sip_proto::digest::Credentials;
 use tandem_sip_proto::{Endpoint, Flow, HeaderName, Message, Reply, ServerTx};
 use tandem_telemetry::instruments;
 
 use super::Authenticator;
 use crate::edge::Edge;
+use crate::sip::request::IncomingRequest;
 
 /// The most delayed requests of a thread. Further ones are checked at once, and so reach the lock-out sooner.
 const MAX_DELAYED: usize = 256;
 /// A longer user name is cut in an event.
 const MAX_USER_OCTETS: usize = 128;
+/// The most sources whose last wrong password is remembered.
+const MAX_SOURCES: usize = 100_000;
+
+/// The wrong passwords that a node has received.
+pub(super) struct WrongPasswords {
+    lockout: Lockout<(ProjectId, Source)>,
+    /// The last one of each source, in any project. The requests of other sources need no closer look.
+    last_at: RecentMap<Source, Option<Instant>>,
+}
+
+impl WrongPasswords {
+    pub(super) fn new(policy: LockoutPolicy) -> Self {
+        Self {
+            lockout: Lockout::new(policy),
+            last_at: RecentMap::new(MAX_SOURCES),
+        }
+    }
+
+    /// Returns the lock-out that begins with this failure.
+    fn add(
+        &mut self,
+        project: ProjectId,
+        source: Source,
+        user: &[u8],
+        now: Instant,
+    ) -> Option<LockScope> {
+        *self.last_at.entry(source) = Some(now);
+        self.lockout.record_failure((project, source), user, now)
+    }
+}
 
 /// Requests by the end of their delay. The check is delayed, and not the refusal: otherwise a missing response would
 /// already tell that the password is wrong.
@@ -54,37 +87,62 @@ impl DelayedRequests {
 
 impl Authenticator {
     /// How long a request must wait because of earlier wrong passwords of its sender.
-    pub(crate) fn delay_of(
-        &self,
-        request: &Message,
-        peer: IpAddr,
-        now: Instant,
-    ) -> Option<Duration> {
+    pub(crate) fn delay_of(&self, request: IncomingRequest<'_>, now: Instant) -> Option<Duration> {
         let fields = [HeaderName::ProxyAuthorization, HeaderName::Authorization];
-        let values = fields.into_iter().flat_map(|name| request.headers(name));
-        let delay = |value| {
-            let lockout = Some(self.shared.lockout())
-                .filter(|lockout| lockout.has_failures(peer.into(), now))?;
-            match lockout.penalty(peer.into(), Credentials::parse(value).ok()?.username(), now) {
+        let mut values = fields
+            .into_iter()
+            .flat_map(|name| request.message.headers(name))
+            .peekable();
+        let peer = request.flow.peer.ip();
+        if values.peek().is_none() || !self.has_failed_lately(peer, now) {
+            return None;
+        }
+        // The passwords of lent trunks belong to the default project.
+        let projects = [
+            crate::project::of_request(request, &self.services.plane),
+            ProjectId::DEFAULT,
+        ];
+        values
+            .filter_map(|value| Credentials::parse(value).ok())
+            .flat_map(|sent| {
+                projects.map(|project| self.penalty(project, peer, sent.username(), now))
+            })
+            .filter_map(|penalty| match penalty {
                 Penalty::Delay(delay) => Some(delay),
                 Penalty::None | Penalty::Locked(_) => None,
-            }
-        };
-        values.filter_map(delay).max()
+            })
+            .max()
+    }
+
+    fn has_failed_lately(&self, peer: IpAddr, now: Instant) -> bool {
+        let wrong = self.shared.wrong_passwords();
+        let last_at = wrong.last_at.get(&peer.into()).copied().flatten();
+        last_at.is_some_and(|at| now < at + self.config.edge.lockout.duration)
+    }
+
+    fn penalty(&self, project: ProjectId, peer: IpAddr, user: &[u8], now: Instant) -> Penalty {
+        self.shared
+            .wrong_passwords()
+            .lockout
+            .penalty((project, peer.into()), user, now)
     }
 
     /// Whether even the right password must be treated as wrong.
-    pub(crate) fn is_locked_out(&self, peer: IpAddr, user: &[u8], now: Instant) -> bool {
-        matches!(
-            self.shared.lockout().penalty(peer.into(), user, now),
-            Penalty::Locked(_)
-        )
+    pub(crate) fn is_locked_out(
+        &self,
+        project: ProjectId,
+        peer: IpAddr,
+        user: &[u8],
+        now: Instant,
+    ) -> bool {
+        matches!(self.penalty(project, peer, user, now), Penalty::Locked(_))
     }
 
     /// Counts credentials with a fresh nonce. Only the owner of an address has received such a nonce, so forged packets
     /// lock out nobody.
     pub(crate) fn count_credentials(
         &self,
+        project: ProjectId,
         peer: IpAddr,
         user: &[u8],
         is_right: bool,
@@ -92,19 +150,25 @@ impl Authenticator {
         now: Instant,
     ) {
         if is_right {
-            self.shared.lockout().record_success(peer.into(), user);
+            self.shared
+                .wrong_passwords()
+                .lockout
+                .record_success((project, peer.into()), user);
             return edge.verify_source(peer, now);
         }
         instruments::auth_failed("sip");
-        let begun = self.shared.lockout().record_failure(peer.into(), user, now);
+        let begun = self
+            .shared
+            .wrong_passwords()
+            .add(project, peer.into(), user, now);
         if let Some(scope) = begun {
-            self.report_lockout(peer, user, scope);
+            self.report_lockout(project, peer, user, scope);
         }
     }
 
-    fn report_lockout(&self, peer: IpAddr, user: &[u8], scope: LockScope) {
+    fn report_lockout(&self, project: ProjectId, peer: IpAddr, user: &[u8], scope: LockScope) {
         instruments::locked_out("sip");
-        tracing::warn!(?scope, "a source was locked out after wrong passwords");
+        tracing::warn!(%project, ?scope, "a source was locked out after wrong passwords");
         let user = String::from_utf8_lossy(&user[..user.len().min(MAX_USER_OCTETS)]);
         self.services.plane.calls().report_lockout(&LockoutEvent {
             source: Source::from(peer).to_string(),

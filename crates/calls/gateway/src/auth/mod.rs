@@ -10,12 +10,13 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Instant;
 
 use ahash::RandomState;
-use tandem_limits::{Lockout, LockoutPolicy};
-use tandem_model::Auth;
+use tandem_limits::LockoutPolicy;
+use tandem_model::{Auth, ProjectId};
 use tandem_sip_proto::digest::{Algorithm, Credentials, Nonce, NonceKeeper, challenge};
 use tandem_sip_proto::{Flow, HeaderName, Message};
 use tandem_tasks::lock;
 
+use self::guessing::WrongPasswords;
 pub(crate) use self::trunks::TrunkCredentials;
 use crate::config::GatewayConfig;
 use crate::edge::Edge;
@@ -70,7 +71,7 @@ impl StaleCredentials {
 
 /// The nonces and the wrong passwords of all SIP threads.
 pub(crate) struct SharedAuth {
-    lockout: Mutex<Lockout>,
+    wrong_passwords: Mutex<WrongPasswords>,
     /// Shared, or credentials could be replayed once on each thread.
     nonces: Mutex<NonceKeeper>,
     /// Has a key of this process only. A digest does not cover Contact, so a REGISTER that could be replayed at another
@@ -82,14 +83,14 @@ impl SharedAuth {
     /// `key` seals the nonces of trunks.
     pub(crate) fn new(key: [u8; 32], lockout: LockoutPolicy) -> Self {
         Self {
-            lockout: Mutex::new(Lockout::new(lockout)),
+            wrong_passwords: Mutex::new(WrongPasswords::new(lockout)),
             nonces: Mutex::new(NonceKeeper::new(key)),
             account_nonces: Mutex::new(NonceKeeper::new(rand::random())),
         }
     }
 
-    fn lockout(&self) -> MutexGuard<'_, Lockout> {
-        lock(&self.lockout)
+    fn wrong_passwords(&self) -> MutexGuard<'_, WrongPasswords> {
+        lock(&self.wrong_passwords)
     }
 
     fn nonces(&self, principal: Principal) -> MutexGuard<'_, NonceKeeper> {
@@ -128,6 +129,7 @@ impl Authenticator {
     /// address of its sender and each nonce count is accepted once.
     pub(crate) fn check_credentials(
         &self,
+        project: ProjectId,
         request: &Message,
         expected: &TrunkCredentials,
         source: IpAddr,
@@ -143,6 +145,10 @@ impl Authenticator {
             return CredentialCheck::Wrong;
         };
         let realm = self.realm(auth).to_owned();
+        // A lent trunk has one password, so each borrower must not add to the number of guesses.
+        let catalog = self.services.plane.catalog_of(project);
+        let is_lent = trunk.as_ref().is_some_and(|id| catalog.is_lent(id));
+        let owner = if is_lent { ProjectId::DEFAULT } else { project };
         let mut result = CredentialCheck::Missing;
         let fields = [HeaderName::ProxyAuthorization, HeaderName::Authorization];
         for value in fields.into_iter().flat_map(|name| request.headers(name)) {
@@ -152,7 +158,14 @@ impl Authenticator {
             let method = request.method().as_bytes();
             let is_right = is_accepted(credentials.algorithm(), expected.offered())
                 && credentials.prove(&auth.username, &realm, &password, method);
-            match self.judge_digest(Principal::Trunk, &credentials, is_right, source, edge) {
+            match self.judge_digest(
+                owner,
+                Principal::Trunk,
+                &credentials,
+                is_right,
+                source,
+                edge,
+            ) {
                 CredentialCheck::Valid => return CredentialCheck::Valid,
                 CredentialCheck::Missing => {}
                 refused @ (CredentialCheck::Stale | CredentialCheck::Wrong) => result = refused,
@@ -164,6 +177,7 @@ impl Authenticator {
     /// Checks the nonce of credentials, and uses it up if they are right. Every digest of a peer passes here.
     pub(crate) fn judge_digest(
         &self,
+        project: ProjectId,
         principal: Principal,
         credentials: &Credentials,
         is_right: bool,
@@ -173,7 +187,7 @@ impl Authenticator {
         let unix_s = tandem_telemetry::now().unix_nanos / 1_000_000_000;
         let user = credentials.username();
         let now = Instant::now();
-        let is_right = !self.is_locked_out(source, user, now) && is_right;
+        let is_right = !self.is_locked_out(project, source, user, now) && is_right;
         let mut nonces = self.nonces(principal, unix_s);
         // A wrong password uses up no nonce count, so a forged request cannot spoil the next one of the real peer.
         let nonce = if is_right {
@@ -183,7 +197,7 @@ impl Authenticator {
         };
         drop(nonces);
         if nonce == Nonce::Fresh {
-            self.count_credentials(source, user, is_right, edge, now);
+            self.count_credentials(project, source, user, is_right, edge, now);
         }
         match (is_right, nonce) {
             // Without a fresh nonce the attempt was not counted, so the result must not show whether the password is

@@ -20,6 +20,7 @@ use std::time::{Duration, Instant};
 use ahash::{HashMap, RandomState};
 use slotmap::SecondaryMap;
 use tandem_limits::{Rate, RecentMap, Shares, Source, TokenBucket};
+use tandem_model::ProjectId;
 
 use super::unconfirmed::MIN_WAIT;
 use crate::config::EdgeConfig;
@@ -53,9 +54,27 @@ pub(crate) enum TrustLevel {
     Admitted,
 }
 
+impl TrustLevel {
+    /// A carrier has a share in each project, so that the ringing calls of one project keep no other from being called.
+    /// Any other source has one share in all, because it chooses the projects that it calls.
+    fn owner(self, project: ProjectId, source: Source) -> ShareOwner {
+        ShareOwner {
+            source,
+            project: (self == Self::Admitted && !project.is_default()).then_some(project),
+        }
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+struct ShareOwner {
+    source: Source,
+    project: Option<ProjectId>,
+}
+
 /// A call that asks for a share.
 #[derive(Clone, Copy)]
 pub(crate) struct ShareRequest<'a> {
+    pub(crate) project: ProjectId,
     pub(crate) source: Source,
     pub(crate) trust_level: TrustLevel,
     pub(crate) sip_call_id: &'a [u8],
@@ -99,7 +118,7 @@ pub(crate) struct CallShares {
     max_unconfirmed: usize,
     max_calls: Option<usize>,
     calls: SecondaryMap<Slot, Share>,
-    counts: HashMap<Source, Counts>,
+    counts: HashMap<ShareOwner, Counts>,
     /// The unconfirmed calls of strangers.
     strangers: Shares<(Instant, Slot)>,
     strangers_by_age: BTreeSet<(Instant, Slot)>,
@@ -114,7 +133,7 @@ pub(crate) struct CallShares {
 }
 
 struct Share {
-    source: Source,
+    owner: ShareOwner,
     /// `None` after the ACK.
     unconfirmed_since: Option<Instant>,
     is_flood: bool,
@@ -152,7 +171,8 @@ impl CallShares {
         is_answered: impl Fn(Slot) -> bool,
         now: Instant,
     ) -> Admission {
-        let counts = self.counts.get(&call.source).copied().unwrap_or_default();
+        let owner = call.trust_level.owner(call.project, call.source);
+        let counts = self.counts.get(&owner).copied().unwrap_or_default();
         let max_calls = self
             .max_calls
             .unwrap_or((load.capacity * 9 / 10).max(2 * MIN_SHARE));
@@ -238,20 +258,22 @@ impl CallShares {
     pub(crate) fn insert(
         &mut self,
         slot: Slot,
+        project: ProjectId,
         source: Source,
         trust_level: TrustLevel,
         is_flood: bool,
         now: Instant,
     ) {
+        let owner = trust_level.owner(project, source);
         self.calls.insert(
             slot,
             Share {
-                source,
+                owner,
                 unconfirmed_since: Some(now),
                 is_flood,
             },
         );
-        let counts = self.counts.entry(source).or_default();
+        let counts = self.counts.entry(owner).or_default();
         counts.calls += 1;
         counts.unconfirmed += 1;
         if trust_level == TrustLevel::Stranger {
@@ -286,11 +308,11 @@ impl CallShares {
     pub(crate) fn end_wait(&mut self, slot: Slot) -> Option<Source> {
         let share = self.calls.get_mut(slot)?;
         let item = (share.unconfirmed_since.take()?, slot);
-        self.counts.get_mut(&share.source)?.unconfirmed -= 1;
+        self.counts.get_mut(&share.owner)?.unconfirmed -= 1;
         self.strangers_by_age.remove(&item);
         self.strangers
-            .remove(share.source, item)
-            .then_some(share.source)
+            .remove(share.owner.source, item)
+            .then_some(share.owner.source)
     }
 
     /// Removes a call that has ended, and counts it as wasted if it is an unconfirmed call of a stranger. Returns
@@ -305,9 +327,9 @@ impl CallShares {
         let Some(share) = self.calls.remove(slot) else {
             return false;
         };
-        match self.counts.get_mut(&share.source) {
+        match self.counts.get_mut(&share.owner) {
             Some(counts) if counts.calls > 1 => counts.calls -= 1,
-            Some(_) | None => drop(self.counts.remove(&share.source)),
+            Some(_) | None => drop(self.counts.remove(&share.owner)),
         }
         share.is_flood
     }
@@ -324,6 +346,7 @@ mod tests {
 
     /// A node for 300 calls, which it answers at once.
     struct Node {
+        project: ProjectId,
         shares: CallShares,
         calls: SlotMap<Slot, ()>,
         now: Instant,
@@ -332,6 +355,7 @@ mod tests {
     impl Node {
         fn new() -> Self {
             Self {
+                project: ProjectId::DEFAULT,
                 shares: CallShares::new(&EdgeConfig::default()),
                 calls: SlotMap::with_key(),
                 now: Instant::now(),
@@ -341,6 +365,7 @@ mod tests {
         fn call(&mut self, host: u32, trust_level: TrustLevel) -> Option<Slot> {
             let source = IpAddr::from(Ipv4Addr::from_bits(host)).into();
             let call = ShareRequest {
+                project: self.project,
                 source,
                 trust_level,
                 sip_call_id: b"1",
@@ -358,7 +383,7 @@ mod tests {
             }
             let slot = self.calls.insert(());
             self.shares
-                .insert(slot, source, trust_level, false, self.now);
+                .insert(slot, self.project, source, trust_level, false, self.now);
             Some(slot)
         }
 
@@ -432,5 +457,16 @@ mod tests {
         );
         assert!(node.shares.counts.is_empty());
         assert!(node.call(2, Stranger).is_some());
+    }
+
+    #[test]
+    fn only_a_carrier_has_a_share_in_each_project() {
+        for trust_level in [Stranger, Verified, Admitted] {
+            let mut node = Node::new();
+            node.project = ProjectId::from_random(1);
+            while node.call(1, trust_level).is_some() {}
+            node.project = ProjectId::from_random(2);
+            assert_eq!(node.call(1, trust_level).is_some(), trust_level == Admitted);
+        }
     }
 }

@@ -2,6 +2,9 @@
 //!
 //! A source is *listed* if the operator has named its address, and *verified* once it has confirmed a call, sent a valid
 //! digest, or answered a request of ours. Both are *known*. All others are *strangers*, whose address may be forged.
+//!
+//! The `allowed_addresses` of a customer's trunk list nobody. A customer could name the whole internet there, and so lift the
+//! limits that protect all projects.
 
 pub(crate) mod call_shares;
 pub(crate) mod unconfirmed;
@@ -25,7 +28,7 @@ const MAX_VERIFIED: usize = 220_000;
 const ANNOUNCE_INTERVAL: Duration = Duration::from_secs(60);
 /// The rate of refusals that keep their transaction. Each takes 700 octets and up to ten retransmissions for 32 s.
 const KEPT: Rate = Rate::per_second(100, 1000);
-/// Refusals with a log line and webhooks, for each known source and for all strangers together.
+/// Refusals with a log line and webhooks, for each known source in each project, and for all strangers together.
 const REPORTED: Rate = Rate::per_second(10, 500);
 /// The most known sources whose reports are counted.
 const MAX_SOURCES: usize = 4096;
@@ -49,7 +52,7 @@ pub(crate) struct Edge {
     calls: CallShares,
     kept_refusals: TokenBucket,
     /// `None` stands for all strangers.
-    reported_refusals: RecentMap<Option<Source>, TokenBucket>,
+    reported_refusals: RecentMap<Option<(ProjectId, Source)>, TokenBucket>,
 }
 
 impl Edge {
@@ -74,7 +77,7 @@ impl Edge {
     }
 
     pub(crate) fn is_listed(&self, peer: IpAddr) -> bool {
-        self.is_trusted(peer) || self.plane.cluster_routing().lists_source(peer)
+        self.is_trusted(peer) || self.plane.matcher_of(ProjectId::DEFAULT).lists_source(peer)
     }
 
     fn is_trusted(&self, peer: IpAddr) -> bool {
@@ -137,8 +140,8 @@ impl Edge {
 
     /// Counts an attempt. Returns whether it belongs to a flood, which must not fill the log, the journal of webhooks or
     /// the records of other calls.
-    pub(crate) fn is_flood(&mut self, peer: IpAddr, now: Instant) -> bool {
-        let source = self.is_known(peer).then(|| peer.into());
+    pub(crate) fn is_flood(&mut self, project: ProjectId, peer: IpAddr, now: Instant) -> bool {
+        let source = self.is_known(peer).then(|| (project, peer.into()));
         !self.reported_refusals.entry(source).take(REPORTED, now)
     }
 
@@ -149,9 +152,12 @@ impl Edge {
 
     /// How far a caller over this trunk is trusted.
     pub(crate) fn trust_level(&self, peer: IpAddr, trunk: Option<&InboundTrunk>) -> TrustLevel {
-        if trunk.is_some_and(|trunk| trunk.identifies(peer)) || self.is_listed(peer) {
+        // A right password has verified its source already.
+        let is_verified = self.verified.get(&peer.into()).is_some();
+        let is_identified = trunk.is_some_and(|trunk| trunk.identifies(peer));
+        if (is_verified && is_identified) || self.is_listed(peer) {
             TrustLevel::Admitted
-        } else if self.verified.get(&peer.into()).is_some() {
+        } else if is_verified {
             TrustLevel::Verified
         } else {
             TrustLevel::Stranger

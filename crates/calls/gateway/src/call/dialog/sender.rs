@@ -89,10 +89,13 @@ impl<'a> Sender<'a> {
             return false;
         };
         let source = request.flow.peer.ip();
-        match cx
-            .auth
-            .check_credentials(request.message, &expected, source, cx.edge)
-        {
+        match cx.auth.check_credentials(
+            call.id.project(),
+            request.message,
+            &expected,
+            source,
+            cx.edge,
+        ) {
             CredentialCheck::Valid => return true,
             CredentialCheck::Missing => challenge(request, &expected, false, cx),
             CredentialCheck::Stale => challenge(request, &expected, true, cx),

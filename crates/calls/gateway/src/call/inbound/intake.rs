@@ -175,19 +175,20 @@ impl Intake<'_> {
         cx: &mut CallContext<'_>,
     ) -> bool {
         let source = self.flow.peer.ip();
-        let is_stale = match cx
-            .auth
-            .check_credentials(self.invite, expected, source, cx.edge)
-        {
-            CredentialCheck::Valid => return true,
-            CredentialCheck::Wrong => {
-                let refused = Refused::new(403, ReasonCode::AuthFailed);
-                self.refuse(decision, &refused, cx);
-                return false;
-            }
-            CredentialCheck::Missing => false,
-            CredentialCheck::Stale => true,
-        };
+        let is_stale =
+            match cx
+                .auth
+                .check_credentials(self.project(), self.invite, expected, source, cx.edge)
+            {
+                CredentialCheck::Valid => return true,
+                CredentialCheck::Wrong => {
+                    let refused = Refused::new(403, ReasonCode::AuthFailed);
+                    self.refuse(decision, &refused, cx);
+                    return false;
+                }
+                CredentialCheck::Missing => false,
+                CredentialCheck::Stale => true,
+            };
         tracing::debug!(call = %self.id, is_stale, "an INVITE is challenged");
         let challenges = cx
             .auth
@@ -403,10 +404,17 @@ impl Intake<'_> {
         };
         cx.add_call(call, |call, cx| {
             call.peer.begin_dialog(call.side.dialog(), &call.info);
-            let is_flood = trust_level == TrustLevel::Stranger && cx.edge.is_flood(peer, cx.now);
-            cx.edge
-                .shares()
-                .insert(call.slot, peer.into(), trust_level, is_flood, cx.now);
+            let project = call.id.project();
+            let is_flood =
+                trust_level == TrustLevel::Stranger && cx.edge.is_flood(project, peer, cx.now);
+            cx.edge.shares().insert(
+                call.slot,
+                project,
+                peer.into(),
+                trust_level,
+                is_flood,
+                cx.now,
+            );
             // Until its ACK, a call of a flood has only the trace of a refused INVITE. It reserves no capacity either, or
             // forged INVITEs could keep real callers out.
             if !is_flood {
@@ -469,6 +477,7 @@ impl Intake<'_> {
     /// Makes room for a call within the share of its source. Otherwise refuses the call, and returns `false`.
     fn check_share(&self, decision: &Decision, cx: &mut CallContext<'_>) -> bool {
         let call = ShareRequest {
+            project: self.project(),
             source: self.flow.peer.ip().into(),
             trust_level: cx
                 .edge
@@ -523,7 +532,10 @@ impl Intake<'_> {
             record::ended(entry, status, reason, None);
             count_attempt(entry);
         };
-        if cx.edge.is_flood(self.flow.peer.ip(), self.began) {
+        if cx
+            .edge
+            .is_flood(self.project(), self.flow.peer.ip(), self.began)
+        {
             tracing::debug!(call = %self.id, status, %reason, "a call of a flood was rejected");
             return cx
                 .services
