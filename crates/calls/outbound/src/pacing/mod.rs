@@ -10,6 +10,7 @@ mod queues;
 mod rate;
 #[cfg(test)]
 mod tests;
+mod waiters;
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -119,7 +120,7 @@ impl Pacer {
         &self.queues
     }
 
-    /// Waits until a call may be placed. An urgent call goes before the others. Dropping the future leaves the queue.
+    /// Waits until a call may be placed. An urgent call goes before the others of its project. Dropping the future leaves the queue.
     ///
     /// With a `max_wait` of one second, this asks whether the trunk is below its rate.
     ///

@@ -9,8 +9,8 @@ use std::time::{Duration, Instant};
 use tandem_consensus::NodeId;
 use tandem_model::CallId;
 
-/// The most calls that wait for one trunk, whatever its rate.
-const MAX_WAITING: usize = 10_000;
+use super::waiters::{Waiter, Waiters};
+
 /// A call counts for this time after its INVITE. The 10 ms above a second allow for jitter on the way to the carrier.
 const WINDOW: Duration = Duration::from_millis(1_010);
 /// A turn whose end is not reported counts as used after this time.
@@ -19,17 +19,6 @@ const TURN_TIMEOUT: Duration = Duration::from_secs(3);
 const CATCH_UP: Duration = Duration::from_millis(10);
 /// How many calls of a node must have been measured before their shortest delay is used to grant its turns early.
 const MIN_SAMPLES: u32 = 16;
-
-/// A call that waits. `T` is the channel for the reply to its requester.
-pub(super) struct Waiter<T> {
-    pub(super) call: CallId,
-    pub(super) node: NodeId,
-    /// Half the round trip to that node.
-    pub(super) one_way: Duration,
-    pub(super) since: Instant,
-    pub(super) is_urgent: bool,
-    pub(super) reply: T,
-}
 
 /// A turn that has been granted, and has not ended.
 struct OpenPermit {
@@ -49,7 +38,7 @@ struct Delay {
 /// that are delayed after their turn, as by the search for their room, do not reach the carrier in a burst.
 pub(super) struct Queue<T> {
     rate: u32,
-    waiting: VecDeque<Waiter<T>>,
+    waiting: Waiters<T>,
     open: Vec<OpenPermit>,
     /// When the places of ended turns are free again, earliest first.
     used: VecDeque<Instant>,
@@ -61,7 +50,7 @@ impl<T> Queue<T> {
     pub(super) fn new(now: Instant) -> Self {
         Self {
             rate: 1,
-            waiting: VecDeque::new(),
+            waiting: Waiters::new(),
             open: Vec::new(),
             used: VecDeque::new(),
             next_turn: now,
@@ -81,22 +70,15 @@ impl<T> Queue<T> {
 
     /// Adds a call, unless the calls before it need more than `max_wait`.
     pub(super) fn push(&mut self, waiter: Waiter<T>, max_wait: Duration) -> Result<(), T> {
-        let rank = |one: &Waiter<T>| (!one.is_urgent, one.since);
-        let place = self
-            .waiting
-            .partition_point(|one| rank(one) <= rank(&waiter));
-        let before = u32::try_from(place + 1).unwrap_or(u32::MAX);
-        let fits = place == 0 || self.interval().saturating_mul(before) <= max_wait;
-        if !fits || self.waiting.len() >= MAX_WAITING {
-            return Err(waiter.reply);
-        }
-        self.waiting.insert(place, waiter);
-        Ok(())
+        let interval = self.interval();
+        self.waiting.push(waiter, |turns| {
+            interval.saturating_mul(u32::try_from(turns).unwrap_or(u32::MAX)) <= max_wait
+        })
     }
 
     /// Removes the waiting calls that `leaves` selects.
     pub(super) fn remove(&mut self, leaves: impl Fn(&T) -> bool) {
-        self.waiting.retain(|waiter| !leaves(&waiter.reply));
+        self.waiting.remove(leaves);
     }
 
     /// The next call whose turn has come.
@@ -105,7 +87,8 @@ impl<T> Queue<T> {
         if self.next_grant()? > now {
             return None;
         }
-        let waiter = self.waiting.pop_front()?;
+        let project = self.next_waiter()?.call.project();
+        let waiter = self.waiting.pop(project)?;
         let earliest = now.checked_sub(CATCH_UP).unwrap_or(now);
         self.next_turn = self.next_turn.max(earliest) + self.interval();
         self.open.push(OpenPermit {
@@ -144,13 +127,16 @@ impl<T> Queue<T> {
         times.into_iter().flatten().min()
     }
 
+    /// A repeated request must find the call of the first one, so its project waits until that turn has ended.
+    fn next_waiter(&self) -> Option<&Waiter<T>> {
+        self.waiting
+            .heads()
+            .find(|waiter| self.open.iter().all(|turn| turn.call != waiter.call))
+    }
+
     /// `None` if no call waits, or a turn must end first.
     fn next_grant(&self) -> Option<Instant> {
-        let waiter = self.waiting.front()?;
-        // A repeated request must find the call of the first one.
-        if self.open.iter().any(|turn| turn.call == waiter.call) {
-            return None;
-        }
+        let waiter = self.next_waiter()?;
         let places = usize::try_from(self.rate).unwrap_or(usize::MAX);
         // While a place is free, only the spacing counts. Otherwise `surplus + 1` places must become free first.
         let Some(surplus) = (self.open.len() + self.used.len()).checked_sub(places) else {

@@ -21,7 +21,8 @@ use tokio::time::sleep_until;
 use tonic::{Request, Response, Status};
 
 use super::coordinators::Coordinators;
-use super::queue::{Queue, Waiter};
+use super::queue::Queue;
+use super::waiters::Waiter;
 
 /// The sleep of the task while no queue exists. A new call wakes it.
 const IDLE_SLEEP: Duration = Duration::from_secs(3_600);

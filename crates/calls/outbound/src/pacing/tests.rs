@@ -1,8 +1,9 @@
 use std::time::{Duration, Instant};
 
-use tandem_model::CallId;
+use tandem_model::{CallId, ProjectId};
 
-use super::queue::{Queue, Waiter};
+use super::queue::Queue;
+use super::waiters::Waiter;
 
 const MINUTE: Duration = Duration::from_secs(60);
 
@@ -96,4 +97,25 @@ fn unreported_turn_expires() {
     assert!(queue.grant(start).is_some());
     assert!(queue.grant(start + ms(3_000)).is_none());
     assert!(queue.grant(start + ms(4_010)).is_some());
+}
+
+#[test]
+fn projects_take_turns_at_a_lent_trunk() {
+    let start = Instant::now();
+    let mut queue = queue(2, 0, start);
+    let [ann, bob] = [1, 2].map(ProjectId::from_random);
+    let mut push = |project: ProjectId, number: u64| {
+        let mut waiter = waiter(number, start);
+        waiter.call = CallId::from_random(number.into()).in_project(project);
+        waiter.is_urgent = project == bob;
+        queue.push(waiter, MINUTE).is_ok()
+    };
+    assert_eq!((0..500).filter(|number| push(bob, *number)).count(), 120);
+    assert_eq!((500..1000).filter(|number| push(ann, *number)).count(), 60);
+    let granted = [0, 1000, 2000, 3000].map(|time| {
+        let (call, number) = queue.grant(start + ms(time)).expect("a turn");
+        queue.end(&call, true, start + ms(time));
+        number
+    });
+    assert_eq!(granted, [0, 500, 1, 501]);
 }
