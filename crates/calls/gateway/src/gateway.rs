@@ -29,6 +29,7 @@ use crate::call::{CallContext, LiveCall, failover, next_hop, ringing, route};
 use crate::command::GatewayCommand;
 use crate::config::GatewayConfig;
 use crate::edge::Edge;
+use crate::leg_admission::LegAdmission;
 use crate::login::CallSource;
 use crate::pending_byes::PendingByes;
 use crate::phones::Phones;
@@ -97,7 +98,8 @@ impl Gateway {
     ) -> impl FnMut(CommandSender<GatewayCommand>) -> Self {
         let config = Arc::new(config);
         let trunk_monitor = TrunkMonitor::new(&services.outbound);
-        let shared = Arc::new(Shared::new(services.media.port_count(), trunk_monitor));
+        let legs = LegAdmission::new(services.media.port_count(), config.max_calls);
+        let shared = Arc::new(Shared::new(legs, trunk_monitor));
         let nonce_key = services.plane.vault().key().digest_nonce_key();
         let shared_auth = Arc::new(SharedAuth::new(nonce_key, config.edge.lockout));
         move |sender: CommandSender<GatewayCommand>| {

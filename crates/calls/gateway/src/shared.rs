@@ -2,26 +2,28 @@
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, MutexGuard};
+use std::time::Instant;
 
+use tandem_model::ProjectId;
 use tandem_tasks::lock;
 
-use crate::emergency_ports::EmergencyPorts;
+use crate::leg_admission::LegAdmission;
 use crate::trunks::monitor::TrunkMonitor;
 
-/// The number of calls of the node, its ports for emergency calls, and its trunk monitor.
+/// The number of calls of the node, their admission, and its trunk monitor.
 pub(crate) struct Shared {
     calls: AtomicUsize,
-    emergency_ports: EmergencyPorts,
+    legs: LegAdmission,
     /// Probes and registers outbound trunks. The first SIP thread sends these requests, and the other threads only read
     /// the results.
     trunk_monitor: Mutex<TrunkMonitor>,
 }
 
 impl Shared {
-    pub(crate) fn new(rtp_ports: usize, trunk_monitor: TrunkMonitor) -> Self {
+    pub(crate) fn new(legs: LegAdmission, trunk_monitor: TrunkMonitor) -> Self {
         Self {
             calls: AtomicUsize::new(0),
-            emergency_ports: EmergencyPorts::new(rtp_ports),
+            legs,
             trunk_monitor: Mutex::new(trunk_monitor),
         }
     }
@@ -30,16 +32,18 @@ impl Shared {
         self.calls.load(Ordering::Relaxed)
     }
 
-    pub(crate) fn add_call(&self) {
+    pub(crate) fn add_call(&self, project: ProjectId) {
+        self.legs.add(project);
         self.calls.fetch_add(1, Ordering::Relaxed);
     }
 
-    pub(crate) fn remove_call(&self) {
+    pub(crate) fn remove_call(&self, project: ProjectId, now: Instant) {
+        self.legs.remove(project, now);
         self.calls.fetch_sub(1, Ordering::Relaxed);
     }
 
-    pub(crate) fn emergency_ports(&self) -> &EmergencyPorts {
-        &self.emergency_ports
+    pub(crate) fn legs(&self) -> &LegAdmission {
+        &self.legs
     }
 
     pub(crate) fn trunk_monitor(&self) -> MutexGuard<'_, TrunkMonitor> {

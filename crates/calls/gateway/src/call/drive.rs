@@ -496,7 +496,7 @@ impl LiveCall {
             return;
         }
         cx.calls.remove(self.slot);
-        cx.shared.remove_call();
+        cx.shared.remove_call(self.id.project(), cx.now);
         let reason = self.closing.unwrap_or(ReasonCode::Internal);
         instruments::call_ended(reason.code(), self.final_status);
         if let Some((report, mos)) = report.and_then(|report| Some((report, report.mos()?))) {

@@ -364,8 +364,8 @@ impl<'a> CallContext<'a> {
 
     /// Adds a call to the table, and runs `begin` on it.
     fn add_call(&mut self, call: NewCall, begin: impl FnOnce(&mut LiveCall, &mut Self)) {
+        self.shared.add_call(call.id.project());
         let slot = self.calls.insert(|slot| LiveCall::new(slot, call));
-        self.shared.add_call();
         self.with_call(slot, begin);
     }
 

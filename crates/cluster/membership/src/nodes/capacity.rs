@@ -26,7 +26,15 @@ impl Capacity {
     /// Whether new calls must be refused, also those without an agent.
     #[must_use]
     pub fn is_exhausted(&self) -> bool {
-        self.agent_calls() >= self.max_agent_calls.load(Ordering::Relaxed)
+        self.vacancy() == 0
+    }
+
+    /// How many more calls with an agent may begin.
+    #[must_use]
+    pub fn vacancy(&self) -> u64 {
+        self.max_agent_calls
+            .load(Ordering::Relaxed)
+            .saturating_sub(self.agent_calls())
     }
 
     /// Counts a call that begins, if it will probably get an agent.

@@ -282,9 +282,15 @@ impl Intake<'_> {
             .filter(|_| self.info.emergency.is_some());
         let permit = cx
             .shared
-            .emergency_ports()
-            .admit(in_emergency, cx.services)
-            .map_err(|_| try_later(ReasonCode::NoPort, cx.config))?;
+            .legs()
+            .admit(
+                self.project(),
+                in_emergency,
+                cx.shared.calls(),
+                cx.services,
+                cx.now,
+            )
+            .map_err(|shortage| try_later(shortage.reason(), cx.config))?;
         toll::admit_inbound(
             cx.services,
             &self.id,

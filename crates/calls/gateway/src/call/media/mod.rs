@@ -15,7 +15,6 @@ use tandem_audio::{Prompt, Ringback, Signal};
 use tandem_call::{Liveness, PinPrompt};
 use tandem_call_log::{CallRecord, KeyExchange};
 use tandem_model::{CallId, Dialtone, DtmfMethod, MediaConfig, ReasonCode};
-use tandem_pools::Permit;
 use tandem_rtp_io::{LegConfig, LegId, Media, PortChange, Reservation, Toward};
 use tandem_rtp_proto::sdp::{AudioStream, Direction, IceRole, PayloadTypes};
 use tandem_rtp_proto::{DialString, Signalling, Trust, sdp};
@@ -26,6 +25,7 @@ use tandem_sip_proto::{DialogRequest, Flow, Method, Transport};
 use super::node::LocalNode;
 use super::options::CallProfile;
 use crate::command::GatewayCommand;
+use crate::leg_admission::EmergencyPermit;
 use crate::services::Services;
 use crate::slot::Slot;
 
@@ -53,8 +53,8 @@ pub(crate) struct CallMedia {
     liveness: Liveness,
     /// Whether media of a callee has arrived before its answer.
     has_early_media: bool,
-    /// Counts the port for the account of an emergency call.
-    emergency_permit: Option<Box<Permit>>,
+    /// Counts the port for the account and the project of an emergency call.
+    emergency_permit: Option<Box<EmergencyPermit>>,
 }
 
 /// The host name that a peer's SDP has in place of an IP address.
@@ -105,7 +105,7 @@ impl CallMedia {
         media
     }
 
-    pub(crate) fn with_emergency_permit(mut self, permit: Option<Permit>) -> Self {
+    pub(crate) fn with_emergency_permit(mut self, permit: Option<EmergencyPermit>) -> Self {
         self.emergency_permit = permit.map(Box::new);
         self
     }

@@ -175,9 +175,15 @@ fn prepare(order: &mut CallOrder, cx: &CallContext<'_>) -> Result<Prepared, (Rea
         .filter(|_| request.is_emergency);
     let permit = cx
         .shared
-        .emergency_ports()
-        .admit(in_emergency, cx.services)
-        .map_err(full)?;
+        .legs()
+        .admit(
+            request.call.project(),
+            in_emergency,
+            cx.shared.calls(),
+            cx.services,
+            cx.now,
+        )
+        .map_err(|shortage| (ReasonCode::GatewaysFull, shortage.text().to_owned()))?;
     let reservation = cx.services.media.reserve(bind, advertised).map_err(full)?;
     let local = reservation.address();
     let (session, offered, uac) = invite(request, referral, flow, local, sip_call_id.clone(), cx)?;
