@@ -88,7 +88,7 @@ fn inbound_copy(mut trunk: Arc<InboundTrunk>, project: &ProjectSpec) -> Arc<Inbo
 /// The operator's trunk with the project's numbers, and without a way to show any other.
 fn outbound_copy(mut trunk: Arc<OutboundTrunk>, project: &ProjectSpec) -> Arc<OutboundTrunk> {
     let spec = &mut Arc::make_mut(&mut trunk).spec;
-    spec.numbers = project.numbers.iter().filter_map(first_number).collect();
+    spec.numbers = caller_ids(&project.numbers);
     spec.metadata = Box::default();
     let options = spec.options.get_or_insert_default();
     let forwarding = &mut options.profile.get_or_insert_default().forwarding;
@@ -97,6 +97,24 @@ fn outbound_copy(mut trunk: Arc<OutboundTrunk>, project: &ProjectSpec) -> Arc<Ou
         *forwarding = Some(ForwardingStyle::DisplayName);
     }
     trunk
+}
+
+/// The numbers that a call shows if it has none of its own. Without any, not even an emergency call could go out.
+fn caller_ids(reserved: &[PhoneNumber]) -> Vec<PhoneNumber> {
+    let numbers: Vec<_> = reserved.iter().filter_map(first_number).collect();
+    if !numbers.is_empty() {
+        return numbers;
+    }
+    // Prefixes are the last resort, because the length of their numbers is a guess.
+    reserved
+        .iter()
+        .filter_map(NumberBlock::of)
+        .filter_map(|block| {
+            Some(PhoneNumber::first_with_prefix(
+                block.stems().first()?.digits(),
+            ))
+        })
+        .collect()
 }
 
 /// A number itself, or the first one of a range. A prefix has none.

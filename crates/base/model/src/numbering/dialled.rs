@@ -174,6 +174,15 @@ impl DialledNumber {
 }
 
 impl PhoneNumber {
+    /// The first number that begins with these digits, which include the calling code. Zeros fill it to its country's usual length.
+    #[must_use]
+    pub fn first_with_prefix(digits: &str) -> Self {
+        let length = Reading::international(digits)
+            .and_then(|reading| Some(reading.plan.code.len() + reading.usual_length()?))
+            .unwrap_or_default();
+        Self::new(&format!("+{digits:0<length$}"))
+    }
+
     /// The country of an international number; `None` for other numbers and for global services.
     #[must_use]
     pub fn country(&self) -> Option<CountryCode> {

@@ -13,6 +13,8 @@ static PLANS: &[Plan] = include!("generated/plans.rs");
 const SATELLITE_CODES: [&str; 4] = ["870", "881", "882", "883"];
 /// The fewest digits of a satellite phone behind its calling code.
 const SATELLITE_DIGITS: usize = 8;
+/// The most common length of national numbers in the plans that have several.
+const USUAL_DIGITS: usize = 10;
 
 /// A class of numbers whose calls cost far more than others.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -99,6 +101,14 @@ pub(super) struct Reading<'a> {
 }
 
 impl<'a> Reading<'a> {
+    /// A possible length of national numbers that begin with these digits: the one nearest to [`USUAL_DIGITS`].
+    pub(super) fn usual_length(self) -> Option<usize> {
+        let lengths = self.plan.lengths;
+        (self.national.len() + 1..=lengths.longest())
+            .filter(|length| lengths.contains(*length))
+            .min_by_key(|length| length.abs_diff(USUAL_DIGITS))
+    }
+
     /// Reads digits that begin with a calling code; `None` if the code is not assigned.
     pub(super) fn international(digits: &'a str) -> Option<Self> {
         // Calling codes have one to three digits, and none is the beginning of another.

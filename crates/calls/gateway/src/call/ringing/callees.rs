@@ -181,16 +181,8 @@ impl Callees<'_> {
             self.over(router.resolve_emergency(&self.catalog, trunk, &number, home)?)?;
         request.is_emergency = true;
         // The emergency service finds the caller's address by this number, and calls it back, so it is never withheld.
-        request.dial.show_number_of(account);
-        let dial = &mut request.dial;
-        // A lent carrier would refuse a number that is not reserved, and this call must go out.
-        if dial
-            .trunk_id
-            .as_ref()
-            .is_some_and(|id| self.catalog.is_lent(id))
-            && !self.catalog.has_reserved(&dial.from_number)
-        {
-            dial.from_number = dial.trunk.numbers.first()?.clone();
+        if self.may_show_number_of(account, &request.dial) {
+            request.dial.show_number_of(account);
         }
         request.dial.origin = CallOrigin {
             evidence: self
@@ -204,6 +196,18 @@ impl Callees<'_> {
         };
         request.dial.display_name = Some(account.spec.name.clone()).filter(|name| !name.is_empty());
         Some(request)
+    }
+
+    /// Whether every trunk that a call may try accepts the account's number. A lent one refuses a number that is not reserved.
+    fn may_show_number_of(&self, account: &Account, dial: &Dial) -> bool {
+        let may_use_lent_trunk = dial
+            .route
+            .iter()
+            .flat_map(|route| &route.untried)
+            .chain(&dial.trunk_id)
+            .any(|id| self.catalog.is_lent(id));
+        let number = account.spec.number.as_ref();
+        !may_use_lent_trunk || number.is_some_and(|number| self.catalog.has_reserved(number))
     }
 
     /// The call to a number over a trunk. The peer's account pays for it, also if a rule has chosen the number.
