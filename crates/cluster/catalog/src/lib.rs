@@ -18,6 +18,7 @@ mod draft;
 mod event;
 pub mod joining;
 mod lent;
+mod lent_references;
 mod list_change;
 mod merge;
 mod number_owners;

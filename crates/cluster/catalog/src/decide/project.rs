@@ -14,7 +14,7 @@ use crate::object::stamps;
 use crate::validate::check_numbers_with_blocks;
 use crate::{
     Catalog, Event, Facts, ObjectId, ProjectCommand, ProjectEvent, ProjectUpdate, Projects,
-    Refusal, RunningCalls,
+    Refusal, RunningCalls, lent_references,
 };
 
 /// The longest name, in characters, as at Twilio.
@@ -89,6 +89,7 @@ fn update(
     }
     check_open(stored)?;
     check_spec(root, id, &spec, &stored.spec)?;
+    lent_references::check_withdrawals(root, id, &stored.spec, &spec)?;
     let is_closed = spec.state == ProjectState::Closed;
     let project = Project {
         stamps: stamps(Some(stored.stamps), facts.recorded_at),
@@ -176,6 +177,7 @@ pub(super) fn check_events(root: &Catalog, own: &Catalog, events: &[Event]) -> R
     for event in events {
         check_id(root, own, event)?;
     }
+    lent_references::check_deletions(own, events)?;
     let added = added_numbers(own, events);
     if own.project().is_none() {
         return check_numbers_are_free(root, ProjectId::DEFAULT, &added, Requester::Operator);
