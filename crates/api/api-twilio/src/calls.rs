@@ -210,14 +210,14 @@ impl Calls {
         Ok(state)
     }
 
-    /// The first outbound trunk that lists the number `from`, preferring the trunks that the API key is limited to.
+    /// The first outbound trunk or lent route set that has the number `from`, preferring the trunks that the API key is limited to.
     fn trunk_of(&self, from: &PhoneNumber, key: &str) -> Result<TrunkId, ApiError> {
         let allowed = self.key_limits.of(key).trunks;
         let is_unlisted = |id: &&TrunkId| !allowed.iter().any(|one| one == id.as_str());
         let catalog = self.plane.catalog();
-        let trunks = catalog.outbound_trunks_of_number(from);
+        let trunks = catalog.outbound_targets_of_number(from);
         // `false` sorts before `true`, so this is the first trunk on the key's list, or else the first of all.
-        let chosen = trunks.map(|trunk| &trunk.id).min_by_key(is_unlisted);
+        let chosen = trunks.min_by_key(is_unlisted);
         chosen.cloned().ok_or_else(|| {
             let text = format!(
                 "From is {:.40?}, which no outbound trunk lists: add it to the numbers of one",

@@ -64,7 +64,7 @@ impl Default for TrunkRouter {
 }
 
 impl TrunkRouter {
-    /// Returns `None` if the id is neither a trunk's nor a set's, or if the set has no route for the number.
+    /// Returns `None` if the id is not that of a trunk or set that the project may choose, or if the set has no route for the number.
     #[must_use]
     pub fn resolve(
         &self,
@@ -72,6 +72,9 @@ impl TrunkRouter {
         id: &TrunkId,
         dialled: &PhoneNumber,
     ) -> Option<NamedTrunk> {
+        if catalog.is_lent_indirectly(id) {
+            return None;
+        }
         if let Some(set) = catalog.route_set(id) {
             return self.resolve_set(catalog, set, dialled);
         }

@@ -145,13 +145,14 @@ impl Catalog {
         self.country_routes.get(&destination)
     }
 
-    /// The inbound trunks that name a number, by ascending id.
+    /// The inbound trunks that name a number, by ascending id, and then such lent ones.
     pub fn inbound_trunks_of_number<'a>(
         &'a self,
         number: &'a PhoneNumber,
     ) -> impl Iterator<Item = &'a Arc<InboundTrunk>> {
         let trunks = self.inbound_numbers.candidates(number);
         let trunks = trunks.filter_map(|id| self.inbound_trunks.get(id));
+        let trunks = trunks.chain(self.lent_inbound_trunks());
         trunks.filter(move |trunk| contains_number(&trunk.spec.numbers, number))
     }
 
@@ -188,7 +189,10 @@ impl Catalog {
 
     /// The numbers of all inbound trunks, and then those of all outbound ones. A number may occur several times.
     pub fn trunk_numbers(&self) -> impl Iterator<Item = &PhoneNumber> {
-        let inbound = self.inbound_trunks().flat_map(|trunk| &trunk.spec.numbers);
+        let inbound = self
+            .inbound_trunks()
+            .chain(self.lent_inbound_trunks())
+            .flat_map(|trunk| &trunk.spec.numbers);
         inbound.chain(self.outbound_trunks().flat_map(|trunk| &trunk.spec.numbers))
     }
 

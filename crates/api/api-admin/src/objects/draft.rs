@@ -160,6 +160,9 @@ impl<'a> DraftReader<'a> {
                 Some(_) | None => {}
             }
         }
+        for lent in self.catalog.lent_objects() {
+            names.insert_lent(&lent);
+        }
         for (id, object) in objects {
             match self.object(&id, object, &names) {
                 Ok(object) => draft.put.push(object),
@@ -221,6 +224,12 @@ impl<'a> DraftReader<'a> {
         mut message: wire::Object,
         names: &Names,
     ) -> Result<Object, ApiError> {
+        // Otherwise a plan without changes would confirm a guess of the operator's password.
+        if TrunkId::try_new(id.as_str()).is_ok_and(|id| self.catalog.is_lent(&id)) {
+            let text =
+                format!("{id} is a lent carrier, which only the operator can change: leave it out");
+            return Err(wrong("id", text));
+        }
         let stored = self.catalog.object(id);
         for (section, field, text) in references(&mut message) {
             match names.resolve(section, &field, text) {

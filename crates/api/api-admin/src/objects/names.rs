@@ -39,6 +39,8 @@ pub(super) struct Names {
     project: ProjectId,
     kinds: HashMap<&'static str, OfKind>,
     suggestions: Cell<usize>,
+    /// The operator's carriers, which a draft may refer to, but not define.
+    lent: Option<Box<Self>>,
 }
 
 #[derive(Default)]
@@ -72,6 +74,13 @@ impl Names {
         if matches!(id, ObjectId::OutboundTrunk(_) | ObjectId::RouteSet(_)) {
             self.insert_as(OUTBOUND_TARGETS.kind, id, name);
         }
+    }
+
+    /// Adds a carrier of the operator. An object of the project with the same name keeps that name.
+    pub(super) fn insert_lent(&mut self, lent: &Object) {
+        self.lent
+            .get_or_insert_default()
+            .insert(&lent.id(), lent.name());
     }
 
     fn insert_as(&mut self, kind: &'static str, id: &ObjectId, name: &str) {
@@ -191,21 +200,24 @@ impl Names {
         if let Some(id) = with_id(text).or_else(|| with_id(&self.project.substitute_id(text))) {
             return Ok(id.clone());
         }
-        self.named(section, field, text)?.ok_or_else(|| {
-            let is_affordable =
-                self.suggestions.replace(self.suggestions.get() + 1) < MAX_SUGGESTIONS;
-            let names = known.filter(|_| is_affordable).into_iter();
-            let names = names.flat_map(|known| known.ids.iter().chain(known.by_name.keys()));
-            let remedy = match nearest(text, names.map(String::as_str)) {
-                Some(name) => format!("write {name:?}, or add it to {}", section.list),
-                None => format!("add it to {}, or remove the reference", section.list),
-            };
-            let kind = section.kind.replace('_', " ");
-            wrong(
-                field,
-                format!("after this change, no {kind} has the id or name {text:?}: {remedy}"),
-            )
-        })
+        let lent = || self.lent.as_ref()?.resolve(section, field, text).ok();
+        self.named(section, field, text)?
+            .or_else(lent)
+            .ok_or_else(|| {
+                let is_affordable =
+                    self.suggestions.replace(self.suggestions.get() + 1) < MAX_SUGGESTIONS;
+                let names = known.filter(|_| is_affordable).into_iter();
+                let names = names.flat_map(|known| known.ids.iter().chain(known.by_name.keys()));
+                let remedy = match nearest(text, names.map(String::as_str)) {
+                    Some(name) => format!("write {name:?}, or add it to {}", section.list),
+                    None => format!("add it to {}, or remove the reference", section.list),
+                };
+                let kind = section.kind.replace('_', " ");
+                wrong(
+                    field,
+                    format!("after this change, no {kind} has the id or name {text:?}: {remedy}"),
+                )
+            })
     }
 }
 

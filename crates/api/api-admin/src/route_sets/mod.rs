@@ -80,7 +80,10 @@ impl RouteSetService {
         let catalog = self.plane.catalog();
         let size = PageSize::WHOLE.of(request.limit);
         let paging = Paging::read(context, size, &request.page_token)?;
-        let sets = catalog.route_sets().map(|set| to_wire::route_set(set));
+        let sets = catalog
+            .route_sets()
+            .chain(catalog.lent_route_sets())
+            .map(|set| to_wire::route_set(set));
         let page = paging.select(sets, |set| set.id.clone());
         let message = wire::ListRouteSetsResponse {
             items: page.items,

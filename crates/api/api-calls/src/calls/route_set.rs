@@ -21,6 +21,13 @@ impl CallService {
     ) -> Result<Option<Box<TrunkRoute>>, ApiError> {
         let catalog = self.plane.catalog();
         let id = TrunkId::try_new(&request.sip_trunk_id).ok();
+        if id.as_ref().is_some_and(|id| catalog.is_lent_indirectly(id)) {
+            let text = format!(
+                "sip_trunk_id is {}, which is only a part of a lent route set: write the id of that set",
+                request.sip_trunk_id
+            );
+            return Err(ApiError::new(Code::NotFound, text).with("field", "sip_trunk_id"));
+        }
         let Some(set) = id.and_then(|id| catalog.route_set(&id)) else {
             return Ok(None);
         };

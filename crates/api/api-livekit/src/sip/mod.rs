@@ -234,7 +234,12 @@ impl SipService {
     ) -> Outcome<wire::ListSipInboundTrunkResponse> {
         context.caller.check(Grant::SipRead)?;
         let catalog = self.plane.catalog();
-        let listed = catalog.inbound_trunks().filter(|trunk| {
+        let mut trunks: Vec<_> = catalog
+            .inbound_trunks()
+            .chain(catalog.lent_inbound_trunks())
+            .collect();
+        trunks.sort_by_key(|trunk| &trunk.id);
+        let listed = trunks.into_iter().filter(|trunk| {
             is_after_cursor(request.page.as_ref(), trunk.id.as_str())
                 && matches_ids(&request.trunk_ids, trunk.id.as_str())
                 && (numbers_overlap(
@@ -286,9 +291,11 @@ impl SipService {
         let catalog = self.plane.catalog();
         let inbound = catalog
             .inbound_trunks()
+            .chain(catalog.lent_inbound_trunks())
             .map(|trunk| legacy_inbound(self.secrets.writer_for(context).inbound_trunk(trunk)));
         let outbound = catalog
             .outbound_trunks()
+            .chain(catalog.lent_trunks())
             .map(|trunk| legacy_outbound(self.secrets.writer_for(context).outbound_trunk(trunk)));
         let mut items: Vec<_> = inbound
             .chain(outbound)

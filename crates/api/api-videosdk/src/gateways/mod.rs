@@ -66,6 +66,7 @@ impl Gateways {
         let catalog = self.plane.catalog();
         let trunks = catalog
             .inbound_trunks()
+            .chain(catalog.lent_inbound_trunks())
             .filter(|trunk| filter.matches(&trunk.id, &trunk.spec.name));
         let page = page.select(trunks, |trunk| self.writer(request).inbound(trunk));
         Ok(Answer::at(catalog.revision(), page))
@@ -146,6 +147,7 @@ impl Gateways {
         let catalog = self.plane.catalog();
         let trunks = catalog
             .outbound_trunks()
+            .chain(catalog.lent_trunks())
             .filter(|trunk| filter.matches(&trunk.id, &trunk.spec.name));
         let page = page.select(trunks, |trunk| self.writer(request).outbound(trunk));
         Ok(Answer::at(catalog.revision(), page))

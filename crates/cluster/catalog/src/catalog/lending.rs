@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use tandem_model::{InboundTrunk, OutboundTrunk, Project, RouteSet, TrunkId};
+use tandem_model::{InboundTrunk, OutboundTrunk, PhoneNumber, Project, RouteSet, TrunkId};
 
 use crate::lent::LentCarriers;
 use crate::{Catalog, Object, ObjectId};
@@ -42,6 +42,32 @@ impl Catalog {
             .route_sets()
             .values()
             .filter(|set| !self.is_lent_indirectly(&set.id))
+    }
+
+    /// The lent trunks and route sets that the project may name.
+    pub fn lent_objects(&self) -> impl Iterator<Item = Object> {
+        self.lent_inbound_trunks()
+            .cloned()
+            .map(Object::InboundTrunk)
+            .chain(self.lent_trunks().cloned().map(Object::OutboundTrunk))
+            .chain(self.lent_route_sets().cloned().map(Object::RouteSet))
+    }
+
+    /// The trunks and route sets for a call that names only the number to show: first the project's own trunks that list the
+    /// number, and then, for a reserved number, the lent route sets and trunks.
+    pub fn outbound_targets_of_number<'a>(
+        &'a self,
+        number: &'a PhoneNumber,
+    ) -> impl Iterator<Item = &'a TrunkId> {
+        let lent = self
+            .lent_route_sets()
+            .map(|set| &set.id)
+            .chain(self.lent_trunks().map(|trunk| &trunk.id))
+            .filter(move |_| self.has_reserved(number));
+        self.outbound_trunks_of_number(number)
+            .map(|trunk| &trunk.id)
+            .filter(move |id| !self.is_lent(id))
+            .chain(lent)
     }
 
     /// The trunk of either direction, or the route set, of this id.

@@ -158,15 +158,7 @@ impl Callees<'_> {
             }
         };
         let of_transfers = || self.call.options()?.refer_trunk.clone();
-        let of_number = || {
-            Some(
-                self.catalog
-                    .outbound_trunks_of_number(own)
-                    .next()?
-                    .id
-                    .clone(),
-            )
-        };
+        let of_number = || self.catalog.outbound_targets_of_number(own).next().cloned();
         of_call.or_else(of_transfers).or_else(of_number)
     }
 }
