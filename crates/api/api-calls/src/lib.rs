@@ -17,6 +17,7 @@ mod calls;
 mod egress;
 mod finder;
 pub mod hidden_numbers;
+mod lent_headers;
 mod projects;
 pub mod records;
 

@@ -24,6 +24,7 @@ use tandem_wire::internal::RecordKey;
 use crate::call_to_wire::unknown;
 use crate::egress::index::CallRecordings;
 use crate::hidden_numbers::HiddenNumbers;
+use crate::lent_headers;
 
 /// The most records of one table and database that what-if replays, the latest ones. They take 2 kB of memory each.
 const MAX_REPLAYED: usize = 50_000;
@@ -130,6 +131,11 @@ impl Records {
             .is_some_and(|call| tests_a_guess(&call.record, names, context))
         {
             return Err(unknown());
+        }
+        if let (Some(call), Some(trace)) = (&found, &mut trace)
+            && lent_headers::are_hidden(&call.record, self.plane.cluster_routing().root(), context)
+        {
+            lent_headers::hide(trace);
         }
         Ok(found.map(|call| FoundCall {
             is_complete: !call.record.is_end_estimated()

@@ -63,6 +63,8 @@ pub struct Catalog {
     projects: Projects,
     /// The operator's trunks and route sets that the project may use. They are not among its objects.
     lent: Arc<LentCarriers>,
+    /// Replaces `lent` in [`Self::redacted`], which every request of the project needs.
+    lent_redacted: Arc<LentCarriers>,
     /// The numbers that are reserved for the project.
     reserved: NumberOwners,
 }

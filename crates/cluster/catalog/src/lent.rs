@@ -7,14 +7,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use tandem_model::{
-    ForwardingStyle, InboundTrunk, NumberBlock, OutboundTrunk, PhoneNumber, ProjectSpec, RouteSet,
-    TrunkId,
+    ForwardingStyle, HeaderRules, InboundTrunk, NumberBlock, OutboundTrunk, PhoneNumber,
+    ProjectSpec, RouteSet, TrunkId,
 };
 
 use crate::Object;
 
 /// One project's copies of the operator's carriers.
-#[derive(Default, Debug)]
+#[derive(Clone, Default, Debug)]
 pub(crate) struct LentCarriers {
     /// Also has the ids of missing objects, because a later event of the same envelope may create them.
     ids: BTreeSet<TrunkId>,
@@ -46,6 +46,22 @@ impl LentCarriers {
                     lent.route_sets.insert(id, set);
                 }
                 _ => {}
+            }
+        }
+        lent
+    }
+
+    /// The copies for the project's clients. Carriers often recognise the operator's account by a header.
+    pub(crate) fn redacted(&self) -> Self {
+        let mut lent = self.clone();
+        for trunk in lent.inbound_trunks.values_mut() {
+            if trunk.spec.headers != HeaderRules::default() {
+                Arc::make_mut(trunk).spec.headers = HeaderRules::default();
+            }
+        }
+        for trunk in lent.outbound_trunks.values_mut() {
+            if trunk.spec.headers != HeaderRules::default() {
+                Arc::make_mut(trunk).spec.headers = HeaderRules::default();
             }
         }
         lent

@@ -61,7 +61,7 @@ pub use host_name::HostName;
 pub use invitation::{Invitation, InvitationError};
 pub use keep_alive::KeepAlive;
 pub use limits::Limits;
-pub use masked::masked;
+pub use masked::{mask_fields, masked};
 pub use message::{HeaderField, LocationPart, Malformed, MalformedKind, Message};
 pub use method::Method;
 pub use name_addr::NameAddr;

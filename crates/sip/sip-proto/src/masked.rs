@@ -37,6 +37,25 @@ pub fn masked(message: &[u8]) -> Vec<u8> {
     shown
 }
 
+/// Masks the value of each header field for whose name `is_secret` returns `true`. All lengths stay correct.
+pub fn mask_fields(message: &mut [u8], mut is_secret: impl FnMut(&[u8]) -> bool) {
+    let start = count_while(message, is_space);
+    let message = &mut message[start..];
+    let body_start = head_length(message);
+    let head = &mut message[..body_start];
+    let start_line = field_length(head);
+    let mut rest = &mut head[start_line..];
+    while !rest.is_empty() {
+        let (field, others) = rest.split_at_mut(field_length(rest));
+        rest = others;
+        if let Some(colon) = memchr::memchr(b':', field)
+            && is_secret(trim(&field[..colon]))
+        {
+            mask(&mut field[colon + 1..]);
+        }
+    }
+}
+
 /// The length of the header, including the empty line.
 fn head_length(message: &[u8]) -> usize {
     line_ends(message)

@@ -268,7 +268,8 @@ impl CallService {
             (id, _) => {
                 let missing = || ApiError::new(Code::NotFound, texts::TRUNK_NOT_FOUND);
                 let id = TrunkId::try_new(id).map_err(|_| missing())?;
-                let catalog = self.plane.catalog();
+                // The INVITE needs the headers of a lent trunk.
+                let catalog = self.plane.catalog_of(self.plane.project());
                 let stored = catalog.outbound_trunk(&id).ok_or_else(missing)?;
                 (Some(id), stored.spec.clone())
             }

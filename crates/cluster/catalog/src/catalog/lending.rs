@@ -8,6 +8,13 @@ use crate::lent::LentCarriers;
 use crate::{Catalog, Object, ObjectId};
 
 impl Catalog {
+    /// The catalog as its project may read it: without the headers of lent trunks.
+    #[must_use]
+    pub fn redacted(mut self) -> Self {
+        self.lent = Arc::clone(&self.lent_redacted);
+        self
+    }
+
     /// Whether the operator has lent this trunk or route set to the catalog's project, by itself or as a target of a route set.
     #[must_use]
     pub fn is_lent(&self, id: &TrunkId) -> bool {
@@ -100,6 +107,7 @@ impl Catalog {
     pub(super) fn lend_carriers(&mut self, project: &Project) {
         let lent = LentCarriers::new(&project.spec, |id| self.carrier(id));
         if let Some(catalog) = self.projects.catalog_mut(project.id) {
+            catalog.lent_redacted = Arc::new(lent.redacted());
             catalog.lent = Arc::new(lent);
         }
     }

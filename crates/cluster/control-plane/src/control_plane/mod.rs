@@ -191,13 +191,17 @@ impl ControlPlane {
         &self.inner.consensus
     }
 
-    /// The catalog of the last applied revision.
+    /// The catalog of the last applied revision. That of a project is [redacted](Catalog::redacted), because clients read it.
     #[must_use]
     pub fn catalog(&self) -> Arc<Catalog> {
-        self.catalog_of(self.project)
+        let root = self.inner.consensus.catalog();
+        if self.project.is_default() {
+            return root;
+        }
+        Arc::new(root.of_project(self.project).redacted())
     }
 
-    /// [`Self::catalog`] of any project, for code that serves the calls of all.
+    /// The complete catalog of any project, for code that serves calls.
     #[must_use]
     pub fn catalog_of(&self, project: ProjectId) -> Arc<Catalog> {
         let root = self.inner.consensus.catalog();
