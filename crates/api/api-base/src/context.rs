@@ -6,7 +6,7 @@ use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
 use percent_encoding::percent_decode_str;
-use tandem_catalog::{Actor, Origin};
+use tandem_catalog::{Actor, Origin, Projects};
 use tandem_control_plane::once;
 use tandem_model::{EventId, ProjectId, Revision, RoomName};
 use tandem_settings::read_room_name;
@@ -124,11 +124,12 @@ impl Context {
     /// An unreadable value: ignoring it would make a write unconditional, or a read too early.
     pub fn read<'a>(
         caller: Caller,
+        projects: &Projects,
         client: Option<IpAddr>,
         method: &str,
         header: impl Fn(&'static str) -> &'a str,
     ) -> Result<Self, ApiError> {
-        let caller = caller.in_project(header(PROJECT))?;
+        let caller = caller.in_named_project(header(PROJECT), projects)?;
         let expected = revision(EXPECTED, header(EXPECTED))?;
         let matched = if_match(header(IF_MATCH))?;
         if let (Some(expected), Some(matched)) = (expected, matched)
@@ -226,6 +227,7 @@ mod tests {
     fn read(headers: &[(&str, &'static str)]) -> Result<Context, ApiError> {
         Context::read(
             Caller::default(),
+            &Projects::default(),
             None,
             "livekit.SIP/DeleteSIPTrunk",
             |name| {

@@ -30,6 +30,7 @@ pub mod messages;
 pub mod methods;
 pub mod missing_nodes;
 pub mod paging;
+pub mod project_name;
 pub mod projects;
 pub mod request;
 pub mod revoked_tokens;

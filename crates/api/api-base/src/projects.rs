@@ -6,6 +6,7 @@
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 
+use tandem_catalog::Catalog;
 use tandem_control_plane::ControlPlane;
 use tandem_model::{ProjectId, ProjectState, ReasonCode};
 use tandem_tasks::lock;
@@ -34,6 +35,11 @@ impl<T> PerProject<T> {
             build: Box::new(build),
             built: Mutex::default(),
         }
+    }
+
+    /// The catalog that has all projects.
+    pub(crate) fn root_catalog(&self) -> Arc<Catalog> {
+        self.root.plane.catalog()
     }
 
     /// The services of the caller's project.

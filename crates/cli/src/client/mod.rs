@@ -20,6 +20,7 @@ use hyper_rustls::{FixedServerNameResolver, HttpsConnector, HttpsConnectorBuilde
 use hyper_util::client::legacy::Client as HttpClient;
 use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::rt::TokioExecutor;
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -38,6 +39,8 @@ pub(crate) use self::error::certificate_remedy;
 pub(crate) use self::methods::Method;
 pub(crate) use self::received::{Received, field, set_field, to_json};
 
+/// A header cannot carry every character of a project's name. Ids stay as they are, for nodes of older releases.
+const ESCAPED_IN_NAME: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-');
 /// The User-Agent of requests. The history shows it with each change.
 const USER_AGENT: &str = concat!("tandem/", env!("CARGO_PKG_VERSION"));
 /// Timeout of most requests.
@@ -99,7 +102,10 @@ impl Client {
             Self::with_authorization(&context.url, format!("Bearer {token}"))?
         };
         Ok(match connection.project() {
-            Some(project) => client.with_header("tandem-project", project),
+            Some(project) => client.with_header(
+                "tandem-project",
+                utf8_percent_encode(&project, ESCAPED_IN_NAME).to_string(),
+            ),
             None => client,
         })
     }

@@ -9,14 +9,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use jsonwebtoken::get_current_timestamp;
+use percent_encoding::percent_decode_str;
 use serde::Deserialize;
+use tandem_catalog::Projects;
 use tandem_model::{ApiKeyId, KeyLimits, PERSON_PREFIX, ProjectId, Role};
 use tandem_wire::internal as wire;
 
 use super::grant::{Grant, MISSING_GRANT, SipGrant, VideoGrant, check_role};
 use crate::jwt::LEEWAY_S;
 use crate::keys::LimitsByKey;
-use crate::{ApiError, Code};
+use crate::{ApiError, Code, project_name};
 
 /// The claims of a LiveKit token that the methods of the API read.
 #[derive(Deserialize)]
@@ -230,6 +232,23 @@ impl Caller {
         }
         self.project = project;
         Ok(self)
+    }
+
+    /// Like [`Self::in_project`], for the value of `Tandem-Project`: an id, or a name that may be percent-encoded.
+    ///
+    /// # Errors
+    /// Also `invalid_argument` if several of the caller's projects have the name.
+    pub fn in_named_project(self, header: &str, projects: &Projects) -> Result<Self, ApiError> {
+        // The search for a name reads all projects, which a client without a token must not cause.
+        if header.is_empty() || !self.is_known() {
+            return self.in_project(header);
+        }
+        let text = percent_decode_str(header).decode_utf8_lossy();
+        let is_visible = |id: ProjectId| {
+            id == self.project || self.role_by_project.contains_key(&id) || self.is_operator()
+        };
+        let id = project_name::resolve(projects, &text, is_visible)?;
+        self.in_project(&id.to_string())
     }
 
     /// Whether the request had a token.

@@ -119,7 +119,7 @@ impl ApiError {
     pub fn unknown_project() -> Self {
         Self::new(
             Code::NotFound,
-            "there is no project with this id: see `tandem project list`",
+            "there is no project with this id or name: see `tandem project list`",
         )
     }
 

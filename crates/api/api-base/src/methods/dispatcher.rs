@@ -13,6 +13,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
+use tandem_catalog::Catalog;
 use tandem_rooms::Cluster;
 use tandem_telemetry::instruments::ApiRequest;
 use tandem_telemetry::spans;
@@ -100,6 +101,12 @@ impl Dispatcher {
             scope: handles.call_scope.clone(),
             usual_timeout,
         }
+    }
+
+    /// The catalog that has all projects, by whose names a request may select one.
+    #[must_use]
+    pub fn root_catalog(&self) -> Arc<Catalog> {
+        self.of_projects.root_catalog()
     }
 
     /// Finds a method that clients can call over Twirp and gRPC.

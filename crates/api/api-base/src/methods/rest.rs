@@ -89,7 +89,13 @@ impl Dispatcher {
         };
         let head = RequestHead {
             name: &name,
-            context: Context::read(caller, client_address(&parts.extensions), &name, header)?,
+            context: Context::read(
+                caller,
+                self.root_catalog().projects(),
+                client_address(&parts.extensions),
+                &name,
+                header,
+            )?,
             encoding: Ok(Encoding::Json),
             timeout: None,
             traceparent: header(TRACEPARENT),

@@ -2,12 +2,15 @@
 
 use chrono::{Datelike as _, NaiveDate};
 use tandem_api_base::ApiError;
-use tandem_catalog::ProjectUpdate;
+use tandem_catalog::{Catalog, ProjectUpdate};
 use tandem_model::{OwnTrunks, PhoneNumber, ProjectState, TrunkId};
 use tandem_settings::read_residency;
 use tandem_wire::admin as wire;
 
-pub(super) fn update(settings: wire::ProjectSettings) -> Result<ProjectUpdate, ApiError> {
+pub(super) fn update(
+    settings: wire::ProjectSettings,
+    root: &Catalog,
+) -> Result<ProjectUpdate, ApiError> {
     let limits = settings.limits.unwrap_or_default();
     let numbers = |list: wire::ProjectValues| {
         list.values
@@ -20,7 +23,10 @@ pub(super) fn update(settings: wire::ProjectSettings) -> Result<ProjectUpdate, A
         state: settings.state.as_deref().map(state).transpose()?,
         domain: settings.domain.map(Into::into),
         numbers: settings.numbers.map(numbers),
-        carriers: settings.carriers.as_ref().map(carriers).transpose()?,
+        carriers: settings
+            .carriers
+            .map(|list| carriers(&list.values, root))
+            .transpose()?,
         own_trunks: settings.own_trunks.as_deref().map(own_trunks).transpose()?,
         residency: settings
             .regions
@@ -62,9 +68,36 @@ fn own_trunks(name: &str) -> Result<OwnTrunks, ApiError> {
     })
 }
 
-fn carriers(list: &wire::ProjectValues) -> Result<Vec<TrunkId>, ApiError> {
-    let ids: Result<_, _> = list.values.iter().map(TrunkId::try_new).collect();
-    ids.map_err(|error| ApiError::invalid(format!("carriers: {error}")).with("field", "carriers"))
+fn carriers(texts: &[String], root: &Catalog) -> Result<Vec<TrunkId>, ApiError> {
+    texts
+        .iter()
+        .map(|text| carrier(text, root).map_err(|error| error.with("field", "carriers")))
+        .collect()
+}
+
+/// The id of the trunk or route set that has this id or name. The log's decision rejects an unknown one.
+fn carrier(text: &str, root: &Catalog) -> Result<TrunkId, ApiError> {
+    let id =
+        TrunkId::try_new(text).map_err(|error| ApiError::invalid(format!("carriers: {error}")))?;
+    if root.carrier(&id).is_some() {
+        return Ok(id);
+    }
+    let mut named = root
+        .inbound_trunks()
+        .map(|trunk| (&trunk.id, &*trunk.spec.name))
+        .chain(
+            root.outbound_trunks()
+                .map(|trunk| (&trunk.id, &*trunk.spec.name)),
+        )
+        .chain(root.route_sets().map(|set| (&set.id, &*set.spec.name)))
+        .filter_map(|(id, name)| (name == text).then_some(id));
+    match (named.next(), named.next()) {
+        (None, _) => Ok(id),
+        (Some(only), None) => Ok(only.clone()),
+        (Some(one), Some(other)) => Err(ApiError::invalid(format!(
+            "carriers has {text:?}, which is the name of both {one} and {other}: write the ids of those to lend"
+        ))),
+    }
 }
 
 /// The first day of the month that a text names, or of the present one for an empty text.

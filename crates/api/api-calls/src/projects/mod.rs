@@ -13,7 +13,7 @@ use tandem_api_base::context::Context;
 use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::projects::check_default;
 use tandem_api_base::rooms::check_own_rooms;
-use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
+use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome, project_name};
 use tandem_call_log::Direction;
 use tandem_call_store::{CallStore, Dimension, Period, RecordPeers, Stats};
 use tandem_catalog::{Command, Event, ProjectCommand, ProjectEvent};
@@ -66,7 +66,8 @@ impl ProjectService {
         } else {
             ApiKeyForm::LiveKit
         };
-        let settings = from_wire::update(request.settings.unwrap_or_default())?;
+        let settings =
+            from_wire::update(request.settings.unwrap_or_default(), &self.plane.catalog())?;
         let drawn = StoredKeys::new_secret(form);
         let sealed = self.plane.vault().seal_api_secret(&drawn, Role::Editor);
         let receipt = self
@@ -102,8 +103,9 @@ impl ProjectService {
         request: wire::UpdateProjectRequest,
     ) -> Outcome<wire::Project> {
         self.check_operator(context)?;
-        let id = ProjectId::parse(&request.id).ok_or_else(ApiError::unknown_project)?;
-        let update = from_wire::update(request.settings.unwrap_or_default())?;
+        let id = self.id_of(&request.id)?;
+        let update =
+            from_wire::update(request.settings.unwrap_or_default(), &self.plane.catalog())?;
         let receipt = self
             .execute(context, ProjectCommand::Update(id, Box::new(update)))
             .await?;
@@ -296,7 +298,9 @@ impl ProjectService {
         if text.is_empty() {
             return Ok(self.plane.project());
         }
-        ProjectId::parse(text).ok_or_else(ApiError::unknown_project)
+        let own = self.plane.project();
+        let root = self.plane.catalog_of(ProjectId::DEFAULT);
+        project_name::resolve(root.projects(), text, |id| own.is_default() || id == own)
     }
 
     fn visible(&self, id: ProjectId) -> Option<Arc<Project>> {

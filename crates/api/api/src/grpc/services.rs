@@ -112,7 +112,13 @@ impl Grpc {
         let client = client_address(request.extensions());
         Ok(Context {
             max_page_len: Some(MAX_PAGE_LEN),
-            ..Context::read(caller, client, route, text)?
+            ..Context::read(
+                caller,
+                self.dispatcher.root_catalog().projects(),
+                client,
+                route,
+                text,
+            )?
         })
     }
 

@@ -80,7 +80,10 @@ fn context(http: &Http, request: &Request) -> Result<Context, String> {
         .callers
         .caller(authorization, &access_token(request.uri()))?;
     let caller = caller
-        .in_project(header(request.headers(), PROJECT))
+        .in_named_project(
+            header(request.headers(), PROJECT),
+            http.plane.catalog().projects(),
+        )
         .map_err(|error| error.message)?;
     Ok(Context {
         caller,

@@ -147,7 +147,10 @@ impl Requester {
             .callers
             .caller(authorization, &access_token(&request.uri))?;
         let caller = caller
-            .in_project(header(&request.headers, PROJECT))
+            .in_named_project(
+                header(&request.headers, PROJECT),
+                http.plane.catalog().projects(),
+            )
             .map_err(|error| error.message)?;
         Ok(Self::of_caller(caller, id, request))
     }

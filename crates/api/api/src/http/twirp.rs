@@ -74,7 +74,13 @@ async fn respond(
         http.max_body.min(MAX_ANONYMOUS_BODY_LEN)
     };
     let client = client_address(&parts.extensions);
-    let context = Context::read(caller, client, route, |name| header(&parts.headers, name))?;
+    let context = Context::read(
+        caller,
+        http.plane.catalog().projects(),
+        client,
+        route,
+        |name| header(&parts.headers, name),
+    )?;
     let Some(entry) = http.dispatcher.find_rpc((service, method)) else {
         discard(&mut body).await;
         return Err(bad_route(format!("no handler for path \"{path}\"")));

@@ -17,10 +17,11 @@ pub(super) async fn whoami(State(http): State<Http>, headers: HeaderMap) -> Resp
         Ok(_) => return (StatusCode::UNAUTHORIZED, "send a bearer token").into_response(),
         Err(text) => return (StatusCode::UNAUTHORIZED, text).into_response(),
     };
-    let caller = match caller.in_project(header(&headers, PROJECT)) {
-        Ok(caller) => caller,
-        Err(error) => return error.into_response(),
-    };
+    let caller =
+        match caller.in_named_project(header(&headers, PROJECT), http.plane.catalog().projects()) {
+            Ok(caller) => caller,
+            Err(error) => return error.into_response(),
+        };
     Json(json!({
         "name": caller.person().unwrap_or(caller.key()),
         "is_person": caller.is_person(),

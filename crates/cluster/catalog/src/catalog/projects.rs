@@ -55,6 +55,23 @@ impl Projects {
         self.catalogs().filter_map(Catalog::project)
     }
 
+    /// The projects that have this id, or else this name, among those that are visible. An open project hides closed ones.
+    #[must_use]
+    pub fn named(&self, text: &str, is_visible: impl Fn(ProjectId) -> bool) -> Vec<ProjectId> {
+        let id = ProjectId::parse(text);
+        if let Some(id) = id.filter(|id| id.is_default() || self.by_id.contains_key(id)) {
+            return Vec::from_iter(is_visible(id).then_some(id));
+        }
+        let (closed, open): (Vec<_>, Vec<_>) = self
+            .iter()
+            .filter(|project| {
+                !text.is_empty() && &*project.spec.name == text && is_visible(project.id)
+            })
+            .partition(|project| project.spec.state == ProjectState::Closed);
+        let found = if open.is_empty() { closed } else { open };
+        found.iter().map(|project| project.id).collect()
+    }
+
     /// The number of projects.
     #[must_use]
     pub fn len(&self) -> usize {
