@@ -6,6 +6,7 @@
 
 mod account;
 mod api_key;
+mod first_key;
 mod follow;
 mod inbound;
 mod outbound;
@@ -178,7 +179,7 @@ fn events_of(catalog: &Catalog, command: &Command, facts: &Facts) -> Result<Vec<
                 event.map(Box::new).map(Event::TokensRevoked),
             ))
         }
-        Command::ApiKey(command) => api_key::decide(catalog.api_keys(), command, facts),
+        Command::ApiKey(command) => api_key::decide(catalog, command, facts),
         Command::Project(command) => project::decide(catalog, command, facts),
         Command::Apply(draft) => plan::events(catalog, draft, recorded_at),
         Command::Rollback(rollback) => Ok(rollback.plan(catalog, recorded_at)?.events),

@@ -5,7 +5,6 @@
 
 use std::collections::BTreeMap;
 
-use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::keys::{KeyRing, KeyUses, LimitsByKey};
@@ -50,7 +49,7 @@ impl KeyList {
         context: &Context,
         request: wire::ListKeysRequest,
     ) -> Outcome<wire::ListKeysResponse> {
-        context.caller.check(Grant::Operate)?;
+        context.caller.check_manages_keys(&self.plane.catalog())?;
         let paging = Paging::read(
             context,
             PageSize::WHOLE.of(request.limit),

@@ -39,7 +39,8 @@ impl KeyService {
         context: &Context,
         request: wire::CreateKeyRequest,
     ) -> Outcome<wire::CreateKeyResponse> {
-        self.commands.check_operator(&context.caller)?;
+        context.caller.check_manages_keys(&self.plane.catalog())?;
+        self.commands.check_key_may_change(&context.caller)?;
         let form = if request.twilio_form {
             ApiKeyForm::Twilio
         } else {
@@ -86,7 +87,8 @@ impl KeyService {
         context: &Context,
         request: wire::RevokeKeyRequest,
     ) -> Outcome<wire::Key> {
-        self.commands.check_operator(&context.caller)?;
+        context.caller.check_manages_keys(&self.plane.catalog())?;
+        self.commands.check_key_may_change(&context.caller)?;
         let id = self.id_of_log(&request.id)?;
         let calls = if request.end_calls {
             RunningCalls::End

@@ -11,7 +11,7 @@ use std::time::Duration;
 use jsonwebtoken::get_current_timestamp;
 use percent_encoding::percent_decode_str;
 use serde::Deserialize;
-use tandem_catalog::Projects;
+use tandem_catalog::{Catalog, Projects};
 use tandem_model::{ApiKeyId, KeyLimits, PERSON_PREFIX, ProjectId, Role};
 use tandem_wire::internal as wire;
 
@@ -307,6 +307,17 @@ impl Caller {
     #[must_use]
     pub fn role(&self) -> Role {
         self.role
+    }
+
+    /// Checks that it may list, create and revoke keys: as an admin, or with the first key of the catalog's project.
+    ///
+    /// # Errors
+    /// As [`Self::check`].
+    pub fn check_manages_keys(&self, catalog: &Catalog) -> Result<(), ApiError> {
+        if catalog.is_first_key(self.key()) {
+            return self.check(Grant::SipAdmin);
+        }
+        self.check(Grant::Operate)
     }
 
     /// Checks that the token has a grant, and that the role allows it.

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use axum::response::{IntoResponse, Response};
 use http::StatusCode;
 use serde::Serialize;
-use tandem_catalog::Refusal;
+use tandem_catalog::{ApiKeys, Refusal};
 use tandem_control_plane::{ExecuteError, JournalError, MembershipError, NotApplied};
 use tandem_settings::FieldError;
 
@@ -197,7 +197,8 @@ impl From<Refusal> for ApiError {
             Refusal::Conflict { other, .. } => Self::invalid(text)
                 .with("reason", "conflict")
                 .with("conflicts_with", other),
-Refusal::ApiKeys { reason, .. } => Self::new(Code::FailedPrecondition, text).with("reason", reason),
+            Refusal::ApiKeys { reason: reason @ ApiKeys::ADMIN_ONLY, .. } => Self::new(Code::PermissionDenied, text).with("reason", reason),
+            Refusal::ApiKeys { reason, .. } => Self::new(Code::FailedPrecondition, text).with("reason", reason),
 Refusal::PolicyTests { .. } => Self::new(Code::FailedPrecondition, text)
 .with("reason", "policy-tests")
 .with("remedy", "correct the change, or change the tests with it: `tandem apply --require-tests`"),

@@ -27,6 +27,7 @@ pub(super) async fn whoami(State(http): State<Http>, headers: HeaderMap) -> Resp
         "is_person": caller.is_person(),
         "subject": caller.identity,
         "role": caller.role().name(),
+        "manages_keys": caller.check_manages_keys(&http.plane.catalog_of(caller.project())).is_ok(),
         "has_projects": !http.plane.catalog().projects().is_empty(),
         "project": caller.project().to_string(),
         "projects": Vec::from_iter(caller.projects().map(|project| project.to_string())),

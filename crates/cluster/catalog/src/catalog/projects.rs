@@ -206,6 +206,13 @@ impl Catalog {
         self.project().map(|project| project.id).unwrap_or_default()
     }
 
+    /// Whether this API key was created with the catalog's project. It may manage the keys of agents and viewers.
+    #[must_use]
+    pub fn is_first_key(&self, key: &str) -> bool {
+        self.project()
+            .is_some_and(|project| project.first_key.as_str() == key)
+    }
+
     /// The regions that the calls of this catalog's project never leave.
     #[must_use]
     pub fn residency(&self) -> Residency {

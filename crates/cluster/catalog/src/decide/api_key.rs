@@ -9,22 +9,26 @@ use tandem_model::{
     ApiKey, ApiKeyForm, ApiKeyId, ApiKeySpec, KeyState, ProjectId, Role, Sealed, Timestamp,
 };
 
-use super::{Facts, first_free};
+use super::{Facts, first_free, first_key};
 use crate::api_keys::RunningCalls;
 use crate::object::stamps;
 use crate::validate::{check_api_key, check_key_expiry};
-use crate::{ApiKeys, Event, KeyCommand, KeyEvent, KeyUpdate, OperatorKey, Refusal};
+use crate::{ApiKeys, Catalog, Event, KeyCommand, KeyEvent, KeyUpdate, OperatorKey, Refusal};
 
 const NEVER: Timestamp = Timestamp {
     unix_nanos: u64::MAX,
 };
 
 pub(super) fn decide(
-    keys: &ApiKeys,
+    catalog: &Catalog,
     command: &KeyCommand,
     facts: &Facts,
 ) -> Result<Vec<Event>, Refusal> {
-    check_requester(keys, facts)?;
+    let keys = catalog.api_keys();
+    match first_key::requester(catalog, facts) {
+        Some(first) => first_key::check(first, command, keys)?,
+        None => check_requester(keys, facts)?,
+    }
     let project = facts.actor.project;
     let now = facts.recorded_at;
     let (event, operator_key) = match command {
