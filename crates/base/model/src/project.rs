@@ -127,7 +127,7 @@ pub struct ProjectLimits {
     pub object_megabytes: u32,
     /// Size of the changes that it adds to the log in a day (UTC). Default: 50.
     pub log_megabytes_per_day: u32,
-    /// Combinations of trunk, caller and called number in all its rules and inbound trunks. Default: 50,000.
+    /// Combinations of trunk, caller and called number in all its rules and inbound trunks. Default: 30,000.
     pub rule_work: u32,
     /// Size of its webhooks that wait for delivery, at each node. Default: 32.
     pub webhook_megabytes: u32,
@@ -160,7 +160,7 @@ impl Default for ProjectLimits {
             objects: 10_000,
             object_megabytes: 16,
             log_megabytes_per_day: 50,
-            rule_work: 50_000,
+            rule_work: 30_000,
             webhook_megabytes: 32,
             metadata_megabytes: 32,
             concurrent_recordings: 100,

@@ -469,8 +469,8 @@ impl Matcher {
             let trunk = &trunk_filter.trunk.spec;
             let numbers = if trunk_filter.has_few_entries {
                 served_numbers(&self.hasher, &trunk_filter.trunk)
-            } else if scope.numbers.is_empty() {
-                // The entries of such a trunk do not contain rules without called numbers.
+            } else if scope.numbers.is_empty() || !trunk_filter.caches_number_rules {
+                // The entries of such a trunk do not contain this rule.
                 Vec::new()
             } else {
                 self.hasher.pairs(&trunk.allowed_numbers, &scope.numbers)
@@ -492,7 +492,7 @@ impl Matcher {
     /// Inserts or rebuilds the trunk's entry for one pair of numbers, with the rules that it can cache.
     fn put_entry(&mut self, trunk_filter: &Arc<TrunkFilter>, numbers: Numbers) {
         let of_number = || self.rules.of_number(trunk_filter.key, numbers);
-        let of_number = (numbers.names_called() && !trunk_filter.has_blocks)
+        let of_number = (numbers.names_called() && trunk_filter.caches_number_rules)
             .then(of_number)
             .and_then(RuleSet::few);
         let of_trunk = || self.rules.of_trunk(trunk_filter.key);

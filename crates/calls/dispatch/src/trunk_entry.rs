@@ -26,8 +26,9 @@ pub(crate) struct TrunkFilter {
     sources: Sources,
     /// Whether the trunk's entries may also cache its rules without called numbers; see `FEW_ENTRIES`.
     pub(crate) has_few_entries: bool,
-    /// Whether the trunk has a prefix or a range. One entry then serves many called numbers, and caches no rules.
-    pub(crate) has_blocks: bool,
+    /// Whether its entries may cache the rules that name their called number. The entry of a prefix or a range serves
+    /// many numbers. With many callers, each change of a rule would rebuild an entry for every one of them.
+    pub(crate) caches_number_rules: bool,
 }
 
 /// A trunk for one pair of numbers: the part of an index entry that does not depend on the number of probes.
@@ -95,7 +96,7 @@ impl TrunkFilter {
             key,
             sources: Sources::new(&spec.allowed_addresses),
             has_few_entries: entries <= FEW_ENTRIES && !has_blocks,
-            has_blocks,
+            caches_number_rules: spec.allowed_numbers.len() <= FEW_ENTRIES && !has_blocks,
         }
     }
 }

@@ -8,6 +8,7 @@
 //! conflict if they share a claim.
 
 mod lending;
+mod limits;
 pub(crate) mod projects;
 pub(crate) mod secrets;
 
@@ -67,6 +68,8 @@ pub struct Catalog {
     lent_redacted: Arc<LentCarriers>,
     /// The numbers that are reserved for the project.
     reserved: NumberOwners,
+    /// The rule work of all objects. It is not counted for the default project, which has no limit.
+    rule_work: u64,
 }
 
 impl Catalog {
@@ -450,6 +453,7 @@ impl Catalog {
     }
 
     fn fold(&mut self, event: &Event) {
+        self.count_rule_work(event);
         match event {
             Event::Project(event) => self.fold_project(event),
             Event::InboundTrunkCreated(trunk) | Event::InboundTrunkUpdated(trunk) => {

@@ -50,6 +50,7 @@ pub fn decide(root: &Catalog, command: &Command, facts: Facts) -> Result<Envelop
     let own = root.of_project(facts.actor.project);
     check_expected(&own, facts.expected_revision)?;
     let mut events = all_events_of(&own, command, &facts)?;
+    own.check_limits(&events)?;
     project::check_events(root, &own, &events)?;
     own_trunks::guard(&own, &mut events)?;
     Ok(Envelope {

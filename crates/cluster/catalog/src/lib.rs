@@ -31,6 +31,7 @@ mod reseal;
 mod revocations;
 mod rollback;
 mod route_graph;
+mod rule_work;
 pub mod texts;
 pub mod trust;
 mod validate;

@@ -1,3 +1,6 @@
+use std::borrow::Cow;
+use std::collections::HashSet;
+
 use tandem_model::{AllowedAddress, PhoneNumber, Region, Residency, TrunkId};
 
 use crate::{Refusal, texts};
@@ -17,12 +20,12 @@ pub struct ListChange<T> {
 }
 
 /// An element of a [`ListChange`].
-pub(crate) trait ListElement: Clone + PartialEq {
-    /// Whether the element is an empty text.
-    fn is_empty(&self) -> bool;
-    /// Whether both elements are equal, if need be after normalization.
-    fn is_same(&self, other: &Self) -> bool {
-        self == other
+pub(crate) trait ListElement: Clone {
+    /// The element as it was written.
+    fn text(&self) -> &str;
+    /// The form in which elements are compared.
+    fn key(&self) -> Cow<'_, str> {
+        Cow::Borrowed(self.text())
     }
 }
 
@@ -48,7 +51,7 @@ fn fault_of<T: ListElement>(change: &ListChange<T>) -> Option<&'static str> {
         return Some(texts::LIST_SET_AND_CHANGE);
     }
     let mut all = change.set.iter().chain(&change.add).chain(&change.remove);
-    all.any(ListElement::is_empty)
+    all.any(|element| element.text().is_empty())
         .then_some(texts::LIST_EMPTY_ELEMENT)
 }
 
@@ -61,10 +64,11 @@ pub(crate) fn change_list<T: ListElement>(list: &mut Vec<T>, change: Option<&Lis
         list.clone_from(&change.set);
         return;
     }
-    let has = |list: &[T], value: &T| list.iter().any(|other| other.is_same(value));
-    list.retain(|value| !has(&change.remove, value));
+    let removed: HashSet<_> = change.remove.iter().map(ListElement::key).collect();
+    list.retain(|value| !removed.contains(&*value.key()));
+    let mut present: HashSet<_> = list.iter().map(|value| value.key().into_owned()).collect();
     for value in &change.add {
-        if !has(list, value) {
+        if present.insert(value.key().into_owned()) {
             list.push(value.clone());
         }
     }
@@ -78,35 +82,35 @@ pub(crate) fn change_regions(residency: &mut Residency, change: Option<&ListChan
 }
 
 impl ListElement for Region {
-    fn is_empty(&self) -> bool {
-        self.as_str().is_empty()
+    fn text(&self) -> &str {
+        self.as_str()
     }
 }
 
 impl ListElement for PhoneNumber {
-    fn is_empty(&self) -> bool {
-        self.as_str().is_empty()
+    fn text(&self) -> &str {
+        self.as_str()
     }
 
-    fn is_same(&self, other: &Self) -> bool {
-        self.normalized() == other.normalized()
+    fn key(&self) -> Cow<'_, str> {
+        self.normalized()
     }
 }
 
 impl ListElement for AllowedAddress {
-    fn is_empty(&self) -> bool {
-        self.as_str().is_empty()
+    fn text(&self) -> &str {
+        self.as_str()
     }
 }
 
 impl ListElement for String {
-    fn is_empty(&self) -> bool {
-        self.as_str().is_empty()
+    fn text(&self) -> &str {
+        self.as_str()
     }
 }
 
 impl ListElement for TrunkId {
-    fn is_empty(&self) -> bool {
-        self.as_str().is_empty()
+    fn text(&self) -> &str {
+        self.as_str()
     }
 }

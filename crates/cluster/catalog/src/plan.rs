@@ -16,6 +16,7 @@ use tandem_model::{Timestamp, TrunkId};
 
 use crate::object::stamps;
 use crate::route_graph::{RouteGraph, check_deletions};
+use crate::rule_work::object_work;
 use crate::validate::{
     check_account, check_auth, check_inbound, check_new_route_set, check_new_webhook,
     check_outbound, check_policy_syntax, check_route, check_rule, check_rule_claims,
@@ -73,6 +74,14 @@ pub fn plan(catalog: &Catalog, draft: &Draft, now: Timestamp) -> Result<Plan, Ve
             plan.catalog.apply_events(&[Event::deleted(id)]);
             changed.push((index, object, stored.map(|old| old.stamps())));
         }
+    }
+    // Before any object is indexed, so that a draft far beyond its project's limit costs little.
+    let mut work = plan.catalog.rule_work();
+    for &(index, object, _) in &changed {
+        work = work.saturating_add(object_work(object));
+        catalog
+            .check_rule_work(work)
+            .map_err(|refusal| vec![Problem { index, refusal }])?;
     }
     for (index, object, before) in changed {
         if let Err(refusal) = check(&plan.catalog, object) {

@@ -1734,7 +1734,7 @@ pub struct ProjectLimits {
     /// Size of the changes that it adds to the log in a day (UTC). Default: 50.
     #[prost(uint32, optional, tag = "10")]
     pub log_megabytes_per_day: ::core::option::Option<u32>,
-    /// Combinations of trunk, caller and called number in all its rules and inbound trunks. Default: 50,000.
+    /// Combinations of trunk, caller and called number in all its rules and inbound trunks. Default: 30,000.
     #[prost(uint32, optional, tag = "11")]
     pub rule_work: ::core::option::Option<u32>,
     /// Size of its webhooks that wait for delivery, at each node. Default: 32.

@@ -53,7 +53,7 @@ pub(super) struct Settings {
     /// Most megabytes of changes in a day (UTC) [new projects: 50]
     #[arg(long, value_name = "N", help_heading = LIMITS)]
     log_megabytes_per_day: Option<u32>,
-    /// Most combinations of trunk, caller and called number in its rules and trunks [new projects: 50000]
+    /// Most combinations of trunk, caller and called number in its rules and trunks [new projects: 30000]
     #[arg(long, value_name = "N", help_heading = LIMITS)]
     rule_work: Option<u32>,
     /// Most megabytes of undelivered webhooks at each node [new projects: 32]

@@ -88,7 +88,14 @@ fn update(
         return Ok(Vec::new());
     }
     check_open(stored)?;
-    check_spec(root, id, &spec, &stored.spec)?;
+    // Nothing that a project has stored may keep the operator from suspending it.
+    let only_state = ProjectUpdate {
+        state: change.state,
+        ..ProjectUpdate::default()
+    };
+    if *change != only_state {
+        check_spec(root, id, &spec, &stored.spec)?;
+    }
     lent_references::check_withdrawals(root, id, &stored.spec, &spec)?;
     let is_closed = spec.state == ProjectState::Closed;
     let project = Project {
@@ -169,7 +176,7 @@ fn check_domain(projects: &Projects, id: ProjectId, domain: &str) -> Result<(), 
 /// Checks the events that a command has led to in the catalog `own`, against the other projects of `root`.
 pub(super) fn check_events(root: &Catalog, own: &Catalog, events: &[Event]) -> Result<(), Refusal> {
     if let Some(project) = own.project() {
-        check_within_project(project, own, events)?;
+        check_within_project(project, events)?;
     }
     if root.projects().is_empty() {
         return Ok(());
@@ -191,7 +198,7 @@ pub(super) fn check_events(root: &Catalog, own: &Catalog, events: &[Event]) -> R
     check_numbers_are_free(root, own.project_id(), &added, Requester::Project)
 }
 
-fn check_within_project(project: &Project, own: &Catalog, events: &[Event]) -> Result<(), Refusal> {
+fn check_within_project(project: &Project, events: &[Event]) -> Result<(), Refusal> {
     let is_own = |event: &Event| {
         !event.is_of_cluster()
             || matches!(
@@ -226,14 +233,6 @@ fn check_within_project(project: &Project, own: &Catalog, events: &[Event]) -> R
             "source_ip is {ip}, but a project cannot choose a source address: leave it out, or ask the operator to lend you a trunk"
         );
         return Err(Refusal::invalid("trunk.source_ip", text));
-    }
-    let limit = project.spec.limits.objects as usize;
-    let count = own.assuming(events).object_count();
-    if limit > 0 && count > limit && count > own.object_count() {
-        let text = format!(
-            "the project would have {count} objects, and its limit is {limit}: delete some, or ask the operator"
-        );
-        return Err(Refusal::invalid("objects", text));
     }
     Ok(())
 }

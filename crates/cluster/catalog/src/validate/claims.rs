@@ -6,6 +6,7 @@
 use tandem_model::{DispatchRuleId, DispatchRuleSpec, InboundTrunkSpec, PhoneNumber, TrunkId};
 
 use crate::claims::{Claim, Scope};
+use crate::rule_work::{rule_work, trunk_work};
 use crate::{Catalog, Refusal};
 
 /// Refuses a trunk that accepts the same called and calling numbers as another. `own_id` is the
@@ -15,6 +16,8 @@ pub(crate) fn check_trunk(
     own_id: Option<&TrunkId>,
     spec: &InboundTrunkSpec,
 ) -> Result<(), Refusal> {
+    // First, because the search for conflicts is a part of that work.
+    catalog.check_rule_work(trunk_work(spec))?;
     let scope = Scope::of_trunk(spec);
     check_count("trunk.numbers", "numbers x allowed_numbers", &scope)?;
     let own_id = own_id.map(TrunkId::as_str);
@@ -41,6 +44,7 @@ pub(crate) fn check_rule(
     own_id: Option<&DispatchRuleId>,
     spec: &DispatchRuleSpec,
 ) -> Result<(), Refusal> {
+    catalog.check_rule_work(rule_work(spec))?;
     let scope = Scope::of_rule(spec);
     check_count(
         "dispatch_rule.trunk_ids",
