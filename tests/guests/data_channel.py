@@ -31,7 +31,8 @@ STREAM = 0
 STREAM_COUNT = 16
 RECEIVE_WINDOW_BYTES = 1 << 20
 FRAGMENT_BYTES = 1100
-MAX_CHUNKS_IN_FLIGHT = 512
+# With one more message, these still fit into the receive window of the node, which a sender must respect (RFC 9260 §6.1).
+MAX_CHUNKS_IN_FLIGHT = 192
 RETRANSMISSION_SECONDS = 0.2
 LABEL = b"_reliable"
 # DATA_CHANNEL_OPEN for an ordered, reliable channel (RFC 8832 §5.1).
