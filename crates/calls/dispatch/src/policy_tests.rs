@@ -99,7 +99,8 @@ pub fn check_change(recent: &Routing, catalog: &Catalog, events: &[Event]) -> Re
     // An audit entry or a revocation must be recorded even while a test fails.
     let changes_nothing = matches!(
         events,
-        [] | [Event::Audited(_) | Event::TokensRevoked(_)] | [Event::Project(_), ..]
+        [] | [Event::Audited(_) | Event::TokensRevoked(_)]
+            | [Event::Project(_) | Event::ApiKey(_), ..]
     );
     if !has_tests || changes_nothing {
         return Ok(());

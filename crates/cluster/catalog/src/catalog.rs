@@ -26,6 +26,7 @@ use self::projects::Projects;
 use crate::claims::{Claim, ClaimIndex, Scope};
 use crate::joining::Joining;
 use crate::lent::LentCarriers;
+use crate::log_usage::LogUsage;
 use crate::number_owners::NumberOwners;
 use crate::numbers::{NumberIndex, contains_number};
 use crate::trust::TrustState;
@@ -70,6 +71,8 @@ pub struct Catalog {
     reserved: NumberOwners,
     /// The rule work of all objects. It is not counted for the default project, which has no limit.
     rule_work: u64,
+    /// Empty unless this is the root catalog.
+    log_usage: LogUsage,
 }
 
 impl Catalog {
@@ -271,6 +274,17 @@ impl Catalog {
     #[must_use]
     pub fn token_revocations(&self) -> &TokenRevocations {
         &self.token_revocations
+    }
+
+    /// The bytes that the projects have added to the log.
+    #[must_use]
+    pub fn log_usage(&self) -> &LogUsage {
+        &self.log_usage
+    }
+
+    /// Only the log calls this, because only it knows the encoded size of an envelope.
+    pub fn log_usage_mut(&mut self) -> &mut LogUsage {
+        &mut self.log_usage
     }
 
     /// The tests that every change must pass.

@@ -63,6 +63,16 @@ pub fn decide(root: &Catalog, command: &Command, facts: Facts) -> Result<Envelop
     })
 }
 
+/// Repeats the checks of [`decide`] that depend on other projects, for an envelope that was decided on an earlier
+/// catalog. The envelope's own project must not have changed since.
+///
+/// # Errors
+/// [`Refusal`], for example if another project has taken a number or an id meanwhile.
+pub fn check_across_projects(root: &Catalog, envelope: &Envelope) -> Result<(), Refusal> {
+    let own = root.of_project(envelope.actor.project);
+    project::check_events(root, &own, &envelope.events)
+}
+
 /// Checks that no setting has changed since the `expected` revision. [Bookkeeping](Envelope::is_bookkeeping) does not count.
 ///
 /// # Errors

@@ -20,6 +20,7 @@ pub mod joining;
 mod lent;
 mod lent_references;
 mod list_change;
+mod log_usage;
 mod merge;
 mod number_owners;
 mod numbers;
@@ -51,10 +52,11 @@ pub use command::{
     Command, DispatchRuleUpdate, InboundTrunkUpdate, OutboundTrunkUpdate, RoutingRuleUpdate,
     RuleSwitches,
 };
-pub use decide::{Facts, check_expected, decide};
+pub use decide::{Facts, check_across_projects, check_expected, decide};
 pub use draft::Draft;
 pub use event::{Envelope, Event, ProjectEvent};
 pub use list_change::ListChange;
+pub use log_usage::{DailyWrites, LogUsage};
 pub use object::{Object, ObjectId, TRUNK_ATTRIBUTES};
 pub use plan::{Plan, Problem, plan};
 pub use project_command::{ProjectCommand, ProjectUpdate};

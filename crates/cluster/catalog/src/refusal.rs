@@ -33,6 +33,12 @@ pub enum Refusal {
         /// The error text for clients.
         text: String,
     },
+    /// The project has written as much to the log as it may today.
+    #[error("{text}")]
+    LogBudget {
+        /// The error text for clients.
+        text: String,
+    },
     /// The catalog would fail tests that every change must pass.
     #[error("the change fails {count} of the required policy tests: {text}")]
     PolicyTests {

@@ -219,7 +219,7 @@ impl Decider {
         if let Err(reason) = self.check_envelope(&record.bytes) {
             return proposal.answer(Err(Failure::NotApplied(reason)));
         }
-        self.speculative.apply(&record.envelope);
+        record.apply_to(&mut self.speculative);
         if let Some(event_id) = proposal.event_id() {
             let pending = Recorded {
                 revision: self.speculative.revision(),

@@ -49,7 +49,7 @@ mod transfer;
 mod types;
 
 pub use backup::{Backup, BackupError, RestoreError, Summary, restore, verify};
-pub use codec::{DecodeError, decode, decode_trunk, encode, encode_trunk};
+pub use codec::{DecodeError, decode, decode_trunk, encode, encode_trunk, encoded_len};
 pub use config::{ConsensusConfig, OpenError, Profile, Retention, SavedJournal, Start, Timing};
 pub use consensus::{
     Consensus, ConsensusOwner, Decided, ForwardError, Forwarding, Leader, MembershipError,

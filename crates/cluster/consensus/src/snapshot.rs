@@ -13,8 +13,8 @@ use std::sync::{Arc, Mutex};
 
 use prost::Message;
 use sha2::{Digest, Sha256};
-use tandem_catalog::{Catalog, Event, KeyEvent, ProjectEvent};
-use tandem_model::{EventId, Revision};
+use tandem_catalog::{Catalog, DailyWrites, Event, KeyEvent, LogUsage, ProjectEvent};
+use tandem_model::{EventId, ProjectId, Revision};
 use tandem_tasks::lock;
 
 use crate::codec;
@@ -234,12 +234,13 @@ impl SnapshotFile {
                 None
             })
         });
-        let catalog = Catalog::restored(Revision(head.revision), objects)
+        let mut catalog = Catalog::restored(Revision(head.revision), objects)
             .with_revisions_since_change(head.revisions_since_change);
         if let Some(error) = failure {
             return Err(error);
         }
         reader.verify_checksum()?;
+        *catalog.log_usage_mut() = usage_from_wire(&head.project_writes)?;
         let event_ids = head
             .event_ids
             .iter()
@@ -317,8 +318,36 @@ fn head_to_wire(
         membership: Some(entry::membership_to_wire(membership.membership())),
         revision: catalog.revision().0,
         revisions_since_change: catalog.revisions_since_change(),
+        project_writes: usage_to_wire(catalog.log_usage()),
         event_ids,
     }
+}
+
+fn usage_to_wire(usage: &LogUsage) -> Vec<wire::ProjectWrites> {
+    usage
+        .iter()
+        .map(|(project, writes)| wire::ProjectWrites {
+            project: project.to_string(),
+            day: writes.day,
+            change_bytes: writes.change_bytes,
+            bookkeeping_bytes: writes.bookkeeping_bytes,
+        })
+        .collect()
+}
+
+fn usage_from_wire(messages: &[wire::ProjectWrites]) -> io::Result<LogUsage> {
+    let mut usage = LogUsage::default();
+    for message in messages {
+        let project = ProjectId::parse(&message.project)
+            .ok_or_else(|| corrupt("a project id in the snapshot is malformed"))?;
+        let writes = DailyWrites {
+            day: message.day,
+            change_bytes: message.change_bytes,
+            bookkeeping_bytes: message.bookkeeping_bytes,
+        };
+        usage.restore(project, writes);
+    }
+    Ok(usage)
 }
 
 fn meta_from_wire(head: &wire::SnapshotHead) -> io::Result<SnapshotMeta> {
@@ -481,5 +510,33 @@ mod tests {
                 .expect("written");
         }
         assert_eq!(snapshots.verify().expect("whole").0, Some(log_id(1, 9)));
+    }
+
+    #[test]
+    fn snapshot_keeps_the_writes_of_projects() {
+        let dir = tempfile::tempdir().expect("a directory");
+        let snapshots = SnapshotDir::open(dir.path().to_owned()).expect("a directory");
+        let project = ProjectId::from_random(1);
+        let writes = DailyWrites {
+            day: 1,
+            change_bytes: 2,
+            bookkeeping_bytes: 3,
+        };
+        let mut catalog = Catalog::default();
+        catalog.log_usage_mut().restore(project, writes);
+        let meta = SnapshotMeta {
+            last_log_id: None,
+            last_membership: StoredMembership::default(),
+        };
+
+        let file = snapshots
+            .write(&meta, &catalog, Vec::new())
+            .expect("written");
+
+        let restored = file.read().expect("read").catalog;
+        assert_eq!(
+            Vec::from_iter(restored.log_usage().iter()),
+            [(project, writes)]
+        );
     }
 }

@@ -240,8 +240,9 @@ impl StateMachine {
         match group.take_catalog(revision) {
             Some(catalog) => self.catalog = catalog,
             None => {
-                let envelopes = group.records().iter().map(|record| &record.envelope);
-                envelopes.for_each(|envelope| self.catalog.apply(envelope));
+                for record in group.records() {
+                    record.apply_to(&mut self.catalog);
+                }
             }
         }
         for record in group.records() {

@@ -134,6 +134,14 @@ impl Record {
         let envelope = Arc::new(codec::decode(bytes.clone())?);
         Ok(Self { envelope, bytes })
     }
+
+    /// Applies the envelope, and counts its size for its project.
+    pub(crate) fn apply_to(&self, catalog: &mut Catalog) {
+        catalog.apply(&self.envelope);
+        catalog
+            .log_usage_mut()
+            .count(&self.envelope, self.bytes.len() as u64);
+    }
 }
 
 /// Envelopes that were decided in one batch. They form a single log entry, but each has its own revision.

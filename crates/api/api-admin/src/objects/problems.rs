@@ -39,6 +39,7 @@ pub(super) fn refused(id: &ObjectId, refusal: Refusal) -> ApiError {
         },
         Refusal::NotFound { .. }
         | Refusal::ApiKeys { .. }
+        | Refusal::LogBudget { .. }
         | Refusal::PolicyTests { .. }
         | Refusal::RevisionMismatch { .. } => return refusal.into(),
     };

@@ -108,7 +108,7 @@ impl Audit {
     /// node's disk. A repeat for the same recording within 5 minutes makes no entry.
     ///
     /// # Errors
-    /// `unavailable` if the queue is full, and `resource_exhausted` if the key has caused too many entries.
+    /// `unavailable` if the queue is full, and `resource_exhausted` if the key or its project has caused too many entries.
     /// The action must not be done then.
     pub async fn record(&self, actor: Actor, action: AuditedAction) -> Result<(), ApiError> {
         let now = tandem_telemetry::now();
@@ -120,6 +120,7 @@ impl Audit {
         {
             return Ok(());
         }
+        self.plane.check_audit_budget(actor.project)?;
         if let Some(of_day) = ids.of_day.take()
             && self.count_entry(&actor, now)? == Grouping::ByKey
         {

@@ -197,11 +197,18 @@ impl From<Refusal> for ApiError {
             Refusal::Conflict { other, .. } => Self::invalid(text)
                 .with("reason", "conflict")
                 .with("conflicts_with", other),
-            Refusal::ApiKeys { reason: reason @ ApiKeys::ADMIN_ONLY, .. } => Self::new(Code::PermissionDenied, text).with("reason", reason),
-            Refusal::ApiKeys { reason, .. } => Self::new(Code::FailedPrecondition, text).with("reason", reason),
-Refusal::PolicyTests { .. } => Self::new(Code::FailedPrecondition, text)
-.with("reason", "policy-tests")
-.with("remedy", "correct the change, or change the tests with it: `tandem apply --require-tests`"),
+            Refusal::ApiKeys { reason, .. } => {
+                Self::new(Code::FailedPrecondition, text).with("reason", reason)
+            }
+            Refusal::LogBudget { .. } => {
+                Self::new(Code::ResourceExhausted, text).with("field", "log_megabytes_per_day")
+            }
+            Refusal::PolicyTests { .. } => {
+                let remedy = "correct the change, or change the tests with it: `tandem apply --require-tests`";
+                Self::new(Code::FailedPrecondition, text)
+                    .with("reason", "policy-tests")
+                    .with("remedy", remedy)
+            }
             Refusal::RevisionMismatch { actual, .. } => Self::new(Code::Aborted, text)
                 .with("reason", "conflict")
                 .with("revision", actual.to_string()),

@@ -111,6 +111,13 @@ impl Projects {
         self.by_object.get(id).copied().unwrap_or_default()
     }
 
+    /// Whether no event has changed this project between these projects and `other`. It may also be `false` for equal
+    /// projects, unless one was made from the other.
+    #[must_use]
+    pub fn is_unchanged_in(&self, other: &Self, id: ProjectId) -> bool {
+        self.by_id.get(&id) == other.by_id.get(&id)
+    }
+
     /// The projects whose settings or objects differ in `other`. If one was made from the other, the time depends only
     /// on their number.
     pub fn changed_in<'a>(&'a self, other: &'a Self) -> impl Iterator<Item = ProjectId> {

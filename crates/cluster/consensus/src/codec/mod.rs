@@ -64,6 +64,12 @@ pub fn encode(envelope: &Envelope) -> Bytes {
     to_wire::envelope(envelope).encode_to_vec().into()
 }
 
+/// The bytes that an event takes in an envelope or a snapshot.
+#[must_use]
+pub fn encoded_len(event: &Event) -> usize {
+    to_wire::event(event).encoded_len()
+}
+
 /// Decodes the output of [`encode`].
 ///
 /// # Errors

@@ -127,6 +127,23 @@ pub struct SnapshotHead {
     /// How many of the latest revisions change no setting: audit entries, and the records of joins and certificates.
     #[prost(uint64, tag = "110")]
     pub revisions_since_change: u64,
+    /// Release 0.2.0 ignores this field.
+    #[prost(message, repeated, tag = "111")]
+    pub project_writes: ::prost::alloc::vec::Vec<ProjectWrites>,
+}
+/// The bytes that a project has added to the log on the day of its last write.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ProjectWrites {
+    #[prost(string, tag = "1")]
+    pub project: ::prost::alloc::string::String,
+    /// Days since 1970-01-01, in UTC.
+    #[prost(uint64, tag = "2")]
+    pub day: u64,
+    #[prost(uint64, tag = "3")]
+    pub change_bytes: u64,
+    /// Audit entries and revoked tokens.
+    #[prost(uint64, tag = "4")]
+    pub bookkeeping_bytes: u64,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct AppendRequest {

@@ -6,12 +6,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use tandem_catalog::{Actor, Catalog, Command, Envelope, Facts, Refusal};
-use tandem_consensus::{NotApplied, SubmitError, Unknown};
+use tandem_consensus::{NotApplied, Recorded, SubmitError, Unknown};
 use tandem_dispatch::policy_tests;
-use tandem_model::{EventId, Revision};
+use tandem_model::{EventId, ProjectId, Revision};
+use tandem_tasks::lock;
 
 use super::ControlPlane;
 use crate::once;
+use crate::project_writer::{ProjectWriter, Submission};
 use crate::sealed_decision::{Undecidable, decide_sealed, resealed};
 
 /// A command with its author and its conditions.
@@ -92,27 +94,25 @@ impl ControlPlane {
 
     async fn submit(&self, event_id: EventId, request: Request) -> Result<Receipt, ExecuteError> {
         let command = Arc::new(request.command);
-        let is_decided = Arc::new(AtomicBool::new(false));
+        let project = request.actor.project;
+        let expected_revision = request.expected_revision;
         let decide = {
             let command = Arc::clone(&command);
-            let is_decided = Arc::clone(&is_decided);
             let event_id = event_id.clone();
             let view = Arc::clone(&self.inner.view);
             let vault = self.vault().clone();
-            move |catalog: &Catalog| {
-                is_decided.store(true, Ordering::Relaxed);
+            move |catalog: &Catalog| -> Result<Envelope, Undecidable> {
                 // Randomness and time are fixed here, on the deciding node. Replicas only apply the resulting events.
                 let facts = Facts {
-                    event_id,
+                    event_id: event_id.clone(),
                     random: rand::random(),
                     recorded_at: tandem_telemetry::now(),
-                    actor: request.actor,
-                    comment: request.comment,
-                    expected_revision: request.expected_revision,
+                    actor: request.actor.clone(),
+                    comment: request.comment.clone(),
+                    expected_revision,
                 };
                 let envelope = decide_sealed(&vault, catalog, &command, facts)?;
                 // Inside the decision, so that two changes that pass alone cannot break a test together.
-                let project = envelope.actor.project;
                 let recent = view.routing().of_project(project);
                 policy_tests::check_change(
                     &recent,
@@ -137,10 +137,14 @@ impl ControlPlane {
             };
             return Err(ExecuteError::NotApplied(too_new.unwrap_or(not_leader)));
         }
+        let submission = Arc::new(Submission {
+            event_id,
+            expected_revision,
+            decide: Box::new(decide),
+            is_decided: AtomicBool::new(false),
+        });
         let recorded = self
-            .inner
-            .consensus
-            .submit_once(event_id, decide)
+            .record(project, &command, Arc::clone(&submission))
             .await
             .map_err(|error| match error {
                 SubmitError::Refused(Undecidable::Refused(refusal)) => {
@@ -152,7 +156,7 @@ impl ControlPlane {
             })?;
         // The log skips `decide` if it knows the event id, and returns the earlier envelope. That envelope may belong
         // to another command with the same id.
-        let is_repeat = !is_decided.load(Ordering::Relaxed);
+        let is_repeat = !submission.is_decided.load(Ordering::Relaxed);
         if is_repeat && !self.may_have_led_to(&command, &recorded.envelope) {
             return Err(ExecuteError::NameTaken(recorded.revision));
         }
@@ -160,6 +164,57 @@ impl ControlPlane {
             revision: recorded.revision,
             envelope: recorded.envelope,
         })
+    }
+
+    /// Hands a command to the log. The operator's commands go there directly, and have no budget.
+    async fn record(
+        &self,
+        project: ProjectId,
+        command: &Command,
+        submission: Arc<Submission>,
+    ) -> Result<Recorded, SubmitError<Undecidable>> {
+        if project.is_default() {
+            let event_id = submission.event_id.clone();
+            let decide = move |root: &Catalog| submission.decide_in_log(root);
+            return self.consensus().submit_once(event_id, decide).await;
+        }
+        let writer = self.writer(project);
+        // The futures are boxed, because every method that writes contains them.
+        if matches!(
+            command,
+            Command::ApiKey(_) | Command::Audit(_) | Command::RevokeTokens(_)
+        ) {
+            return Box::pin(writer.submit_unprepared(submission)).await;
+        }
+        Box::pin(writer.submit(submission)).await
+    }
+
+    fn writer(&self, project: ProjectId) -> ProjectWriter {
+        let new = || {
+            ProjectWriter::new(
+                project,
+                self.consensus().clone(),
+                Arc::clone(&self.inner.dir),
+            )
+        };
+        lock(&self.inner.writers)
+            .entry(project)
+            .or_insert_with(new)
+            .clone()
+    }
+
+    /// Checks that a project may cause another audit entry. Call it before the audited action, because the log accepts
+    /// every entry.
+    ///
+    /// # Errors
+    /// [`Refusal::LogBudget`] until the next day.
+    pub fn check_audit_budget(&self, project: ProjectId) -> Result<(), Refusal> {
+        if project.is_default() {
+            return Ok(());
+        }
+        self.writer(project)
+            .log_budget(&self.consensus().catalog())
+            .check_bookkeeping()
     }
 
     /// Whether the command may be the one that made the recorded envelope. The vault key may have been rotated between

@@ -8,6 +8,7 @@ mod trust;
 mod voters;
 
 use std::collections::HashMap;
+use std::path::Path;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -25,6 +26,7 @@ use tandem_peers::Peers;
 use tokio::time::timeout;
 
 use crate::config::ALONE;
+use crate::project_writer::ProjectWriter;
 use crate::view::View;
 use crate::{ClusterConfig, Config, Vault};
 
@@ -52,6 +54,10 @@ struct Inner {
     /// The schema level in the last heartbeat of each other member. Unlike the log's own list, it has no levels from
     /// before this node's start, which may be outdated.
     reported_levels: Mutex<HashMap<NodeId, SchemaLevel>>,
+    /// The directory of the log.
+    dir: Arc<Path>,
+    /// Bounded by the number of projects.
+    writers: Mutex<HashMap<ProjectId, ProjectWriter>>,
 }
 
 /// Owns the tasks of the control plane.
@@ -111,7 +117,7 @@ impl ControlPlane {
         let trust = cluster.as_ref().and_then(|cluster| cluster.trust.clone());
         let peers = Peers::new(name, config.node_id, trust);
         let log = ConsensusConfig {
-            dir: config.dir,
+            dir: config.dir.clone(),
             node_id: config.node_id,
             cluster: name.to_owned(),
             start: match &cluster {
@@ -145,6 +151,8 @@ impl ControlPlane {
             vault,
             calls,
             reported_levels: Mutex::default(),
+            dir: config.dir.into(),
+            writers: Mutex::default(),
         };
         let plane = Self::of_node(Arc::new(inner));
         plane.publish_members();

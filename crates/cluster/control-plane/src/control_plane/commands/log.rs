@@ -82,6 +82,7 @@ fn kind_of_refusal(refusal: &Refusal) -> &'static str {
         Refusal::NotFound { .. } => "not-found",
         Refusal::Conflict { .. } => "conflict",
         Refusal::ApiKeys { reason, .. } => reason,
+        Refusal::LogBudget { .. } => "log-budget",
         Refusal::PolicyTests { .. } => "policy-tests",
         Refusal::RevisionMismatch { .. } => "revision-mismatch",
     }
