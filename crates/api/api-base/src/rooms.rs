@@ -1,10 +1,10 @@
 //! Rooms and participants wherever they are: on any node, or on an external server (`rooms.backend = "livekit"`).
 
 use tandem_control_plane::ControlPlane;
-use tandem_model::{RoomConfig, RoomName};
+use tandem_model::{ReasonCode, RoomConfig, RoomName};
 use tandem_rooms::{
-    BackendError, ChangedCalls, Cluster, NodeUnreachable, ParticipantInfo, RoomInfo,
-    UnknownParticipant,
+    BackendError, ChangeError, ChangedCalls, Cluster, MetadataLimit, NodeUnreachable,
+    ParticipantInfo, RoomInfo, UnknownParticipant,
 };
 
 use crate::context::Context;
@@ -54,7 +54,7 @@ pub async fn create_room(
     let created = rooms
         .create_room(name, config, tandem_telemetry::now())
         .await;
-    created.map_err(room_unreachable)
+    Ok(created.map_err(room_unreachable)??)
 }
 
 /// Checks that the project of a new room may have one more than `open`.
@@ -116,6 +116,25 @@ pub fn room_here(rooms: &Cluster, context: &Context, name: &str) -> Result<RoomN
         return Err(unknown_call(NO_ROOM));
     }
     Ok(name)
+}
+
+impl From<MetadataLimit> for ApiError {
+    fn from(limit: MetadataLimit) -> Self {
+        Self::new(Code::ResourceExhausted, limit.to_string())
+            .with("limit", "metadata_megabytes")
+            .with("reason", ReasonCode::MetadataLimit.code())
+    }
+}
+
+impl From<ChangeError> for ApiError {
+    fn from(error: ChangeError) -> Self {
+        let code = match error {
+            ChangeError::NoSuchRoom(_) => Code::NotFound,
+            ChangeError::TooManyDispatches(_) => Code::FailedPrecondition,
+            ChangeError::MetadataLimit(limit) => return limit.into(),
+        };
+        Self::new(code, error.to_string())
+    }
 }
 
 impl From<BackendError> for ApiError {

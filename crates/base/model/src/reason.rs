@@ -314,6 +314,10 @@ reasons! {
     ByeUndelivered = "bye-undelivered", "Tandem ended the call, but its BYE did not reach the peer, which may keep the call up and charge for it.", "tandem call trace shows where the BYE was sent. The peer must accept connections and requests at its first route or its Contact. Over TLS, set tls_name of the inbound trunk to the name in the carrier's certificate, and sip.tls.ca to the CA that signed it.";
     /// No gateway that may place the call has the source address of its trunk.
     SourceIpUnavailable = "source-ip-unavailable", "No running gateway in the call's regions has the address in the trunk's source_ip.", "Move the address to such a gateway and list it in sip.floating_ips there, or change source_ip; tandem cluster gateways shows the addresses.";
+    /// The rooms of the call's project have all the metadata that they may have.
+    MetadataLimit = "metadata-limit", "The metadata and attributes in the project's rooms have reached its limit.", "Shorten them or delete unused rooms, or ask the operator to raise metadata_megabytes.";
+    /// A limit of the project has prevented or ended a recording.
+    RecordingLimit = "recording-limit", "A recording did not begin, or ended early, because the project has too many at once or has used its disk space.", "Delete recordings, or ask the operator to raise concurrent_recordings or recording_megabytes, or to free disk space.";
 }
 
 impl fmt::Display for ReasonCode {

@@ -17,6 +17,7 @@ mod halt;
 mod info;
 mod job;
 mod lifecycle;
+mod metadata;
 mod output;
 mod participant;
 mod playback_rate;
@@ -34,12 +35,13 @@ pub use halt::{Halt, HaltedRecordings};
 pub use info::{ParticipantInfo, RoomInfo};
 pub use job::{Assignment, JobKind, JobProgress, JobRecord};
 pub use lifecycle::{EndReason, Lifecycle, LifecycleEvent};
+pub use metadata::{MetadataLimit, config_bytes, description_bytes};
 pub use output::{MediaPath, Notification, Output};
 pub use playback_rate::PlaybackRate;
 pub use profile::{ClientFeatures, ParticipantKind, Permissions, Profile, Publishing, Reception};
 pub use room::{
-    BRIDGE_TIMEOUT, JoinError, MAX_TRACKS, PublishError, Room, Subject, SubscribeError,
-    UnknownParticipant, UnknownTrack,
+    BRIDGE_TIMEOUT, JoinError, MAX_TRACKS, ParticipantChange, PublishError, Room, Subject,
+    SubscribeError, UnknownParticipant, UnknownTrack,
 };
 pub use saved::{Restrictions, SavedParticipant, SavedRoom};
 pub use timeouts::Timeouts;

@@ -27,6 +27,7 @@ use tracing::field::{DisplayValue, display};
 
 use crate::instance::Instance;
 use crate::join::CALL_ID;
+use crate::metadata_budget::MetadataCharge;
 use crate::recorders::{RecorderSink, Recorders};
 use crate::recordings::Recordings;
 use crate::router::{IdMap, MediaRouter};
@@ -41,6 +42,8 @@ pub(crate) use moves::{Gathering, MovingRoom};
 pub(crate) struct HostedRoom {
     state: Room,
     router: MediaRouter,
+    /// `None` in the default project.
+    charge: Option<MetadataCharge>,
     sink_by_participant: IdMap<ParticipantSid, Arc<dyn ParticipantSink>>,
     /// Names the trunk that has admitted each caller: see `Replaces::SameOrigin`.
     origin_by_caller: IdMap<ParticipantSid, Box<str>>,
@@ -75,6 +78,7 @@ impl HostedRoom {
     pub(crate) fn new(
         state: Room,
         router: MediaRouter,
+        charge: Option<MetadataCharge>,
         changed: Arc<ChangedRooms>,
         with_subjects: Arc<ChangedRooms>,
         opened_or_ended: Arc<ChangedRooms>,
@@ -83,6 +87,7 @@ impl HostedRoom {
         Self {
             state,
             router,
+            charge,
             sink_by_participant: IdMap::default(),
             origin_by_caller: IdMap::default(),
             entry_node_by_participant: IdMap::default(),
@@ -385,6 +390,9 @@ impl HostedRoom {
         let named_agent = self.state.names_agent();
         let revision = self.state.revision();
         let result = change(&mut self.state);
+        if let Some(charge) = &mut self.charge {
+            charge.set(self.state.metadata_bytes());
+        }
         self.changed
             .add(self.state.name(), named_agent || self.state.names_agent());
         while let Some(output) = self.state.poll_output() {

@@ -13,6 +13,7 @@ mod entry_node;
 mod hosted_room;
 mod instance;
 mod join;
+mod metadata_budget;
 mod observer;
 mod recorders;
 mod recordings;
@@ -36,16 +37,17 @@ pub use recorders::{RecorderSink, VoiceSource};
 pub use recordings::RecordingRequest;
 pub use registry::moves::JobsUpdate;
 pub use registry::recording::NewSubjects;
-pub use registry::{NoSuchRoom, RoomDefaults, Rooms};
+pub use registry::{ChangeError, NoSuchRoom, RoomDefaults, Rooms};
 pub use router::{Bridge, Engines, RoomEngines};
 pub use rpc::{RpcError, RpcRequest};
 pub use sink::{Data, Key, NotEntered, ParticipantSink, RoomEvent, RoomUpdate, Sender};
 pub use tandem_room::{
     Audience, ClientFeatures, Departure, Dispatch, EndReason, Halt, JoinError, Lifecycle,
-    LifecycleEvent, MAX_TRACKS, ParticipantInfo, ParticipantKind, Permissions, PlaybackRate,
-    PublishError, Publishing, RemovalReason, Restrictions, RoomInfo, RoomSnapshot,
-    SavedParticipant, SavedRoom, Subject, SubscribeError, TooManyDispatches, TrackFeatures,
-    TrackInfo, TrackKind, TrackPermission, TrackSource, UnknownParticipant, UnknownTrack,
+    LifecycleEvent, MAX_TRACKS, MetadataLimit, ParticipantChange, ParticipantInfo, ParticipantKind,
+    Permissions, PlaybackRate, PublishError, Publishing, RemovalReason, Restrictions, RoomInfo,
+    RoomSnapshot, SavedParticipant, SavedRoom, Subject, SubscribeError, TooManyDispatches,
+    TrackFeatures, TrackInfo, TrackKind, TrackPermission, TrackSource, UnknownParticipant,
+    UnknownTrack,
 };
 pub use tandem_rtc_io::{
     Answer, Budget, Channel, Description, MediaKind, Offer, OfferedTrack, Offerer, OpusOptions,

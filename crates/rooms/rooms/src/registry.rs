@@ -6,6 +6,7 @@
 
 mod checkpoint;
 mod dispatches;
+mod metadata;
 pub(crate) mod moves;
 mod observer;
 mod placement;
@@ -23,14 +24,16 @@ use tandem_model::{
     Attributes, JobId, ProjectId, Residency, RoomConfig, RoomName, RoomSid, Timestamp, TrackId,
 };
 use tandem_room::{
-    Audience, Departure, JoinError, ParticipantInfo, Permissions, PlaybackRate, PublishError, Room,
-    RoomInfo, SubscribeError, Timeouts, TrackInfo, UnknownParticipant, UnknownTrack,
+    Audience, Departure, JoinError, MetadataLimit, ParticipantInfo, Permissions, PlaybackRate,
+    PublishError, Room, RoomInfo, SubscribeError, Timeouts, TooManyDispatches, TrackInfo,
+    UnknownParticipant, UnknownTrack, config_bytes,
 };
 use tandem_rtp_io::LegId;
 use tandem_tasks::lock;
 
 use crate::hosted_room::HostedRoom;
 use crate::join::{Join, Joined, ParticipantHandle};
+use crate::metadata_budget::MetadataBudget;
 use crate::router::MediaRouter;
 use crate::{Bridge, ChangedCalls, ChangedRooms, Data, EntryNode, RoomObserver, RoomUpdate};
 
@@ -50,6 +53,7 @@ struct Shared {
     /// The interface to the media engines. It is unrelated to a bridge of calls.
     bridge: Arc<dyn Bridge>,
     defaults: RoomDefaults,
+    budget: Arc<MetadataBudget>,
     /// Rooms whose agents may need to change.
     changed: Arc<ChangedRooms>,
     /// Rooms that may have something new to record.
@@ -93,6 +97,20 @@ impl Default for RoomDefaults {
 #[error("requested room does not exist")]
 pub struct NoSuchRoom;
 
+/// Why a room was not changed.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum ChangeError {
+    /// This node does not have the room.
+    #[error(transparent)]
+    NoSuchRoom(#[from] NoSuchRoom),
+    /// The room cannot request another agent.
+    #[error(transparent)]
+    TooManyDispatches(#[from] TooManyDispatches),
+    /// The room's project has no space for the change.
+    #[error(transparent)]
+    MetadataLimit(#[from] MetadataLimit),
+}
+
 impl Rooms {
     /// An empty registry.
     #[must_use]
@@ -104,6 +122,7 @@ impl Rooms {
             next_mix: AtomicU64::new(1),
             bridge,
             defaults,
+            budget: Arc::default(),
             changed: Arc::default(),
             with_subjects: Arc::default(),
             opened_or_ended: Arc::default(),
@@ -138,8 +157,12 @@ impl Rooms {
         // One lock covers the creation and the join, so that callers who arrive at once get the same room.
         let mut shard = self.shard(&join.room);
         let room = match shard.rooms_by_name.get_mut(&join.room) {
-            Some(room) => room,
+            Some(room) => {
+                self.check_join(&join, false)?;
+                room
+            }
             None => {
+                self.check_join(&join, true)?;
                 let room = self.room_for(&join);
                 shard.rooms_by_name.entry(join.room.clone()).or_insert(room)
             }
@@ -201,7 +224,7 @@ impl Rooms {
     }
 
     /// Changes the name and the metadata of a participant. Empty texts change nothing.
-    pub fn set_description(&self, handle: &ParticipantHandle, name: &str, metadata: &str) {
+    fn set_description(&self, handle: &ParticipantHandle, name: &str, metadata: &str) {
         self.change_of(handle, |room| {
             room.update(|room| room.set_description(&handle.participant, name, metadata))
         });
@@ -317,22 +340,6 @@ room.show_to(&handle.participant, &moved)
         })?
     }
 
-    /// Replaces the metadata of a room.
-    ///
-    /// # Errors
-    /// [`NoSuchRoom`].
-    pub fn set_room_metadata(
-        &self,
-        name: &RoomName,
-        metadata: &str,
-    ) -> Result<RoomInfo, NoSuchRoom> {
-        let changed = self.change(name, |room| {
-            room.update(|room| room.set_metadata(metadata));
-            room.state().info()
-        });
-        changed.ok_or(NoSuchRoom)
-    }
-
     /// Sends a message of an API client to participants of a room. A message whose nonce is known is not sent again.
     pub fn send_as_client(&self, name: &RoomName, data: Data, nonce: &[u8]) {
         self.change(name, |room| {
@@ -400,12 +407,26 @@ room.show_to(&handle.participant, &moved)
     }
 
     /// Creates a room, or returns the existing one unchanged.
-    pub fn create_room(&self, name: &RoomName, config: &RoomConfig, at: Timestamp) -> RoomInfo {
-        let timeouts = self.client_timeouts();
+    ///
+    /// # Errors
+    /// [`MetadataLimit`].
+    pub fn create_room(
+        &self,
+        name: &RoomName,
+        config: &RoomConfig,
+        at: Timestamp,
+    ) -> Result<RoomInfo, MetadataLimit> {
         let mut shard = self.shard(name);
-        let room = shard.rooms_by_name.entry(name.clone());
-        let room = room.or_insert_with(|| self.new_room(name, config, None, timeouts, at));
-        room.state().info()
+        if let Some(room) = shard.rooms_by_name.get(name) {
+            return Ok(room.state().info());
+        }
+        self.shared
+            .budget
+            .check(name.project(), config_bytes(config))?;
+        let room = self.new_room(name, config, None, self.client_timeouts(), at);
+        let info = room.state().info();
+        shard.rooms_by_name.insert(name.clone(), room);
+        Ok(info)
     }
 
     /// All rooms, sorted by name. If `names` is not empty, only rooms with these names.
@@ -547,9 +568,11 @@ room.show_to(&handle.participant, &moved)
     fn host(&self, state: Room, first_leg: Option<LegId>) -> Box<HostedRoom> {
         let number = self.shared.next_mix.fetch_add(1, Ordering::Relaxed);
         let router = MediaRouter::new(&self.shared.bridge, state.name(), number, first_leg);
+        let charge = self.shared.budget.charge(state.name().project());
         Box::new(HostedRoom::new(
             state,
             router,
+            charge,
             Arc::clone(&self.shared.changed),
             Arc::clone(&self.shared.with_subjects),
             Arc::clone(&self.shared.opened_or_ended),

@@ -193,6 +193,8 @@ pub enum RoomEvent {
 pub enum NotEntered {
     /// The room has its maximum number of participants.
     Full,
+    /// The project has no space for the metadata of the call or of its room.
+    MetadataLimit,
     /// Another participant has the identity, and may not be replaced.
     IdentityTaken,
     /// The room is outside the caller's regions, no node inside can host it, or it has a call that must stay in other
@@ -212,6 +214,7 @@ impl NotEntered {
     pub fn reason(self) -> ReasonCode {
         match self {
             Self::Full => ReasonCode::RoomFull,
+            Self::MetadataLimit => ReasonCode::MetadataLimit,
             Self::IdentityTaken => ReasonCode::IdentityTaken,
             Self::OutsideResidency => ReasonCode::OutsideRegions,
             Self::Unreachable => ReasonCode::RoomLost,
@@ -225,6 +228,7 @@ impl From<JoinError> for NotEntered {
     fn from(error: JoinError) -> Self {
         match error {
             JoinError::Full { .. } => Self::Full,
+            JoinError::MetadataLimit(_) => Self::MetadataLimit,
             JoinError::IdentityTaken => Self::IdentityTaken,
             JoinError::OutsideResidency => Self::OutsideResidency,
         }

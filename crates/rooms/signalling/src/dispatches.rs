@@ -10,7 +10,7 @@ use tandem_api_base::rooms::{create_room, room_here};
 use tandem_api_base::{ApiError, Code, Handles, Outcome, method_table};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{Attributes, DispatchId, RoomConfig, RoomName};
-use tandem_rooms::{Cluster, Dispatch, NoSuchRoom};
+use tandem_rooms::{Cluster, Dispatch};
 use tandem_settings::read_agent;
 use tandem_wire::{admin, livekit as wire};
 
@@ -75,11 +75,8 @@ impl DispatchService {
             created_at: now,
         };
         let shown = to_wire::dispatch(&dispatch, &name, Vec::new());
-        match self.rooms.here().add_dispatch(&name, dispatch) {
-            Some(Ok(())) => Ok(shown.into()),
-            Some(Err(error)) => Err(ApiError::new(Code::FailedPrecondition, error.to_string())),
-            None => Err(ApiError::new(Code::NotFound, NoSuchRoom.to_string())),
-        }
+        self.rooms.here().add_dispatch(&name, dispatch)?;
+        Ok(shown.into())
     }
 
     pub(crate) async fn delete_dispatch(

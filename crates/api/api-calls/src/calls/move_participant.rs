@@ -7,7 +7,7 @@ use tandem_api_base::context::Context;
 use tandem_api_base::forward::other_nodes::unknown_call;
 use tandem_api_base::messages::from_wire::two_rooms;
 use tandem_api_base::request::Request;
-use tandem_api_base::rooms::{check_own_rooms, participant_of, room_unreachable};
+use tandem_api_base::rooms::{check_own_rooms, create_room, participant_of};
 use tandem_api_base::{ApiError, Code, Outcome};
 use tandem_model::{RoomConfig, RoomName};
 use tandem_outbound::{MoveError, MoveRequest};
@@ -96,12 +96,13 @@ impl CallService {
         client: ParticipantInfo,
         destination: &RoomName,
     ) -> Result<(), ApiError> {
-        let now = tandem_telemetry::now();
-        let created = self
-            .rooms
-            .create_room(destination, &RoomConfig::default(), now)
-            .await;
-        let info = created.map_err(room_unreachable)?;
+        let info = create_room(
+            &self.rooms,
+            &self.plane,
+            destination,
+            &RoomConfig::default(),
+        )
+        .await?;
         // The room is full if it has reached its limit; 0 means no limit.
         if (1..=info.participants).contains(&info.max_participants) {
             return Err(failed(MoveError::Full));

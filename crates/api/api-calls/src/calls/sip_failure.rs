@@ -37,6 +37,7 @@ pub(super) fn not_placed(unplaced: &Unplaced) -> ApiError {
         Code::PermissionDenied
     } else if is(&[
         ReasonCode::RoomFull,
+        ReasonCode::MetadataLimit,
         ReasonCode::CallsPerDay,
         ReasonCode::MinutesPerDay,
         ReasonCode::CallsAtOnce,

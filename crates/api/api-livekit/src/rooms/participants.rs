@@ -15,8 +15,8 @@ use tandem_api_base::rooms::room_here;
 use tandem_api_base::{ApiError, Code, Outcome};
 use tandem_model::{RoomName, TrackId};
 use tandem_rooms::{
-    Data, ParticipantHandle, ParticipantInfo, ParticipantKind, RpcError, Sender, SubscribeError,
-    UnknownParticipant,
+    Data, ParticipantChange, ParticipantHandle, ParticipantInfo, ParticipantKind, RpcError, Sender,
+    SubscribeError, UnknownParticipant,
 };
 use tandem_wire::{livekit as wire, livekit_rtc as rtc_wire};
 
@@ -73,15 +73,12 @@ impl RoomService {
             check_call_attributes("attributes", &request.attributes, &old.attributes)?;
         }
         let rooms = self.rooms.here();
-        rooms.set_description(&handle, &request.name, &request.metadata);
-        let attributes: Vec<_> = request
-            .attributes
-            .iter()
-            .map(|(name, value)| (&**name, &**value))
-            .collect();
-        if !attributes.is_empty() {
-            rooms.set_attributes(&handle, &attributes);
-        }
+        let change = ParticipantChange {
+            name: &request.name,
+            metadata: &request.metadata,
+            attributes: &request.attributes,
+        };
+        rooms.update_participant(&handle, change)?;
         rooms.report_update(&handle);
         if let Some(permission) = &request.permission {
             rooms.set_permissions(&handle, permissions(permission));
@@ -175,8 +172,7 @@ impl RoomService {
         let changed = self
             .rooms
             .here()
-            .set_room_metadata(&name, &request.metadata)
-            .map_err(|error| ApiError::new(Code::NotFound, error.to_string()))?;
+            .set_room_metadata(&name, &request.metadata)?;
         Ok(room(&changed).into())
     }
 

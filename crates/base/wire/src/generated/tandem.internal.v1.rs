@@ -6726,6 +6726,9 @@ pub struct Elsewhere {
 pub struct Full {
     #[prost(uint32, tag = "1")]
     pub most: u32,
+    /// The cause is the project's limit on metadata, and not the number of participants.
+    #[prost(bool, tag = "2")]
+    pub is_metadata_limit: bool,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Heard {}

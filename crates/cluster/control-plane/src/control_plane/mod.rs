@@ -21,7 +21,7 @@ use tandem_consensus::{
     SchemaLevel, Start, Timing,
 };
 use tandem_dispatch::{ClusterRouting, Matcher, Routing};
-use tandem_model::{ProjectId, Revision};
+use tandem_model::{ProjectId, ProjectLimits, Revision};
 use tandem_peers::Peers;
 use tokio::time::timeout;
 
@@ -217,6 +217,18 @@ impl ControlPlane {
             return root;
         }
         Arc::new(root.of_project(project))
+    }
+
+    /// The limits of a project; `None` for the default project, which has none. A project that this node does not know yet
+    /// has the default limits.
+    #[must_use]
+    pub fn limits_of(&self, project: ProjectId) -> Option<ProjectLimits> {
+        if project.is_default() {
+            return None;
+        }
+        let root = self.inner.consensus.catalog();
+        let known = root.projects().get(project);
+        Some(known.map(|known| known.spec.limits).unwrap_or_default())
     }
 
     /// The matcher of the last applied revision. Hold the guard for one call, not longer.

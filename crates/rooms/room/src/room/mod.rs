@@ -12,6 +12,7 @@ mod media;
 mod moves;
 mod other_party;
 mod report;
+mod size;
 mod subject;
 
 use std::collections::{BTreeSet, VecDeque};
@@ -25,6 +26,7 @@ use tandem_model::{
 
 pub use bridges::BRIDGE_TIMEOUT;
 pub use media::{MAX_TRACKS, PublishError, SubscribeError, UnknownTrack};
+pub use size::ParticipantChange;
 pub use subject::Subject;
 
 use crate::arrivals::Arrivals;
@@ -32,9 +34,9 @@ use crate::dispatch::Dispatches;
 use crate::output::Outputs;
 use crate::participant::Participant;
 use crate::{
-    Departure, Dispatch, EndReason, HaltedRecordings, Lifecycle, Notification, Output,
-    ParticipantInfo, ParticipantKind, Profile, Reception, RemovalReason, RoomInfo, RoomSnapshot,
-    Timeouts, TooManyDispatches, TrackInfo,
+    Departure, Dispatch, EndReason, HaltedRecordings, Lifecycle, MetadataLimit, Notification,
+    Output, ParticipantInfo, ParticipantKind, Profile, Reception, RemovalReason, RoomInfo,
+    RoomSnapshot, Timeouts, TooManyDispatches, TrackInfo,
 };
 
 /// One instance of a room, from creation to end.
@@ -95,6 +97,9 @@ pub enum JoinError {
         "the room has a call that must stay in other regions, or is outside the regions of this call"
     )]
     OutsideResidency,
+    /// The participant, or the room that it would open, has more metadata than its project has left.
+    #[error(transparent)]
+    MetadataLimit(#[from] MetadataLimit),
 }
 
 /// The participant is not in the room.

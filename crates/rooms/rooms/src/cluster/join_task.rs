@@ -736,6 +736,9 @@ impl JoinTask {
                 _sharing: self.local.shared_nodes.add(node.id),
             }))),
             Some(Notice::Elsewhere(elsewhere)) => Ok(JoinReply::Elsewhere(elsewhere.node)),
+            Some(Notice::Full(full)) if full.is_metadata_limit => Ok(JoinReply::Refused(
+                RoomEvent::NotEntered(NotEntered::MetadataLimit),
+            )),
             Some(Notice::Full(_)) => {
                 Ok(JoinReply::Refused(RoomEvent::NotEntered(NotEntered::Full)))
             }

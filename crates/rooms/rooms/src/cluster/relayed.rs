@@ -104,7 +104,14 @@ impl Entry {
 
 fn refusal(error: &JoinError) -> Notice {
     match *error {
-        JoinError::Full { most } => Notice::Full(wire::Full { most }),
+        JoinError::Full { most } => Notice::Full(wire::Full {
+            most,
+            is_metadata_limit: false,
+        }),
+        JoinError::MetadataLimit(_) => Notice::Full(wire::Full {
+            most: 0,
+            is_metadata_limit: true,
+        }),
         JoinError::IdentityTaken => Notice::IdentityTaken(wire::Done {}),
         JoinError::OutsideResidency => Notice::OutsideResidency(wire::Done {}),
     }

@@ -18,7 +18,9 @@ use tracing::Instrument as _;
 use super::locator::{Goal, Location, Purpose, RoomNode};
 use super::service::ELSEWHERE;
 use super::{Cluster, LocalNode, REQUEST_TIMEOUT, from_wire, to_wire};
-use crate::{ChangedCalls, NoSuchRoom, ParticipantInfo, RoomInfo, UnknownParticipant};
+use crate::{
+    ChangedCalls, MetadataLimit, NoSuchRoom, ParticipantInfo, RoomInfo, UnknownParticipant,
+};
 
 /// Redirects followed from one node to another.
 const MAX_REDIRECTS: usize = 3;
@@ -103,7 +105,7 @@ impl Cluster {
         name: &RoomName,
         config: &RoomConfig,
         at: Timestamp,
-    ) -> Result<RoomInfo, NodeUnreachable> {
+    ) -> Result<Result<RoomInfo, MetadataLimit>, NodeUnreachable> {
         let (local, mut node) = match self.holder_for(name, Purpose::Open).await? {
             Holder::Here => return Ok(self.rooms.create_and_flush(name, config, at).await),
             Holder::There(local, node) => (local, node),
@@ -111,7 +113,12 @@ impl Cluster {
         };
         for _ in 0..=MAX_REDIRECTS {
             let status = match local.create_at(&node, name, config, at).await {
-                Ok(info) => return Ok(info),
+                Ok(info) => return Ok(Ok(info)),
+                Err(status)
+                    if status.code() == Code::ResourceExhausted && !name.project().is_default() =>
+                {
+                    return Ok(Err(self.rooms.metadata_limit(name.project())));
+                }
                 Err(status) => status,
             };
             let named = redirect_target(&status).and_then(|id| local.view().node(id).cloned());

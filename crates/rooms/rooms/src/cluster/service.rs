@@ -262,7 +262,11 @@ impl wire::rooms_server::Rooms for Service {
         let at = Timestamp {
             unix_nanos: request.at_unix_nanos,
         };
-        let info = self.rooms.create_and_flush(&room, &config, at).await;
+        let info = self
+            .rooms
+            .create_and_flush(&room, &config, at)
+            .await
+            .map_err(|limit| Status::resource_exhausted(limit.to_string()))?;
         Ok(Response::new(to_wire::room(&info)))
     }
 

@@ -9,18 +9,21 @@ use tandem_model::{
 };
 use tandem_room::{Dispatch, Room, RoomSnapshot, TooManyDispatches};
 
-use super::{Rooms, locked};
+use super::{ChangeError, NoSuchRoom, Rooms, locked};
 use crate::{ChangedRooms, RoomEvent};
 
 impl Rooms {
-    /// Requests an agent for a room; `None` if the room does not exist.
-    #[must_use]
-    pub fn add_dispatch(
-        &self,
-        name: &RoomName,
-        dispatch: Dispatch,
-    ) -> Option<Result<(), TooManyDispatches>> {
-        self.change(name, |room| room.update(|room| add(room, dispatch)))
+    /// Requests an agent for a room.
+    ///
+    /// # Errors
+    /// [`ChangeError`].
+    pub fn add_dispatch(&self, name: &RoomName, dispatch: Dispatch) -> Result<(), ChangeError> {
+        self.change(name, |room| {
+            let growth = room.state().growth_by_dispatch(&dispatch.agent);
+            self.shared.budget.check(name.project(), growth)?;
+            Ok(room.update(|room| add(room, dispatch))?)
+        })
+        .ok_or(NoSuchRoom)?
     }
 
     /// Withdraws a request for an agent.

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use tandem_model::{RoomConfig, RoomName, Timestamp};
-use tandem_room::RoomInfo;
+use tandem_room::{MetadataLimit, RoomInfo};
 
 use super::Rooms;
 use crate::join::ParticipantHandle;
@@ -42,11 +42,11 @@ impl Rooms {
         name: &RoomName,
         config: &RoomConfig,
         at: Timestamp,
-    ) -> RoomInfo {
-        let info = self.create_room(name, config, at);
+    ) -> Result<RoomInfo, MetadataLimit> {
+        let info = self.create_room(name, config, at)?;
         if let Some(observer) = self.observer_of(name) {
             observer.flush().await;
         }
-        info
+        Ok(info)
     }
 }

@@ -1,7 +1,8 @@
+use tandem_model::ProjectLimits;
 use tandem_rtp_io::{LegId, MixId};
 
 use super::*;
-use crate::{ParticipantKind, ParticipantSink, Replaces, RoomEvent};
+use crate::{ParticipantChange, ParticipantKind, ParticipantSink, Replaces, RoomEvent};
 
 /// Records the calls to the media engine and the events of participants, in order.
 #[derive(Default)]
@@ -178,7 +179,9 @@ fn created_room_enforces_limit_and_timeout() {
         max_participants: 1,
         ..RoomConfig::default()
     };
-    rooms.create_room(&name("r"), &config, Timestamp::default());
+    rooms
+        .create_room(&name("r"), &config, Timestamp::default())
+        .expect("created");
     let handle = rooms
         .join(caller("r", "a", 1, &notes))
         .expect("joined")
@@ -265,4 +268,66 @@ fn caller_replaces_only_one_of_the_same_origin() {
     assert_eq!(join(1, "carrier"), Ok(()));
     assert_eq!(join(2, "stranger"), Err(JoinError::IdentityTaken));
     assert_eq!(join(3, "carrier"), Ok(()));
+}
+
+#[test]
+fn metadata_limit_binds_every_way_in() {
+    let (rooms, notes) = registry();
+    rooms.set_limits(|_| {
+        Some(ProjectLimits {
+            metadata_megabytes: 1,
+            ..ProjectLimits::default()
+        })
+    });
+    let limit = MetadataLimit { megabytes: 1 };
+    let [full, desk] =
+        ["full", "desk"].map(|room| name(room).in_project(ProjectId::from_random(1)));
+    let text = "a".repeat(1 << 20);
+    let config = RoomConfig {
+        metadata: text.as_str().into(),
+        ..RoomConfig::default()
+    };
+    let create = |room: &RoomName| {
+        rooms
+            .create_room(room, &config, Timestamp::default())
+            .map(drop)
+    };
+    assert_eq!([create(&full), create(&desk)], [Ok(()), Err(limit)]);
+    assert_eq!(
+        create(&name("full").in_project(ProjectId::from_random(2))),
+        Ok(())
+    );
+
+    let small = Join {
+        room: desk.clone(),
+        ..caller("desk", "a", 1, &notes)
+    };
+    let opening = Join {
+        room_config: Some(Box::new(config.clone())),
+        ..small.clone()
+    };
+    let large = Join {
+        metadata: text.as_str().into(),
+        ..small.clone()
+    };
+    assert_eq!(rooms.join(opening), Err(limit.into()));
+    assert_eq!(rooms.join(large.clone()), Err(limit.into()));
+    let handle = rooms.join(small).expect("an ordinary call fits").handle;
+
+    let attributes = [("notes".to_owned(), "a".repeat(10_000))].into();
+    let change = ParticipantChange {
+        name: "",
+        metadata: "",
+        attributes: &attributes,
+    };
+    assert_eq!(rooms.update_participant(&handle, change), Err(limit));
+    assert_eq!(rooms.set_room_metadata(&desk, "a"), Err(limit.into()));
+
+    rooms.delete_room(&full).expect("deleted");
+    assert_eq!(rooms.update_participant(&handle, change), Ok(()));
+    let continued = Join {
+        former_room: rooms.saved(&desk),
+        ..large
+    };
+    assert!(rooms.join(continued).is_ok());
 }

@@ -214,7 +214,7 @@ fn every_node_answers_client_requests() {
     };
     let at = Timestamp { unix_nanos: 5 };
     let made = near.block_on(near.cluster.create_room(&name, &config, at));
-    assert_eq!(&*made.expect("made").metadata, "about");
+    assert_eq!(&*made.expect("answered").expect("made").metadata, "about");
     assert_eq!(rooms_of(&nodes), [0, 1], "on the node that has claimed it");
 
     let mut phone = ToneParticipant::call(near, &name, "caller", Codec::Pcmu, 440.0).joined();

@@ -44,7 +44,7 @@ use tandem_api_base::rooms::check_room_limit;
 use tandem_control_plane::ControlPlane;
 use tandem_model::{ReasonCode, Residency, Role, RoomName};
 use tandem_rooms::{
-    Client, ClientFeatures, Cluster, EntryNode, Join, ParticipantInfo, ParticipantKind,
+    Client, ClientFeatures, Cluster, EntryNode, Join, JoinError, ParticipantInfo, ParticipantKind,
     ParticipantSink, PeerId, Replaces, Rtc,
 };
 use tandem_tasks::CancellationToken;
@@ -347,20 +347,18 @@ impl Signal {
             room_config,
             ..join(joiner, &request, peers.receiving(), sink.clone())
         };
-        let joined = rooms.join_through(entry, entry_node);
-        let joined = joined
-            .map_err(|error| error.to_string())
+        let (joined, own) = rooms
+            .join_through(entry, entry_node)
+            .map_err(|error| join_refusal(&error))
             .and_then(|joined| {
-                let own = rooms
-                    .participant_of(&joined.handle)
-                    .ok_or("the participant was removed at once")?;
+                let own = rooms.participant_of(&joined.handle).ok_or_else(|| {
+                    let text = "the participant was removed at once";
+                    (StatusCode::SERVICE_UNAVAILABLE, text.to_owned())
+                })?;
                 Ok((joined, own))
-            });
-        let (joined, own) = joined.map_err(|text| {
+            })
             // No `Session` exists yet whose drop would close the connections.
-            peers.close(&rtc);
-            (StatusCode::SERVICE_UNAVAILABLE, text)
-        })?;
+            .inspect_err(|_| peers.close(&rtc))?;
         self.remember(&own, &joined.handle.room, key, events);
         let is_agent = own.kind == ParticipantKind::Agent;
         Ok(Session {
@@ -489,6 +487,16 @@ impl Signal {
     fn sessions(&self) -> MutexGuard<'_, HashMap<Box<str>, RunningSession>> {
         lock(&self.sessions)
     }
+}
+
+fn join_refusal(error: &JoinError) -> Refusal {
+    let status = match error {
+        JoinError::MetadataLimit(_) => StatusCode::TOO_MANY_REQUESTS,
+        JoinError::Full { .. } | JoinError::IdentityTaken | JoinError::OutsideResidency => {
+            StatusCode::SERVICE_UNAVAILABLE
+        }
+    };
+    (status, error.to_string())
 }
 
 /// Builds the request for the room from a client's token and its `JoinRequest`.

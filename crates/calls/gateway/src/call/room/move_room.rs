@@ -171,7 +171,9 @@ fn change_room(
             RoomParticipant::Local(joined.handle)
         }
         Entering::Now(Err(JoinError::OutsideResidency)) => return Err(MoveError::OutsideRegions),
-        Entering::Now(Err(JoinError::Full { .. } | JoinError::IdentityTaken)) => {
+        Entering::Now(Err(
+            JoinError::Full { .. } | JoinError::IdentityTaken | JoinError::MetadataLimit(_),
+        )) => {
             return Err(MoveError::Full);
         }
         Entering::Later(handle) => {

@@ -7,8 +7,8 @@ use tandem_api_base::messages::from_wire::track_source;
 use tandem_api_base::messages::limits::{MAX_NAME_LEN, check_own_attributes, check_participant};
 use tandem_model::TrackId;
 use tandem_rooms::{
-    Audience, Departure, Description, MediaKind, OpusOptions, PeerCommand, TrackFeatures,
-    TrackHeader, TrackInfo, TrackKind, TrackPermission,
+    Audience, Departure, Description, MediaKind, OpusOptions, ParticipantChange, PeerCommand,
+    TrackFeatures, TrackHeader, TrackInfo, TrackKind, TrackPermission,
 };
 use tandem_telemetry::instruments::{WebrtcLimit, webrtc_limited};
 use tandem_wire::livekit::{AudioTrackFeature, DisconnectReason, TrackType};
@@ -286,19 +286,18 @@ impl Session {
         let current = self.rooms.attributes(&self.handle).unwrap_or_default();
         let is_allowed = self.own.permissions.can_update_metadata
             && check_own_attributes(self.own.kind, attributes, &current).is_ok();
+        let change = ParticipantChange {
+            name,
+            metadata,
+            attributes,
+        };
         let reason = if !is_allowed {
             Reason::NotAllowed
-        } else if check_participant(name, metadata, attributes, &current).is_err() {
+        } else if check_participant(name, metadata, attributes, &current).is_err()
+            || self.rooms.update_participant(&self.handle, change).is_err()
+        {
             Reason::LimitExceeded
         } else {
-            if !name.is_empty() || !metadata.is_empty() {
-                self.rooms.set_description(&self.handle, name, metadata);
-            }
-            if !attributes.is_empty() {
-                let pairs = attributes.iter().map(|(name, value)| (&**name, &**value));
-                self.rooms
-                    .set_attributes(&self.handle, &pairs.collect::<Vec<_>>());
-            }
             Reason::Ok
         };
         response(
