@@ -15,7 +15,7 @@ where
     T: Send + 'static,
 {
     let service = service.clone();
-    tokio::task::spawn_blocking(move || work(&service))
+    tandem_tasks::run_blocking(move || work(&service))
         .await
         .map_err(|error| ApiError::new(Code::Internal, error.to_string()))
 }

@@ -11,8 +11,7 @@ use rsa::pkcs8::{DecodePrivateKey as _, EncodePrivateKey as _, EncodePublicKey a
 use rsa::rand_core::OsRng;
 use tandem_control_plane::Vault;
 use tandem_model::WebhookKey;
-use tandem_tasks::lock;
-use tokio::task::spawn_blocking;
+use tandem_tasks::{lock, run_blocking};
 
 use crate::{ApiError, Code};
 
@@ -39,7 +38,7 @@ impl SigningKeyGenerator {
         let kept = Arc::clone(&self.0);
         let vault = vault.clone();
         // The search for primes takes too long for a thread of the runtime.
-        spawn_blocking(move || {
+        run_blocking(move || {
             // Concurrent requests wait here for the same keys.
             let mut kept = lock(&kept);
             match &*kept {

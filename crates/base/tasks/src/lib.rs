@@ -1,13 +1,14 @@
 //! Runs the background tasks of a node, so that each has a name and an owner, and ends at shutdown.
 //!
 //! Read [`TaskGroup`] first. [`Backoff`] spaces retries, [`coarse_sleep`] paces periodic checks, and [`lock`] takes a
-//! mutex. [`supervise`] ends a node whose critical task has panicked.
+//! mutex. [`supervise`] ends a node whose critical task has panicked. A [`ProcessorShare`] bounds the threads that one owner occupies.
 //! The SIP and media threads are not tasks, and have owners of their own.
 
 mod backoff;
 mod coarse;
 mod group;
 mod panics;
+mod processor_share;
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
@@ -17,6 +18,7 @@ pub use group::{Spawner, TaskGroup};
 pub use panics::{
     CriticalPanic, catch_panic, count_panics, critical_panic, panic_count, stop_on_panic, supervise,
 };
+pub use processor_share::{ProcessorShare, run_blocking};
 pub use tokio_util::sync::CancellationToken;
 
 /// Locks a mutex even if a thread has panicked with it, because one panic must not make every later use of the mutex

@@ -19,6 +19,7 @@ use tandem_telemetry::instruments::ApiRequest;
 use tandem_telemetry::spans;
 
 use super::route::{RequestLine, Route};
+use super::shares::ProjectShares;
 use super::{Effect, Invocation, Method, MethodTable, ServedBy, Serving};
 use crate::auth::Caller;
 use crate::call_scope::CallScope;
@@ -46,6 +47,7 @@ pub struct Dispatcher {
     forwarder: Forwarder,
     rooms: Cluster,
     scope: CallScope,
+    shares: ProjectShares,
     usual_timeout: Duration,
 }
 
@@ -99,6 +101,7 @@ impl Dispatcher {
             forwarder: handles.forwarder.clone(),
             rooms: handles.rooms.clone(),
             scope: handles.call_scope.clone(),
+            shares: ProjectShares::default(),
             usual_timeout,
         }
     }
@@ -189,10 +192,14 @@ impl Dispatcher {
         let (service, label) = entry.method.name;
         let metric = ApiRequest::begin(service, label);
         let here = |request| self.serve_here(entry, name, request);
-        let served = self
-            .forwarder
-            .serve((service, name), entry.method.time_limit, request, here)
-            .await;
+        let served = match self.shares.admit(entry.method, &request) {
+            Ok(_permit) => {
+                self.forwarder
+                    .serve((service, name), entry.method.time_limit, request, here)
+                    .await
+            }
+            Err(error) => Err(error),
+        };
         metric.answered(code_of(&served));
         log_outcome(entry.method, &served, false);
         served
@@ -219,7 +226,9 @@ impl Dispatcher {
             scope: &self.scope,
         };
         let table = &*tables[entry.table];
-        let serving = table.serve(entry.row, invocation);
+        let serving = self
+            .shares
+            .confine(&context.caller, table.serve(entry.row, invocation));
         match entry.method.served_by {
             ServedBy::AnyNode | ServedBy::Internal => serving.await,
             ServedBy::Leader => self.commands.decide_here(context, serving).await,
@@ -251,14 +260,12 @@ impl Dispatcher {
         }
         let mut request = invocation.request.clone();
         request.context.has_no_host = true;
-        table
-            .serve(
-                row,
-                Invocation {
-                    request: &request,
-                    ..invocation
-                },
-            )
+        let invocation = Invocation {
+            request: &request,
+            ..invocation
+        };
+        self.shares
+            .confine(&request.context.caller, table.serve(row, invocation))
             .await
     }
 

@@ -10,6 +10,7 @@ mod json;
 mod method;
 pub mod rest;
 pub mod route;
+mod shares;
 
 use futures::future::BoxFuture;
 

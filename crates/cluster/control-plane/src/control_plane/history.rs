@@ -7,7 +7,7 @@ use tandem_catalog::{Catalog, Envelope};
 use tandem_consensus::history::History;
 use tandem_consensus::{Backup, JournalError};
 use tandem_model::{EventId, Revision};
-use tokio::task::spawn_blocking;
+use tandem_tasks::run_blocking;
 
 use super::ControlPlane;
 use crate::Changes;
@@ -27,7 +27,7 @@ impl ControlPlane {
     {
         let consensus = self.consensus().clone();
         let project = self.project;
-        let read = spawn_blocking(move || query(&consensus.history()?.of_project(project))).await;
+        let read = run_blocking(move || query(&consensus.history()?.of_project(project))).await;
         read.map_err(|error| JournalError::Disk(io::Error::other(error)))?
     }
 
@@ -82,7 +82,7 @@ impl ControlPlane {
         limit: usize,
     ) -> Result<Vec<(Revision, Envelope)>, JournalError> {
         let consensus = self.inner.consensus.clone();
-        let read = spawn_blocking(move || consensus.journal(from, limit)).await;
+        let read = run_blocking(move || consensus.journal(from, limit)).await;
         read.unwrap_or_else(|error| Err(JournalError::Disk(io::Error::other(error))))
     }
 
