@@ -76,6 +76,17 @@ pub fn check_active(plane: &ControlPlane, project: ProjectId) -> Result<(), ApiE
     check_state(state_of(plane, project)?)
 }
 
+/// Like [`check_active`], for a WebSocket that live calls depend on. Those go on while their project is suspended.
+///
+/// # Errors
+/// `not_found` for an unknown project, and `permission_denied` for a closed one.
+pub fn check_not_closed(plane: &ControlPlane, project: ProjectId) -> Result<(), ApiError> {
+    match state_of(plane, project)? {
+        ProjectState::Active | ProjectState::Suspended => Ok(()),
+        state @ ProjectState::Closed => check_state(state),
+    }
+}
+
 fn state_of(plane: &ControlPlane, project: ProjectId) -> Result<ProjectState, ApiError> {
     if project.is_default() {
         return Ok(ProjectState::Active);

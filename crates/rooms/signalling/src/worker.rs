@@ -22,7 +22,7 @@ use serde::Deserialize;
 use serde_json::Value;
 use tandem_api_base::Handles;
 use tandem_api_base::messages::limits::MAX_NAME_LEN;
-use tandem_api_base::projects::check_active;
+use tandem_api_base::projects::check_not_closed;
 use tandem_control_plane::ControlPlane;
 use tandem_membership::nodes::Nodes;
 use tandem_model::{ApiKeyId, WorkerId};
@@ -169,7 +169,9 @@ pub(crate) async fn connect(
     else {
         return (StatusCode::UNAUTHORIZED, "permissions denied").into_response();
     };
-    if let Err(error) = check_active(&workers.plane, ApiKeyId::project_of(&key)) {
+    // The live calls of a suspended project may be at any node, or not restored yet. So its workers are accepted, and the
+    // room's node decides about each agent.
+    if let Err(error) = check_not_closed(&workers.plane, ApiKeyId::project_of(&key)) {
         return (error.code.status(), error.message).into_response();
     }
     limited(upgrade).on_upgrade(async move |socket| {

@@ -334,9 +334,12 @@ fn suspension_spares_live_calls_and_closing_does_not() {
         ann.ask(ROOMS, "ListRooms", &json!({})).1["meta"]["reason"],
         "project-suspended"
     );
-    for path in ["/rtc", "/agent"] {
-        assert!(ann.connect(path).is_err_and(|error| error.contains("403")));
-    }
+    assert!(
+        ann.connect("/rtc")
+            .is_err_and(|error| error.contains("403"))
+    );
+    // The live call still needs its agent.
+    offer(&mut ann.worker());
     ann.change(&json!({"state": "active"}));
     assert_eq!(ann.participants().len(), 1);
 

@@ -38,7 +38,7 @@ use tandem_api_base::auth::Keys;
 use tandem_api_base::call_scope::CallScope;
 use tandem_api_base::key_lookup::KeyLookup;
 use tandem_api_base::keys::{KeyLease, KeyLeases};
-use tandem_api_base::projects::check_active;
+use tandem_api_base::projects::{check_active, check_not_closed};
 use tandem_api_base::revoked_tokens::is_revoked;
 use tandem_api_base::rooms::check_room_limit;
 use tandem_control_plane::ControlPlane;
@@ -208,8 +208,6 @@ impl Signal {
             let text = "this token has been revoked: ask for a new one";
             return Err((StatusCode::UNAUTHORIZED, text.to_owned()));
         }
-        check_active(&self.plane, joiner.room.project())
-            .map_err(|error| (error.code.status(), error.message))?;
         let now = Instant::now();
         let allowance = self.budgets.admit(&joiner.room, &joiner.identity, now).map_err(|wait| {
             // Rounded up, so that a client which waits this long is admitted.
@@ -220,6 +218,7 @@ impl Signal {
         // Decoded only after the admission, because inflating up to 1 MiB is work that the budget must limit.
         let request = request()?;
         allowance.spend(Resource::Signalling, request.message.encoded_len(), now);
+        self.check_project(&joiner, &request.message)?;
         joiner.check(&request.message)?;
         Ok(Admitted {
             claims: parsed,
@@ -274,9 +273,39 @@ impl Signal {
                 joiner: Box::new(admitted.joiner),
             });
         }
+        self.check_active_or_in_call(&admitted.joiner.room)?;
         self.check_room_limit(&admitted.joiner.room)?;
         let session = self.join(admitted, client, entry_node, media_node)?;
         Ok(Accepted::Joined(Box::new(session)))
+    }
+
+    /// A suspended project admits only agents, and clients that resume their sessions.
+    fn check_project(&self, joiner: &Joiner, request: &wire::JoinRequest) -> Result<(), Refusal> {
+        let project = joiner.room.project();
+        let checked = if request.reconnect || joiner.kind == ParticipantKind::Agent {
+            check_not_closed(&self.plane, project)
+        } else {
+            check_active(&self.plane, project)
+        };
+        checked.map_err(|error| (error.code.status(), error.message))
+    }
+
+    /// A suspended project can still sign tokens for agents, so these join only rooms that have a call, or await one
+    /// from another node.
+    fn check_active_or_in_call(&self, room: &RoomName) -> Result<(), Refusal> {
+        let Err(error) = check_active(&self.plane, room.project()) else {
+            return Ok(());
+        };
+        let has_call = self.rooms.here().snapshot(room).is_some_and(|room| {
+            room.participants
+                .iter()
+                .chain(&room.expected)
+                .any(|one| one.kind == ParticipantKind::Sip)
+        });
+        if has_call {
+            return Ok(());
+        }
+        Err((error.code.status(), error.message))
     }
 
     /// Only this node's rooms count, because a join must not wait for other regions.
