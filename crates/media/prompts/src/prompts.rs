@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use moka::future::Cache;
 use tandem_http_client::HttpClient;
-use tandem_model::CallbackUrl;
+use tandem_model::{CallbackUrl, ProjectId};
 use tandem_pools::{Permit, Pool, PoolKind};
 use tokio::time::{sleep, timeout};
 
@@ -37,7 +37,7 @@ struct Inner {
     http: Arc<HttpClient>,
     service: Option<SpeechService>,
     sounds: Sounds,
-    /// By a hash of the URL.
+    /// By a hash of the project and the URL, so that each project has a private cache (RFC 9111 §1).
     files: Cache<SoundKey, KnownFile>,
     loads: Pool,
     loads_by_server: Pool,
@@ -106,16 +106,18 @@ impl Prompts {
         })
     }
 
-    /// Fetches WAV or MP3 from a URL that an API client or its application has chosen.
+    /// Fetches WAV or MP3 from a URL that an API client or its application has chosen. A response is reused only within
+    /// its project.
     ///
     /// # Errors
     /// [`PromptError`].
     pub async fn fetch(
         &self,
         url: &CallbackUrl,
+        project: ProjectId,
         owner: &str,
     ) -> Result<Arc<LoadedSound>, PromptError> {
-        within(LOAD_TIMEOUT, self.fetch_unless_fresh(url, owner)).await
+        within(LOAD_TIMEOUT, self.fetch_unless_fresh(url, project, owner)).await
     }
 
     /// Decodes WAV or MP3 that this node has read.
@@ -135,6 +137,7 @@ impl Prompts {
     async fn fetch_unless_fresh(
         &self,
         url: &CallbackUrl,
+        project: ProjectId,
         owner: &str,
     ) -> Result<Arc<LoadedSound>, PromptError> {
         let Inner {
@@ -143,7 +146,7 @@ impl Prompts {
             files,
             ..
         } = &*self.0;
-        let url_key = SoundKey::new("url", url.to_string().as_bytes());
+        let url_key = SoundKey::new("url", format!("{project} {url}").as_bytes());
         let known = self.known(url_key).await;
         if let Some((file, sound)) = &known
             && file.is_fresh(Instant::now())

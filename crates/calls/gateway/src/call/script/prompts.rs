@@ -135,7 +135,12 @@ async fn load(
         Prompt::Text(text) => return services.prompts.speak(text, owner).await,
         Prompt::File(url) => match recordings::read_own(url, &listener.call, services).await {
             Some(file) => services.prompts.decode(file, owner).await?,
-            None => services.prompts.fetch(url, owner).await?,
+            None => {
+                services
+                    .prompts
+                    .fetch(url, listener.call.project(), owner)
+                    .await?
+            }
         },
         Prompt::Music | Prompt::Beep => return Err(PromptError::Internal),
     };
