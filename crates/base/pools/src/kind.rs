@@ -25,6 +25,8 @@ kinds! {
     Watchers = "Readers of `Watch`, of `WatchCalls`, and of `WatchGateways`", "The API key or person", "256 each", "`resource_exhausted`";
     SignIns = "Requests to the identity provider", "The client's address, with the step of the sign-in", "128", "429";
     SipLookups = "DNS look-ups of SIP servers", "The name; the API key if its request has chosen the name", "1,024", "The call is not placed";
+    TrunkLookups = "DNS look-ups for the OPTIONS and REGISTER of trunks", "The project, which gets at most 16", "512", "The look-up waits";
+    Probes = "OPTIONS to trunks without a response yet", "The project, which gets at most 64", "4,096", "The request waits";
     EmergencyPorts = "RTP ports of emergency calls", "The account and its project, which each get at most half", "`rtp.ports`", "503 with `no-port`";
 }
 

@@ -39,7 +39,10 @@ impl CallSource {
             return Some(login);
         }
         let catalog = services.plane.catalog_of(self.project);
-        let kept = shared.trunk_monitor().trunk_at(self.peer).cloned();
+        let kept = shared
+            .trunk_monitor()
+            .trunk_at(self.project, self.peer)
+            .cloned();
         let mut trunks = catalog.outbound_trunks();
         let provider = trunks.find(|trunk| {
             let (host, _) = host_and_port(&trunk.spec.address);

@@ -8,7 +8,8 @@ use std::net::IpAddr;
 
 use ahash::HashMap;
 use rustix::process::{Resource, getrlimit};
-use tandem_limits::{Shares, Source};
+use tandem_limits::{ProjectShares, Shares, Source, units_to_leave};
+use tandem_model::ProjectId;
 
 use crate::Config;
 
@@ -26,6 +27,9 @@ pub(crate) struct ConnectionShares {
     /// A peer that has become known moves to `known` when its connection would be closed.
     strangers: Shares<u64>,
     stranger_count: usize,
+    /// The connections that this node has opened for customers.
+    projects: HashMap<u64, ProjectId>,
+    project_shares: ProjectShares,
     max: usize,
     max_of_strangers: usize,
     max_per_stranger: usize,
@@ -40,6 +44,24 @@ impl ConnectionShares {
             max_per_stranger: config.max_connections_per_source,
             ..Self::default()
         }
+    }
+
+    /// Counts a connection that this node opens, unless its project has its share. A customer can name any number of
+    /// servers, so the shares of sources do not bound it. [`Self::insert`] follows.
+    pub(crate) fn admit_own(&mut self, id: u64, project: ProjectId) -> bool {
+        if project.is_default() {
+            return true;
+        }
+        let held = self.project_shares.count(project);
+        // Strangers give way, so their connections count as free.
+        let free = (self.max + self.stranger_count).saturating_sub(self.peers.len());
+        // The first one may displace a connection of the largest source, like that of any newcomer.
+        if held > 0 && free <= units_to_leave(held, self.max) {
+            return false;
+        }
+        self.projects.insert(id, project);
+        self.project_shares.add(project);
+        true
     }
 
     /// Adds a connection. Returns a connection that must be closed for it, which may be the new one.
@@ -96,6 +118,9 @@ impl ConnectionShares {
     }
 
     pub(crate) fn remove(&mut self, id: u64) {
+        if let Some(project) = self.projects.remove(&id) {
+            self.project_shares.remove(project);
+        }
         if let Some(source) = self.peers.remove(&id).map(Source::from) {
             self.known.remove(source, id);
             self.stranger_count -= usize::from(self.strangers.remove(source, id));
@@ -157,5 +182,21 @@ mod tests {
     #[test]
     fn strangers_leave_descriptors() {
         assert_eq!(closed(&[1, 2, 3, 9], 2), [0]);
+    }
+
+    #[test]
+    fn servers_of_one_project_leave_connections() {
+        let [ann, bob] = [1, 2].map(ProjectId::from_random);
+        let mut shares = ConnectionShares {
+            max: 16,
+            ..ConnectionShares::default()
+        };
+        let mut connect = |host: u8, project| {
+            let peer = IpAddr::from([192, 0, 2, host]);
+            shares.admit_own(host.into(), project)
+                && shares.insert(host.into(), peer, |_| true).is_none()
+        };
+        assert_eq!((0..20).filter(|host| connect(*host, bob)).count(), 14);
+        assert!(connect(20, ann));
     }
 }

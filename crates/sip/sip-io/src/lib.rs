@@ -21,6 +21,7 @@ mod listener;
 mod local;
 mod names;
 mod overload;
+mod peer_projects;
 mod received;
 mod resolver;
 mod routing;

@@ -3,10 +3,12 @@
 
 use std::net::{IpAddr, SocketAddr};
 
-use tandem_sip_proto::locate::Abilities;
+use tandem_model::ProjectId;
+use tandem_sip_proto::locate::{Abilities, Target};
 use tandem_sip_proto::{Flow, OwnPort, PeerName, Transport};
 
 use crate::names::PeerNames;
+use crate::peer_projects::PeerProjects;
 use crate::{Advertised, Listener, host};
 
 /// The local side of outbound requests: listeners and advertised addresses.
@@ -16,6 +18,7 @@ pub struct Locals {
     advertised: Advertised,
     /// The host names expected in peers' certificates; `None` if TLS is not used for outbound requests.
     names: Option<PeerNames>,
+    projects: PeerProjects,
 }
 
 impl Locals {
@@ -26,6 +29,7 @@ impl Locals {
             listeners: listeners.to_vec(),
             advertised,
             names: None,
+            projects: PeerProjects::new(),
         }
     }
 
@@ -33,6 +37,21 @@ impl Locals {
     pub(crate) fn with_tls_names(self, names: PeerNames) -> Self {
         let names = Some(names);
         Self { names, ..self }
+    }
+
+    pub(crate) fn projects(&self) -> PeerProjects {
+        self.projects.clone()
+    }
+
+    /// Lets the connection to a target, and its TLS name, count for a project.
+    pub(crate) fn note_use(&self, project: ProjectId, target: &Target, name: &str) {
+        // Also for UDP, because a large request is sent over TCP (RFC 3261 §18.1.1).
+        self.projects.insert(target.address, project);
+        if let Some(names) = &self.names
+            && target.transport == Transport::Tls
+        {
+            names.claim(name, project);
+        }
     }
 
     /// The transports and IP families for outbound requests: UDP before TCP before TLS.

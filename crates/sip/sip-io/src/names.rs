@@ -1,10 +1,13 @@
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex};
 
+use tandem_limits::Shares;
+use tandem_model::ProjectId;
 use tandem_sip_proto::PeerName;
 use tandem_tasks::lock;
 
-/// The most names to remember. Beyond that, the oldest is forgotten; it gets another number when it is used again.
+/// The most names to remember. Beyond that, the project with the most names loses its oldest, which
+/// gets another number when it is used again.
 const KNOWN_NAMES: usize = 4096;
 
 /// Assigns numbers to the host names expected in the TLS certificates of peers, so that a `Flow` needs no string.
@@ -15,8 +18,27 @@ pub(crate) struct PeerNames(Arc<Mutex<Known>>);
 #[derive(Default, Debug)]
 struct Known {
     by_number: BTreeMap<u32, Arc<str>>,
-    by_name: HashMap<Arc<str>, u32>,
+    by_name: HashMap<Arc<str>, (u32, ProjectId)>,
+    shares: Shares<u32, ProjectId>,
     last: u32,
+}
+
+impl Known {
+    fn insert(&mut self, name: Arc<str>, project: ProjectId) -> Option<PeerName> {
+        let number = self.last.checked_add(1)?;
+        if self.by_number.len() >= KNOWN_NAMES
+            && let Some((owner, oldest)) = self.shares.largest()
+            && let Some(forgotten) = self.by_number.remove(&oldest)
+        {
+            self.shares.remove(owner, oldest);
+            self.by_name.remove(&forgotten);
+        }
+        self.last = number;
+        self.shares.insert(project, number);
+        self.by_number.insert(number, Arc::clone(&name));
+        self.by_name.insert(name, (number, project));
+        Some(PeerName(number))
+    }
 }
 
 impl PeerNames {
@@ -24,20 +46,25 @@ impl PeerNames {
     pub(crate) fn number(&self, name: &str) -> Option<PeerName> {
         let name = name.to_ascii_lowercase();
         let mut known = lock(&self.0);
-        if let Some(number) = known.by_name.get(&*name) {
+        if let Some((number, _)) = known.by_name.get(&*name) {
             return Some(PeerName(*number));
         }
-        let number = known.last.checked_add(1)?;
-        if known.by_number.len() >= KNOWN_NAMES
-            && let Some((_, oldest)) = known.by_number.pop_first()
-        {
-            known.by_name.remove(&oldest);
+        known.insert(name.into(), ProjectId::DEFAULT)
+    }
+
+    /// Counts a name for a project. A name that several projects use counts for the default project.
+    pub(crate) fn claim(&self, name: &str, project: ProjectId) {
+        let name = name.to_ascii_lowercase();
+        let known = &mut *lock(&self.0);
+        let Some((number, owner)) = known.by_name.get_mut(&*name) else {
+            known.insert(name.into(), project);
+            return;
+        };
+        if *owner != project && !owner.is_default() {
+            known.shares.remove(*owner, *number);
+            *owner = ProjectId::DEFAULT;
+            known.shares.insert(*owner, *number);
         }
-        let name: Arc<str> = name.into();
-        known.last = number;
-        known.by_number.insert(number, Arc::clone(&name));
-        known.by_name.insert(name, number);
-        Some(PeerName(number))
     }
 
     /// The name for a number. `None` if it has been forgotten.
@@ -64,5 +91,20 @@ mod tests {
         assert_eq!(names.name(first), None);
         assert_eq!(names.name(PeerName::NONE), None);
         assert_ne!(names.number("one.example"), Some(first));
+    }
+
+    #[test]
+    fn names_of_one_project_displace_no_others() {
+        let [ann, bob] = [1, 2].map(ProjectId::from_random);
+        let names = PeerNames::default();
+        names.claim("carrier.example", bob);
+        let anns = ["carrier.example", "pbx.example"].map(|name| {
+            names.claim(name, ann);
+            names.number(name).expect("numbers are left")
+        });
+        for number in 0..KNOWN_NAMES {
+            names.claim(&format!("{number}.example"), bob);
+        }
+        assert!(anns.iter().all(|number| names.name(*number).is_some()));
     }
 }

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use hickory_resolver::TokioResolver;
 use hickory_resolver::proto::rr::{Name, RData, RecordType};
+use tandem_model::ProjectId;
 use tandem_pools::{Pool, PoolKind};
 use tandem_sip_proto::locate::{Answers, Destination, Located, Naptr, Question, Srv, Target};
 use tandem_sip_proto::{Flow, RefusedNetworks};
@@ -97,6 +98,7 @@ struct FlowOptions {
 }
 
 struct Query {
+    project: ProjectId,
     destination: Destination,
     options: FlowOptions,
     reply: Reply,
@@ -184,20 +186,24 @@ impl Resolver {
         &self.search.locals
     }
 
-    /// Looks up a destination. `reply` runs on the resolver's thread, and should only send a command to the
+    /// Looks up a destination, within the share of `project`.
+    ///
+    /// `reply` runs on the resolver's thread, and should only send a command to the
     /// SIP thread. It runs at once if the destination is an IP address, or if too many look-ups are in progress.
     pub fn look_up(
         &self,
+        project: ProjectId,
         destination: Destination,
         reply: impl FnOnce(LookupResult) + Send + 'static,
     ) {
-        self.look_up_for(None, destination, reply);
+        self.look_up_for(project, None, destination, reply);
     }
 
     /// Like [`Self::look_up_for`], for several destinations at the same time. `reply` gets their results in the same order,
     /// when the last one is there.
     pub fn look_up_all(
         &self,
+        project: ProjectId,
         owner: &str,
         destinations: Vec<Destination>,
         reply: impl FnOnce(Vec<LookupResult>) + Send + 'static,
@@ -208,28 +214,33 @@ impl Resolver {
         }));
         for (index, destination) in destinations.into_iter().enumerate() {
             let joined = Arc::clone(&joined);
-            self.look_up_for(Some(owner), destination, move |found| {
+            self.look_up_for(project, Some(owner), destination, move |found| {
                 lock(&joined).results[index] = found;
             });
         }
     }
 
     /// Like [`Self::look_up`], but counts for `owner` instead of the name. Pass the API key that has chosen the name, because
-    /// it can invent any number of them.
+    /// it can invent any number of them. A customer's project has one share, whatever the owner is.
     pub fn look_up_for(
         &self,
+        project: ProjectId,
         owner: Option<&str>,
         destination: Destination,
         reply: impl FnOnce(LookupResult) + Send + 'static,
     ) {
-        if let Some(found) = self.search.without_query(&destination, self.options) {
+        if let Some(found) = self
+            .search
+            .without_query(project, &destination, self.options)
+        {
             return reply(found);
         }
         let owner = owner.unwrap_or(destination.host.as_str());
-        let Some(permit) = self.lookups.try_acquire(owner) else {
+        let Some(permit) = self.lookups.try_acquire(&project.pool_owner(owner)) else {
             return reply(Err(LookupError::Busy));
         };
         let query = Query {
+            project,
             destination,
             options: self.options,
             reply: Box::new(move |found| {
@@ -266,7 +277,10 @@ async fn serve(
             query = receiver.recv(), if searches.len() < LOOKUPS_BOUND => {
                 let Some(query) = query else { return };
                 let search = Arc::clone(&search);
-                searches.spawn(async move { (query.reply)(search.find(&query.destination, query.options).await) });
+                searches.spawn(async move {
+                    let found = search.find(query.project, &query.destination, query.options).await;
+                    (query.reply)(found);
+                });
             }
         }
     }
@@ -280,23 +294,29 @@ struct Search {
 }
 
 impl Search {
-    async fn find(&self, destination: &Destination, options: FlowOptions) -> LookupResult {
+    async fn find(
+        &self,
+        project: ProjectId,
+        destination: &Destination,
+        options: FlowOptions,
+    ) -> LookupResult {
         let targets = tokio::time::timeout(self.config.total_timeout, self.targets(destination))
             .await
             .map_err(|_| LookupError::Unanswered)??;
-        self.flows(destination, &targets, options)
+        self.flows(project, destination, &targets, options)
     }
 
     /// The result for an IP address, which needs no query. `None` for a name.
     fn without_query(
         &self,
+        project: ProjectId,
         destination: &Destination,
         options: FlowOptions,
     ) -> Option<LookupResult> {
         destination.host.parse::<IpAddr>().ok()?;
         let abilities = self.locals.abilities();
         match destination.locate(&abilities, &Answers::default(), 0) {
-            Located::Found(targets) => Some(self.flows(destination, &targets, options)),
+            Located::Found(targets) => Some(self.flows(project, destination, &targets, options)),
             Located::Ask(_) => None,
         }
     }
@@ -304,6 +324,7 @@ impl Search {
     /// The flows to the targets that may be called.
     fn flows(
         &self,
+        project: ProjectId,
         destination: &Destination,
         targets: &[Target],
         options: FlowOptions,
@@ -320,6 +341,9 @@ impl Search {
         }
         // The certificate must have the original name, not one that the DNS returned (RFC 5922 §4).
         let name = &destination.host;
+        for target in &allowed {
+            self.locals.note_use(project, target, name);
+        }
         let flows: Vec<Flow> = allowed
             .iter()
             .filter_map(|target| {

@@ -7,6 +7,7 @@ use tandem_sip_proto::Counters;
 use crate::Config;
 use crate::bound::Bound;
 use crate::names::PeerNames;
+use crate::peer_projects::PeerProjects;
 
 /// State of all SIP threads.
 pub(crate) struct Shared {
@@ -14,6 +15,7 @@ pub(crate) struct Shared {
     /// The sockets of the listeners. The first thread reads them, and all threads send datagrams.
     pub(crate) sockets: Vec<(Bound, SocketAddr)>,
     pub(crate) names: PeerNames,
+    pub(crate) projects: PeerProjects,
     pub(crate) stop: AtomicBool,
     pub(crate) snapshots: Arc<[Mutex<Snapshot>]>,
 }

@@ -98,6 +98,7 @@ impl<M> SipIo<M> {
         let names = PeerNames::default();
         let locals =
             Locals::new(&listeners, config.advertised.clone()).with_tls_names(names.clone());
+        let projects = locals.projects();
         // This node must never call itself.
         config.endpoint.refused = config.endpoint.refused.with_own_ports(locals.own_ports());
         config.endpoint.tcp_port = config
@@ -112,6 +113,7 @@ impl<M> SipIo<M> {
                 config,
                 sockets,
                 names,
+                projects,
                 stop: AtomicBool::new(false),
                 snapshots: (0..threads.get()).map(|_| Mutex::default()).collect(),
             }),

@@ -182,10 +182,11 @@ impl LiveCall {
 
     /// Follows up on whatever an event may have changed, so that no handler has to remember it.
     fn settle(&mut self, cx: &mut CallContext<'_>) {
-        self.media.find_host(self.slot, self.peer.flow(), cx.node());
+        self.media
+            .find_host(self.id.project(), self.slot, self.peer.flow(), cx.node());
         if self.is_answered() {
             self.peer
-                .find_addresses(self.side.dialog(), self.slot, cx.node());
+                .find_addresses(self.id.project(), self.side.dialog(), self.slot, cx.node());
             next_hop::look_up(self, cx.node());
             self.peer
                 .identify_phone(self.side.dialog(), &self.info, None, cx.services);

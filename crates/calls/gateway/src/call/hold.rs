@@ -16,7 +16,7 @@ use crate::command::ScriptEvent;
 use crate::services::Services;
 use crate::slot::Slot;
 
-/// The owner of all spoken announcements in the pools of prompts.
+/// The owner of the default project's spoken announcements in the pools of prompts.
 const ANNOUNCEMENTS: &str = "tandem.wait.announcement";
 
 /// The hold state of one call.
@@ -130,7 +130,7 @@ impl CallHold {
         };
         let announcement = policy.announcement.as_deref();
         let intro = match announcement.and_then(|name| name.strip_prefix(WaitPolicy::TEXT_PREFIX)) {
-            Some(text) => Some(self.spoken(text, slot, node)?),
+            Some(text) => Some(self.spoken(text, call, slot, node)?),
             None => announcement.map(|name| sound(name, Sound::please_hold)),
         };
         // Without music, a caller that is answered hears ringback.
@@ -140,13 +140,20 @@ impl CallHold {
         Some(Music { intro, repeated })
     }
 
-    fn spoken(&mut self, text: &str, slot: Slot, node: LocalNode<'_>) -> Option<Sound> {
+    fn spoken(
+        &mut self,
+        text: &str,
+        call: &CallId,
+        slot: Slot,
+        node: LocalNode<'_>,
+    ) -> Option<Sound> {
         let speech = self.speech.get_or_insert_with(|| {
             let prompts = node.services.prompts.clone();
             let sender = node.command_sender.clone();
             let text = text.to_owned();
+            let owner = call.project().pool_owner(ANNOUNCEMENTS);
             let task = node.services.callbacks.spawn("announcement", async move {
-                let speech = prompts.speak(&text, ANNOUNCEMENTS).await;
+                let speech = prompts.speak(&text, &owner).await;
                 ScriptEvent::Announcement(speech.map_err(|error| error.reason()))
                     .post(slot, &sender);
             });

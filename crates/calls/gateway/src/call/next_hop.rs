@@ -48,7 +48,7 @@ pub(super) fn look_up(call: &mut LiveCall, node: LocalNode<'_>) {
     // These count for the peer, so that its calls cannot use up the share of a trunk's name.
     let owner = source.peer.ip().to_string();
     let resolver = resolver.with_source(fixed_source(call, resolver.locals()));
-    resolver.look_up_all(&owner, destinations, move |found| {
+    resolver.look_up_all(call.id.project(), &owner, destinations, move |found| {
         let mut found = found.into_iter().map(LookupResult::unwrap_or_default);
         let located = LocatedHop {
             hop,

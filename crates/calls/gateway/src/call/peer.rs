@@ -7,6 +7,7 @@
 
 use std::net::IpAddr;
 
+use tandem_model::ProjectId;
 use tandem_registrar::SavedPhone;
 use tandem_sip_proto::locate::Destination;
 use tandem_sip_proto::{Dialog, Flow};
@@ -150,6 +151,7 @@ impl CallPeer {
     /// addresses, as Microsoft Teams does.
     pub(super) fn find_addresses(
         &mut self,
+        project: ProjectId,
         dialog: Option<&mut Dialog>,
         slot: Slot,
         node: LocalNode<'_>,
@@ -171,7 +173,7 @@ impl CallPeer {
                 is_secure: false,
             };
             let command_sender = node.command_sender.clone();
-            resolver.look_up(destination, move |found| {
+            resolver.look_up(project, destination, move |found| {
                 let flows = found.unwrap_or_default();
                 let addresses = flows.iter().map(|flow| flow.peer.ip()).collect();
                 let command = GatewayCommand::PeerAddresses(slot.number(), addresses);

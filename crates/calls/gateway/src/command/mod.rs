@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use http::Response;
 use tandem_failover_io::{Advice, Approach, LocalCall, MovedAudio, OfferOutcome};
-use tandem_model::{Attributes, CallId, OutboundTrunk, ReasonCode, Residency};
+use tandem_model::{Attributes, CallId, OutboundTrunk, ProjectId, ReasonCode, Residency};
 use tandem_outbound::lines::LineDuty;
 use tandem_outbound::{Branch, CallChange, PlaceError, PlacedCall, SaveOutcome, Settlement};
 use tandem_prompts::Speech;
@@ -255,6 +255,8 @@ pub(crate) enum HandOverOrder {
 /// Tells the trunk monitor whether to probe and to register one outbound trunk, and at which addresses.
 #[derive(Clone, Debug)]
 pub struct TrunkPlan {
+    /// The project that owns the trunk.
+    pub(crate) project: ProjectId,
     /// The trunk.
     pub(crate) trunk: Arc<OutboundTrunk>,
     /// The targets to probe by OPTIONS. Absent if this gateway does not probe the trunk.

@@ -11,7 +11,7 @@ use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use tandem_call_log::{CallRecord, DialAttempt};
 use tandem_control_plane::ControlPlane;
-use tandem_model::{BranchRole, CallId, ParticipantSid, ReasonCode, RoomName};
+use tandem_model::{BranchRole, CallId, ParticipantSid, ProjectId, ReasonCode, RoomName};
 use tandem_outbound::{
     Begun, CallChange, CallFailed, Dial, GatewayBusy, MoveError, MoveRequest, NotTaken, Originate,
     OutboundRequest, PlacedCall, SaveOutcome, ScriptOutcome, ScriptRefusal, ScriptRequest,
@@ -287,6 +287,7 @@ impl Originator {
 
     async fn begin(&self, mut request: OutboundRequest, span: Span) -> Result<Begun, NotTaken> {
         let contacts = fork_targets(
+            request.call.project(),
             &mut request.dial,
             &self.phones,
             self.plane.node_id(),
@@ -370,6 +371,7 @@ fn stopping() -> CallFailed {
 /// The contacts of a call that this gateway can reach; none for a call over a trunk. Sets the host in From and To to
 /// this gateway, so that phones can call back.
 pub(crate) async fn fork_targets(
+    project: ProjectId,
     dial: &mut Dial,
     registry: &PhoneRegistry,
     own_node: u64,
@@ -408,7 +410,7 @@ pub(crate) async fn fork_targets(
                 ..registered
             })
         } else {
-            direct_flow(&binding, &resolver.with_source(floating_ip)).await
+            direct_flow(project, &binding, &resolver.with_source(floating_ip)).await
         };
         targets.extend(flow.map(|flow| ForkTarget {
             uri: binding.uri().into(),
@@ -424,7 +426,7 @@ pub(crate) async fn fork_targets(
 }
 
 /// A new flow to a phone whose own gateway cannot call it. Browsers accept no connections.
-async fn direct_flow(binding: &Binding, resolver: &Resolver) -> Option<Flow> {
+async fn direct_flow(project: ProjectId, binding: &Binding, resolver: &Resolver) -> Option<Flow> {
     let transport = Some(binding.flow.transport).filter(|one| !one.is_websocket())?;
     let destination = Destination {
         host: binding.target().ip().to_string(),
@@ -434,6 +436,6 @@ async fn direct_flow(binding: &Binding, resolver: &Resolver) -> Option<Flow> {
     };
     let (reply, found) = oneshot::channel();
     // The requester may have disconnected.
-    resolver.look_up(destination, |flows| drop(reply.send(flows)));
+    resolver.look_up(project, destination, |flows| drop(reply.send(flows)));
     found.await.ok()?.ok()?.first().copied()
 }

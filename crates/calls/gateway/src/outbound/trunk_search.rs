@@ -209,7 +209,7 @@ pub(crate) async fn look_up_targets(
     let key: &str = &request.owner.key;
     let owner = (may_choose_host && !key.is_empty()).then_some(key);
     let resolver = resolver.with_source(request.source_ip());
-    resolver.look_up_for(owner, hop, |targets| {
+    resolver.look_up_for(request.call.project(), owner, hop, |targets| {
         // The requester may have disconnected.
         let _ = reply.send(targets);
     });

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use ahash::RandomState;
-use tandem_model::{CallId, ReasonCode};
+use tandem_model::{CallId, ProjectId, ReasonCode};
 use tandem_rtp_io::LegId;
 use tandem_sip_io::{CommandSender, LookupResult, Resolver};
 use tandem_sip_proto::locate::Destination;
@@ -86,7 +86,8 @@ impl RecordingSessions {
         };
         let id = call.clone();
         let command_sender = self.command_sender.clone();
-        resolver.look_up(recorder, move |found| {
+        // The recorder is the operator's, so a project cannot avoid it by using up its own share of look-ups.
+        resolver.look_up(ProjectId::DEFAULT, recorder, move |found| {
             command_sender.reply(GatewayCommand::Recorder(id, found));
         });
     }

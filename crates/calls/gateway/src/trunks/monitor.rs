@@ -18,22 +18,22 @@ use tandem_call_log::trunks::{
     TrunkStates,
 };
 use tandem_control_plane::Vault;
-use tandem_model::{Timestamp, TrunkId};
+use tandem_model::{ProjectId, Timestamp, TrunkId};
 use tandem_outbound::Outbound;
 use tandem_outbound::lines::{ClaimStage, LineDuty, LineTerm, Lines};
+use tandem_pools::Permit;
 use tandem_sip_proto::{
     ClientTx, Deadlines, Endpoint, Flow, Health, Message, Probe, Registrant, RegistrationState,
 };
 use tandem_telemetry::{instruments, now as wall_clock};
 
 use super::binding::{binding, probe_uri};
+use super::turns::Turns;
 use crate::command::TrunkPlan;
 use crate::config::GatewayConfig;
 use crate::sip::next_hop::MAX_TARGETS;
 use crate::token::Token;
 
-/// Maximum number of OPTIONS without a response yet.
-const MAX_PENDING: usize = 64;
 /// How long a probe waits if too many are pending.
 const RETRY_DELAY: Duration = Duration::from_millis(100);
 
@@ -44,7 +44,7 @@ pub(crate) struct TrunkMonitor {
     tasks: HashMap<u64, Task, RandomState>,
     deadlines: Deadlines<u64>,
     last_token: u32,
-    pending: usize,
+    turns: Turns,
     states: TrunkStates,
     lines: Arc<Lines>,
     is_draining: bool,
@@ -53,6 +53,8 @@ pub(crate) struct TrunkMonitor {
 /// State of one trunk.
 #[derive(Default)]
 struct MonitoredTrunk {
+    /// The plan that it follows.
+    plan: Option<TrunkPlan>,
     /// The error of a failed look-up of the trunk's addresses.
     fault: Option<Box<str>>,
     registrar: Box<str>,
@@ -68,9 +70,32 @@ struct MonitoredTrunk {
 }
 
 struct Task {
+    project: ProjectId,
     trunk: TrunkId,
     deadline: Option<Instant>,
+    /// The turn that it has reserved for its next request.
+    turn: Option<Instant>,
+    /// Held while a probe waits for its response.
+    permit: Option<Permit>,
     work: Work,
+}
+
+impl Task {
+    /// The time until which a due task must wait. With `None` it goes on, and a probe has got a permit if one was free.
+    fn wait_for_turn(&mut self, turns: &mut Turns, now: Instant) -> Option<Instant> {
+        // The timeout of a pending OPTIONS sends nothing.
+        if self.permit.is_some() {
+            return None;
+        }
+        let turn = self
+            .turn
+            .unwrap_or_else(|| turns.reserve(self.project, now));
+        self.turn = (turn > now).then_some(turn);
+        if self.turn.is_none() && matches!(self.work, Work::Probe(_)) {
+            self.permit = turns.try_probe(self.project);
+        }
+        self.turn
+    }
 }
 
 enum Work {
@@ -100,7 +125,7 @@ impl TrunkMonitor {
             tasks: HashMap::default(),
             deadlines: Deadlines::default(),
             last_token: 0,
-            pending: 0,
+            turns: Turns::new(),
             states: outbound.trunk_states().clone(),
             lines: Arc::clone(outbound.lines()),
             is_draining: false,
@@ -182,13 +207,17 @@ impl TrunkMonitor {
         });
     }
 
-    /// The monitored trunk whose provider or registrar has this address.
-    pub(crate) fn trunk_at(&self, ip: IpAddr) -> Option<&TrunkId> {
+    /// The project's monitored trunk whose provider or registrar has this address.
+    pub(crate) fn trunk_at(&self, project: ProjectId, ip: IpAddr) -> Option<&TrunkId> {
         let is_there = |flow: &Flow| flow.peer.ip() == ip;
-        let found = self.tasks.values().find(|task| match &task.work {
-            Work::Probe(probe) => is_there(probe.target()),
-            Work::Register(registrant) => registrant.targets().iter().any(is_there),
-        });
+        let found = self
+            .tasks
+            .values()
+            .filter(|task| task.project == project)
+            .find(|task| match &task.work {
+                Work::Probe(probe) => is_there(probe.target()),
+                Work::Register(registrant) => registrant.targets().iter().any(is_there),
+            });
         found.map(|task| &task.trunk)
     }
 
@@ -198,10 +227,15 @@ impl TrunkMonitor {
 
     pub(crate) fn handle_timeout(&mut self, endpoint: &mut Endpoint, now: Instant) {
         while let Some((_, token)) = self.deadlines.pop_due(now) {
-            if let Some(task) = self.tasks.get_mut(&token) {
-                task.deadline = None;
+            let Some(task) = self.tasks.get_mut(&token) else {
+                continue;
+            };
+            task.deadline = task.wait_for_turn(&mut self.turns, now);
+            if task.deadline.is_some() {
+                self.deadlines.set(token, None, task.deadline);
+                continue;
             }
-            let is_full = self.pending >= MAX_PENDING;
+            let is_full = task.permit.is_none();
             self.update_task(token, now, |work| match work {
                 Work::Probe(probe) if is_full && probe.is_due(now) => {
                     probe.postpone(now + RETRY_DELAY)
@@ -249,6 +283,15 @@ impl TrunkMonitor {
     ) {
         let id = &plan.trunk.id;
         let monitored = self.trunks.entry(id.clone()).or_default();
+        // All plans come again when one has changed, which a project can cause at every check.
+        if monitored
+            .plan
+            .as_ref()
+            .is_some_and(|known| known.is_same_as(plan))
+        {
+            return;
+        }
+        monitored.plan = Some(plan.clone());
         monitored.is_leaving = false;
         let faults = [&plan.targets, &plan.registrars].into_iter().flatten();
         let fault = faults.filter_map(|found| found.as_ref().err()).next();
@@ -316,7 +359,7 @@ impl TrunkMonitor {
                 now,
             )
             .with_host_name(host);
-            self.insert(token, &plan.trunk.id, Work::Probe(Box::new(probe)));
+            self.insert(token, plan, Work::Probe(Box::new(probe)));
             probes.push(token);
         }
         for token in old {
@@ -374,7 +417,7 @@ impl TrunkMonitor {
                 let token = self.next_token();
                 let registrar = binding.registrar.trim_start_matches("sip:").into();
                 let registrant = Registrant::new(binding, token, call_id(), rand::random());
-                self.insert(token, id, Work::Register(Box::new(registrant)));
+                self.insert(token, plan, Work::Register(Box::new(registrant)));
                 if let Some(monitored) = self.trunks.get_mut(id) {
                     monitored.registrant = Some(token);
                     monitored.registrar = registrar;
@@ -437,6 +480,7 @@ impl TrunkMonitor {
             return;
         };
         monitored.is_leaving = true;
+        monitored.plan = None;
         let probes = std::mem::take(&mut monitored.probes);
         let registrant = monitored.registrant;
         for token in probes {
@@ -462,19 +506,20 @@ impl TrunkMonitor {
         if let Some(mut task) = self.tasks.remove(&token) {
             self.deadlines.set(token, task.deadline, None);
             if let Work::Probe(probe) = &mut task.work {
-                self.pending -= usize::from(probe.is_open());
                 probe.stop(endpoint, now);
             }
         }
     }
 
-    fn insert(&mut self, token: u64, trunk: &TrunkId, work: Work) {
+    fn insert(&mut self, token: u64, plan: &TrunkPlan, work: Work) {
         let deadline = work.poll_timeout();
         self.deadlines.set(token, None, deadline);
-        let trunk = trunk.clone();
         let task = Task {
-            trunk,
+            project: plan.project,
+            trunk: plan.trunk.id.clone(),
             deadline,
+            turn: None,
+            permit: None,
             work,
         };
         self.tasks.insert(token, task);
@@ -488,7 +533,9 @@ impl TrunkMonitor {
         let was_open = matches!(&task.work, Work::Probe(probe) if probe.is_open());
         does(&mut task.work);
         let is_open = matches!(&task.work, Work::Probe(probe) if probe.is_open());
-        self.pending = self.pending + usize::from(is_open) - usize::from(was_open);
+        if !is_open {
+            task.permit = None;
+        }
         if let Work::Probe(probe) = &task.work
             && was_open
             && !is_open

@@ -7,23 +7,21 @@
 //! `health_interval`.
 
 use std::collections::BTreeMap;
-use std::net::IpAddr;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use futures::StreamExt as _;
 use tandem_catalog::Catalog;
 use tandem_dispatch::placement::{GatewayView, may_serve};
 use tandem_membership::nodes::Nodes;
-use tandem_model::{OutboundTrunk, Revision, TrunkId};
+use tandem_model::{OutboundTrunk, ProjectId, Revision, TrunkId};
 use tandem_outbound::Outbound;
 use tandem_outbound::lines::LineDuty;
-use tandem_sip_io::{CommandSender, LookupError, LookupResult, Resolver};
+use tandem_sip_io::{CommandSender, LookupResult, Resolver};
 use tandem_sip_proto::Flow;
-use tandem_sip_proto::locate::Destination;
 use tandem_tasks::{TaskGroup, coarse_interval};
-use tokio::sync::oneshot;
+use tokio::time::timeout;
 
+use super::addresses::{AddressKey, AddressKind, Query, TrunkAddresses};
 use super::binding::registrar_at;
 use super::monitor::is_same;
 use crate::command::{GatewayCommand, TrunkPlan};
@@ -31,12 +29,8 @@ use crate::sip::next_hop::first_hop;
 
 /// How often the catalog and the other gateways are checked. A registered trunk needs two checks to change its gateway.
 const CHECK_INTERVAL: Duration = Duration::from_millis(250);
-/// How long a DNS result is kept. Records with a shorter lifetime are looked up by each call anyway.
-const LOOKUP_LIFETIME: Duration = Duration::from_secs(60);
-/// How long a failed look-up is kept.
-const FAILURE_LIFETIME: Duration = Duration::from_secs(5);
-/// Maximum number of concurrent look-ups.
-const MAX_LOOKUPS: usize = 16;
+/// How long a check waits for its look-ups. Slower ones are used by a later check.
+const LOOKUP_WAIT: Duration = Duration::from_millis(50);
 /// Maximum number of trunks, of each project in turn and in the order of their ids. Further ones are neither monitored nor registered.
 const MAX_TRUNKS: usize = 4096;
 
@@ -60,12 +54,11 @@ impl TrunkPlanner {
         let planner = PlannerTask {
             nodes,
             outbound,
-            resolver,
             command_sender,
             revision: None,
             trunks: Vec::new(),
             silent: Vec::new(),
-            addresses: BTreeMap::new(),
+            addresses: TrunkAddresses::new(resolver),
             sent: Vec::new(),
         };
         let task = TaskGroup::current();
@@ -82,7 +75,6 @@ impl TrunkPlanner {
 struct PlannerTask {
     nodes: Arc<Nodes>,
     outbound: Arc<Outbound>,
-    resolver: Resolver,
     command_sender: CommandSender<GatewayCommand>,
     /// The catalog revision of `trunks`.
     revision: Option<Revision>,
@@ -90,32 +82,14 @@ struct PlannerTask {
     trunks: Vec<Arc<OutboundTrunk>>,
     /// The trunks that route sets skip because of their silence.
     silent: Vec<TrunkId>,
-    addresses: BTreeMap<(TrunkId, AddressKind), Lookup>,
+    addresses: TrunkAddresses,
     /// The last plans that were sent to the gateway.
     sent: Vec<TrunkPlan>,
 }
 
-/// The address of a trunk to look up.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum AddressKind {
-    Trunk,
-    Registrar,
-}
-
-#[derive(PartialEq)]
-struct Query {
-    destination: Destination,
-    source_ip: Option<IpAddr>,
-}
-
-struct Lookup {
-    query: Query,
-    found: LookupResult,
-    at: Instant,
-}
-
 /// The part of this gateway in monitoring a trunk.
 struct TrunkTasks {
+    project: ProjectId,
     trunk: Arc<OutboundTrunk>,
     probes: bool,
     duty: LineDuty,
@@ -125,16 +99,23 @@ impl PlannerTask {
     async fn run(mut self) {
         let mut ticks = coarse_interval(CHECK_INTERVAL);
         loop {
-            ticks.tick().await;
+            tokio::select! {
+                _ = ticks.tick() => {}
+                () = self.addresses.complete() => {
+                    ticks.tick().await;
+                }
+            }
             let catalog = self.nodes.plane().catalog();
             self.update_trunks(&catalog);
             if self.trunks.is_empty() && self.sent.is_empty() {
+                self.addresses.refresh(BTreeMap::new());
                 continue;
             }
             let gateways = self.nodes.gateways();
             let own = self.nodes.plane().node_id();
             let mut duties = self.outbound.lines().duties(&self.trunks);
             let tasks = |trunk: Arc<OutboundTrunk>| TrunkTasks {
+                project: catalog.projects().of_object(trunk.id.as_str()),
                 probes: probes(
                     catalog.containing(trunk.id.as_str()),
                     &trunk,
@@ -145,7 +126,8 @@ impl PlannerTask {
                 trunk,
             };
             let all_tasks: Vec<TrunkTasks> = self.trunks.iter().cloned().map(tasks).collect();
-            self.look_up(&all_tasks).await;
+            self.addresses.refresh(Self::needed_addresses(&all_tasks));
+            let _ = timeout(LOOKUP_WAIT, self.addresses.complete()).await;
             self.send_plans(&all_tasks);
         }
     }
@@ -183,12 +165,12 @@ impl PlannerTask {
         self.trunks = ranked.into_iter().map(|(_, trunk)| trunk).collect();
     }
 
-    /// Looks up missing and expired addresses.
-    async fn look_up(&mut self, all_tasks: &[TrunkTasks]) {
+    fn needed_addresses(all_tasks: &[TrunkTasks]) -> BTreeMap<AddressKey, Query> {
         let mut needed = BTreeMap::new();
         for tasks in all_tasks {
             let id = &tasks.trunk.id;
             let query = |destination| Query {
+                project: tasks.project,
                 destination,
                 source_ip: tasks.trunk.spec.source_ip(),
             };
@@ -204,43 +186,39 @@ impl PlannerTask {
                 needed.insert((id.clone(), AddressKind::Registrar), query(registrar));
             }
         }
-        self.addresses.retain(|key, _| needed.contains_key(key));
-        let is_stale = |key: &(TrunkId, AddressKind), query: &Query| {
-            let known = self.addresses.get(key);
-            known.is_none_or(|known| known.query != *query || known.is_expired())
-        };
-        needed.retain(|key, query| is_stale(key, query));
-        let resolver = &self.resolver;
-        let found = futures::stream::iter(needed).map(|(key, query)| async move {
-            let (reply, found) = oneshot::channel();
-            let resolver = resolver.with_source(query.source_ip);
-            resolver.look_up(query.destination.clone(), |targets| {
-                // The task may have ended.
-                let _ = reply.send(targets);
-            });
-            let found = found.await.unwrap_or(Err(LookupError::Busy));
-            let at = Instant::now();
-            let lookup = Lookup { query, found, at };
-            (key, lookup)
-        });
-        let found: Vec<_> = found.buffer_unordered(MAX_LOOKUPS).collect().await;
-        self.addresses.extend(found);
+        needed
     }
 
     /// Sends the plans to the gateway if they have changed.
     fn send_plans(&mut self, all_tasks: &[TrunkTasks]) {
-        let found = |tasks: &TrunkTasks, kind| {
-            let lookup = self.addresses.get(&(tasks.trunk.id.clone(), kind));
-            lookup.map(|lookup| lookup.found.clone())
-        };
+        let found = |tasks: &TrunkTasks, kind| self.addresses.get(&tasks.trunk.id, kind);
         let plan = |tasks: &TrunkTasks| TrunkPlan {
+            project: tasks.project,
             trunk: Arc::clone(&tasks.trunk),
             targets: found(tasks, AddressKind::Trunk),
             registrars: found(tasks, AddressKind::Registrar),
             duty: tasks.duty.clone(),
         };
         let is_any = |tasks: &&TrunkTasks| tasks.probes || tasks.duty != LineDuty::None;
-        let plans: Vec<TrunkPlan> = all_tasks.iter().filter(is_any).map(plan).collect();
+        let former: BTreeMap<_, _> = self
+            .sent
+            .iter()
+            .map(|plan| (&plan.trunk.id, plan))
+            .collect();
+        // A changed trunk keeps its former plan until its addresses are known, so that its new password never goes to its
+        // former provider.
+        let current = |tasks: &TrunkTasks| {
+            if self.addresses.is_pending(&tasks.trunk.id) {
+                former.get(&tasks.trunk.id).copied().cloned()
+            } else {
+                Some(plan(tasks))
+            }
+        };
+        let plans: Vec<TrunkPlan> = all_tasks
+            .iter()
+            .filter(is_any)
+            .filter_map(current)
+            .collect();
         let is_known = plans.len() == self.sent.len()
             && plans
                 .iter()
@@ -258,20 +236,10 @@ impl PlannerTask {
     }
 }
 
-impl Lookup {
-    fn is_expired(&self) -> bool {
-        let lasts = match &self.found {
-            Ok(_) => LOOKUP_LIFETIME,
-            Err(_) => FAILURE_LIFETIME,
-        };
-        self.at.elapsed() >= lasts
-    }
-}
-
 impl TrunkPlan {
     /// Whether two plans are the same. The order of targets is ignored: targets of one rank come in another order each
     /// time.
-    fn is_same_as(&self, other: &Self) -> bool {
+    pub(super) fn is_same_as(&self, other: &Self) -> bool {
         Arc::ptr_eq(&self.trunk, &other.trunk)
             && self.duty == other.duty
             && are_same(self.targets.as_ref(), other.targets.as_ref())

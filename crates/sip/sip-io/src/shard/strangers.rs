@@ -240,7 +240,11 @@ impl<T: TransactionUser> Shard<T> {
             self.strangers
                 .charge(Sender::Connections(peer.into()), requests, now)
         };
-        let excess = if is_within_rate {
+        let is_within_share = !is_own
+            || self
+                .connection_shares
+                .admit_own(id, self.shared.projects.get(connection.peer));
+        let excess = if is_within_rate && is_within_share {
             self.connection_shares.insert(id, peer, knows)
         } else {
             Some(id)
@@ -249,6 +253,7 @@ impl<T: TransactionUser> Shard<T> {
             tracing::debug!(
                 connection = excess,
                 is_within_rate,
+                is_within_share,
                 "a SIP connection exceeds the share of its source"
             );
             self.strangers.closed_connections += 1;

@@ -2,6 +2,7 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, UdpSocket};
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use tandem_model::ProjectId;
 use tandem_sip_io::{
     Advertised, Listener, Locals, LookupError, LookupResult, Resolver, ResolverConfig,
 };
@@ -27,7 +28,7 @@ fn locals() -> Locals {
 fn look_up(resolver: &Resolver, uri: &str) -> LookupResult {
     let destination = Destination::of_uri(uri).expect("a destination");
     let (sender, found) = crossbeam_channel::bounded(1);
-    resolver.look_up(destination, move |answer| {
+    resolver.look_up(ProjectId::DEFAULT, destination, move |answer| {
         sender.send(answer).expect("the test listens");
     });
     found.recv_timeout(TIMEOUT).expect("an answer")

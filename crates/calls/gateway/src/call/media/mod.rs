@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 use tandem_audio::{Prompt, Ringback, Signal};
 use tandem_call::{Liveness, PinPrompt};
 use tandem_call_log::{CallRecord, KeyExchange};
-use tandem_model::{CallId, Dialtone, DtmfMethod, MediaConfig, ReasonCode};
+use tandem_model::{CallId, Dialtone, DtmfMethod, MediaConfig, ProjectId, ReasonCode};
 use tandem_rtp_io::{LegConfig, LegId, Media, PortChange, Reservation, Toward};
 use tandem_rtp_proto::sdp::{AudioStream, Direction, IceRole, PayloadTypes};
 use tandem_rtp_proto::{DialString, Signalling, Trust, sdp};
@@ -422,7 +422,13 @@ impl CallMedia {
     }
 
     /// Looks up the host name in the peer's SDP, once for each name.
-    pub(super) fn find_host(&mut self, slot: Slot, flow: Flow, node: LocalNode<'_>) {
+    pub(super) fn find_host(
+        &mut self,
+        project: ProjectId,
+        slot: Slot,
+        flow: Flow,
+        node: LocalNode<'_>,
+    ) {
         // At the start of a node, calls may come before the resolver. The look-up then waits for the next event of the call.
         let Some(resolver) = node.resolver else {
             return;
@@ -444,7 +450,7 @@ impl CallMedia {
             is_secure: false,
         };
         let command_sender = node.command_sender.clone();
-        resolver.look_up(destination, move |found| {
+        resolver.look_up(project, destination, move |found| {
             command_sender.reply(GatewayCommand::MediaHost(slot.number(), name, found));
         });
     }

@@ -149,7 +149,7 @@ impl Outbound {
         };
         let command_sender = node.command_sender.clone();
         let resolver = self.resolver.with_source(self.request.source_ip());
-        resolver.look_up(hop, move |found| {
+        resolver.look_up(self.request.call.project(), hop, move |found| {
             let command = GatewayCommand::Redirected(slot.number(), uri, found);
             command_sender.reply(command);
         });

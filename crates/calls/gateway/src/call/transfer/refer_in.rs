@@ -358,7 +358,7 @@ pub(super) fn look_up_referred(
     let Ok(hop) = next_hop(&request) else {
         return referred(request, resolver, Ok(Vec::new()));
     };
-    lookups.look_up(hop, move |found| {
+    lookups.look_up(request.call.project(), hop, move |found| {
         let over_trunk = match found {
             Err(LookupError::Own) => number_at_trunk(&mut request),
             Ok(_) | Err(_) => None,
@@ -366,7 +366,9 @@ pub(super) fn look_up_referred(
         match over_trunk {
             Some(hop) => resolver
                 .clone()
-                .look_up(hop, move |found| referred(request, resolver, found)),
+                .look_up(request.call.project(), hop, move |found| {
+                    referred(request, resolver, found)
+                }),
             None => referred(request, resolver, found),
         }
     });

@@ -83,19 +83,21 @@ fn look_up(
         callee = %request.call,
         "a call to a fallback number is requested"
     );
-    resolver.clone().look_up(hop, move |found| {
-        let targets = found.into_iter().flatten().take(MAX_TARGETS).collect();
-        let order = Box::new(CallOrder {
-            request,
-            targets,
-            resolver,
-            requester,
-            contacts: Vec::new(),
-            unresolved: Vec::new(),
-            referral: None,
+    resolver
+        .clone()
+        .look_up(request.call.project(), hop, move |found| {
+            let targets = found.into_iter().flatten().take(MAX_TARGETS).collect();
+            let order = Box::new(CallOrder {
+                request,
+                targets,
+                resolver,
+                requester,
+                contacts: Vec::new(),
+                unresolved: Vec::new(),
+                referral: None,
+            });
+            command_sender.reply(GatewayCommand::FallbackCall(caller.number(), order));
         });
-        command_sender.reply(GatewayCommand::FallbackCall(caller.number(), order));
-    });
     pairs.roles.insert(caller, FallbackRole::LookingUp);
     true
 }
