@@ -37,6 +37,11 @@ impl Delivery {
         ProjectId::from_field(&self.project).unwrap_or_default()
     }
 
+    /// Whether the budget of its project has dropped the body, so that it cannot be sent again.
+    pub(crate) fn is_tombstone(&self) -> bool {
+        !self.project.is_empty() && self.body.is_empty()
+    }
+
     pub(crate) fn is_covered_by(&self, erasure: &Erasure) -> bool {
         self.project_id() == erasure.project()
             && erasure.covers(

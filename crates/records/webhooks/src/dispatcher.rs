@@ -10,6 +10,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_http_client::HttpClient;
+use tandem_model::ProjectId;
 use tandem_tasks::{CancellationToken, catch_panic, coarse_interval};
 use tandem_telemetry::instruments::{self, WebhookOutcome};
 use tokio::task::JoinSet;
@@ -32,6 +33,8 @@ pub(crate) struct Dispatcher {
     receivers: Arc<dyn Receivers>,
     http: Arc<HttpClient>,
     state_by_receiver: HashMap<String, ReceiverState>,
+    /// The running requests of each project. Those of the default project are not counted, because it has no limit.
+    running_by_project: HashMap<ProjectId, usize>,
     /// The last sequence number that the schedules know.
     scheduled: u64,
     attempts: JoinSet<(Attempt, Result<(), Failure>)>,
@@ -39,6 +42,7 @@ pub(crate) struct Dispatcher {
 
 #[derive(Default)]
 struct ReceiverState {
+    project: ProjectId,
     schedule: Schedule,
     is_slow: bool,
 }
@@ -52,6 +56,7 @@ impl Dispatcher {
             shared,
             receivers,
             state_by_receiver: HashMap::new(),
+            running_by_project: HashMap::new(),
             scheduled: 0,
             attempts: JoinSet::new(),
         }
@@ -102,6 +107,7 @@ impl Dispatcher {
                     .state_by_receiver
                     .entry(delivery.receiver.clone())
                     .or_default();
+                state.project = delivery.project_id();
                 state.schedule.add(sequence, delivery, now);
             }
         }
@@ -131,7 +137,13 @@ impl Dispatcher {
 
     fn start_attempts(&mut self, now: Instant) {
         for state in self.state_by_receiver.values_mut() {
-            while let Some(sequence) = state.schedule.poll_attempt(now) {
+            while let Some(sequence) = state.schedule.poll_attempt(
+                now,
+                self.running_by_project
+                    .get(&state.project)
+                    .copied()
+                    .unwrap_or(0),
+            ) {
                 let outbox = self.shared.outbox();
                 let entry = outbox.entries(sequence..=sequence).next();
                 let pending = entry.filter(|(.., status)| status.state() == DeliveryState::Pending);
@@ -147,6 +159,10 @@ impl Dispatcher {
                     delivery: delivery.clone(),
                 };
                 drop(outbox);
+                let project = attempt.delivery.project_id();
+                if !project.is_default() {
+                    *self.running_by_project.entry(project).or_default() += 1;
+                }
                 let receivers = Arc::clone(&self.receivers);
                 let http = Arc::clone(&self.http);
                 let limit = self.shared.config.retries.timeout;
@@ -169,6 +185,9 @@ impl Dispatcher {
             number,
             delivery,
         } = attempt;
+        if let Some(running) = self.running_by_project.get_mut(&delivery.project_id()) {
+            *running -= 1;
+        }
         let receiver = self
             .state_by_receiver
             .get_mut(&delivery.receiver)
@@ -232,7 +251,7 @@ impl Dispatcher {
             instruments::webhooks(WebhookOutcome::Dropped, dropped);
             tracing::error!(
                 dropped,
-                "too many webhook events are set aside: the oldest were dropped"
+                "webhook events were dropped: too many are set aside, or a project is at its limit"
             );
         }
     }

@@ -10,6 +10,7 @@
 
 mod attempt;
 mod backlog;
+mod budget;
 mod config;
 mod delivery;
 mod dispatcher;

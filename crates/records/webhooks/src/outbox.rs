@@ -3,6 +3,7 @@
 //! waits for an operator to resend it.
 
 mod followers;
+mod projects;
 
 use std::collections::{BTreeMap, HashMap};
 use std::ops::RangeBounds;
@@ -12,6 +13,7 @@ use tandem_model::Erasure;
 
 pub(crate) use self::followers::FollowerId;
 use self::followers::Followers;
+use self::projects::ProjectUsage;
 use crate::group::{Admission, Charge, Group};
 use crate::record::{Change, Record};
 use crate::{Delivery, DeliveryState, DeliveryStatus, Subject};
@@ -33,10 +35,12 @@ pub(crate) struct Outbox {
     failed: Group,
     delivered: Group,
     subject_by_id: HashMap<String, (u64, Subject)>,
+    /// Bounded by the number of projects.
+    usage_by_project: HashMap<String, ProjectUsage>,
     last_sequence: u64,
     /// Records that the writer has not taken yet.
     unwritten: Vec<Record>,
-    /// Failed deliveries that were dropped since [`Self::take_dropped`].
+    /// Undelivered events that were dropped since [`Self::take_dropped`].
     dropped: u64,
     /// Pending deliveries that were set aside for others since [`Self::take_displaced`].
     displaced: Vec<Displaced>,
@@ -103,7 +107,9 @@ impl Outbox {
         let selected: Vec<_> = self
             .entries(..)
             .filter(|(_, delivery, status)| {
-                status.state() != DeliveryState::Pending && selects(delivery, status)
+                status.state() != DeliveryState::Pending
+                    && !delivery.is_tombstone()
+                    && selects(delivery, status)
             })
             .map(|(sequence, delivery, _)| (sequence, delivery.clone()))
             .collect();
@@ -139,8 +145,11 @@ impl Outbox {
                 is_erased: true,
             }));
         }
-        self.subject_by_id
-            .retain(|_, (_, subject)| !subject.is_covered_by(erasure));
+        for subject in self.subjects() {
+            if subject.is_covered_by(erasure) {
+                self.remove_subject(&subject.id);
+            }
+        }
         count
     }
 
@@ -275,12 +284,24 @@ impl Outbox {
             }
             Some(Change::Removed(())) => drop(self.remove(sequence)),
             Some(Change::Subject(subject)) if subject.final_event.is_some() => {
+                self.remove_subject(&subject.id);
+                if let Some(usage) = self.usage(&subject.project) {
+                    usage.insert_subject(&subject);
+                }
                 self.subject_by_id
                     .insert(subject.id.clone(), (sequence, subject));
             }
-            Some(Change::Subject(subject)) => drop(self.subject_by_id.remove(&subject.id)),
+            Some(Change::Subject(subject)) => self.remove_subject(&subject.id),
             // A record of a later version.
             None => {}
+        }
+    }
+
+    fn remove_subject(&mut self, id: &str) {
+        if let Some((_, subject)) = self.subject_by_id.remove(id)
+            && let Some(usage) = self.usage(&subject.project)
+        {
+            usage.remove_subject(&subject);
         }
     }
 
@@ -299,6 +320,9 @@ impl Outbox {
     fn insert(&mut self, sequence: u64, delivery: Delivery, status: DeliveryStatus) {
         self.group(&delivery, &status)
             .insert(sequence, charge(&delivery, status.state()));
+        if let Some(usage) = self.usage(&delivery.project) {
+            usage.insert(sequence, &delivery, status.state());
+        }
         self.entries.insert(sequence, (delivery, status));
         self.followers.mark(sequence);
     }
@@ -306,6 +330,9 @@ impl Outbox {
     fn remove(&mut self, sequence: u64) -> Option<Delivery> {
         let (delivery, status) = self.entries.remove(&sequence)?;
         self.followers.mark(sequence);
+        if let Some(usage) = self.usage(&delivery.project) {
+            usage.remove(sequence, &delivery, status.state());
+        }
         let group = self.group(&delivery, &status);
         group.remove(sequence, charge(&delivery, status.state()));
         if group.count() == 0 && status.state() == DeliveryState::Pending {

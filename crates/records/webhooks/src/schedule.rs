@@ -6,6 +6,9 @@ use crate::turns::Turns;
 
 /// The most concurrent requests to one receiver.
 const MAX_CONCURRENT: usize = 32;
+/// Beyond this many concurrent requests of a project, each of its receivers gets only one. So slow receivers cannot stop a
+/// healthy one.
+const MAX_CONCURRENT_OF_PROJECT: usize = 64;
 
 /// Decides when the pending deliveries of one receiver are attempted. Has no clock and does no I/O.
 #[derive(Default)]
@@ -26,14 +29,17 @@ impl Schedule {
     }
 
     /// The next delivery to attempt. [`Self::retry`] or [`Self::finish`] must follow.
-    pub(crate) fn poll_attempt(&mut self, now: Instant) -> Option<u64> {
+    ///
+    /// `of_project` is the number of running requests of the receiver's project.
+    pub(crate) fn poll_attempt(&mut self, now: Instant, of_project: usize) -> Option<u64> {
         while let Some(&(due, sequence)) = self.retries.first()
             && due <= now
         {
             self.retries.pop_first();
             self.turns.make_ready(sequence);
         }
-        if self.in_flight.len() == MAX_CONCURRENT {
+        let has_share = of_project >= MAX_CONCURRENT_OF_PROJECT && !self.in_flight.is_empty();
+        if has_share || self.in_flight.len() == MAX_CONCURRENT {
             return None;
         }
         let sequence = self.turns.next()?;
@@ -83,7 +89,7 @@ mod tests {
     use super::*;
 
     fn attempts(schedule: &mut Schedule, now: Instant) -> Vec<u64> {
-        std::iter::from_fn(|| schedule.poll_attempt(now)).collect()
+        std::iter::from_fn(|| schedule.poll_attempt(now, 0)).collect()
     }
 
     #[test]
@@ -108,7 +114,7 @@ mod tests {
         let later = now + Duration::from_secs(1);
         schedule.retry(1, later);
         schedule.finish(4);
-        assert_eq!(schedule.poll_attempt(now), None);
+        assert_eq!(schedule.poll_attempt(now, 0), None);
         for sequence in 1..=3 {
             assert_eq!(attempts(&mut schedule, later), [sequence]);
             schedule.finish(sequence);
@@ -131,6 +137,15 @@ mod tests {
         schedule.add(1_000, &in_room(1_000), now);
         schedule.finish(0);
         assert_eq!(attempts(&mut schedule, now), [1_000]);
+    }
+
+    #[test]
+    fn receiver_of_a_busy_project_gets_one_request() {
+        let mut schedule = Schedule::default();
+        let now = Instant::now();
+        (0..2).for_each(|sequence| schedule.add(sequence, &Delivery::default(), now));
+        let polled = [(); 2].map(|()| schedule.poll_attempt(now, MAX_CONCURRENT_OF_PROJECT));
+        assert_eq!(polled, [Some(0), None]);
     }
 
     #[test]

@@ -1,5 +1,6 @@
 use std::sync::{Mutex, MutexGuard};
 
+use tandem_disk::Space;
 use tandem_tasks::lock;
 use tokio::sync::{Notify, watch};
 
@@ -14,6 +15,8 @@ pub(crate) struct Shared {
     outbox: Mutex<Outbox>,
     /// Locked only while `outbox` is.
     erasures: Mutex<Erasures>,
+    /// The disk of the journal at the last write.
+    space: Mutex<Option<Space>>,
     /// Wakes the writer.
     pub(crate) changed: Notify,
     /// The last sequence number that the writer has tried to store in the journal. Later deliveries are not sent yet.
@@ -29,6 +32,7 @@ impl Shared {
             released: watch::Sender::new(outbox.last_sequence()),
             outbox: Mutex::new(outbox),
             erasures: Mutex::default(),
+            space: Mutex::default(),
             changed: Notify::new(),
         }
     }
@@ -39,6 +43,16 @@ impl Shared {
 
     pub(crate) fn erasures(&self) -> MutexGuard<'_, Erasures> {
         lock(&self.erasures)
+    }
+
+    pub(crate) fn space(&self) -> Option<Space> {
+        *lock(&self.space)
+    }
+
+    /// Blocks for one system call.
+    pub(crate) fn measure_space(&self) {
+        let space = Space::measure(&self.config.journal).ok();
+        *lock(&self.space) = space;
     }
 
     /// Changes the outbox, and wakes the writer.

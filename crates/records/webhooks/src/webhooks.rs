@@ -8,11 +8,12 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tandem_model::Erasure;
+use tandem_model::{Erasure, ProjectLimits};
 use tandem_tasks::TaskGroup;
 use tandem_telemetry::instruments::{self, WebhookOutcome};
 use tokio::task::spawn_blocking;
 
+use crate::budget::Budget;
 use crate::dispatcher::Dispatcher;
 use crate::shared::Shared;
 use crate::writer::{Writer, open_journal};
@@ -61,7 +62,16 @@ impl Webhooks {
 
     /// Queues the deliveries of an event, and stores the new state of its subject in the same write. Does not wait for the
     /// disk; a sender that could outrun it calls [`Self::flush`] regularly.
-    pub fn send(&self, mut deliveries: Vec<Delivery>, subject: Option<Subject>) {
+    ///
+    /// `limits` are those of the event's project; `None` for the default project. Deliveries beyond them are dropped, and
+    /// listed as failed.
+    pub fn send(
+        &self,
+        mut deliveries: Vec<Delivery>,
+        subject: Option<Subject>,
+        limits: Option<ProjectLimits>,
+    ) {
+        let budget = limits.map(|limits| Budget::new(&limits, self.shared.space()));
         self.shared.change(|outbox| {
             let mut erasures = self.shared.erasures();
             // All deliveries are of one event.
@@ -74,10 +84,14 @@ impl Webhooks {
             if let Some(subject) = subject
                 && !(is_missed && subject.final_event.is_some())
                 && !erasures.any(|erasure| subject.has_id_of(erasure))
+                && budget.is_none_or(|budget| outbox.admits_subject(&subject, budget))
             {
                 outbox.set_subject(subject);
             }
             for delivery in deliveries {
+                if budget.is_some_and(|budget| !outbox.admit(&delivery, budget)) {
+                    continue;
+                }
                 tracing::debug!(
                     event = %delivery.event_id,
                     name = %delivery.event,

@@ -20,7 +20,10 @@ use crate::shared::Shared;
 /// The interval of `fsync`, and of new attempts while the disk fails.
 const SYNC_INTERVAL: Duration = Duration::from_secs(1);
 /// The journal is compacted when it exceeds twice its content by this many octets.
-const COMPACTION_SLACK: usize = 32 << 20;
+const COMPACTION_SLACK: u64 = 32 << 20;
+/// On a small disk, that slack is at most one of this many parts of the free space, but never below the minimum.
+const SLACK_PARTS: u64 = 32;
+const MIN_SLACK: u64 = 1 << 20;
 /// Records in each frame of a snapshot, so that a snapshot is never in memory twice.
 const SNAPSHOT_BATCH: usize = 256;
 
@@ -53,6 +56,7 @@ pub(crate) struct Writer {
 impl Writer {
     pub(crate) fn new(shared: Arc<Shared>, journal: Journal) -> Self {
         instruments::webhook_storage_failed(false);
+        shared.measure_space();
         Self {
             shared,
             journal,
@@ -87,6 +91,7 @@ impl Writer {
         let running = spawn_blocking(move || {
             let result = step(&mut self);
             self.record_failure(result);
+            self.shared.measure_space();
             self
         });
         running.await.expect("a write does not panic")
@@ -106,7 +111,9 @@ impl Writer {
         }
         // Also after a failure: events that cannot be stored are still delivered.
         self.shared.released.send_replace(last);
-        if erasures.is_empty() {
+        // Not only once a second, because a flood writes hundreds of megabytes in that time.
+        let must_compact = !self.has_failed && result.is_ok() && self.is_mostly_obsolete();
+        if erasures.is_empty() && !must_compact {
             return result;
         }
         self.write_snapshot()?;
@@ -120,12 +127,19 @@ impl Writer {
 
     /// Replaces the journal by a snapshot, if it lacks changes or is mostly obsolete.
     fn compact(&mut self) -> io::Result<()> {
-        // A long queue is no reason to write it again.
-        let slack = 2 * self.shared.outbox().octets() + COMPACTION_SLACK;
-        if !self.has_failed && !self.journal.needs_snapshot(slack) {
+        if !self.has_failed && !self.is_mostly_obsolete() {
             return Ok(());
         }
         self.write_snapshot()
+    }
+
+    fn is_mostly_obsolete(&self) -> bool {
+        let slack = self.shared.space().map_or(COMPACTION_SLACK, |space| {
+            (space.free_bytes / SLACK_PARTS).clamp(MIN_SLACK, COMPACTION_SLACK)
+        });
+        // A long queue is no reason to write it again.
+        let content = self.shared.outbox().octets();
+        self.journal.needs_snapshot(2 * content + slack as usize)
     }
 
     fn write_snapshot(&mut self) -> io::Result<()> {

@@ -203,7 +203,7 @@ fn send(hooks: &Webhooks, url: &str, room: &str, body: &str) {
         body: body.to_owned().into(),
         ..Delivery::default()
     };
-    hooks.send(vec![delivery], None);
+    hooks.send(vec![delivery], None, None);
 }
 
 #[tokio::test]
@@ -329,7 +329,7 @@ async fn restart_keeps_unfinished_subjects() {
         ("room", Some("new")),
         ("bob", None),
     ] {
-        hooks.send(Vec::new(), Some(subject(change)));
+        hooks.send(Vec::new(), Some(subject(change)), None);
     }
     owner.shutdown(TIMEOUT).await;
     let (hooks, owner) = setup.open().await;

@@ -6,7 +6,7 @@
 use std::borrow::Cow;
 use std::collections::VecDeque;
 
-use tandem_model::Timestamp;
+use tandem_model::{ProjectId, Timestamp};
 use tandem_rooms::{Lifecycle, LifecycleEvent, ParticipantInfo};
 use tandem_webhooks::{Backlog, Waiting, Webhooks};
 use tokio::sync::oneshot;
@@ -86,8 +86,26 @@ fn waiting(input: Input, at: Timestamp) -> Waiting<(Input, Timestamp)> {
     }
 }
 
-/// The qualified name, so that a flood in one project drops no events of another's room.
+fn project(input: &Input) -> ProjectId {
+    match input {
+        Input::Room(event) => event.room.name.project(),
+        Input::Call(_, call) => call.id.project(),
+        Input::Event(event) => event.project(),
+        Input::Report(report) => report
+            .event
+            .as_ref()
+            .or(report.final_event.as_ref())
+            .map(Event::project)
+            .unwrap_or_default(),
+    }
+}
+
+/// A project counts as one room, so that it gets neither more turns nor more memory by opening many.
 fn room(input: &Input) -> Option<Cow<'_, str>> {
+    let project = project(input);
+    if !project.is_default() {
+        return Some(project.qualify(""));
+    }
     let event = match input {
         Input::Room(event) => return Some(event.room.name.qualified()),
         Input::Call(_, call) => return Some(call.room.as_ref()?.qualified()),

@@ -21,7 +21,7 @@ use tandem_rooms::Rooms;
 use tandem_tasks::{CancellationToken, TaskGroup};
 use tandem_usage::Usage;
 
-use tandem_model::{ACCOUNTS_TRUNK, CallId, ReasonCode, Timestamp};
+use tandem_model::{ACCOUNTS_TRUNK, CallId, ProjectId, ReasonCode, Timestamp};
 use tandem_telemetry::instruments::{self, WebhookOutcome};
 use tandem_webhooks::{Subject, Webhooks, WebhooksOwner};
 use tokio::sync::mpsc;
@@ -291,11 +291,17 @@ impl Notifier {
     }
 
     fn send(&self, event: Option<Event>, subject: Option<Subject>, at: Timestamp) {
+        let project = event
+            .as_ref()
+            .map(Event::project)
+            .or_else(|| ProjectId::from_field(&subject.as_ref()?.project));
+        let limits = project.and_then(|project| self.plane.limits_of(project));
         let deliveries = event.map(|event| {
             let receivers = self.subscribers.receivers_of(&event);
             event.into_deliveries(receivers, at)
         });
-        self.webhooks.send(deliveries.unwrap_or_default(), subject);
+        self.webhooks
+            .send(deliveries.unwrap_or_default(), subject, limits);
     }
 }
 
