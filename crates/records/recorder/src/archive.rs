@@ -9,19 +9,22 @@ use std::fs::{self, File};
 use std::io;
 use std::ops::Range;
 use std::os::unix::fs::FileExt as _;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Instant;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use object_store::path::Path as Key;
 use tandem_http_client::{ChosenBy, HttpClient};
+use tandem_model::ProjectId;
 use tandem_tasks::lock;
 use tokio::sync::OnceCell;
 
 use crate::bucket::OpenBucket;
+use crate::budget::{Budget, LimitsOf};
 use crate::cipher::{Cipher, PREAMBLE, RecordingKeys, decrypt, encrypt};
 use crate::error::blocking;
+use crate::folders::Folders;
 use crate::http_client::{Transport, new_client};
 use crate::index::{Index, remove_file};
 use crate::publisher::{Publisher, SharedIndex};
@@ -34,6 +37,8 @@ use crate::{
 
 /// The most stored bytes of a [`FilePart`].
 const PART_OCTETS: u64 = 1 << 20;
+/// The entries that a recount reads in one step. A shutdown waits for the step.
+const RECOUNT_BATCH: usize = 256;
 
 /// A part of an audio file, decrypted.
 pub struct FilePart {
@@ -47,6 +52,8 @@ pub(crate) struct Archive {
     pub(crate) config: RecorderConfig,
     pub(crate) keys: RecordingKeys,
     pub(crate) publisher: Publisher,
+    pub(crate) budget: Arc<Budget>,
+    folders: Arc<Folders>,
     index: Arc<Index>,
     events: Arc<dyn RecordingEvents>,
     /// Created on first use, because most nodes have no bucket.
@@ -72,10 +79,13 @@ impl Archive {
         keys: RecordingKeys,
         events: Arc<dyn RecordingEvents>,
         shared: Arc<dyn SharedIndex>,
+        limits_of: Box<LimitsOf>,
     ) -> Self {
         let index = Arc::new(Index::new(config.index_dir.clone()));
         Self {
             publisher: Publisher::new(Arc::clone(&index), shared),
+            budget: Arc::new(Budget::new(config.dir.clone(), limits_of)),
+            folders: Arc::new(Folders::new(config.dir.clone())),
             index,
             config,
             keys,
@@ -112,7 +122,12 @@ impl Archive {
     pub(crate) async fn publish(&self, event: RecordingEvent, recording: &Recording) {
         tracing::debug!(recording = %recording.id, status = ?recording.status, "the state of a recording has changed");
         let saved = recording.clone();
-        self.with_index(move |index| index.save(&saved)).await;
+        let budget = Arc::clone(&self.budget);
+        self.with_index(move |index| {
+            index.save(&saved);
+            budget.measure(&saved);
+        })
+        .await;
         self.publisher.note_change(recording.id);
         self.events.recording_event(event, recording).await;
         // The entry is closed only after the report. If the node stops in between, the next start reports the end
@@ -135,11 +150,17 @@ impl Archive {
         }
     }
 
-    /// Creates the file of a recording in the directory, and never replaces another.
-    pub(crate) async fn create_file(&self, recording: &mut Recording) -> io::Result<File> {
+    /// Creates the file of a recording in the directory, and never replaces another. `prefix` precedes its name.
+    pub(crate) async fn create_file(
+        &self,
+        prefix: &str,
+        recording: &mut Recording,
+    ) -> io::Result<File> {
         let create = |recording: &Recording| {
-            let path = self.config.dir.join(recording.file_name());
-            blocking(move || create_new(&path))
+            let folders = Arc::clone(&self.folders);
+            let project = recording.project();
+            let name = format!("{prefix}{}", recording.file_name());
+            blocking(move || folders.create(project, &name))
         };
         let (file, path) = match create(recording).await {
             Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {
@@ -250,11 +271,13 @@ impl Archive {
         match recording.store {
             Store::Directory | Store::NodeBucket => Endpoint::Node,
             // The upload reports a bucket that cannot be decrypted.
-            Store::RequestedBucket(_) => Endpoint::Requested(
-                self.bucket(recording)
+            Store::RequestedBucket(_) => {
+                let origin = self
+                    .bucket(recording)
                     .map(|bucket| bucket.origin())
-                    .unwrap_or_default(),
-            ),
+                    .unwrap_or_default();
+                Endpoint::Requested(recording.project().pool_owner(&origin).into_owned())
+            }
         }
     }
 
@@ -278,9 +301,10 @@ impl Archive {
                 recording.error = None;
                 self.publish(RecordingEvent::Ended, &recording).await;
                 // Only after the new location is saved, so that the index never names a file that is gone.
-                if let Err(error) = tokio::fs::remove_file(local).await {
+                if let Err(error) = tokio::fs::remove_file(&local).await {
                     recording.report_fault("delete", &error);
                 }
+                self.clean_up(recording.project(), local).await;
             }
             Err(error) => {
                 recording.report_fault("upload", &error);
@@ -327,9 +351,46 @@ impl Archive {
             .await
             .inspect_err(|error| recording.report_fault("delete", error))?;
         self.with_index(move |index| index.remove(id)).await?;
+        self.budget.release(recording.project(), id);
+        self.clean_up(recording.project(), recording.location.clone())
+            .await;
         self.publisher.note_change(id);
         tracing::debug!(recording = %id, "a recording was deleted");
         Ok(recording)
+    }
+
+    /// Gives a project the space of a local file that has been removed.
+    async fn clean_up(&self, project: ProjectId, location: String) {
+        if project.is_default() {
+            return;
+        }
+        let folders = Arc::clone(&self.folders);
+        let budget = Arc::clone(&self.budget);
+        blocking(move || {
+            folders.prune(project, Path::new(&location));
+            budget.measure_disk();
+        })
+        .await;
+    }
+
+    /// Counts the recordings of all projects as they are on the disk.
+    pub(crate) async fn recount(&self) {
+        let budget = Arc::clone(&self.budget);
+        // A node without projects need not read its whole index.
+        if !blocking(move || budget.has_project_folders()).await {
+            return;
+        }
+        let ids = self.with_index(|index| index.latest_ids(usize::MAX)).await;
+        for batch in ids.chunks(RECOUNT_BATCH) {
+            let batch = batch.to_vec();
+            let budget = Arc::clone(&self.budget);
+            self.with_index(move |index| {
+                for recording in batch.into_iter().filter_map(|id| index.get(id)) {
+                    budget.measure(&recording);
+                }
+            })
+            .await;
+        }
     }
 
     pub(crate) async fn delete_file(&self, recording: &Recording) -> io::Result<()> {
@@ -445,15 +506,4 @@ fn delete_local(recording: &Recording) -> io::Result<()> {
         return Ok(());
     }
     remove_file(Path::new(&recording.location))
-}
-
-/// Creates a file and its folders. Also returns its absolute path.
-fn create_new(path: &Path) -> io::Result<(File, PathBuf)> {
-    let path = std::path::absolute(path)?;
-    let folder = path.parent().expect("the file is in a directory");
-    fs::create_dir_all(folder)?;
-    let file = File::create_new(&path)?;
-    // The name of a new file survives a crash only after its folder has been synced.
-    File::open(folder)?.sync_all()?;
-    Ok((file, path))
 }

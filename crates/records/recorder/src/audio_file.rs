@@ -76,6 +76,11 @@ impl AudioFile {
         self.file.write_all_at(&header, self.header_position)
     }
 
+    /// The bytes in the file.
+    pub(crate) fn written(&self) -> u64 {
+        self.written
+    }
+
     /// Whether no more audio can wait for the disk.
     pub(crate) fn is_congested(&self) -> bool {
         self.pending.len() > MAX_PENDING

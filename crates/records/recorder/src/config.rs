@@ -30,6 +30,13 @@ pub struct RecorderConfig {
 }
 
 impl RecorderConfig {
+    /// Whether a requested bucket is the node's own, which all projects share.
+    pub(crate) fn is_own(&self, requested: &Bucket) -> bool {
+        self.bucket
+            .as_ref()
+            .is_some_and(|own| own.name == requested.name && own.origin() == requested.origin())
+    }
+
     /// The region of a requested bucket, or else of the node's own. Only the operator can say where a store is, so the
     /// region of a requested bucket is unknown unless it is at the store of the node's own bucket.
     pub(crate) fn location_of(&self, requested: Option<&Bucket>) -> Option<&Region> {

@@ -1,5 +1,6 @@
 use std::io;
 
+use crate::budget::RecordingLimit;
 use crate::config::MAX_RECORDINGS;
 
 /// Why a request about a recording failed.
@@ -16,6 +17,9 @@ pub enum RecordingError {
         "the node is shutting down or has its maximum of {MAX_RECORDINGS} recordings: try again later"
     )]
     Busy,
+    /// The project is at one of its limits.
+    #[error(transparent)]
+    Limit(#[from] RecordingLimit),
     /// The request needs a recording in progress.
     #[error("the recording has already ended")]
     Ended,

@@ -21,8 +21,10 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
 
 use crate::archive::Archive;
+use crate::budget::LimitsOf;
 use crate::cipher::RecordingKeys;
 use crate::config::MAX_RECORDINGS;
+use crate::error::blocking;
 use crate::index::Index;
 use crate::participant::Participant;
 use crate::recording::{Store, now};
@@ -42,6 +44,8 @@ const MAX_FOUND_UPLOADS: usize = 64;
 const MAX_DELETING_ENDPOINTS: usize = 64;
 /// The pause between two rounds of repeated uploads, and between two searches for expired recordings.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(30);
+/// The least pause between two recounts of the disk space of projects, which read the whole index.
+const RECOUNT_INTERVAL: Duration = Duration::from_secs(600);
 
 /// The recordings of this node. A clone is another handle to the same recordings.
 #[derive(Clone)]
@@ -77,10 +81,11 @@ impl Recorder {
         rooms: Rooms,
         events: Arc<dyn RecordingEvents>,
         shared: Arc<dyn SharedIndex>,
+        limits_of: Box<LimitsOf>,
     ) -> (Self, RecorderOwner) {
         let (sender, sessions) = mpsc::channel(MAX_RECORDINGS);
         let recorder = Self {
-            archive: Arc::new(Archive::new(config, keys, events, shared)),
+            archive: Arc::new(Archive::new(config, keys, events, shared, limits_of)),
             rooms,
             live: Arc::default(),
             sessions: sender,
@@ -91,7 +96,7 @@ impl Recorder {
     /// Records from now on, without waiting for the disk.
     ///
     /// # Errors
-    /// [`RecordingError::NoRoom`] and [`RecordingError::Busy`].
+    /// [`RecordingError::NoRoom`], [`RecordingError::Limit`] and [`RecordingError::Busy`].
     pub fn start(&self, request: Request) -> Result<RecordingId, RecordingError> {
         Ok(self.begin(request, false, None)?.0)
     }
@@ -107,7 +112,7 @@ impl Recorder {
     /// Records the leg of a call of this node, until the result is dropped.
     ///
     /// # Errors
-    /// [`RecordingError::Busy`].
+    /// [`RecordingError::Limit`] and [`RecordingError::Busy`].
     pub fn start_leg(
         &self,
         leg: &LegRequest,
@@ -144,13 +149,21 @@ impl Recorder {
         let unix_nanos = now();
         let started_at = Instant::now();
         let id = RecordingId::new(unix_nanos, request.room.as_str());
+        let project = request.room.project();
         let mut live = self.live();
+        if let Err(limit) = archive
+            .budget
+            .admit(project, || running_count(&live, project))
+        {
+            tracing::debug!(recording = %id, %project, ?limit, "a recording was rejected: its project is at its limit");
+            return Err(limit.into());
+        }
         // The place in the queue is reserved first, so that nothing can fail after the recorder has joined the room.
         let permit = self
             .sessions
             .try_reserve()
             .ok()
-            .filter(|_| has_share(&live, request.room.project()));
+            .filter(|_| has_share(&live, project));
         let Some((permit, claim)) = permit.zip(archive.claim(id)) else {
             tracing::debug!(recording = %id, "a recording was refused: the node is busy");
             return Err(RecordingError::Busy);
@@ -179,12 +192,7 @@ impl Recorder {
             Some(_) => Store::Directory,
             None => archive.store(request.bucket.as_ref()),
         };
-        let project = request.room.project();
-        // Each project has a folder of its own, unless it brings its own bucket.
-        let stem = match request.bucket {
-            Some(_) => request.stem,
-            None => project.qualify(&request.stem).into_owned(),
-        };
+        let (local_prefix, stem) = file_path(&request, &archive.config);
         let saved = watch::Sender::new(Recording {
             id,
             project: project.to_field(),
@@ -204,6 +212,7 @@ impl Recorder {
             regions: None,
             is_foreign: false,
         });
+        archive.budget.reserve(&saved.borrow());
         live.insert(
             id,
             Live {
@@ -215,6 +224,7 @@ impl Recorder {
         );
         permit.send(Session {
             bucket_location,
+            local_prefix,
             archive,
             claim,
             rooms: self.rooms.clone(),
@@ -419,6 +429,7 @@ impl RecorderOwner {
             "completion of recordings",
             complete_open(Arc::clone(&archive), found),
         );
+        sweeps.spawn("recount of recordings", keep_counting(Arc::clone(&archive)));
         let publishing = Arc::clone(&archive);
         sweeps.spawn("publisher of recordings", async move {
             publishing.publisher.run().await
@@ -474,6 +485,8 @@ async fn run_session(session: Session) -> Recording {
 /// Completes the recordings that a crash or a failed upload has left, at the start and periodically.
 async fn complete_open(archive: Arc<Archive>, uploads: mpsc::Sender<Upload>) {
     loop {
+        let budget = Arc::clone(&archive.budget);
+        blocking(move || budget.measure_disk()).await;
         for id in archive.with_index(Index::open_ids).await {
             // One damaged file must not stop the node after each start.
             let completion = catch_panic("completion of a recording", archive.complete(id));
@@ -484,6 +497,15 @@ async fn complete_open(archive: Arc<Archive>, uploads: mpsc::Sender<Upload>) {
         }
         archive.close_idle_connections();
         tokio::time::sleep(SWEEP_INTERVAL).await;
+    }
+}
+
+/// Counts at the start, and again when a project is out of space, because the operator may have moved files away.
+async fn keep_counting(archive: Arc<Archive>) {
+    loop {
+        archive.recount().await;
+        tokio::time::sleep(RECOUNT_INTERVAL).await;
+        archive.budget.exceeded().await;
     }
 }
 
@@ -530,8 +552,26 @@ fn has_share(live: &HashMap<RecordingId, Live>, project: ProjectId) -> bool {
     if project.is_default() {
         return free > 0;
     }
+    running_count(live, project) < free
+}
+
+fn running_count(live: &HashMap<RecordingId, Live>, project: ProjectId) -> usize {
     live.values()
-        .filter(|other| other.room.project() == project)
+        .filter(|other| other.room.project() == project && other.saved.borrow().ended_at.is_none())
         .count()
-        < free
+}
+
+/// A prefix that only the local file has, and the stem. A project has a folder in every store that it shares with others.
+/// In a bucket of its own it needs none, but the file waits in the shared directory first.
+fn file_path(request: &Request, config: &RecorderConfig) -> (String, String) {
+    let mut path = request.room.project().qualify(&request.stem).into_owned();
+    if request
+        .bucket
+        .as_ref()
+        .is_none_or(|bucket| config.is_own(bucket))
+    {
+        return (String::new(), path);
+    }
+    let stem = path.split_off(path.len() - request.stem.len());
+    (path, stem)
 }

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use futures::FutureExt as _;
-use tandem_model::{Region, Residency, RoomName, SocketUrl};
+use tandem_model::{ReasonCode, Region, Residency, RoomName, SocketUrl};
 use tandem_rooms::{ParticipantHandle, RecorderSink as _, Rooms};
 use tokio::sync::watch;
 
@@ -17,7 +17,7 @@ use crate::error::blocking;
 use crate::participant::Participant;
 use crate::recording::Store;
 use crate::timeline::MEDIA_DELAY;
-use crate::{Recording, RecordingEvent, SampleRate, Status};
+use crate::{Recording, RecordingEvent, RecordingLimit, SampleRate, Status};
 
 /// How often audio is written. With [`MEDIA_DELAY`], this is the most that a killed process loses.
 const WRITE_INTERVAL: Duration = Duration::from_millis(500);
@@ -40,6 +40,8 @@ pub(crate) struct Session {
     pub(crate) socket: Option<SocketUrl>,
     /// The region of the recording's bucket; `None` if it is unknown.
     pub(crate) bucket_location: Option<Region>,
+    /// Precedes the file's name in the directory: the project's folder, unless the name includes it.
+    pub(crate) local_prefix: String,
     pub(crate) started_at: Instant,
     /// The state as it was last saved.
     pub(crate) saved: watch::Sender<Recording>,
@@ -49,7 +51,11 @@ impl Session {
     /// Writes until the end, and leaves any fault in the recording.
     pub(crate) async fn write_file(&self, recording: &mut Recording) {
         self.keep_within_regions(recording);
-        match self.archive.create_file(recording).await {
+        match self
+            .archive
+            .create_file(&self.local_prefix, recording)
+            .await
+        {
             Ok(file) => self.record(Arc::new(file), recording).await,
             Err(error) => {
                 recording.report_fault("start", &error);
@@ -113,42 +119,63 @@ impl Session {
             keys,
         );
         let (written, writes) = watch::channel(Ok(()));
-        let (ended_at, ()) = tokio::join!(
+        let ((ended_at, limit), ()) = tokio::join!(
             self.write(Box::new(audio), written),
             self.sync(&file, writes, recording)
         );
+        if let Some(limit) = limit {
+            tracing::debug!(recording = %recording.id, ?limit, "a recording was ended: its project is at its limit");
+            recording
+                .labels
+                .notices
+                .push(format!("the end is missing: {limit}"));
+            self.rooms
+                .report_fault(&self.room, ReasonCode::RecordingLimit);
+        }
         if recording.error.is_none() {
             let length = u64::try_from((ended_at - self.started_at).as_nanos()).unwrap_or_default();
             recording.ended_at = Some(recording.started_at + length);
         }
     }
 
-    /// Writes until the end, and returns its time. `written` gets the result of each write.
+    /// Writes until the end, and returns its time and the limit that has caused it, if any.
+    /// `written` gets the result of each write.
     async fn write(
         &self,
         mut audio: Box<AudioFile>,
         written: watch::Sender<Result<(), Arc<io::Error>>>,
-    ) -> Instant {
+    ) -> (Instant, Option<RecordingLimit>) {
+        let id = self.saved.borrow().id;
+        let project = self.room.project();
+        let mut exceeded = None;
         loop {
             let next_at = tokio::time::Instant::now() + WRITE_INTERVAL;
             let ended_at = self.participant.state().ended_at;
             let until = ended_at.unwrap_or_else(|| Instant::now() - MEDIA_DELAY);
             let participant = Arc::clone(&self.participant);
-            let (flushed, returned) = blocking(move || {
+            let budget = Arc::clone(&self.archive.budget);
+            let (flushed, counted, returned) = blocking(move || {
                 for frame in std::iter::from_fn(|| participant.state().timeline.pop(until)) {
                     audio.add(&frame);
                 }
-                (audio.flush(ended_at.is_some()), audio)
+                let flushed = audio.flush(ended_at.is_some());
+                (flushed, budget.grow(project, id, audio.written()), audio)
             })
             .await;
             audio = returned;
             let is_written = flushed.is_ok();
             written.send_modify(|last| *last = flushed.map_err(Arc::new));
             if let Some(ended_at) = ended_at.filter(|at| is_written || at.elapsed() > END_TIMEOUT) {
-                return ended_at;
+                return (ended_at, exceeded);
+            }
+            if let Err(limit) = counted
+                && ended_at.is_none()
+            {
+                exceeded = Some(limit);
+                self.participant.end();
             }
             if audio.is_congested() && ended_at.is_none() {
-                tracing::debug!(recording = %self.saved.borrow().id, "a recording ends: its audio cannot be written");
+                tracing::debug!(recording = %id, "a recording ends: its audio cannot be written");
                 self.participant.end();
             }
             tokio::time::timeout_at(next_at, self.participant.changed.notified())

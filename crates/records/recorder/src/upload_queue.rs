@@ -24,7 +24,8 @@ const MIN_COST: u64 = 1 << 20;
 pub(crate) enum Endpoint {
     /// The store in the node's configuration.
     Node,
-    /// Scheme, host and port of a bucket that an API client has named.
+    /// Scheme, host and port of a bucket that an API client has named. All buckets of a project count as one endpoint,
+    /// under its id, so that it cannot take the turns of others.
     Requested(String),
 }
 

@@ -7,6 +7,7 @@
 use prost::Message as _;
 use tandem_api_base::endpoints::Endpoints;
 use tandem_control_plane::Vault;
+use tandem_model::ReasonCode;
 use tandem_recorder::{Layout, Recorder, RecordingError};
 use tandem_rooms::{
     ECHO_ROOM, NewSubjects, ParticipantInfo, RecordingRequest, RoomInfo, RoomSnapshot, Rooms,
@@ -92,6 +93,9 @@ impl Automatic {
             }
             // The room may have ended since it reported the subject.
             (Ok(_) | Err(RecordingError::NoRoom), _) => {}
+            (Err(RecordingError::Limit(_)), _) => self
+                .rooms
+                .report_fault(&room.name, ReasonCode::RecordingLimit),
             (Err(error), _) => report(room, &error),
         }
     }

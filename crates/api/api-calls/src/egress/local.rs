@@ -57,6 +57,10 @@ impl LocalRecorder {
             rooms.here().clone(),
             events,
             index,
+            Box::new({
+                let plane = plane.clone();
+                move |project| plane.limits_of(project)
+            }),
         );
 
         // An external LiveKit server uploads from its own network, so the addresses of its buckets are not checked.

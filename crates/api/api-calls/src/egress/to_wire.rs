@@ -3,6 +3,7 @@
 use jsonwebtoken::get_current_timestamp;
 use tandem_api_base::forward::other_nodes::unknown_call;
 use tandem_api_base::{ApiError, Code};
+use tandem_model::ReasonCode;
 use tandem_recorder::{Recording, RecordingError, Status};
 use tandem_wire::livekit as wire;
 use wire::egress_info::Request;
@@ -92,6 +93,11 @@ fn request(recording: &Recording) -> Request {
 pub(super) fn recording_failed(error: RecordingError) -> ApiError {
     let code = match error {
         RecordingError::Unknown => return unknown_call(error.to_string()),
+        RecordingError::Limit(limit) => {
+            return ApiError::new(Code::ResourceExhausted, limit.to_string())
+                .with("limit", limit.field())
+                .with("reason", ReasonCode::RecordingLimit.code());
+        }
         RecordingError::NoRoom => Code::NotFound,
         RecordingError::Ended | RecordingError::InProgress => Code::FailedPrecondition,
         RecordingError::Busy | RecordingError::Storage(_) => Code::Unavailable,

@@ -3,8 +3,8 @@
 use std::time::{Duration, Instant};
 
 use bytes::{Bytes, BytesMut};
-use tandem_model::{CallId, CallbackUrl, Residency, Timestamp};
-use tandem_recorder::{Labels, LegRecording, LegRequest, RecordingId, Status};
+use tandem_model::{CallId, CallbackUrl, ReasonCode, Residency, Timestamp};
+use tandem_recorder::{Labels, LegRecording, LegRequest, RecordingError, RecordingId, Status};
 use tandem_rtp_io::LegId;
 use tandem_twiml::{
     RecordingEvent, RecordingScope, RecordingSource, RecordingSpec, Script, rfc2822,
@@ -61,9 +61,13 @@ impl CallRecordings {
         let request = leg_request(&spec, leg, call, node.services)?;
         let leg = recorder
             .start_leg(&request, &node.services.media)
-            .inspect_err(
-                |error| tracing::warn!(call = %call.id, %error, "a recording was not started"),
-            )
+            .inspect_err(|error| {
+                if matches!(error, RecordingError::Limit(_)) {
+                    node.services.notice(call.id, ReasonCode::RecordingLimit);
+                } else {
+                    tracing::warn!(call = %call.id, %error, "a recording was not started");
+                }
+            })
             .ok()?;
         let id = leg.id();
         let account = application.signer.name();
