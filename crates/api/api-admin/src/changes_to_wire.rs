@@ -28,6 +28,7 @@ pub(crate) fn change(vault: &Vault, revision: Revision, envelope: &Envelope) -> 
         recorded_at: Some(timestamp(envelope.recorded_at)),
         comment: envelope.comment.to_string(),
         expected_revision: envelope.expected_revision.map(|revision| revision.0),
+        project: envelope.actor.project.to_string(),
         events: events.collect(),
     }
 }

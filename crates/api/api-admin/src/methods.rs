@@ -6,6 +6,7 @@ use tandem_api_calls::ProjectService;
 use tandem_api_calls::records::Records;
 use tandem_call_store::CallStore;
 use tandem_webhooks::Webhooks;
+use tandem_wire::admin as wire;
 
 use crate::CallStreams;
 use crate::apply::DraftService;
@@ -102,24 +103,31 @@ method_table! {
         "DeleteWebhook" => webhooks.delete_webhook, Leader ChangesCatalog;
         "ListWebhookEvents" => webhooks.list_webhook_events, AnyNode Reads;
         "ResendWebhookEvents" => webhooks.resend_webhook_events, AnyNode ChangesNodes;
-        "Explain" => explain.explain, AnyNode Reads;
+        "Explain" => explain.explain, AnyNode Reads
+            { call_id: |request| Some(request.peek::<wire::ExplainRequest>()?.call_id) };
         "ExplainInvite" => explain.explain_invite, AnyNode Reads;
         "WhatIf" => explain.what_if, AnyNode Reads;
         "RunPolicyTests" => explain.run_policy_tests, AnyNode Reads;
         "RequirePolicyTests" => explain.require_policy_tests, Leader ChangesCatalog;
         "ListCalls" => calls.finder.list, AnyNode Reads;
         "GetRecentCall" => calls.finder.get_recent_call, Internal Reads;
-        "GetCall" => calls.get_call, AnyNode Reads;
+        "GetCall" => calls.get_call, AnyNode Reads
+            { call_id: |request| Some(request.peek::<wire::GetCallRequest>()?.call_id) };
         "GetCallStats" => stats.get_call_stats, AnyNode Reads;
         "EraseCalls" => erasure.erase_calls, AnyNode ChangesNodes;
         "FindCallsToErase" => erasure.find_calls_to_erase, Internal Reads;
         "FindRecordedCalls" => erasure.recordings.find_recorded_calls, Internal Reads;
-        "HangUpCall" => calls.hang_up_call, Host ChangesCalls [Call(call_id)];
-        "MoveCall" => call_moves.move_call, AnyNode ChangesCalls [Call(call_id)] { time_limit: UntilAnswer };
-        "TraceCall" => calls.trace_call, AnyNode Reads;
-        "AddStream" => media_streams.add_stream, AnyNode ChangesCalls [Room(room), Call(call_id)];
+        "HangUpCall" => calls.hang_up_call, Host ChangesCalls [Call(call_id)]
+            { call_id: |request| Some(request.peek::<wire::HangUpCallRequest>()?.call_id) };
+        "MoveCall" => call_moves.move_call, AnyNode ChangesCalls [Call(call_id)]
+            { time_limit: UntilAnswer, call_id: |request| Some(request.peek::<wire::MoveCallRequest>()?.call_id) };
+        "TraceCall" => calls.trace_call, AnyNode Reads
+            { call_id: |request| Some(request.peek::<wire::TraceCallRequest>()?.call) };
+        "AddStream" => media_streams.add_stream, AnyNode ChangesCalls [Room(room), Call(call_id)]
+            { call_id: |request| Some(request.peek::<wire::AddStreamRequest>()?.call_id) };
         "ListStreams" => media_streams.list_streams, AnyNode Reads;
-        "RemoveStream" => media_streams.remove_stream, AnyNode ChangesCalls [Room(room), Call(call_id)];
+        "RemoveStream" => media_streams.remove_stream, AnyNode ChangesCalls [Room(room), Call(call_id)]
+            { call_id: |request| Some(request.peek::<wire::RemoveStreamRequest>()?.call_id) };
         "Apply" => drafts.apply, Leader MayChangeCatalog { time_limit: Bulk };
         "Export" => export.export, AnyNode Reads;
         "CreateRouteSet" => route_sets.create_route_set, Leader ChangesCatalog;
@@ -144,7 +152,8 @@ method_table! {
         "RevokeKey" => keys.revoke_key, Leader ChangesCatalog;
         "GetLeaderRevision" => keys.get_leader_revision, Internal Reads;
         "DeleteCountryRoute" => regions.delete_country_route, Leader ChangesCatalog;
-        "ExplainPlacement" => regions.explain_placement, AnyNode Reads;
+        "ExplainPlacement" => regions.explain_placement, AnyNode Reads
+            { call_id: |request| Some(request.peek::<wire::ExplainPlacementRequest>()?.call_id) };
         "ListHistory" => history.list_history, AnyNode Reads;
         "GetObjects" => history.get_objects, AnyNode Reads;
         "Diff" => history.diff, AnyNode Reads;

@@ -9,7 +9,7 @@ use std::task::{Context as Waker, Poll, ready};
 
 use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
-use tandem_api_base::projects::admit;
+use tandem_api_base::projects::{admit, read_scope};
 use tandem_api_base::{ApiError, Code, Handles};
 use tandem_control_plane::{Changes, ControlPlane};
 use tandem_model::Revision;
@@ -57,17 +57,15 @@ impl Watchers {
         }
     }
 
-    /// Follows recorded changes, beginning with this revision.
-    pub fn watch(&self, context: &Context, from: u64) -> Result<Watch, ApiError> {
+    /// Follows recorded changes, beginning with the revision `request.from`.
+    pub fn watch(&self, context: &Context, request: wire::WatchRequest) -> Result<Watch, ApiError> {
         context.caller.check(Grant::SipRead)?;
         admit(&self.plane, &context.caller)?;
+        let projects = read_scope(&context.caller, request.all_projects)?;
         Ok(Watch {
             reader: self.readers.admit(context)?,
             plane: self.plane.clone(),
-            changes: self
-                .plane
-                .of_project(context.project())
-                .changes(Revision(from)),
+            changes: self.plane.changes(projects, Revision(request.from)),
         })
     }
 }

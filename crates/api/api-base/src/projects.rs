@@ -8,10 +8,10 @@ use std::sync::{Arc, Mutex};
 
 use tandem_catalog::Catalog;
 use tandem_control_plane::ControlPlane;
-use tandem_model::{ProjectId, ProjectState, ReasonCode};
+use tandem_model::{ProjectId, ProjectScope, ProjectState, ReasonCode};
 use tandem_tasks::lock;
 
-use crate::auth::Caller;
+use crate::auth::{Caller, Grant};
 use crate::{ApiError, Code, Handles};
 
 /// The `reason` of the error of [`check_default`].
@@ -107,6 +107,25 @@ fn check_state(state: ProjectState) -> Result<(), ApiError> {
     let text = format!("the project is {}: ask the operator", state.name());
     Err(ApiError::new(Code::PermissionDenied, text)
         .with("reason", ReasonCode::ProjectSuspended.code()))
+}
+
+/// The projects that a request reads, by its field `all_projects`.
+///
+/// # Errors
+/// `permission_denied` if that field is set, unless the caller is the operator and acts in the default project.
+pub fn read_scope(caller: &Caller, all_projects: bool) -> Result<ProjectScope, ApiError> {
+    if !all_projects {
+        return Ok(ProjectScope::One(caller.project()));
+    }
+    if !caller.project().is_default() {
+        let text = "all_projects is set, but the request acts in one project: leave it out, or ask as an admin of the default project";
+        return Err(ApiError::new(Code::PermissionDenied, text)
+            .with("field", "all_projects")
+            .with("reason", OPERATOR_ONLY));
+    }
+    // This error names the missing role, which makes a gateway ask another gateway through a voter.
+    caller.check(Grant::Operate)?;
+    Ok(ProjectScope::All)
 }
 
 /// Checks that a request that concerns the whole cluster acts in the default project.

@@ -11,7 +11,9 @@ use tandem_call_log::{
     MediaReport, QualitySample, RouteRecord, SentQuality, TransferRecord,
 };
 use tandem_dispatch::Outcome as Considered;
-use tandem_model::{AnsweredBy, Conversation, CountryCode, ReasonCode, RoomName, Utterance};
+use tandem_model::{
+    AnsweredBy, CallId, Conversation, CountryCode, ReasonCode, RoomName, Utterance,
+};
 use tandem_wire::admin as wire;
 
 /// The error when no node has the call.
@@ -30,6 +32,15 @@ pub fn time(time: tandem_wire::well_known::Timestamp) -> tandem_model::Timestamp
     }
 }
 
+/// Names the project in the record of another node, which release 0.2.0 does not.
+#[must_use]
+pub fn with_project(call: wire::Call) -> wire::Call {
+    wire::Call {
+        project: CallId::project_of(&call.call_id).to_string(),
+        ..call
+    }
+}
+
 /// The record of a call, with the general texts of its reason.
 pub fn call_to_wire(record: &CallRecord) -> wire::Call {
     let verdict = record.verdict.as_ref();
@@ -44,6 +55,7 @@ pub fn call_to_wire(record: &CallRecord) -> wire::Call {
     let rule_chosen = rule.map(|id| candidate("rule", id.as_str(), Considered::Chosen));
     wire::Call {
         call_id: record.id.to_string(),
+        project: record.id.project().to_string(),
         sip_call_id: record.sip_call_id.to_string(),
         // The record says neither which node has it, nor whether it is kept among the calls that were refused at once.
         // `ListCalls` fills in both fields.

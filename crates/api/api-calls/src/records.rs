@@ -16,7 +16,7 @@ use tandem_call_store::{
     CallName, CallStore, Reader, RecordPeers, Scope, Search, StoredCall, Table,
 };
 use tandem_control_plane::ControlPlane;
-use tandem_model::{CallId, Timestamp};
+use tandem_model::{CallId, ProjectScope, Timestamp};
 use tandem_outbox::Outboxes;
 use tandem_sip_trace::{Capture, Captured};
 use tandem_wire::internal::RecordKey;
@@ -168,15 +168,17 @@ impl Records {
     pub(crate) async fn search(
         &self,
         reader: Option<&mut Reader>,
+        projects: ProjectScope,
         table: Table,
         query: &CallQuery<'_>,
         before: Option<CallPosition<'_>>,
         limit: usize,
     ) -> Vec<StoredCall> {
+        let memory = self.plane.calls().of_projects(projects);
         let recent = match table {
             _ if query.node.is_some_and(|node| node != self.plane.node_id()) => Vec::new(),
-            Table::Calls => self.plane.calls().search(query, before, limit),
-            Table::Refused => self.plane.calls().search_refused(query, before, limit),
+            Table::Calls => memory.search(query, before, limit),
+            Table::Refused => memory.search_refused(query, before, limit),
         };
         let listed = recent
             .iter()
@@ -186,7 +188,10 @@ impl Records {
         let mut calls = match reader {
             Some(reader) => {
                 reader
-                    .search(Search::new(table, query, before, limit).skipping(listed))
+                    .search_in(
+                        projects,
+                        Search::new(table, query, before, limit).skipping(listed),
+                    )
                     .await
             }
             None => Vec::new(),

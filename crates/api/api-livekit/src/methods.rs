@@ -4,6 +4,7 @@ use tandem_api_base::methods::wrap_trunk;
 use tandem_api_base::timeouts::TimeLimit::UntilAnswer;
 use tandem_api_base::{Handles, method_table};
 use tandem_api_calls::{CallService, ClusterIndex, EgressService};
+use tandem_wire::livekit as wire;
 
 use crate::rooms::RoomService;
 use crate::sensitive_input::SensitiveInputService;
@@ -55,9 +56,12 @@ method_table! {
             AnyNode ChangesCalls [Room(room_name), Call(sip_source_call_id)] { time_limit: UntilAnswer };
         "TransferSIPParticipant" => calls.transfer_sip_participant,
             AnyNode ChangesCalls [Room(room_name)] { time_limit: UntilAnswer };
-        "StartSIPSensitiveInput" => sensitive_inputs.start, Host ChangesCalls [Call(sip_call_id)];
-        "StopSIPSensitiveInput" => sensitive_inputs.stop, Host ChangesCalls [Call(sip_call_id)];
-        "ListSIPSensitiveInputs" => sensitive_inputs.list, Host Reads;
+        "StartSIPSensitiveInput" => sensitive_inputs.start, Host ChangesCalls [Call(sip_call_id)]
+            { call_id: |request| Some(request.peek::<wire::StartSipSensitiveInputRequest>()?.sip_call_id) };
+        "StopSIPSensitiveInput" => sensitive_inputs.stop, Host ChangesCalls [Call(sip_call_id)]
+            { call_id: |request| Some(request.peek::<wire::StopSipSensitiveInputRequest>()?.sip_call_id) };
+        "ListSIPSensitiveInputs" => sensitive_inputs.list, Host Reads
+            { call_id: |request| Some(request.peek::<wire::ListSipSensitiveInputsRequest>()?.sip_call_id) };
     }
     "livekit.RoomService" {
         "CreateRoom" => rooms.create_room, AnyNode ChangesCalls [Room(name)] { needs_own_rooms: true };

@@ -31,6 +31,7 @@ mod policy_test;
 mod profile;
 mod project;
 mod project_id;
+mod project_scope;
 mod reason;
 mod registration;
 mod residency;
@@ -101,6 +102,7 @@ pub use profile::{
 };
 pub use project::{OwnTrunks, Project, ProjectLimits, ProjectSpec, ProjectState};
 pub use project_id::ProjectId;
+pub use project_scope::ProjectScope;
 pub use reason::ReasonCode;
 pub use registration::Registration;
 pub use residency::Residency;

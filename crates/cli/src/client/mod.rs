@@ -65,7 +65,7 @@ enum Credentials {
 pub struct Client {
     base: String,
     credentials: Credentials,
-    /// Further headers of each Twirp request.
+    /// Further headers of each request.
     headers: Vec<(&'static str, String)>,
     http: HttpClient<HttpsConnector<HttpConnector>, Full<Bytes>>,
     runtime: Runtime,
@@ -171,9 +171,10 @@ impl Client {
         })
     }
 
-    /// Adds a header to each Twirp request.
+    /// Sets a header of each request.
     #[must_use]
     pub(crate) fn with_header(mut self, name: &'static str, value: impl Into<String>) -> Self {
+        self.headers.retain(|(other, _)| *other != name);
         self.headers.push((name, value.into()));
         self
     }
@@ -296,7 +297,8 @@ impl Client {
                 url: url.clone(),
                 reason,
             };
-            let request = Request::builder()
+            let request = self
+                .request_with_headers()
                 .uri(&url)
                 .header("authorization", authorization)
                 .body(Full::default())
@@ -339,6 +341,14 @@ impl Client {
         })
     }
 
+    fn request_with_headers(&self) -> http::request::Builder {
+        self.headers
+            .iter()
+            .fold(Request::builder(), |request, (name, value)| {
+                request.header(*name, value)
+            })
+    }
+
     async fn exchange(
         &self,
         url: &str,
@@ -348,11 +358,7 @@ impl Client {
     ) -> Result<(u16, Bytes), String> {
         let granted = limit.saturating_sub(ANSWER_MARGIN).as_millis();
         let request = self
-            .headers
-            .iter()
-            .fold(Request::builder(), |request, (name, value)| {
-                request.header(*name, value)
-            })
+            .request_with_headers()
             .header("x-twirp-timeout-ms", granted.to_string())
             .method(http::Method::POST)
             .uri(url)

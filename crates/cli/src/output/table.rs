@@ -86,6 +86,13 @@ impl<Row> Table<Row> {
         }
     }
 
+    /// Appends a column that only some results have.
+    pub(crate) fn with_column(mut self, column: Option<Column<Row>>) -> Self {
+        self.columns.extend(column);
+        self.widths.resize(self.columns.len(), 0);
+        self
+    }
+
     /// Reserves room in the first columns, for rows that are not known yet.
     pub(crate) fn with_widths(mut self, widths: &[usize]) -> Self {
         for (width, reserved) in self.widths.iter_mut().zip(widths) {

@@ -6,27 +6,27 @@ use futures::StreamExt;
 use futures::stream::BoxStream;
 use tandem_catalog::Envelope;
 use tandem_consensus::{Consensus, JournalError};
-use tandem_model::{ProjectId, Revision};
+use tandem_model::{ProjectScope, Revision};
 use tokio::sync::watch;
 
-/// The recorded envelopes of one project from a revision on, each once and in order: first from the journal, then as this node applies
+/// The recorded envelopes of some projects from a revision on, each once and in order: first from the journal, then as this node applies
 /// them.
 ///
 /// Only a few envelopes are buffered. A slow reader gets the rest from the journal.
 pub struct Changes {
     stream: BoxStream<'static, Result<(Revision, Arc<Envelope>), JournalError>>,
     applied: watch::Receiver<Revision>,
-    project: ProjectId,
+    projects: ProjectScope,
     /// The revision of the next envelope.
     next: Revision,
 }
 
 impl Changes {
-    pub(crate) fn new(consensus: &Consensus, project: ProjectId, from: Revision) -> Self {
+    pub(crate) fn new(consensus: &Consensus, projects: ProjectScope, from: Revision) -> Self {
         Self {
             stream: consensus.changes(from),
             applied: consensus.revisions(),
-            project,
+            projects,
             // Revision zero is the empty catalog, which no envelope made.
             next: from.max(Revision::ZERO.next()),
         }
@@ -53,7 +53,7 @@ impl Changes {
             let change = self.stream.next().await;
             if let Some(Ok((revision, envelope))) = &change {
                 self.next = revision.next();
-                if envelope.actor.project != self.project {
+                if !self.projects.contains(envelope.actor.project) {
                     continue;
                 }
             }

@@ -3,7 +3,7 @@
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-use tandem_model::ProjectId;
+use tandem_model::{ProjectId, ProjectScope};
 use tandem_sip_trace::Captured;
 use tandem_tasks::lock;
 use tandem_wire::internal as wire;
@@ -170,9 +170,15 @@ impl Reader {
 
     /// One page from each database, so up to twice the limit, in no common order. It includes the copies of other nodes.
     pub async fn search(&mut self, search: Search) -> Vec<StoredCall> {
+        self.search_in(ProjectScope::One(self.project), search)
+            .await
+    }
+
+    /// Like [`Self::search`], among the calls of these projects.
+    pub async fn search_in(&mut self, projects: ProjectScope, search: Search) -> Vec<StoredCall> {
         // Expired records are hidden here, because they are deleted only once a minute.
         let search = search
-            .in_project(self.project)
+            .in_projects(projects)
             .ended_since(tandem_telemetry::now().saturating_sub(self.databases.retention.calls));
         self.gather(move |sql: &mut dyn Sql| search.run(sql)).await
     }

@@ -19,11 +19,12 @@ use futures::stream::{BoxStream, unfold};
 use tandem_api_base::auth::{Caller, Grant};
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
-use tandem_api_base::projects::admit;
+use tandem_api_base::projects::{admit, read_scope};
 use tandem_api_base::{ApiError, Handles, Outcome, method_table};
+use tandem_api_calls::call_to_wire::with_project;
 use tandem_api_calls::hidden_numbers::as_seen_by;
 use tandem_control_plane::ControlPlane;
-use tandem_model::{CallId, Erasure, ProjectId};
+use tandem_model::{CallId, Erasure, ProjectScope};
 use tandem_tasks::CancellationToken;
 use tandem_wire::admin as wire;
 use tokio::time::{Instant, sleep_until};
@@ -57,20 +58,26 @@ impl CallStreams {
         }
     }
 
-    /// Begins after the response with this token, or now if it is empty.
+    /// Begins after the response with the request's token, or now if it is empty.
     ///
     /// # Errors
     /// A missing grant, an unreadable token, or too many readers.
-    pub fn open(&self, context: &Context, resume_token: &str) -> Result<CallStream, ApiError> {
+    pub fn open(
+        &self,
+        context: &Context,
+        request: &wire::WatchCallsRequest,
+    ) -> Result<CallStream, ApiError> {
         context.caller.check(Grant::SipRead)?;
         admit(&self.plane, &context.caller)?;
-        let cursor = Cursor::read(resume_token)?;
+        let projects = read_scope(&context.caller, request.all_projects)?;
+        let cursor = Cursor::read(&request.resume_token)?;
         let reader = self.readers.admit(context)?;
         let merge = Merge::new(self.local.clone(), self.forwarder.clone(), context, cursor);
         let subscription = Subscription {
             reader,
             merge,
             caller: context.caller.clone(),
+            projects,
         };
         let responses = unfold(Some(subscription), async |open| {
             let mut subscription = open?;
@@ -102,6 +109,7 @@ struct Subscription {
     reader: Reader,
     merge: Merge,
     caller: Caller,
+    projects: ProjectScope,
 }
 
 impl Subscription {
@@ -112,7 +120,7 @@ impl Subscription {
             // In this order, so that a backlog of events cannot delay a shutdown or outlast the token.
             biased;
             ending = self.reader.ending() => Err(resumable(ending)),
-            response = next_of_project(&mut self.merge, &self.reader, self.caller.project()) => Ok(response),
+            response = next_in_scope(&mut self.merge, &self.reader, self.projects) => Ok(response),
         };
         // A shutdown between the two branches would make this node report itself as unreachable.
         let ending = self.reader.ending().now_or_never();
@@ -122,30 +130,33 @@ impl Subscription {
         }
         let mut response = response?;
         for event in &mut response.events {
-            event.call = event.call.take().map(|call| as_seen_by(&self.caller, call));
+            event.call = event
+                .call
+                .take()
+                .map(|call| as_seen_by(&self.caller, with_project(call)));
         }
         Ok(response)
     }
 }
 
-/// The next events of one project, or none when the heartbeat is due. Nodes exchange the events of all projects, because a
+/// The next events of these projects, or none when the heartbeat is due. Nodes exchange the events of all projects, because a
 /// position counts them all. Cancelling this loses only events of other projects.
-async fn next_of_project(
+async fn next_in_scope(
     merge: &mut Merge,
     reader: &Reader,
-    project: ProjectId,
+    projects: ProjectScope,
 ) -> wire::WatchCallsResponse {
-    let is_own = |event: &wire::CallEvent| {
+    let is_in_scope = |event: &wire::CallEvent| {
         event
             .call
             .as_ref()
-            .is_none_or(|call| CallId::project_of(&call.call_id) == project)
+            .is_none_or(|call| projects.contains(CallId::project_of(&call.call_id)))
     };
     let due_at = reader.heartbeat().deadline();
     loop {
         let mut response = merge.next(sleep_until(due_at)).await;
         let had_events = !response.events.is_empty();
-        response.events.retain(is_own);
+        response.events.retain(is_in_scope);
         let is_due = due_at <= Instant::now();
         if !had_events || !response.events.is_empty() || is_due || !response.gaps.is_empty() {
             return response;

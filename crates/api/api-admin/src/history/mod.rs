@@ -10,6 +10,7 @@ use prost::Message;
 use tandem_api_base::auth::Grant;
 use tandem_api_base::commands::Commands;
 use tandem_api_base::context::Context;
+use tandem_api_base::projects::read_scope;
 use tandem_api_base::{Answer, ApiError, Handles, Outcome};
 use tandem_control_plane::history::{History, Order};
 use tandem_control_plane::{ControlPlane, JournalError, Vault};
@@ -45,8 +46,13 @@ impl HistoryService {
         context: &Context,
         request: wire::ListHistoryRequest,
     ) -> Outcome<wire::ListHistoryResponse> {
+        let projects = read_scope(&context.caller, request.all_projects)?;
+        if request.all_projects && !request.id.is_empty() {
+            let text = "id and all_projects are both set: leave out all_projects, and choose the object's project";
+            return Err(ApiError::invalid(text).with("field", "id"));
+        }
         self.query(context, move |history, vault| {
-            entries(history, vault, &request)
+            entries(&history.listing(projects), vault, &request)
         })
         .await
     }
@@ -123,7 +129,10 @@ fn entries(
         .map(|revision| Ok((revision, revision)));
     let (entries, next_page_token) = page(found, request.limit, |revision| {
         let entry = history.entry(revision, &filter, max_changes)?;
+        let project = entry.envelope.actor.project;
         let mut entry = to_wire::entry(vault, revision, &entry);
+        // Absent otherwise, because an audit export must give the same hashes as an earlier one.
+        entry.project = request.all_projects.then(|| project.to_string());
         if !request.all_changes {
             leave_out_long_changes(&mut entry);
         }

@@ -28,6 +28,7 @@ pub(super) fn entry(vault: &Vault, revision: Revision, entry: &Entry) -> wire::H
         event_id: envelope.event_id.to_string(),
         recorded_at: Some(timestamp(envelope.recorded_at)),
         actor: envelope.actor.key.to_string(),
+        project: None,
         identity: origin.map_or("", Origin::identity).to_owned(),
         source: origin.map_or_else(String::new, |origin| origin.address().to_string()),
         user_agent: origin.map_or("", Origin::user_agent).to_owned(),

@@ -1,6 +1,7 @@
 //! Statistics and erasure of call records.
 
 mod erasure;
+mod grouping;
 mod recordings;
 mod stats;
 pub(crate) mod stores;

@@ -7,17 +7,20 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use tandem_api_base::auth::Grant;
+use tandem_api_base::auth::{Caller, Grant};
 use tandem_api_base::context::Context;
+use tandem_api_base::projects::read_scope;
 use tandem_api_base::{ApiError, Handles, Outcome};
 use tandem_call_store::{CallStore, ClusterStats, Dimension, Period, RecordPeers, Stats};
 use tandem_catalog::Catalog;
 use tandem_control_plane::ControlPlane;
-use tandem_model::{DispatchRuleId, ProjectId, TrunkId};
+use tandem_model::{ProjectId, ProjectScope};
 use tandem_outbox::Outboxes;
 use tandem_wire::admin as wire;
 use tandem_wire::internal::{StatsRequest, StatsRow};
 use tandem_wire::well_known::Timestamp;
+
+use super::grouping::{GroupId, Grouping, trunk_name};
 
 const DEFAULT_PERIOD_SECONDS: u64 = 24 * 60 * 60;
 /// The default and the maximum number of groups.
@@ -46,8 +49,10 @@ impl StatsService {
         request: wire::GetCallStatsRequest,
     ) -> Outcome<wire::GetCallStatsResponse> {
         context.caller.check(Grant::SipRead)?;
-        let by = dimension(&request)?;
+        let by = grouping(&request)?;
         let period = period(&request)?;
+        let catalog = self.plane.catalog();
+        let scopes = Scopes::new(&context.caller, &catalog, &request, by)?;
         // The rows of `Dimension::All` cannot be filtered by trunk, so the total of one trunk is read from those of
         // `Dimension::Trunk`.
         let whole = if request.trunk_id.is_empty() {
@@ -55,29 +60,33 @@ impl StatsService {
         } else {
             Dimension::Trunk
         };
-        let gather = |dimension| {
+        let gather = |projects, dimension| {
             self.gather(
                 context,
-                stats_request(context.project(), &request, dimension, period),
+                stats_request(projects, &request, dimension, period),
             )
         };
         let grouped = async {
             match by {
-                Some(by) => gather(by).await,
+                Some(Grouping::Dimension(by)) => gather(scopes.groups, by).await,
+                Some(Grouping::Project) => gather(scopes.groups, whole).await,
                 None => ClusterStats::default(),
             }
         };
-        let (total, grouped) = tokio::join!(gather(whole), grouped);
+        let (mut total, mut grouped) = tokio::join!(gather(scopes.total, whole), grouped);
+        if scopes.groups != scopes.total {
+            add_lent_calls(&catalog, &mut grouped.rows, &mut total.rows);
+        }
 
-        let catalog = self.plane.catalog();
-        let mut groups = groups(&grouped.rows, period);
+        let mut groups = by
+            .map(|by| self.groups(by, scopes.groups, &grouped.rows, period))
+            .unwrap_or_default();
         let left_out = groups.split_off(groups.len().min(limit(&request)));
         let whole = group("", &total.rows.iter().collect::<Vec<_>>(), period);
         for group in &mut groups {
             if total.problems.is_empty() {
                 limit_peaks(group, &whole);
             }
-            group.name = name(&catalog, by, &group.key).unwrap_or_default();
         }
         let losses = self.outboxes.lost_records(tandem_model::Timestamp {
             unix_nanos: period.since.saturating_mul(1_000_000_000),
@@ -108,26 +117,80 @@ impl StatsService {
             .add(stats.missing_nodes.iter().copied());
         stats
     }
+
+    /// The groups with the most attempts come first.
+    fn groups(
+        &self,
+        by: Grouping,
+        projects: ProjectScope,
+        rows: &[StatsRow],
+        period: Period,
+    ) -> Vec<wire::CallStatsGroup> {
+        let catalog = self.plane.catalog();
+        let mut by_id = BTreeMap::<GroupId, Vec<&StatsRow>>::new();
+        for row in rows {
+            let (project, key) = match projects {
+                ProjectScope::One(project) => (project, row.key.as_str()),
+                ProjectScope::All => ProjectId::split(&row.key),
+            };
+            by_id
+                .entry(by.group_id(&catalog, project, key))
+                .or_default()
+                .push(row);
+        }
+        let mut groups = Vec::new();
+        for (id, rows) in by_id {
+            let mut group = group(&id.key, &rows, period);
+            if let Some(project) = id.project {
+                group.project = project.to_string();
+                group.name = by
+                    .name(&self.plane.catalog_of(project), &id.key)
+                    .unwrap_or_default();
+            }
+            groups.push(group);
+        }
+        // A group is left with zeros when its only record was replaced by a better one.
+        groups.retain(|group| {
+            group
+                .stats
+                .is_some_and(|stats| stats.attempts > 0 || stats.peak_calls > 0)
+        });
+        groups.sort_by_key(|group| Reverse(group.stats.map(|stats| stats.attempts)));
+        groups
+    }
 }
 
-/// The groups with the most attempts come first.
-fn groups(rows: &[StatsRow], period: Period) -> Vec<wire::CallStatsGroup> {
-    let mut by_key = BTreeMap::<&str, Vec<&StatsRow>>::new();
-    for row in rows {
-        by_key.entry(&row.key).or_default().push(row);
+/// The projects whose rows are read for the two parts of a response.
+struct Scopes {
+    total: ProjectScope,
+    groups: ProjectScope,
+}
+
+impl Scopes {
+    /// The operator's trunks count the calls of all projects even without `all_projects`, because the carrier does too.
+    fn new(
+        caller: &Caller,
+        catalog: &Catalog,
+        request: &wire::GetCallStatsRequest,
+        by: Option<Grouping>,
+    ) -> Result<Self, ApiError> {
+        let is_lender = caller.is_operator() && !catalog.projects().is_empty();
+        let total_has_all = request.all_projects
+            || by == Some(Grouping::Project)
+            || (is_lender && !request.trunk_id.is_empty());
+        let groups_have_all = total_has_all || (is_lender && by == Some(Grouping::TRUNK));
+        Ok(Self {
+            total: read_scope(caller, total_has_all)?,
+            groups: read_scope(caller, groups_have_all)?,
+        })
     }
-    let mut groups: Vec<_> = by_key
-        .iter()
-        .map(|(key, rows)| group(key, rows, period))
-        .collect();
-    // A group is left with zeros when its only record was replaced by a better one.
-    groups.retain(|group| {
-        group
-            .stats
-            .is_some_and(|stats| stats.attempts > 0 || stats.peak_calls > 0)
-    });
-    groups.sort_by_key(|group| Reverse(group.stats.map(|stats| stats.attempts)));
-    groups
+}
+
+/// Of the other projects' rows by trunk, keeps those of the operator's trunks, and adds them to the total.
+fn add_lent_calls(root: &Catalog, by_trunk: &mut Vec<StatsRow>, total: &mut Vec<StatsRow>) {
+    let is_own = |row: &StatsRow| ProjectId::split(&row.key).0.is_default();
+    by_trunk.retain(|row| is_own(row) || trunk_name(root, ProjectId::split(&row.key).1).is_some());
+    total.extend(by_trunk.iter().filter(|row| !is_own(row)).cloned());
 }
 
 fn group(key: &str, rows: &[&StatsRow], period: Period) -> wire::CallStatsGroup {
@@ -146,6 +209,7 @@ fn group(key: &str, rows: &[&StatsRow], period: Period) -> wire::CallStatsGroup 
     wire::CallStatsGroup {
         key: key.to_owned(),
         name: String::new(),
+        project: String::new(),
         stats: Some(stats_to_wire(&whole)),
         steps: steps.collect(),
     }
@@ -189,21 +253,7 @@ fn stats_to_wire(stats: &Stats) -> wire::CallStats {
     }
 }
 
-fn name(catalog: &Catalog, by: Option<Dimension>, key: &str) -> Option<String> {
-    if by == Some(Dimension::Rule) {
-        let rule = catalog.dispatch_rule(&DispatchRuleId::try_new(key).ok()?)?;
-        return Some(rule.spec.name.to_string());
-    }
-    let id = TrunkId::try_new(key)
-        .ok()
-        .filter(|_| by == Some(Dimension::Trunk))?;
-    let inbound = catalog
-        .inbound_trunk(&id)
-        .map(|trunk| trunk.spec.name.to_string());
-    inbound.or_else(|| Some(catalog.outbound_trunk(&id)?.spec.name.to_string()))
-}
-
-fn dimension(request: &wire::GetCallStatsRequest) -> Result<Option<Dimension>, ApiError> {
+fn grouping(request: &wire::GetCallStatsRequest) -> Result<Option<Grouping>, ApiError> {
     let invalid = |field: &'static str, value: &str, expected: &str| {
         ApiError::invalid(format!("{field}: {value:?} is unknown: write {expected}"))
             .with("field", field)
@@ -215,12 +265,12 @@ fn dimension(request: &wire::GetCallStatsRequest) -> Result<Option<Dimension>, A
             "inbound or outbound",
         ));
     }
-    match Dimension::of_name(&request.by) {
+    match Grouping::parse(&request.by) {
         None if request.by.is_empty() => Ok(None),
-        None | Some(Dimension::All) => Err(invalid(
+        None => Err(invalid(
             "by",
             &request.by,
-            "trunk, rule, country, region, reason or agent",
+            "trunk, rule, country, region, reason, agent or project",
         )),
         by => Ok(by),
     }
@@ -246,13 +296,17 @@ fn limit(request: &wire::GetCallStatsRequest) -> usize {
 }
 
 fn stats_request(
-    project: ProjectId,
+    projects: ProjectScope,
     request: &wire::GetCallStatsRequest,
     dimension: Dimension,
     period: Period,
 ) -> StatsRequest {
     StatsRequest {
-        dimension: dimension.name_in(project).into_owned(),
+        dimension: match projects {
+            ProjectScope::One(project) => dimension.name_in(project).into_owned(),
+            ProjectScope::All => dimension.name().to_owned(),
+        },
+        all_projects: projects == ProjectScope::All,
         since_unix_seconds: period.since,
         until_unix_seconds: period.until,
         step_seconds: period.step,

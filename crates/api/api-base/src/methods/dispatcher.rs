@@ -14,6 +14,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use tandem_catalog::Catalog;
+use tandem_model::{CallId, ProjectId};
 use tandem_rooms::Cluster;
 use tandem_telemetry::instruments::ApiRequest;
 use tandem_telemetry::spans;
@@ -152,11 +153,16 @@ impl Dispatcher {
                 .time_limit
                 .timeout(head.timeout, self.usual_timeout);
             let serving = async {
-                let request = Request {
+                let mut request = Request {
                     context: head.context.with_timeout(timeout),
                     encoding: head.encoding,
                     body: body.await?,
                 };
+                if let Some(project) = self.project_of_call(entry.method, &request) {
+                    tracing::debug!(%project, "the operator acts in the project of a call");
+                    request.context.caller =
+                        request.context.caller.in_project(&project.to_string())?;
+                }
                 traced(
                     spans::request(head.traceparent),
                     self.serve_anywhere(entry, head.name, request),
@@ -181,6 +187,18 @@ impl Dispatcher {
             log_outcome(entry.method, &served, true);
             served
         }))
+    }
+
+    /// The project of the call that a request names, if the operator sends it without choosing a project.
+    fn project_of_call(&self, method: &Method, request: &Request) -> Option<ProjectId> {
+        let caller = &request.context.caller;
+        if !caller.project().is_default() || !caller.is_operator() {
+            return None;
+        }
+        let id = (method.call_id)(request)?;
+        let project = CallId::try_new(id).ok()?.project();
+        let root = self.root_catalog();
+        root.projects().get(project).map(|known| known.id)
     }
 
     async fn serve_anywhere(

@@ -91,6 +91,15 @@ impl<'a> Invocation<'a> {
     }
 }
 
+impl Request {
+    /// Decodes the body ahead of the handler. `None` if it is malformed, which the handler then reports.
+    #[must_use]
+    pub fn peek<T: Message + Default + DeserializeOwned>(&self) -> Option<T> {
+        let encoding = self.encoding.as_ref().ok()?;
+        encoding.read(self.body.clone(), |json| json).ok()
+    }
+}
+
 impl Encoding {
     fn read<T: Message + Default + DeserializeOwned>(
         self,

@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use super::route::Route;
 use crate::Code;
-use crate::request::MethodName;
+use crate::request::{MethodName, Request};
 use crate::timeouts::TimeLimit;
 
 /// The node that serves a method.
@@ -67,6 +67,8 @@ pub struct Method {
     pub amend_json: fn(Value) -> Value,
     /// The code of a conflict with another object, for Admin over gRPC.
     pub conflict_code: Code,
+    /// Reads the id of the call that a request is about. The operator then acts in the project of that call.
+    pub call_id: fn(&Request) -> Option<String>,
 }
 
 impl Method {
@@ -82,6 +84,7 @@ impl Method {
             needs_own_rooms: false,
             amend_json: |value| value,
             conflict_code: Code::AlreadyExists,
+            call_id: |_| None,
         }
     }
 

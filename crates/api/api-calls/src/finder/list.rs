@@ -16,15 +16,16 @@ use tandem_api_base::auth::{Caller, Grant};
 use tandem_api_base::context::Context;
 use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::paging::{PageSize, read_token, write_token};
+use tandem_api_base::projects::read_scope;
 use tandem_api_base::request::{ADMIN_SERVICE, Reply, Request};
 use tandem_api_base::{ApiError, Outcome};
 use tandem_call_log::{CallPosition, CallQuery, CallState, Direction};
-use tandem_call_store::{StoredCall, Table};
+use tandem_call_store::{OLDER_NODE, StoredCall, Table};
 use tandem_model::{PhoneNumber, ReasonCode, Timestamp};
 use tandem_wire::admin as wire;
 
 use super::CallFinder;
-use crate::call_to_wire::{call_to_wire, time};
+use crate::call_to_wire::{call_to_wire, time, with_project};
 use crate::call_view::{CallView, RecordDefects};
 use crate::hidden_numbers::{as_seen_by, hides_numbers};
 
@@ -141,10 +142,12 @@ impl CallFinder {
         request: &wire::ListCallsRequest,
     ) -> Result<wire::ListCallsResponse, ApiError> {
         context.caller.check(Grant::SipRead)?;
+        let projects = read_scope(&context.caller, request.all_projects)?;
         let query = query(request, hides_numbers(&context.caller))?;
         let cursor = Cursor::read(&request.page_token)?;
         let limit = PAGE_SIZE.of(request.limit);
         let mut answer = wire::ListCallsResponse {
+            all_projects: request.all_projects,
             listed_at: Some(timestamp(tandem_telemetry::now())),
             ..Default::default()
         };
@@ -159,7 +162,14 @@ impl CallFinder {
             // One more shows whether a further page exists.
             let found = self
                 .records
-                .search(reader.as_mut(), table, &query, cursor.of(table), limit + 1)
+                .search(
+                    reader.as_mut(),
+                    projects,
+                    table,
+                    &query,
+                    cursor.of(table),
+                    limit + 1,
+                )
                 .await;
             answer.calls.extend(
                 found
@@ -199,7 +209,12 @@ impl CallFinder {
                 .saturating_sub(lists.len());
             answer.unreachable_nodes = missing.try_into().unwrap_or(u32::MAX);
             for list in lists {
-                answer.calls.extend(list.calls);
+                if request.all_projects && !list.all_projects {
+                    answer.problems.push(OLDER_NODE.to_owned());
+                }
+                answer
+                    .calls
+                    .extend(list.calls.into_iter().map(with_project));
                 answer.problems.extend(list.problems);
             }
         }

@@ -153,7 +153,7 @@ impl Grpc {
         let request = admin_wire::WatchRequest::decode(request.into_inner())
             .map_err(|error| ApiError::new(Code::Malformed, error.to_string()))?;
         let codes = Codes::new(WATCH, &context.caller);
-        let watch = self.watchers.watch(&context, request.from);
+        let watch = self.watchers.watch(&context, request);
         let watch = watch.map_err(|error| codes.status(error))?;
         Ok(Response::new(watch.into_stream(response)))
     }
@@ -163,7 +163,7 @@ impl Grpc {
         let request = admin_wire::WatchCallsRequest::decode(request.into_inner())
             .map_err(|error| ApiError::new(Code::Malformed, error.to_string()))?;
         let codes = Codes::new(WATCH_CALLS, &context.caller);
-        let responses = self.call_streams.open(&context, &request.resume_token);
+        let responses = self.call_streams.open(&context, &request);
         let responses = responses.map_err(|error| codes.status(error))?;
         let encoded = responses.map(|response| Ok(response?.encode_to_vec().into()));
         Ok(Response::new(encoded.boxed()))

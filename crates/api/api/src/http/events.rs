@@ -16,7 +16,9 @@ use tandem_api_admin::Step;
 use tandem_api_base::context::{Context, PROJECT};
 use tandem_api_base::http_request::{access_token, header, query};
 use tandem_api_base::{ApiError, Code};
-use tandem_wire::admin::{ListGatewaysResponse, WatchCallsResponse};
+use tandem_wire::admin::{
+    ListGatewaysResponse, WatchCallsRequest, WatchCallsResponse, WatchRequest,
+};
 
 use super::state::Http;
 
@@ -36,7 +38,12 @@ pub(crate) async fn watch(State(http): State<Http>, request: Request) -> Respons
         &query(request.uri(), "from"),
         header(request.headers(), "last-event-id"),
     );
-    let watch = match from.and_then(|from| http.watchers.watch(&context, from)) {
+    let opened = from.and_then(|from| {
+        let all_projects = all_projects(&request)?;
+        http.watchers
+            .watch(&context, WatchRequest { from, all_projects })
+    });
+    let watch = match opened {
         Ok(watch) => watch,
         Err(error) => return refusal(error),
     };
@@ -54,7 +61,14 @@ pub(crate) async fn watch_calls(State(http): State<Http>, request: Request) -> R
         "" => query(request.uri(), "resume_token"),
         last_seen => last_seen.to_owned(),
     };
-    match http.call_streams.open(&context, &resume_token) {
+    let opened = all_projects(&request).and_then(|all_projects| {
+        let wanted = WatchCallsRequest {
+            resume_token,
+            all_projects,
+        };
+        http.call_streams.open(&context, &wanted)
+    });
+    match opened {
         Ok(responses) => ([UNBUFFERED], Sse::new(responses.map(call_event))).into_response(),
         Err(error) => refusal(error),
     }
@@ -89,6 +103,18 @@ fn context(http: &Http, request: &Request) -> Result<Context, String> {
         caller,
         ..Context::default()
     })
+}
+
+/// The query parameter of that name; `false` if it is absent.
+fn all_projects(request: &Request) -> Result<bool, ApiError> {
+    match query(request.uri(), "all_projects").as_str() {
+        "" | "false" => Ok(false),
+        "true" => Ok(true),
+        other => {
+            let text = format!("all_projects: {other:?} is unknown: write true or false");
+            Err(ApiError::invalid(text).with("field", "all_projects"))
+        }
+    }
 }
 
 /// The revision to begin with. A reconnecting browser sends both values, and the last event ID is newer than the URL.

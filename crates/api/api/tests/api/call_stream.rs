@@ -30,6 +30,7 @@ impl Reader {
             .expect("connects");
         let mut request = tonic::Request::new(WatchCallsRequest {
             resume_token: token.to_owned(),
+            all_projects: false,
         });
         let bearer = format!("Bearer {}", all_grants()).parse().expect("ASCII");
         request.metadata_mut().insert("authorization", bearer);

@@ -121,7 +121,12 @@ async fn country_routes_over_grpc_and_watch() {
     let route = route.into_inner();
     assert_eq!(route.policy, "fall_back");
 
-    let watch = client.watch(wire::WatchRequest { from: 1 }).await;
+    let watch = client
+        .watch(wire::WatchRequest {
+            from: 1,
+            all_projects: false,
+        })
+        .await;
     let mut watch = watch.expect("watched").into_inner();
     let change = loop {
         let told = watch.message().await.expect("no error").expect("no end");

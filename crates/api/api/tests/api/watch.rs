@@ -113,7 +113,10 @@ async fn grpc(servers: &Servers, from: u64) -> Result<Streaming<WatchResponse>, 
     let mut client = AdminClient::connect(servers.grpc())
         .await
         .expect("connects");
-    let mut request = tonic::Request::new(WatchRequest { from });
+    let mut request = tonic::Request::new(WatchRequest {
+        from,
+        all_projects: false,
+    });
     let bearer = format!("Bearer {}", all_grants());
     request
         .metadata_mut()

@@ -65,6 +65,9 @@ pub(super) const COLUMNS: &[CsvColumn<Call>] = &[
     ("attributes", |call| to_json(&call.attributes).to_string()),
 ];
 
+/// The last column of an export of all projects.
+pub(super) const PROJECT: CsvColumn<Call> = ("project", |call| call.project.clone());
+
 /// All times have the same length, so that they sort as texts.
 fn time(time: Option<DateTime<Utc>>) -> String {
     let text = time.map(|time| time.to_rfc3339_opts(SecondsFormat::Millis, true));

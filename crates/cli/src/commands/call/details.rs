@@ -3,6 +3,7 @@
 use std::num::NonZeroU32;
 
 use serde_json::Value;
+use tandem_model::ProjectId;
 use tandem_wire::admin::{
     Call, CallTransfer, Conversation, DialAttempt, Impairment, QualitySample,
 };
@@ -110,6 +111,9 @@ fn facts(call: &Received<Call>) -> Value {
     if let Value::Object(fields) = &mut facts {
         fields.insert("ringing_at".to_owned(), to_json(&call.ring_time));
         fields.insert("q850_cause".to_owned(), q850_cause(call.q850_cause).into());
+        if call.project == ProjectId::DEFAULT.to_string() {
+            fields.remove("project");
+        }
         if call.ended_at.is_empty() {
             fields.remove("duration_seconds");
         }

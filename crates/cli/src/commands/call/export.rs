@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use tandem_wire::admin::{ListCallsRequest, ListCallsResponse};
 
-use super::csv_columns::COLUMNS;
+use super::csv_columns::{COLUMNS, PROJECT};
 use crate::CliError;
 use crate::client::{Client, Connection, Received, field, methods};
 use crate::gaps::Gaps;
@@ -75,7 +75,9 @@ pub(super) fn write(
 ) -> Result<(), CliError> {
     // Read before the titles are written, so that a refused search prints nothing.
     let mut next = pages.read()?;
-    let mut writer = RowWriter::begin(format, COLUMNS, out)?;
+    let mut columns = COLUMNS.to_vec();
+    columns.extend(pages.request.all_projects.then_some(PROJECT));
+    let mut writer = RowWriter::begin(format, &columns, out)?;
     let mut gaps = Gaps::default();
     let mut written = 0;
     while let Some(page) = next {

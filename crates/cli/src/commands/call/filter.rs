@@ -61,6 +61,9 @@ pub(super) struct Filter {
     /// Only calls at this gateway
     #[arg(long, value_name = "ID")]
     node: Option<u64>,
+    /// Include the calls of all projects; only for admins of the default project
+    #[arg(long)]
+    all_projects: bool,
 }
 
 impl Filter {
@@ -84,6 +87,7 @@ impl Filter {
             reason: text(&self.reason),
             max_mos: self.max_mos,
             node_id: self.node.unwrap_or_default(),
+            all_projects: self.all_projects,
             ..ListCallsRequest::default()
         })
     }

@@ -17,8 +17,8 @@ use crate::age::{from_timestamp, now, span, to_timestamp};
 use crate::client::{Received, field, methods, set_field};
 use crate::gaps::warn_of_problems;
 use crate::output::rows::{self, RowFormat};
-use crate::output::show_item;
 use crate::output::table::{Cell, Column, Table};
+use crate::output::{Output, show_item};
 use crate::progress::Progress;
 use crate::style::Style;
 use crate::view::{View, poll};
@@ -41,6 +41,8 @@ const COLUMNS: &[Column<Call>] = &[
     ("DURATION", |call| Cell::text(&duration(call))),
     ("STARTED", |call| Cell::time(&call.started_at)),
 ];
+
+const PROJECT: Column<Call> = ("PROJECT", |call| Cell::text(&call.project));
 
 /// Widths that fit the first columns of most calls, so that `--follow` rarely has to widen them and repeat the titles.
 const USUAL_WIDTHS: &[usize] = &[16, 7, 13, 13, 12, 6, 18];
@@ -113,13 +115,17 @@ pub(super) fn run(args: &ListArgs, out: &mut dyn Write) -> Result<(), CliError> 
         return follow(view, fetch()?, bulk, out);
     }
     let last = view.show_and_return(fetch, out, |output, page| {
-        output.table(COLUMNS, WIDE, &page.calls)
+        table(output, &request).render(&page.calls)
     })?;
     let token = &last.next_page_token;
     if !token.is_empty() && view.common.output.is_text() {
         Style::Dim.report("more calls", format!("add --all, or --page {token}"));
     }
     Ok(())
+}
+
+fn table(output: &Output, request: &ListCallsRequest) -> Table<Call> {
+    Table::new(output.format(), COLUMNS, WIDE).with_column(request.all_projects.then_some(PROJECT))
 }
 
 /// Joins all pages into one response.
@@ -159,7 +165,7 @@ fn follow(
     out: &mut dyn Write,
 ) -> Result<(), CliError> {
     let output = &view.common.output;
-    let mut table = Table::new(output.format(), COLUMNS, WIDE).with_widths(USUAL_WIDTHS);
+    let mut table = table(output, &request).with_widths(USUAL_WIDTHS);
     let key = |call: &Call| (call.call_id.clone(), call.state.clone());
     let began = page.listed_at.and_then(from_timestamp);
     let mut known = HashSet::new();

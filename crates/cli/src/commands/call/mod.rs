@@ -18,7 +18,7 @@ use std::io::Write;
 use clap::builder::NonEmptyStringValueParser;
 use clap::{Args, Subcommand};
 use serde_json::json;
-use tandem_model::{Hold, WaitPolicy};
+use tandem_model::{CallId, Hold, WaitPolicy};
 use tandem_wire::admin::{GetCallRequest, HangUpCallRequest};
 use tandem_wire::livekit::UpdateParticipantRequest;
 
@@ -180,7 +180,10 @@ fn set_hold(
         .into(),
         ..UpdateParticipantRequest::default()
     };
+    // The operator finds the calls of all projects, and another project may have a room with the same name.
+    let project = CallId::project_of(&call.call_id);
     let participant = Client::for_room(&common.connection, &call.room_name)?
+        .with_header("tandem-project", project.to_string())
         .call(&methods::UPDATE_PARTICIPANT, &request)?;
     let done = if music.is_some() {
         "on hold:"

@@ -30,6 +30,8 @@ const COLUMNS: &[Column<Row>] = &[
     ("REASON", |row| Cell::text(&row.call.reason)),
 ];
 
+const PROJECT: Column<Row> = ("PROJECT", |row| Cell::text(&row.call.project));
+
 /// Widths that fit most calls, so that the table rarely has to widen its columns and repeat the titles.
 const USUAL_WIDTHS: &[usize] = &[16, 8, 13, 13, 12, 6, 18];
 
@@ -45,6 +47,10 @@ pub struct WatchArgs {
     /// Continue after the line of JSON that has this resume_token [default: begin now]
     #[arg(long, value_name = "TOKEN", value_parser = parse_token)]
     resume: Option<String>,
+    /// Include the calls of all projects; only for admins of the default project
+    #[arg(long)]
+    all_projects: bool,
+
     #[command(flatten)]
     common: Common,
 }
@@ -71,11 +77,14 @@ struct Printer<'a> {
 }
 
 pub(super) fn run(args: &WatchArgs, out: &mut dyn Write) -> Result<(), CliError> {
-    let Common { connection, output } = &args.common;
-    let mut printer = Printer::new(output, out, args.resume.clone().unwrap_or_default());
+    let connection = &args.common.connection;
+    let mut printer = Printer::new(args, out);
     let mut has_warned = false;
     loop {
-        let path = format!("/v1/watch/calls?resume_token={}", printer.resume_token);
+        let mut path = format!("/v1/watch/calls?resume_token={}", printer.resume_token);
+        if args.all_projects {
+            path += "&all_projects=true";
+        }
         printer.partial.clear();
         // A node ends the stream when the access token expires, and a new client has a new one.
         match Client::new(connection)?.download(&path, &mut printer) {
@@ -93,12 +102,15 @@ pub(super) fn run(args: &WatchArgs, out: &mut dyn Write) -> Result<(), CliError>
 }
 
 impl<'a> Printer<'a> {
-    fn new(output: &'a Output, out: &'a mut dyn Write, resume_token: String) -> Self {
+    fn new(args: &'a WatchArgs, out: &'a mut dyn Write) -> Self {
+        let output = &args.common.output;
         Self {
             output,
             out,
-            table: Table::new(output.format(), COLUMNS, WIDE).with_widths(USUAL_WIDTHS),
-            resume_token,
+            table: Table::new(output.format(), COLUMNS, WIDE)
+                .with_column(args.all_projects.then_some(PROJECT))
+                .with_widths(USUAL_WIDTHS),
+            resume_token: args.resume.clone().unwrap_or_default(),
             has_printed: false,
             partial: Vec::new(),
             error: None,

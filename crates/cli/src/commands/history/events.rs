@@ -33,6 +33,7 @@ const COLUMNS: &[Column<Event>] = &[
     ("NAME", |event| Cell::text(&event.change.name)),
     ("COMMENT", |event| Cell::text(&event.entry.comment)),
 ];
+const PROJECT: Column<Event> = ("PROJECT", |event| Cell::text(&event.entry.project));
 const WIDE: &[Column<Event>] = &[
     ("IDENTITY", |event| Cell::text(&event.entry.identity)),
     ("SOURCE", |event| Cell::text(&event.entry.source)),
@@ -53,6 +54,10 @@ pub(super) struct EventsArgs {
     /// Wait for new events, as `tandem history watch` always does
     #[arg(short, long, visible_alias = "watch", short_alias = 'w')]
     follow: bool,
+    /// Include the changes of all projects; only for admins of the default project
+    #[arg(long)]
+    all_projects: bool,
+
     #[command(flatten)]
     common: Common,
 }
@@ -92,9 +97,11 @@ pub(super) fn run(args: &EventsArgs, out: &mut dyn Write) -> Result<(), CliError
         selection: ListHistoryRequest {
             kind,
             id,
+            all_projects: args.all_projects,
             ..ListHistoryRequest::default()
         },
-        table: Table::new(args.common.output.format(), COLUMNS, WIDE),
+        table: Table::new(args.common.output.format(), COLUMNS, WIDE)
+            .with_column(args.all_projects.then_some(PROJECT)),
         seen: 0,
         out,
     };

@@ -9,7 +9,7 @@ use chrono::{DateTime, Utc};
 use clap::Args;
 use tandem_wire::admin::{GetCallStatsRequest, GetCallStatsResponse};
 
-use self::row::{CSV_COLUMNS, Row};
+use self::row::{CSV_COLUMNS, CSV_PROJECT, Row};
 use crate::CliError;
 use crate::age::{parse_duration, parse_time, to_timestamp};
 use crate::client::{methods, to_json};
@@ -25,7 +25,7 @@ use crate::view::View;
 pub struct StatsArgs {
     /// Print a row for each of these [default: only the total]
     #[arg(long, value_name = "GROUP")]
-    #[arg(value_parser = ["trunk", "rule", "country", "region", "reason", "agent"])]
+    #[arg(value_parser = ["trunk", "rule", "country", "region", "reason", "agent", "project"])]
     by: Option<String>,
     /// Count calls that began at this age, date in UTC or time, or later [default: 24h before --until]
     #[arg(long, value_name = "TIME", value_parser = parse_time)]
@@ -45,6 +45,10 @@ pub struct StatsArgs {
     /// Most groups to print, those with the most attempts first; the total has all
     #[arg(long, default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..=1_000))]
     limit: u32,
+    /// Include the calls of all projects; only for admins of the default project
+    #[arg(long)]
+    all_projects: bool,
+
     #[command(flatten)]
     view: View,
 }
@@ -73,6 +77,7 @@ fn request(args: &StatsArgs) -> Result<GetCallStatsRequest, CliError> {
         trunk_id: Named::TRUNK.id_in_records(&args.view.common.connection, trunk)?,
         direction: args.direction.clone().unwrap_or_default(),
         limit: args.limit,
+        all_projects: args.all_projects,
     })
 }
 
@@ -83,7 +88,9 @@ fn export(
     format: RowFormat,
     out: &mut dyn Write,
 ) -> Result<(), CliError> {
-    let mut writer = RowWriter::begin(format, CSV_COLUMNS, out)?;
+    let mut columns = CSV_COLUMNS.to_vec();
+    columns.extend(request.all_projects.then_some(CSV_PROJECT));
+    let mut writer = RowWriter::begin(format, &columns, out)?;
     for row in Row::all(request, stats) {
         writer.write(&row, &to_json(&row))?;
     }

@@ -39,6 +39,9 @@ pub(super) const CSV_COLUMNS: &[CsvColumn<Row>] = &[
     }),
 ];
 
+/// The last column of an export of all projects.
+pub(super) const CSV_PROJECT: CsvColumn<Row> = ("project", |row| row.project.clone());
+
 /// The statistics of one group in one period. The fields are those of [`CallStatsGroup`] and [`CallStats`].
 ///
 /// Counts are JSON numbers here, whereas the API's JSON has strings for 64 bits.
@@ -46,6 +49,8 @@ pub(super) const CSV_COLUMNS: &[CsvColumn<Row>] = &[
 pub(super) struct Row {
     pub(super) key: String,
     pub(super) name: String,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub(super) project: String,
     pub(super) since: Option<Timestamp>,
     until: Option<Timestamp>,
     pub(super) attempts: u64,
@@ -116,6 +121,7 @@ impl Row {
         Self {
             key: group.key.clone(),
             name: group.name.clone(),
+            project: group.project.clone(),
             since: None,
             until: None,
             attempts: stats.attempts,

@@ -6,6 +6,7 @@ use super::row::Row;
 use crate::output::Output;
 use crate::output::table::{Cell, Column, plain};
 
+const PROJECT: Column<Row> = ("PROJECT", |row| Cell::text(&row.project));
 const STEP: Column<Row> = ("SINCE", |row| Cell::text(&row.since));
 
 const STATS: &[Column<Row>] = &[
@@ -67,6 +68,9 @@ pub(super) fn left_out(stats: &GetCallStatsResponse) -> Option<String> {
 
 fn columns(request: &GetCallStatsRequest) -> Vec<Column<Row>> {
     let mut columns: Vec<Column<Row>> = vec![(title(&request.by), label)];
+    if request.all_projects && ["trunk", "rule", "agent"].contains(&request.by.as_str()) {
+        columns.push(PROJECT);
+    }
     if request.step_seconds > 0 {
         columns.push(STEP);
     }
@@ -103,6 +107,7 @@ fn title(by: &str) -> &'static str {
         "region" => "REGION",
         "reason" => "REASON",
         "agent" => "AGENT",
+        "project" => "PROJECT",
         _ => "CALLS",
     }
 }

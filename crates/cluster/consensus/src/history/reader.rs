@@ -9,7 +9,7 @@ use std::io;
 use std::sync::Arc;
 
 use tandem_catalog::{Actor, Catalog, Change, Envelope, Object};
-use tandem_model::{ProjectId, Revision, Timestamp};
+use tandem_model::{ProjectId, ProjectScope, Revision, Timestamp};
 
 use super::last_versions::LastVersions;
 use super::rows::{RevisionRow, Version};
@@ -28,6 +28,8 @@ type Result<T> = std::result::Result<T, JournalError>;
 pub struct History {
     segments: Vec<Arc<Segment>>,
     catalog: Arc<Catalog>,
+    /// The projects whose revisions are listed.
+    listed: ProjectScope,
 }
 
 /// One revision.
@@ -66,7 +68,11 @@ impl Order {
 
 impl History {
     pub(super) fn new(segments: Vec<Arc<Segment>>, catalog: Arc<Catalog>) -> Self {
-        Self { segments, catalog }
+        Self {
+            segments,
+            listed: ProjectScope::One(catalog.project_id()),
+            catalog,
+        }
     }
 
     /// The history of another project than the default one. In it, the revisions of all others have no changes.
@@ -74,7 +80,26 @@ impl History {
     pub fn of_project(self, project: ProjectId) -> Self {
         Self {
             catalog: Arc::new(self.catalog.of_project(project)),
+            listed: ProjectScope::One(project),
             ..self
+        }
+    }
+
+    /// A history whose [`Self::revisions`] and [`Self::entry`] cover these projects. An id in a filter still names an object
+    /// of this history's own project.
+    #[must_use]
+    pub fn listing(&self, listed: ProjectScope) -> Self {
+        Self {
+            segments: self.segments.clone(),
+            catalog: Arc::clone(&self.catalog),
+            listed,
+        }
+    }
+
+    fn lists(&self, row: &RevisionRow) -> bool {
+        match self.listed {
+            ProjectScope::One(project) => row.project == project.to_bytes(),
+            ProjectScope::All => true,
         }
     }
 
@@ -110,9 +135,8 @@ impl History {
         let first = after.0.saturating_add(1);
         let last = until.0;
         if filter.id.is_none() {
-            let project = self.project().to_bytes();
             let is_selected =
-                |row: &RevisionRow| row.project == project && filter.selects_kinds(row.kinds);
+                |row: &RevisionRow| self.lists(row) && filter.selects_kinds(row.kinds);
             let rows = self
                 .segments_of(first, last)
                 .flat_map(|segment| segment.revisions.range(|row| row.revision, first..=last))
@@ -143,7 +167,8 @@ impl History {
             changes: Vec::new(),
             left_out: 0,
         };
-        if entry.envelope.actor.project != self.project() {
+        let project = entry.envelope.actor.project;
+        if !self.listed.contains(project) {
             entry.envelope.actor = Actor::new("");
             entry.envelope.comment = Box::default();
             return Ok(entry);
@@ -152,7 +177,7 @@ impl History {
         for event in outline.events {
             match event.object {
                 Some((kind, id)) if filter.selects(kind, id) => {
-                    let key = ObjectKey::new(self.project(), kind, id);
+                    let key = ObjectKey::new(project, kind, id);
                     // Objects beyond the limit are still counted, for `left_out`.
                     if seen.insert(key) && seen.len() <= limit {
                         let before = self.object_at(key, revision.0 - 1)?;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use tandem_catalog::{Catalog, Envelope};
 use tandem_consensus::history::History;
 use tandem_consensus::{Backup, JournalError};
-use tandem_model::{EventId, Revision};
+use tandem_model::{EventId, ProjectScope, Revision};
 use tandem_tasks::run_blocking;
 
 use super::ControlPlane;
@@ -86,10 +86,10 @@ impl ControlPlane {
         read.unwrap_or_else(|error| Err(JournalError::Disk(io::Error::other(error))))
     }
 
-    /// Streams the recorded envelopes of this handle's project from a revision on, which may be in the future.
+    /// Streams the recorded envelopes of these projects from a revision on, which may be in the future.
     #[must_use]
-    pub fn changes(&self, from: Revision) -> Changes {
-        Changes::new(self.consensus(), self.project, from)
+    pub fn changes(&self, projects: ProjectScope, from: Revision) -> Changes {
+        Changes::new(self.consensus(), projects, from)
     }
 
     /// Makes a backup of the log up to the applied revision. Secrets stay sealed.

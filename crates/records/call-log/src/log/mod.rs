@@ -8,7 +8,7 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 
 use ahash::RandomState;
-use tandem_model::{CallId, ProjectId, ReasonCode, RoomName, Timestamp};
+use tandem_model::{CallId, ProjectId, ProjectScope, ReasonCode, RoomName, Timestamp};
 use tandem_tasks::lock;
 
 use crate::ended::{CompactRecord, EndedCalls};
@@ -32,8 +32,8 @@ const SHARDS: usize = 16;
 #[derive(Clone)]
 pub struct CallLog {
     inner: Arc<Inner>,
-    /// The only project whose calls this handle finds and erases; `None` for all.
-    project: Option<ProjectId>,
+    /// The projects whose calls this handle finds and erases.
+    projects: ProjectScope,
 }
 
 type LiveCalls = HashMap<CallId, Box<CallRecord>, RandomState>;
@@ -62,7 +62,7 @@ impl CallLog {
     #[must_use]
     pub fn new(ended: usize, refused: usize) -> Self {
         Self {
-            project: None,
+            projects: ProjectScope::All,
             inner: Arc::new(Inner {
                 hasher: RandomState::new(),
                 live: std::array::from_fn(|_| Mutex::default()),
@@ -78,15 +78,20 @@ impl CallLog {
     /// A handle for which the calls of other projects do not exist.
     #[must_use]
     pub fn of_project(&self, project: ProjectId) -> Self {
+        self.of_projects(ProjectScope::One(project))
+    }
+
+    /// A handle that finds the calls of these projects.
+    #[must_use]
+    pub fn of_projects(&self, projects: ProjectScope) -> Self {
         Self {
             inner: Arc::clone(&self.inner),
-            project: Some(project),
+            projects,
         }
     }
 
     fn sees(&self, id: &str) -> bool {
-        self.project
-            .is_none_or(|project| CallId::project_of(id) == project)
+        self.projects.contains(CallId::project_of(id))
     }
 
     /// Adds the record of a new call.

@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 use std::collections::HashSet;
 
 use tandem_call_log::{CallPosition, CallQuery, CallState, Direction};
-use tandem_model::{ProjectId, Timestamp};
+use tandem_model::{ProjectScope, Timestamp};
 
 use super::{StoredCall, Table, blocks};
 use crate::StoreError;
@@ -109,7 +109,10 @@ impl Search {
     }
 
     /// Leaves out the calls of all other projects.
-    pub(crate) fn in_project(mut self, project: ProjectId) -> Self {
+    pub(crate) fn in_projects(mut self, projects: ProjectScope) -> Self {
+        let ProjectScope::One(project) = projects else {
+            return self;
+        };
         for filter in &mut self.filters {
             filter.require("project = ?", [project.to_field().as_str().into()]);
             if !project.is_default() {

@@ -21,8 +21,8 @@ use crate::{Dimension, Period, StoreError, Sums};
 const NANOS: u64 = 1_000_000_000;
 const KEY_COLUMNS: &str =
     "step_seconds, dimension, start_seconds, key, origin, trunk_id, direction";
-/// The rows of a request, with the parameters of [`select_period`].
-const SELECTION: &str = "step_seconds = $1 AND dimension = $2 AND start_seconds >= $3 AND start_seconds < $4 \
+/// The rows of a request in any dimension, with the parameters of [`select_period`].
+const SELECTION: &str = "step_seconds = $1 AND start_seconds >= $3 AND start_seconds < $4 \
     AND $5 IN ('', trunk_id) AND $6 IN ('', direction)";
 /// The most rows that one answer is made of. Fifty trunks have 36,000 in a month.
 const MAX_ROWS: usize = 500_000;
@@ -309,10 +309,11 @@ pub(crate) fn read_stats(
     let sums = SUM_COLUMNS
         .map(|sum| format!("CAST(sum({sum}) AS BIGINT)"))
         .join(", ");
+    let selection = selection(sql, request)?;
     let select = format!(
-        "SELECT CAST(0 AS BIGINT) AS step_seconds, '' AS dimension, start_seconds, key, origin, '' AS trunk_id, \
+        "SELECT CAST(0 AS BIGINT) AS step_seconds, dimension, start_seconds, key, origin, '' AS trunk_id, \
          '' AS direction, CAST(sum(peak) AS BIGINT) AS peak, {sums} FROM stats \
-         WHERE {SELECTION} GROUP BY start_seconds, key, origin LIMIT {MAX_ROWS}"
+         WHERE {selection} GROUP BY dimension, start_seconds, key, origin LIMIT {MAX_ROWS}"
     );
     Ok(sum_by_step(request, select_period(sql, &select, request)?))
 }
@@ -324,12 +325,40 @@ pub(crate) fn read_copied_stats(
     origins: &[u64],
 ) -> Result<Vec<wire::StoredStatsRow>, StoreError> {
     let origins: Vec<_> = origins.iter().map(u64::to_string).collect();
+    let selection = selection(sql, request)?;
     let select = format!(
-        "SELECT {} FROM stats WHERE {SELECTION} AND origin IN ({}) LIMIT {MAX_ROWS}",
+        "SELECT {} FROM stats WHERE {selection} AND origin IN ({}) LIMIT {MAX_ROWS}",
         all_columns(),
         origins.join(", ")
     );
     select_period(sql, &select, request)
+}
+
+/// The condition for the rows of a request.
+fn selection(sql: &mut dyn Sql, request: &wire::StatsRequest) -> Result<String, StoreError> {
+    let mut names = vec!["$2".to_owned()];
+    if request.all_projects
+        && let Some(dimension) = Dimension::of_name(&request.dimension)
+    {
+        // These names consist of a parsed id and a constant, so they need no escaping.
+        names.extend(
+            projects(sql)?
+                .into_iter()
+                .map(|project| format!("'{}'", dimension.name_in(project))),
+        );
+    }
+    Ok(format!(
+        "{SELECTION} AND dimension IN ({})",
+        names.join(", ")
+    ))
+}
+
+/// The projects that have rows.
+fn projects(sql: &mut dyn Sql) -> Result<BTreeSet<ProjectId>, StoreError> {
+    Ok(dimensions(sql, HOUR)?
+        .iter()
+        .map(|name| ProjectId::split(name).0)
+        .collect())
 }
 
 fn select_period(
@@ -352,6 +381,12 @@ fn select_period(
             return Err(StoreError::TooSlow);
         }
         all.extend(rows.iter().map(read_row));
+    }
+    if request.all_projects {
+        for row in &mut all {
+            let (project, _) = ProjectId::split(&row.dimension);
+            row.key = project.qualify(&row.key).into_owned();
+        }
     }
     Ok(all)
 }

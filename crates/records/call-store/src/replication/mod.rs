@@ -36,7 +36,7 @@ use self::repair::Repair;
 use self::replicator::Replicator;
 use self::sender::Sender;
 pub use self::service::RecordsService;
-pub use self::stats::ClusterStats;
+pub use self::stats::{ClusterStats, OLDER_NODE};
 use crate::{CallStore, StoreConfig, StoreNode, StoreOwner};
 
 /// The longest request or reply between nodes, in bytes.

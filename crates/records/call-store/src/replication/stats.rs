@@ -22,6 +22,9 @@ use crate::{CallStore, Scope, StoreError, database};
 /// The least time between two copies of this node's statistics.
 const COPY_INTERVAL: Duration = Duration::from_secs(1);
 
+/// The problem of an answer for all projects, if a node has ignored that part of the request.
+pub const OLDER_NODE: &str = "a node with an earlier release has answered only for the default project: finish the upgrade, or ask for one project at a time";
+
 /// The answer of all databases.
 #[derive(Default, Debug)]
 pub struct ClusterStats {
@@ -48,6 +51,9 @@ impl RecordPeers {
         };
         let origins = unanswered_origins(&answers.replies);
         for reply in answers.replies {
+            if request.all_projects && !reply.all_projects {
+                all.problems.push(OLDER_NODE.to_owned());
+            }
             all.rows.extend(reply.rows);
             all.problems.extend(reply.problems);
         }
@@ -135,6 +141,7 @@ fn latest_rows(copies: impl Iterator<Item = wire::StoredStatsRow>) -> Vec<wire::
 
 /// The statistics of this node's own records. Its latest ones are in PostgreSQL by then, if it has that.
 pub(super) async fn own_stats(store: &CallStore, request: wire::StatsRequest) -> wire::StatsReply {
+    let all_projects = request.all_projects;
     let (mut reader, shared) = tokio::join!(store.reader(Scope::Node), store.reader(Scope::Shared));
     let (rows, copies): (Vec<_>, Vec<_>) = reader
         .stats(request)
@@ -147,6 +154,7 @@ pub(super) async fn own_stats(store: &CallStore, request: wire::StatsRequest) ->
         rows,
         problems: [reader.problems(), shared.problems()].concat(),
         copied_origins: copied_origins.into_iter().collect(),
+        all_projects,
     }
 }
 
@@ -218,6 +226,7 @@ mod tests {
             copied_origins: copied.into(),
             problems: problems.iter().map(ToString::to_string).collect(),
             rows: Vec::new(),
+            all_projects: false,
         };
         let replies = [
             reply(1, &[2, 3, 4], &[]),
