@@ -267,13 +267,10 @@ impl Records {
     /// Why records since a time are missing for good.
     pub fn losses(&self, since: Option<Timestamp>) -> Vec<String> {
         let since = since.unwrap_or(Timestamp { unix_nanos: 0 });
-        let mut losses = self.outboxes.lost_records(since);
-        if let Some(until) = self.store.lost_until().filter(|until| *until >= since) {
-            losses.push(format!(
-                "PostgreSQL has gone back to an earlier state, and call records from before {} are missing: ask for a later period",
-                rfc3339(Some(until))
-            ));
-        }
+        // Losses are remembered for the statistics, which outlive the records.
+        let expired = tandem_telemetry::now().saturating_sub(self.store.retention().calls);
+        let mut losses = self.outboxes.lost_records(since.max(expired));
+        losses.extend(postgres_loss(&self.store, since));
         losses
     }
 
@@ -289,6 +286,15 @@ impl Records {
             origin: self.store.origin(),
         }
     }
+}
+
+/// The problem of an answer that reaches back to records which PostgreSQL has lost.
+pub(crate) fn postgres_loss(store: &CallStore, since: Timestamp) -> Option<String> {
+    let until = store.lost_until().filter(|until| *until >= since)?;
+    Some(format!(
+        "PostgreSQL has gone back to an earlier state, and call records from before {} are missing: ask for a later period",
+        rfc3339(Some(until))
+    ))
 }
 
 /// Some peers build their Call-ID from the number, so finding a call by it would confirm a guess at a hidden one.

@@ -20,7 +20,7 @@ use crate::style::Style;
 use crate::terminal::Terminal;
 
 /// The commands that have the formats `csv` and `jsonl`.
-const COMMANDS_WITH_ROWS: [&str; 2] = ["tandem call list", "tandem stats"];
+const COMMANDS_WITH_ROWS: [&str; 3] = ["tandem call list", "tandem stats", "tandem project usage"];
 
 /// The format of results and errors.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug, ValueEnum)]
@@ -185,7 +185,7 @@ fn no_rows(command: &str) -> CliError {
         format!("{command} has neither --output csv nor --output jsonl"),
         format!(
             "write -o json, -o yaml, -o table or -o wide; only `{}` have csv and jsonl",
-            COMMANDS_WITH_ROWS.join("` and `")
+            COMMANDS_WITH_ROWS.join("`, `")
         ),
     )
 }

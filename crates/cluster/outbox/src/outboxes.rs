@@ -17,7 +17,7 @@ use tandem_model::Timestamp;
 use tandem_peers::NodeId;
 use tandem_tasks::{Spawner, coarse_sleep, lock};
 use tandem_wire::internal::outboxes_client::OutboxesClient;
-use tandem_wire::internal::{HandOverRequest, ReplicaReport, ReplicaReports};
+use tandem_wire::internal::{HandOverRequest, ListReportsRequest, ReplicaReport, ReplicaReports};
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
@@ -67,7 +67,7 @@ type Delivered = BTreeMap<NodeId, (Option<Incarnation>, Reports)>;
 
 impl Outboxes {
     /// Reads the saved reports from `dir`, and starts the task that exchanges them. `database` is the random id of this
-    /// node's database of call records, and `retention` the time for which that keeps them.
+    /// node's database of call records, and `retention` the time for which that keeps their statistics.
     pub async fn start(
         nodes: Arc<Nodes>,
         dir: &Path,
@@ -159,11 +159,47 @@ impl Outboxes {
     /// Why call records since a time may be missing from every answer, in sentences for the operator. Only voters know.
     #[must_use]
     pub fn lost_records(&self, since: Timestamp) -> Vec<String> {
-        self.current_reports()
-            .lost_records(since)
-            .into_iter()
-            .map(|node| format!("node {node} has left the cluster or lost its disk with the last copy of some call records: ask for a later period"))
-            .collect()
+        describe_losses(&self.current_reports(), since)
+    }
+
+    /// Like [`Self::lost_records`], but any other node asks a voter. If no voter answers, the result says so.
+    pub async fn fetch_lost_records(&self, since: Timestamp) -> Vec<String> {
+        let plane = self.nodes.plane();
+        let voters = plane.voters();
+        if plane.cluster().is_none() || voters.contains_key(&plane.node_id()) {
+            return self.lost_records(since);
+        }
+        let running: Vec<_> = Candidates::of(&self.nodes)
+            .running()
+            .map(|member| member.node)
+            .filter(|node| voters.contains_key(node))
+            .collect();
+        for voter in running {
+            if let Some(reports) = self.fetch_reports(voter).await {
+                return describe_losses(&reports, since);
+            }
+        }
+        vec![
+            "no voter has said whether call records are lost: send the request to a voter"
+                .to_owned(),
+        ]
+    }
+
+    async fn fetch_reports(&self, voter: NodeId) -> Option<Reports> {
+        let list = |channel| async {
+            OutboxesClient::new(channel)
+                .list_reports(ListReportsRequest {})
+                .await
+        };
+        let listed = self
+            .nodes
+            .peers()
+            .call(voter, REPORT_TIMEOUT, list)
+            .await
+            .ok()?;
+        let mut reports = Reports::default();
+        reports.merge(listed.reports);
+        Some(reports)
     }
 
     pub(crate) fn is_member(&self, node: NodeId) -> bool {
@@ -251,7 +287,7 @@ impl Outboxes {
     }
 
     /// Updates the reports for the members that have left or returned, and returns them.
-    fn current_reports(&self) -> Reports {
+    pub(crate) fn current_reports(&self) -> Reports {
         let mut reports = lock(&self.reports);
         // Without the log, every node would seem to have left.
         if self.nodes.plane().has_log() {
@@ -317,6 +353,14 @@ impl Outboxes {
             .await
             .is_ok()
     }
+}
+
+fn describe_losses(reports: &Reports, since: Timestamp) -> Vec<String> {
+    reports
+        .lost_records(since)
+        .into_iter()
+        .map(|node| format!("node {node} has left the cluster or lost its disk with the last copy of some call records: ask for a later period"))
+        .collect()
 }
 
 /// A damaged file is reported and replaced: running nodes send their reports again.

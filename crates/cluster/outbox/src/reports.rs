@@ -31,7 +31,7 @@ impl Reports {
     }
 
     /// Notes which databases have left the cluster or returned, and forgets those that no longer matter. A loss matters
-    /// for `retention`, after which its records would have expired anyway.
+    /// for `retention`, after which its statistics would have expired anyway.
     pub(crate) fn follow_members(
         &mut self,
         is_member: impl Fn(NodeId) -> bool,

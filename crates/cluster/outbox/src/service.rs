@@ -34,6 +34,14 @@ impl outboxes_server::Outboxes for OutboxService {
         Ok(Response::new(wire::ReportReply {}))
     }
 
+    async fn list_reports(
+        &self,
+        _: Request<wire::ListReportsRequest>,
+    ) -> Result<Response<wire::ReplicaReports>, Status> {
+        let reports = upgrade(&self.0)?.current_reports().all();
+        Ok(Response::new(wire::ReplicaReports { reports }))
+    }
+
     async fn hand_over(
         &self,
         _: Request<wire::HandOverRequest>,

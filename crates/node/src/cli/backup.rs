@@ -6,6 +6,7 @@ use std::os::unix::fs::{OpenOptionsExt as _, PermissionsExt as _};
 use std::path::Path;
 
 use serde_json::{Value, json};
+use tandem_call_store::GapFiles;
 use tandem_cli::{CliError, Client, Progress, Terminal, record, show};
 use tandem_consensus::save_journal;
 use tandem_control_plane::{Summary, restore};
@@ -114,6 +115,10 @@ pub(super) fn run_restore(args: &RestoreArgs, out: &mut dyn Write) -> Result<(),
         backup.restore_recordings(&config)
     })
     .map_err(|error| file_error(&config.storage.recording_index(), &error))?;
+    let records = config.records.resolved_dir(&config.storage);
+    GapFiles::in_dir(&records)
+        .note_restore()
+        .map_err(|error| file_error(&records, &error))?;
     private_data::protect(&config).map_err(|error| file_error(&config.storage.dir, &error))?;
     let mut shown = summary_json(&backup, &summary);
     if left_out > 0 {

@@ -38,7 +38,7 @@ impl Stores {
             records: settings.clone(),
             webhook_journal: config.webhook_journal(),
         };
-        let retention = settings.retention.calls;
+        let retention = settings.retention.stats();
         let records = Records::start(settings, nodes, capture.clone())
             .await
             .context("the store of call records")?;

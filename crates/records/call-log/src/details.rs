@@ -6,6 +6,8 @@ use tandem_model::{
     AnsweredBy, Conversation, CountryCode, PartyNumbers, Residency, Timestamp, TrunkId,
 };
 
+use crate::PeerKind;
+
 /// The fields of a call's record beyond its routing and its state. Values that do not apply are `None` or empty.
 #[derive(Clone, PartialEq, Default, Debug)]
 pub struct CallDetails {
@@ -19,6 +21,8 @@ pub struct CallDetails {
     pub other_parties: PartyNumbers,
     /// The country of the peer's number.
     pub country: Option<CountryCode>,
+    /// `None` until the answer, and for a call that release 0.2.0 has handled.
+    pub peer_kind: Option<PeerKind>,
     /// The API key that asked for an outbound call.
     pub api_key: Option<Box<str>>,
     /// The name of the agent that the call's rule dispatches, or that has joined its room.

@@ -7,6 +7,7 @@ mod details;
 mod ended;
 mod events;
 mod log;
+mod peer_kind;
 mod q850;
 mod query;
 mod record;
@@ -18,6 +19,7 @@ pub use details::{
 };
 pub use events::{CallEvent, CallObserver, LockoutEvent, MoveStep, TransferStep};
 pub use log::{CallLog, ENDED_CALLS, REFUSED_CALLS};
+pub use peer_kind::PeerKind;
 pub use query::{CallFilter, CallKey, CallPosition, CallQuery};
 pub use record::{
     CallRecord, CallState, Direction, KeyExchange, MediaReport, Parties, Times, VerdictRecord,

@@ -20,6 +20,7 @@ use tandem_telemetry::instruments;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 
+use crate::gaps::Gap;
 use crate::peaks::Peaks;
 use crate::waiting_traces::WaitingTraces;
 use crate::{Retention, codec};
@@ -128,6 +129,14 @@ impl Entries {
         entries.extend(peaks.map(|peak| self.author.entry(Some(peak), &Residency::ANYWHERE, now)));
         entries.extend(self.heartbeat(now));
         entries
+    }
+
+    pub(crate) fn gap(&self, gap: Gap) -> wire::RecordEntry {
+        self.author.entry(
+            Some(Change::Peak(gap.to_peak())),
+            &Residency::ANYWHERE,
+            gap.until,
+        )
     }
 
     /// Takes a call out of the open ones, and returns the change to store: its record, or `HandedOver` if it was open

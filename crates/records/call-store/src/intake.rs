@@ -3,8 +3,11 @@
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use tandem_call_log::{CallRecord, RecordChange, RecordSink};
+use tandem_model::Timestamp;
 use tandem_tasks::lock;
 use tandem_telemetry::instruments;
+
+use crate::gaps::{GapCause, GapFiles};
 
 /// The most changes that wait. The writer takes them five times a second, so only a stalled disk fills the queue.
 const MAX_QUEUED: usize = 100_000;
@@ -22,11 +25,18 @@ struct Queue {
     changes: Vec<(RecordChange, Box<CallRecord>)>,
     refused: usize,
     flooded: usize,
+    /// The earliest start of an answered call whose change found the queue full.
+    dropped_since: Option<Timestamp>,
 }
 
 impl Intake {
-    pub(crate) fn take(&self) -> Vec<(RecordChange, Box<CallRecord>)> {
-        std::mem::take(&mut *self.queue()).changes
+    /// Empties the queue, and notes a gap if it has overflowed. The SIP threads cannot wait for the disk to do that.
+    pub(crate) fn take(&self, gaps: &GapFiles) -> Vec<(RecordChange, Box<CallRecord>)> {
+        let queue = std::mem::take(&mut *self.queue());
+        if let Some(since) = queue.dropped_since {
+            gaps.note(GapCause::Dropped, since);
+        }
+        queue.changes
     }
 
     fn queue(&self) -> MutexGuard<'_, Queue> {
@@ -38,6 +48,8 @@ impl RecordSink for Intake {
     fn record_changed(&self, change: RecordChange, record: Box<CallRecord>) {
         let mut queue = self.queue();
         if queue.changes.len() >= MAX_QUEUED {
+            let started = record.times.answered.map(|_| record.times.started);
+            queue.dropped_since = queue.dropped_since.into_iter().chain(started).min();
             return instruments::records("dropped", 1);
         }
         if let Some(change) = queue.admit(change, &record) {

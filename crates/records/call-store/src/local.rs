@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
+use crate::gaps::{EPOCH, GapCause, GapFiles};
 use crate::sql::{DamagedFile, Sql as _, Sqlite};
 use crate::{StoreError, database};
 
@@ -14,12 +15,14 @@ const CACHE_KIB: u32 = 4_096;
 #[derive(Clone)]
 pub(crate) struct LocalFile {
     path: PathBuf,
+    gaps: GapFiles,
 }
 
 impl LocalFile {
     pub(crate) fn in_dir(dir: &Path) -> Self {
         Self {
             path: dir.join("calls.db"),
+            gaps: GapFiles::in_dir(dir),
         }
     }
 
@@ -63,6 +66,7 @@ impl LocalFile {
 
     /// Replaces a damaged file by a new one with all records that can be read. The damaged one stays beside it.
     pub(crate) fn repair(&self, origin: u64) -> Result<Sqlite, StoreError> {
+        self.gaps.note(GapCause::Damaged, EPOCH);
         DamagedFile::set_aside(&self.path)?;
         self.for_writing(origin)
     }

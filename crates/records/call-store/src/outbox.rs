@@ -12,6 +12,7 @@ use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 
 use crate::StoreError;
+use crate::gaps::{EPOCH, GapCause, GapFiles};
 use crate::sql::{DamagedFile, Sql as _, Sqlite, Value, check_space, copy_table};
 
 /// The bytes after which a read ends. It bounds the memory, and a request to the second node.
@@ -103,7 +104,12 @@ impl OutboxFile {
         }
     }
 
+    pub(crate) fn gaps(&self) -> GapFiles {
+        GapFiles::in_dir(&self.dir)
+    }
+
     pub(crate) fn set_aside(&self) -> Result<(), StoreError> {
+        self.gaps().note(GapCause::Damaged, EPOCH);
         DamagedFile::set_aside(&self.path)
     }
 
@@ -130,6 +136,7 @@ impl OutboxFile {
             bytes += octets.as_ref().map_or(0, bytes::Bytes::len);
             let message = octets.and_then(|octets| wire::CopyRecordsRequest::decode(octets).ok());
             if message.is_none() {
+                self.gaps().note(GapCause::Damaged, EPOCH);
                 tracing::error!(
                     sequence,
                     "entries of the outbox of call records are lost: check the disk"

@@ -50,10 +50,10 @@ impl Peaks {
     pub(crate) fn open(&mut self, record: Box<CallRecord>) {
         self.close(&record.id);
         let mut slots = Vec::with_capacity(Dimension::ALL.len());
-        // A live call has no reason yet.
+        // A live call has no reason yet, and usage has no peaks.
         for dimension in Dimension::ALL
             .into_iter()
-            .filter(|one| *one != Dimension::Reason)
+            .filter(|one| !matches!(one, Dimension::Reason | Dimension::PeerKind))
         {
             let slot = self.slot_of(dimension, &record);
             let count = &mut self.counts[slot];

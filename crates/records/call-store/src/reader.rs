@@ -62,6 +62,10 @@ impl Databases {
         self.local.size()
     }
 
+    pub(crate) fn retention(&self) -> Retention {
+        self.retention
+    }
+
     pub(crate) fn has_postgres(&self) -> bool {
         self.postgres.is_some()
     }

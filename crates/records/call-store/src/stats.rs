@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use tandem_call_log::CallRecord;
+use tandem_call_log::{CallRecord, PeerKind};
 use tandem_model::{Conversation, CountryCode, DispatchRuleId, ProjectId, ReasonCode, TrunkId};
 use tandem_wire::internal as wire;
 
@@ -28,10 +28,12 @@ pub enum Dimension {
     Reason,
     /// By the name of the agent.
     Agent,
+    /// By the [`PeerKind`], for the usage of projects.
+    PeerKind,
 }
 
 impl Dimension {
-    pub(crate) const ALL: [Self; 7] = [
+    pub(crate) const ALL: [Self; 8] = [
         Self::All,
         Self::Trunk,
         Self::Rule,
@@ -39,6 +41,7 @@ impl Dimension {
         Self::Region,
         Self::Reason,
         Self::Agent,
+        Self::PeerKind,
     ];
 
     /// The name in requests and in the table `stats`.
@@ -52,6 +55,7 @@ impl Dimension {
             Self::Region => "region",
             Self::Reason => "reason",
             Self::Agent => "agent",
+            Self::PeerKind => "peer-kind",
         }
     }
 
@@ -81,6 +85,7 @@ impl Dimension {
             Self::Region => Some(region),
             Self::Reason => record.reason.map(ReasonCode::code),
             Self::Agent => record.details.agent.as_deref(),
+            Self::PeerKind => record.details.peer_kind.map(PeerKind::name),
         }
     }
 }
@@ -98,8 +103,10 @@ pub(crate) struct Group<'a> {
 impl<'a> Group<'a> {
     /// The group of a call that a gateway in `region` has handled.
     pub(crate) fn of(dimension: Dimension, record: &'a CallRecord, region: &'a str) -> Self {
-        // The total is not split, so that its peak is that of all trunks together.
-        let trunk = record.trunk().filter(|_| dimension != Dimension::All);
+        // The total is not split, so that its peak is that of all trunks together. Nobody asks for the usage of one trunk.
+        let trunk = record
+            .trunk()
+            .filter(|_| !matches!(dimension, Dimension::All | Dimension::PeerKind));
         Self {
             dimension: dimension.name_in(record.id.project()),
             key: dimension

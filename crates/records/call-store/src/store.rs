@@ -18,7 +18,7 @@ use crate::progress::{Progress, State, Storage};
 use crate::reader::{Databases, Read};
 use crate::sql::Sql;
 use crate::writer::{Append, Command};
-use crate::{AbandonedCall, Reader, StoreError, codec};
+use crate::{AbandonedCall, Reader, Retention, StoreError, codec};
 
 /// How long a read waits for the latest records to reach the databases. Other nodes must answer within two seconds.
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(1);
@@ -70,6 +70,12 @@ impl CallStore {
     #[must_use]
     pub fn opened_at(&self) -> Timestamp {
         self.opened_at
+    }
+
+    /// How long this node keeps records and statistics.
+    #[must_use]
+    pub fn retention(&self) -> Retention {
+        self.databases.retention()
     }
 
     /// The region of this node.

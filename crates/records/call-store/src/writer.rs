@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use crossbeam_channel::{Receiver, RecvTimeoutError, Sender};
+use tandem_model::Timestamp;
 use tandem_telemetry::instruments;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
@@ -15,6 +16,7 @@ use tokio::sync::oneshot;
 use crate::StoreError;
 use crate::database::is_erasure;
 use crate::entries::{Circumstances, Entries};
+use crate::gaps::{GapCause, GapFiles};
 use crate::intake::Intake;
 use crate::outbox::{Outbox, OutboxFile, Positions};
 use crate::progress::{Progress, Storage};
@@ -50,6 +52,7 @@ pub(crate) struct Writer {
     intake: Intake,
     entries: Entries,
     file: OpenFile,
+    gaps: GapFiles,
     /// The entries whose write has failed. The next flush tries them again.
     unsaved: Vec<wire::RecordEntry>,
     progress: Arc<Progress>,
@@ -66,6 +69,8 @@ impl Writer {
         progress: Arc<Progress>,
         postgres: Sender<()>,
     ) -> Self {
+        let gaps = file.gaps();
+        gaps.give_up_unsaved();
         let mut file = OpenFile::new(file, Arc::clone(&progress));
         // The second attempt opens the replacement of a damaged file.
         let opened = file.write(&[], false).or_else(|_| file.write(&[], false));
@@ -74,6 +79,7 @@ impl Writer {
             intake,
             entries,
             file,
+            gaps,
             unsaved: Vec::new(),
             progress,
             postgres,
@@ -83,6 +89,7 @@ impl Writer {
     pub(crate) fn run(mut self, commands: &Receiver<Command>) {
         // On Linux this changes only the calling thread. Without the privilege, no other thread has a higher priority either.
         let _ = rustix::process::setpriority_process(None, NICENESS);
+        self.store_gaps();
         let mut due = Instant::now() + FLUSH_INTERVAL;
         loop {
             match commands.recv_deadline(due) {
@@ -123,6 +130,8 @@ impl Writer {
         if !append.is_copy && self.failure().is_none() {
             // An erasure cleans the files only of what has come before it.
             self.flush(append.entries.iter().any(is_erasure));
+            // Every read begins with an append, and so sees all gaps.
+            self.store_gaps();
         }
         let written = match self.failure() {
             Some(error) => Err(error),
@@ -140,14 +149,56 @@ impl Writer {
             is_backlogged: self.progress.state().is_backlogged || !self.unsaved.is_empty(),
             takes_all_traces,
         };
-        let mut entries = self.entries.make(self.intake.take(), circumstances);
+        let mut entries = self
+            .entries
+            .make(self.intake.take(&self.gaps), circumstances);
+        let had_unsaved = !self.unsaved.is_empty();
         entries.splice(..0, std::mem::take(&mut self.unsaved));
         if self.write(&entries, false).is_ok() {
+            if had_unsaved {
+                self.gaps.forget_unsaved();
+            }
+
             return;
         }
         let dropped = entries.split_off(MAX_UNSAVED.min(entries.len()));
         instruments::records("dropped", count_records(&dropped));
+        self.note_gap(GapCause::Dropped, &dropped);
+        self.note_gap(GapCause::Unsaved, &entries);
         self.unsaved = entries;
+    }
+
+    /// Notes a gap from the start of the earliest answered call among these entries, if there is one.
+    fn note_gap(&self, cause: GapCause, entries: &[wire::RecordEntry]) {
+        let earliest = entries
+            .iter()
+            .filter_map(|entry| match &entry.change {
+                Some(Change::Opened(record) | Change::Ended(record))
+                    if record.answered_unix_nanos != 0 =>
+                {
+                    Some(record.started_unix_nanos)
+                }
+                Some(_) | None => None,
+            })
+            .min();
+        if let Some(unix_nanos) = earliest {
+            self.gaps.note(cause, Timestamp { unix_nanos });
+        }
+    }
+
+    /// Moves the noted gaps into the outbox, unless records still wait for it.
+    fn store_gaps(&mut self) {
+        if !self.unsaved.is_empty() {
+            return;
+        }
+        for gap in self.gaps.list() {
+            let entry = self.entries.gap(gap);
+            if self.write(&[entry], false).is_err() {
+                return;
+            }
+            tracing::debug!(?gap, "a gap in the call records is stored");
+            self.gaps.remove(gap);
+        }
     }
 
     fn write(&mut self, entries: &[wire::RecordEntry], is_copy: bool) -> Result<(), StoreError> {

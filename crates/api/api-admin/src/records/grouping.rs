@@ -27,7 +27,7 @@ impl Grouping {
             return Some(Self::Project);
         }
         Dimension::of_name(name)
-            .filter(|dimension| !matches!(dimension, Dimension::All))
+            .filter(|dimension| !matches!(dimension, Dimension::All | Dimension::PeerKind))
             .map(Self::Dimension)
     }
 
@@ -43,7 +43,11 @@ impl Grouping {
             // For the operator, a lent trunk is one group with the calls of all projects.
             Dimension::Trunk if trunk_name(catalog, key).is_some() => Some(catalog.project_id()),
             Dimension::Trunk | Dimension::Rule | Dimension::Agent => Some(project),
-            Dimension::All | Dimension::Country | Dimension::Region | Dimension::Reason => None,
+            Dimension::All
+            | Dimension::Country
+            | Dimension::Region
+            | Dimension::Reason
+            | Dimension::PeerKind => None,
         };
         GroupId {
             key: key.to_owned(),

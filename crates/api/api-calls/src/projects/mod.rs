@@ -2,6 +2,7 @@
 
 mod from_wire;
 pub(crate) mod to_wire;
+mod usage;
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -14,15 +15,14 @@ use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::projects::check_default;
 use tandem_api_base::rooms::check_own_rooms;
 use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome, project_name};
-use tandem_call_log::Direction;
-use tandem_call_store::{CallStore, Dimension, Period, RecordPeers, Stats};
+use tandem_call_store::{CallStore, Period};
 use tandem_catalog::{Command, Event, ProjectCommand, ProjectEvent};
 use tandem_control_plane::{ControlPlane, Receipt, StoredKeys};
-use tandem_model::{ApiKeyForm, Project, ProjectId, Role, Timestamp};
-use tandem_outbox::Outboxes;
+use tandem_model::{ApiKeyForm, Project, ProjectId, Role};
 use tandem_rooms::Cluster;
 use tandem_wire::admin as wire;
-use tandem_wire::internal::StatsRequest;
+
+use self::usage::UsageReader;
 
 const MONTH_FORMAT: &str = "%Y-%m";
 const NANOS_PER_SECOND: u64 = 1_000_000_000;
@@ -32,8 +32,7 @@ pub struct ProjectService {
     plane: ControlPlane,
     commands: Commands,
     rooms: Cluster,
-    records: RecordPeers,
-    outboxes: Arc<Outboxes>,
+    usage: UsageReader,
 }
 
 impl ProjectService {
@@ -44,8 +43,7 @@ impl ProjectService {
             plane: handles.plane.clone(),
             commands: handles.commands.clone(),
             rooms: handles.rooms.clone(),
-            records: RecordPeers::new(store, Arc::clone(&handles.membership.nodes)),
-            outboxes: Arc::clone(&handles.outboxes),
+            usage: UsageReader::new(handles, store),
         }
     }
 
@@ -197,14 +195,14 @@ impl ProjectService {
         request: wire::GetProjectUsageRequest,
     ) -> Outcome<wire::ProjectUsage> {
         let first = from_wire::month(&request.month, today())?;
-        let usage = self
+        let mut usage = self
             .usage(context, &request.id, first..first + Months::new(1))
             .await?;
-        Ok(wire::ProjectUsage {
-            month: first.format(MONTH_FORMAT).to_string(),
-            ..usage
-        }
-        .into())
+        usage.month = first.format(MONTH_FORMAT).to_string();
+        usage
+            .problems
+            .extend(self.usage.expiry(unix_seconds(first)));
+        Ok(usage.into())
     }
 
     /// The ended calls of a project that began on these days, in UTC. An empty `id` names the project of the request.
@@ -225,58 +223,9 @@ impl ProjectService {
         let now = tandem_telemetry::now().unix_nanos / NANOS_PER_SECOND;
         let period = Period::new(unix_seconds(days.start)..unix_seconds(days.end), 0, now);
         let period = period.map_err(|error| ApiError::invalid(error.to_string()))?;
-        let mut usage = wire::ProjectUsage {
-            id: id.to_string(),
-            problems: self.outboxes.lost_records(Timestamp {
-                unix_nanos: period.since.saturating_mul(NANOS_PER_SECOND),
-            }),
-            ..wire::ProjectUsage::default()
-        };
-        usage.inbound = Some(
-            self.sum(id, period, Direction::Inbound, &mut usage.problems)
-                .await,
-        );
-        usage.outbound = Some(
-            self.sum(id, period, Direction::Outbound, &mut usage.problems)
-                .await,
-        );
-        usage.problems.sort();
-        usage.problems.dedup();
-        Ok(usage)
-    }
-
-    async fn sum(
-        &self,
-        project: ProjectId,
-        period: Period,
-        direction: Direction,
-        problems: &mut Vec<String>,
-    ) -> wire::DirectionUsage {
-        let request = StatsRequest {
-            dimension: Dimension::All.name_in(project).into_owned(),
-            since_unix_seconds: period.since,
-            until_unix_seconds: period.until,
-            direction: direction.name().to_owned(),
-            ..StatsRequest::default()
-        };
-        let found = self.records.stats(&request).await;
-        problems.extend(found.problems);
-        problems.extend(
-            found
-                .missing_nodes
-                .iter()
-                .map(|node| format!("node {node} has not answered")),
-        );
-        let mut stats = Stats::default();
-        for row in &found.rows {
-            stats.add(row);
-        }
-        let sums = stats.sums();
-        wire::DirectionUsage {
-            calls: sums.answered(),
-            seconds: sums.duration().as_secs(),
-            minutes: sums.billed_minutes(),
-        }
+        let created_at = self.visible(id).map(|project| project.stamps.created_at);
+        // Boxed, because it has three requests to all nodes in flight.
+        Ok(Box::pin(self.usage.read(id, created_at, period)).await)
     }
 
     fn check_operator(&self, context: &Context) -> Result<(), ApiError> {

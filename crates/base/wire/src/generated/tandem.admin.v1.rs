@@ -1271,6 +1271,9 @@ pub struct ListHistoryRequest {
     /// Returns all changes of each entry, and not only the first 100.
     #[prost(bool, tag = "8")]
     pub all_changes: bool,
+    /// Includes the changes of all projects. Only for admins of the default project, and not together with `id`.
+    #[prost(bool, tag = "9")]
+    pub all_projects: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListHistoryResponse {
@@ -1311,6 +1314,9 @@ pub struct HistoryEntry {
     /// The number of further changes, which Diff returns.
     #[prost(uint32, tag = "10")]
     pub changes_left_out: u32,
+    /// The id of the project in which the change was made, or "default". Only set with `all_projects`.
+    #[prost(string, optional, tag = "11")]
+    pub project: ::core::option::Option<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetObjectsRequest {

@@ -15066,6 +15066,9 @@ impl serde::Serialize for HistoryEntry {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.HistoryEntry", len)?;
         if true {
             #[allow(clippy::needless_borrow)]
@@ -15097,6 +15100,9 @@ impl serde::Serialize for HistoryEntry {
         if true {
             struct_ser.serialize_field("changes_left_out", &self.changes_left_out)?;
         }
+        if let Some(v) = self.project.as_ref() {
+            struct_ser.serialize_field("project", v)?;
+        }
         struct_ser.end()
     }
 }
@@ -15121,6 +15127,7 @@ impl<'de> serde::Deserialize<'de> for HistoryEntry {
             "changes",
             "changes_left_out",
             "changesLeftOut",
+            "project",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -15135,6 +15142,7 @@ impl<'de> serde::Deserialize<'de> for HistoryEntry {
             Comment,
             Changes,
             ChangesLeftOut,
+            Project,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -15167,6 +15175,7 @@ impl<'de> serde::Deserialize<'de> for HistoryEntry {
                             "comment" => Ok(GeneratedField::Comment),
                             "changes" => Ok(GeneratedField::Changes),
                             "changesLeftOut" | "changes_left_out" => Ok(GeneratedField::ChangesLeftOut),
+                            "project" => Ok(GeneratedField::Project),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -15196,6 +15205,7 @@ impl<'de> serde::Deserialize<'de> for HistoryEntry {
                 let mut comment__ = None;
                 let mut changes__ = None;
                 let mut changes_left_out__ = None;
+                let mut project__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Revision => {
@@ -15262,6 +15272,12 @@ impl<'de> serde::Deserialize<'de> for HistoryEntry {
                                 Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
                             ;
                         }
+                        GeneratedField::Project => {
+                            if project__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("project"));
+                            }
+                            project__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -15278,6 +15294,7 @@ impl<'de> serde::Deserialize<'de> for HistoryEntry {
                     comment: comment__.unwrap_or_default(),
                     changes: changes__.unwrap_or_default(),
                     changes_left_out: changes_left_out__.unwrap_or_default(),
+                    project: project__,
                 })
             }
         }
@@ -18031,6 +18048,9 @@ impl serde::Serialize for ListHistoryRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListHistoryRequest", len)?;
         if true {
             struct_ser.serialize_field("id", &self.id)?;
@@ -18056,6 +18076,9 @@ impl serde::Serialize for ListHistoryRequest {
         if true {
             struct_ser.serialize_field("all_changes", &self.all_changes)?;
         }
+        if true {
+            struct_ser.serialize_field("all_projects", &self.all_projects)?;
+        }
         struct_ser.end()
     }
 }
@@ -18077,6 +18100,8 @@ impl<'de> serde::Deserialize<'de> for ListHistoryRequest {
             "pageToken",
             "all_changes",
             "allChanges",
+            "all_projects",
+            "allProjects",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -18089,6 +18114,7 @@ impl<'de> serde::Deserialize<'de> for ListHistoryRequest {
             Limit,
             PageToken,
             AllChanges,
+            AllProjects,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -18119,6 +18145,7 @@ impl<'de> serde::Deserialize<'de> for ListHistoryRequest {
                             "limit" => Ok(GeneratedField::Limit),
                             "pageToken" | "page_token" => Ok(GeneratedField::PageToken),
                             "allChanges" | "all_changes" => Ok(GeneratedField::AllChanges),
+                            "allProjects" | "all_projects" => Ok(GeneratedField::AllProjects),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -18146,6 +18173,7 @@ impl<'de> serde::Deserialize<'de> for ListHistoryRequest {
                 let mut limit__ = None;
                 let mut page_token__ = None;
                 let mut all_changes__ = None;
+                let mut all_projects__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Id => {
@@ -18198,6 +18226,12 @@ impl<'de> serde::Deserialize<'de> for ListHistoryRequest {
                             }
                             all_changes__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::AllProjects => {
+                            if all_projects__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allProjects"));
+                            }
+                            all_projects__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -18212,6 +18246,7 @@ impl<'de> serde::Deserialize<'de> for ListHistoryRequest {
                     limit: limit__.unwrap_or_default(),
                     page_token: page_token__.unwrap_or_default(),
                     all_changes: all_changes__.unwrap_or_default(),
+                    all_projects: all_projects__.unwrap_or_default(),
                 })
             }
         }

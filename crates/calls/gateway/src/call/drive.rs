@@ -13,7 +13,8 @@ use std::time::Instant;
 use tandem_call::{CallStatus, Input, Output};
 use tandem_call_log::{CallEvent, CallRecord, CallState};
 use tandem_model::{
-    ANNOUNCEMENT_ATTRIBUTE, DtmfMethod, ReasonCode, SAMPLE_RATE_ATTRIBUTE, SpeechEvent, StatusEvent,
+    ANNOUNCEMENT_ATTRIBUTE, DtmfMethod, ProjectId, ReasonCode, SAMPLE_RATE_ATTRIBUTE, SpeechEvent,
+    StatusEvent,
 };
 use tandem_registrar_io::phones::DialogState;
 use tandem_rtp_io::{LegReport, Media};
@@ -436,9 +437,11 @@ impl LiveCall {
             .report_dialog(DialogState::Confirmed, services);
         instruments::call_answered(now.elapsed() + (now - self.began));
         let answered = self.details.note_answer();
+        let root = services.plane.catalog_of(ProjectId::DEFAULT);
         services.plane.calls().update(&self.id, |record| {
             record.state = CallState::Active;
             record.times.answered = Some(answered);
+            record.details.peer_kind = Some(record::peer_kind(record, &root));
             record.final_status = Some(200);
         });
         self.report_status(StatusEvent::Answered, services);

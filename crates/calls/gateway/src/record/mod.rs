@@ -7,8 +7,10 @@ pub(crate) mod steps;
 pub(crate) mod texts;
 
 use tandem_call_log::{
-    CallDetails, CallRecord, CallState, Direction, MediaReport, Parties, Times, VerdictRecord,
+    CallDetails, CallRecord, CallState, Direction, MediaReport, Parties, PeerKind, Times,
+    VerdictRecord,
 };
+use tandem_catalog::Catalog;
 use tandem_dispatch::{Decision, PinInput, Verdict};
 use tandem_model::{CallId, DispatchRule, PhoneNumber, ReasonCode};
 use tandem_outbound::OutboundRequest;
@@ -180,6 +182,21 @@ pub(crate) fn anonymize(record: &mut CallRecord) {
         residency: std::mem::take(&mut record.details.residency),
         ..CallDetails::default()
     };
+}
+
+/// The other end of a call that is being answered. `root` is the catalog of the default project.
+pub(crate) fn peer_kind(record: &CallRecord, root: &Catalog) -> PeerKind {
+    // The trunk's owner decides, because the loan may have ended while the call rang.
+    let is_over_operators_trunk = record
+        .trunk()
+        .is_some_and(|id| root.inbound_trunk(id).is_some() || root.outbound_trunk(id).is_some());
+    if is_over_operators_trunk && !record.id.project().is_default() {
+        PeerKind::LentCarrier
+    } else if record.trunk().is_none() && record.account().is_some() {
+        PeerKind::Extension
+    } else {
+        PeerKind::OwnCarrier
+    }
 }
 
 /// The matcher's decision, for the record.

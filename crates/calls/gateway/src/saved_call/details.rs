@@ -55,6 +55,7 @@ mod tests {
             to_uri: Some("sip:+4930222@b".into()),
             is_number_hidden: false,
             country: CountryCode::try_new("DE").ok(),
+            peer_kind: Some(tandem_call_log::PeerKind::LentCarrier),
             api_key: Some("key".into()),
             agent: Some("desk".into()),
             first_word: Some(Duration::from_millis(300)),

@@ -2,15 +2,14 @@
 
 mod settings;
 mod table;
+mod usage;
 
-use std::collections::BTreeSet;
 use std::io::Write;
 
 use clap::{Args, Subcommand};
-use serde_json::{Value, json};
 use tandem_wire::admin::{
-    CreateProjectRequest, GetProjectRequest, GetProjectUsageRequest, ListProjectsRequest,
-    ProjectSettings, ProjectUsage, RequireReservationsRequest, UpdateProjectRequest,
+    CreateProjectRequest, GetProjectRequest, ListProjectsRequest, ProjectSettings,
+    RequireReservationsRequest, UpdateProjectRequest,
 };
 
 use super::key;
@@ -22,7 +21,7 @@ use crate::output::table::record;
 use crate::style::Style;
 use crate::view::View;
 use settings::Settings;
-use table::{COLUMNS, USAGE, WIDE};
+use table::{COLUMNS, WIDE};
 
 /// Commands for projects.
 #[derive(Debug, Subcommand)]
@@ -42,7 +41,7 @@ pub enum ProjectCommand {
     /// End a project's calls, revoke its keys, and delete its trunks, rules and accounts, for ever
     Close(CloseArgs),
     /// Show the answered calls and minutes of each project in a month
-    Usage(UsageArgs),
+    Usage(usage::UsageArgs),
     /// Let projects list only the numbers that are reserved for them
     RequireReservations(ReservationArgs),
 }
@@ -103,18 +102,6 @@ pub struct CloseArgs {
     state: StateArgs,
 }
 
-/// The usage to show.
-#[derive(Debug, Args)]
-pub struct UsageArgs {
-    /// Name or id of one project, or "default" [default: all that the API key sees]
-    id: Option<String>,
-    /// A month in UTC [default: the present one]
-    #[arg(long, value_name = "YYYY-MM")]
-    month: Option<String>,
-    #[command(flatten)]
-    view: View,
-}
-
 /// Whether reservations are required.
 #[derive(Debug, Args)]
 pub struct ReservationArgs {
@@ -139,7 +126,7 @@ pub(crate) fn run(command: ProjectCommand, out: &mut dyn Write) -> Result<(), Cl
         ProjectCommand::Suspend(args) => set_state(args, "suspended", out),
         ProjectCommand::Resume(args) => set_state(args, "active", out),
         ProjectCommand::Close(args) => set_state(args.state, "closed", out),
-        ProjectCommand::Usage(args) => usage(&args, out),
+        ProjectCommand::Usage(args) => usage::run(&args, out),
         ProjectCommand::RequireReservations(args) => require_reservations(&args, out),
     }
 }
@@ -211,44 +198,6 @@ fn update(
     show(&write.common.output, project.json(), out, |_| {
         record(project.json())
     })
-}
-
-fn usage(args: &UsageArgs, out: &mut dyn Write) -> Result<(), CliError> {
-    args.view.show_with(
-        || fetch_usage(args),
-        out,
-        |output, list| {
-            let items: Vec<ProjectUsage> =
-                serde_json::from_value(list["items"].clone()).unwrap_or_default();
-            output.table(USAGE, &[], &items)
-        },
-    )
-}
-
-fn fetch_usage(args: &UsageArgs) -> Result<Value, CliError> {
-    let client = args.view.client()?;
-    let ids = match &args.id {
-        Some(id) => vec![id.clone()],
-        None => {
-            let list = client.call(&methods::LIST_PROJECTS, &ListProjectsRequest::default())?;
-            list.items
-                .iter()
-                .map(|project| project.id.clone())
-                .collect()
-        }
-    };
-    let mut items = Vec::new();
-    let mut problems = BTreeSet::new();
-    for id in ids {
-        let request = GetProjectUsageRequest {
-            id,
-            month: args.month.clone().unwrap_or_default(),
-        };
-        let usage = client.call(&methods::GET_PROJECT_USAGE, &request)?;
-        problems.extend(usage.problems.iter().cloned());
-        items.push(usage.json().clone());
-    }
-    Ok(json!({"items": items, "problems": problems}))
 }
 
 fn require_reservations(args: &ReservationArgs, out: &mut dyn Write) -> Result<(), CliError> {

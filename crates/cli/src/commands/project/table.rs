@@ -1,6 +1,6 @@
-//! The columns of projects and of their usage.
+//! The columns of projects.
 
-use tandem_wire::admin::{Project, ProjectUsage};
+use tandem_wire::admin::Project;
 
 use crate::output::table::{Cell, Column};
 
@@ -17,23 +17,6 @@ pub(super) const WIDE: &[Column<Project>] = &[
     ("OWN TRUNKS", |project| Cell::text(&project.own_trunks)),
     ("REGIONS", |project| Cell::text(&project.regions)),
     ("LIMITS", limits),
-];
-
-pub(super) const USAGE: &[Column<ProjectUsage>] = &[
-    ("ID", |usage| Cell::text(&usage.id)),
-    ("MONTH", |usage| Cell::text(&usage.month)),
-    ("CALLS IN", |usage| {
-        Cell::text(&usage.inbound.map(|part| part.calls))
-    }),
-    ("MINUTES IN", |usage| {
-        Cell::text(&usage.inbound.map(|part| part.minutes))
-    }),
-    ("CALLS OUT", |usage| {
-        Cell::text(&usage.outbound.map(|part| part.calls))
-    }),
-    ("MINUTES OUT", |usage| {
-        Cell::text(&usage.outbound.map(|part| part.minutes))
-    }),
 ];
 
 /// The limits that are set, as `rooms=1000`.

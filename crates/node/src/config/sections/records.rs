@@ -66,10 +66,7 @@ impl Records {
         failover: &Failover,
     ) -> Result<StoreConfig, StoreError> {
         Ok(StoreConfig {
-            dir: self
-                .dir
-                .clone()
-                .unwrap_or_else(|| storage.dir.join("records")),
+            dir: self.resolved_dir(storage),
             postgres: self.postgres()?,
             retention: Retention {
                 calls: limits.call_retention,
@@ -79,6 +76,13 @@ impl Records {
             },
             max_outage: failover.max_outage,
         })
+    }
+
+    /// `dir`, or its default.
+    pub(crate) fn resolved_dir(&self, storage: &Storage) -> PathBuf {
+        self.dir
+            .clone()
+            .unwrap_or_else(|| storage.dir.join("records"))
     }
 
     pub(crate) fn postgres(&self) -> Result<Option<PostgresConfig>, StoreError> {

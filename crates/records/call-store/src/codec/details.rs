@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use tandem_call_log::{
-    CallDetails, DialAttempt, Impairment, QualitySample, RouteRecord, SentQuality, TransferRecord,
+    CallDetails, DialAttempt, Impairment, PeerKind, QualitySample, RouteRecord, SentQuality,
+    TransferRecord,
 };
 use tandem_model::{AnsweredBy, CountryCode, PartyNumbers, Residency, Timestamp, TrunkId};
 use tandem_wire::internal as wire;
@@ -32,6 +33,7 @@ pub fn encode(details: &CallDetails) -> wire::StoredDetails {
         is_number_hidden: details.is_number_hidden,
         other_parties: details.other_parties.to_map(),
         country: text(details.country.as_ref().map(CountryCode::as_str)),
+        peer_kind: text(details.peer_kind.map(PeerKind::name)),
         api_key: text(details.api_key.as_deref()),
         agent: text(details.agent.as_deref()),
         first_word_nanos: details
@@ -91,6 +93,7 @@ pub fn decode(stored: &wire::StoredDetails) -> Option<CallDetails> {
         is_number_hidden: stored.is_number_hidden,
         other_parties: PartyNumbers::from_map(&stored.other_parties),
         country: CountryCode::try_new(&stored.country).ok(),
+        peer_kind: PeerKind::parse(&stored.peer_kind),
         api_key: optional(&stored.api_key),
         agent: optional(&stored.agent),
         first_word: stored.first_word_nanos.map(Duration::from_nanos),

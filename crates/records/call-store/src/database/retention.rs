@@ -33,6 +33,14 @@ const SHARES: [(&str, u64, &str); 3] = [
     ("traces", 20, "length(trace) * 5 / 4 + 100"),
 ];
 
+impl Retention {
+    /// How long the statistics of whole hours are kept.
+    #[must_use]
+    pub fn stats(self) -> Duration {
+        HOURS_KEPT.max(self.calls)
+    }
+}
+
 /// The deletions that remain of one sweep.
 pub(crate) struct Sweep {
     /// Each is a table and a condition.
@@ -82,7 +90,7 @@ impl Sweep {
         sql.execute(forget, vec![before(DELETED_ORPHANS_KEPT).into()])?;
         let minutes_kept = Duration::from_secs(MINUTES_KEPT + HOUR);
         delete_stats(sql, MINUTE, before(minutes_kept))?;
-        delete_stats(sql, HOUR, before(HOURS_KEPT.max(retention.calls)))?;
+        delete_stats(sql, HOUR, before(retention.stats()))?;
         Ok(Self { deletions })
     }
 

@@ -1,11 +1,13 @@
 //! Copies what can still be read of a damaged SQLite database into a new one.
 
+use std::collections::BTreeSet;
+
 use prost::Message as _;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 
 use super::retention::HOURS_KEPT;
-use super::{StoredCall, Table};
+use super::{StoredCall, Table, stats};
 use crate::period::{HOUR, MINUTE};
 use crate::sql::{Row, Rows, Sql, copy_table, replace_rows};
 use crate::{Dimension, StoreError};
@@ -61,14 +63,18 @@ fn copy_stats(damaged: &mut dyn Sql, new: &mut dyn Sql) -> Result<(), StoreError
     let select = "SELECT * FROM stats WHERE step_seconds = $1 AND dimension = $2 AND start_seconds >= $3 AND start_seconds < $4";
     let tomorrow = tandem_telemetry::now().unix_nanos / 1_000_000_000 + DAY_SECONDS;
     let first = tomorrow.saturating_sub(HOURS_KEPT.as_secs() + DAY_SECONDS);
+    // Each project has dimensions of its own. If the damage hides their names, the records have those of most projects.
+    let mut dimensions = BTreeSet::from(Dimension::ALL.map(|one| one.name().to_owned()));
+    dimensions.extend(stats::dimensions(damaged, HOUR).unwrap_or_default());
+    dimensions.extend(stats::dimensions(new, HOUR)?);
     for day in (first..tomorrow).step_by(DAY_SECONDS as usize) {
-        for (step, dimension) in Dimension::ALL
-            .into_iter()
+        for (step, dimension) in dimensions
+            .iter()
             .flat_map(|one| [(MINUTE, one), (HOUR, one)])
         {
             let parameters = [
                 step.into(),
-                dimension.name().into(),
+                dimension.as_str().into(),
                 day.into(),
                 (day + DAY_SECONDS).into(),
             ];

@@ -13,6 +13,7 @@ use tandem_wire::internal as wire;
 
 use super::knowledge::Knowledge;
 use super::{StoredCall, Table};
+use crate::gaps::GAP_DIMENSION;
 use crate::period::{HOUR, MINUTE, round_down};
 use crate::sql::{Row, Sql, Value, placeholders};
 use crate::stats::{Group, SUM_COLUMNS};
@@ -293,10 +294,10 @@ pub(super) fn dimensions(sql: &mut dyn Sql, step: u64) -> Result<Vec<String>, St
     Ok(rows.iter().map(|row| row.text("name").to_owned()).collect())
 }
 
-/// The columns of [`dimensions`] in which every call of a project counts.
+/// The columns of [`dimensions`] in which every call of a project counts, and that of the gaps.
 fn totals(sql: &mut dyn Sql, step: u64) -> Result<Vec<String>, StoreError> {
     let mut names = dimensions(sql, step)?;
-    names.retain(|name| ProjectId::split(name).1 == Dimension::All.name());
+    names.retain(|name| ProjectId::split(name).1 == Dimension::All.name() || name == GAP_DIMENSION);
     Ok(names)
 }
 

@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 
+use crate::gaps::GAP_DIMENSION;
 use crate::period::{HOUR, round_down};
 
 const NANOS: u64 = 1_000_000_000;
@@ -159,6 +160,7 @@ fn started_at(entry: &wire::RecordEntry) -> Option<u64> {
             .iter()
             .map(|row| row.start_unix_seconds.saturating_mul(NANOS))
             .min(),
+        Change::Peak(peak) if peak.dimension == GAP_DIMENSION => Some(entry.unix_nanos),
         Change::Opened(_)
         | Change::HandedOver(_)
         | Change::Peak(_)

@@ -37,6 +37,8 @@ use self::replicator::Replicator;
 use self::sender::Sender;
 pub use self::service::RecordsService;
 pub use self::stats::{ClusterStats, OLDER_NODE};
+use crate::gaps::{EPOCH, GapCause, GapFiles};
+use crate::local::LocalFile;
 use crate::{CallStore, StoreConfig, StoreNode, StoreOwner};
 
 /// The longest request or reply between nodes, in bytes.
@@ -74,6 +76,13 @@ impl Records {
             calls: plane.calls().clone(),
             capture,
         };
+        // In a cluster, the voters notice a lost database by its origin.
+        let has_lost_database = plane.cluster().is_none()
+            && !plane.catalog().projects().is_empty()
+            && LocalFile::in_dir(&config.dir).size() == 0;
+        if has_lost_database {
+            GapFiles::in_dir(&config.dir).note(GapCause::Restored, EPOCH);
+        }
         let owner = StoreOwner::open(config.clone(), node).await?;
         let store = owner.store().clone();
         let peers = RecordPeers::new(store.clone(), Arc::clone(nodes));

@@ -15,6 +15,7 @@ use tokio::time::sleep;
 
 use super::RecordPeers;
 use super::replicator::Replicator;
+use crate::gaps::{GAP_DIMENSION, Gap};
 use crate::period::{HOUR, MINUTE, round_down};
 use crate::sql::Sql;
 use crate::{CallStore, Scope, StoreError, database};
@@ -34,6 +35,13 @@ pub struct ClusterStats {
     pub problems: Vec<String>,
     /// The members that have not answered.
     pub missing_nodes: BTreeSet<u64>,
+}
+
+impl ClusterStats {
+    /// Reads the rows of [`RecordPeers::gaps_since`].
+    pub fn gaps(&self) -> impl Iterator<Item = Gap> {
+        self.rows.iter().filter_map(|row| Gap::from_key(&row.key))
+    }
 }
 
 impl RecordPeers {
@@ -65,6 +73,19 @@ impl RecordPeers {
         all.rows.extend(shared.stats(request.clone()).await);
         all.problems.extend_from_slice(shared.problems());
         all
+    }
+
+    /// The rows of the gaps that end in this hour or later.
+    pub async fn gaps_since(&self, unix_seconds: u64) -> ClusterStats {
+        let now = tandem_telemetry::now().unix_nanos / 1_000_000_000;
+        let request = wire::StatsRequest {
+            dimension: GAP_DIMENSION.to_owned(),
+            since_unix_seconds: round_down(unix_seconds, HOUR),
+            // The clock of another node may be in the next hour already.
+            until_unix_seconds: round_down(now, HOUR) + 2 * HOUR,
+            ..wire::StatsRequest::default()
+        };
+        self.stats(&request).await
     }
 
     async fn add_copies(

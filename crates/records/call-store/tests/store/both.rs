@@ -81,6 +81,7 @@ fn full_record() -> CallRecord {
             to_uri: Some("sip:100@tandem.test".into()),
             is_number_hidden: true,
             country: CountryCode::try_new("DE").ok(),
+            peer_kind: Some(tandem_call_log::PeerKind::LentCarrier),
             api_key: Some("billing".into()),
             agent: Some("clerk".into()),
             first_word: Some(Duration::from_millis(300)),

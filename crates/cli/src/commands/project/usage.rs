@@ -1,0 +1,186 @@
+//! `tandem project usage`: the calls and minutes to bill, as a table or as rows for a billing program.
+
+use std::collections::BTreeSet;
+use std::io::Write;
+
+use clap::Args;
+use serde::Serialize;
+use serde_json::{Value, json};
+use tandem_wire::admin::{GetProjectUsageRequest, ListProjectsRequest, ProjectUsage, UsagePart};
+
+use crate::CliError;
+use crate::client::{methods, to_json};
+use crate::gaps::Gaps;
+use crate::output::Output;
+use crate::output::rows::{self, CsvColumn, RowFormat, RowWriter};
+use crate::output::table::{Cell, Column, Table};
+use crate::view::View;
+
+const COLUMNS: &[Column<ProjectUsage>] = &[
+    ("ID", |usage| Cell::text(&usage.id)),
+    ("MONTH", |usage| Cell::text(&usage.month)),
+    ("CALLS IN", |usage| {
+        Cell::text(&usage.inbound.map(|part| part.calls))
+    }),
+    ("MINUTES IN", |usage| {
+        Cell::text(&usage.inbound.map(|part| part.minutes))
+    }),
+    ("CALLS OUT", |usage| {
+        Cell::text(&usage.outbound.map(|part| part.calls))
+    }),
+    ("MINUTES OUT", |usage| {
+        Cell::text(&usage.outbound.map(|part| part.minutes))
+    }),
+    ("LENT MIN", |usage| {
+        Cell::text(&minutes(usage.lent_carriers))
+    }),
+    ("OWN MIN", |usage| Cell::text(&minutes(usage.own_carriers))),
+    ("EXTENSION MIN", |usage| {
+        Cell::text(&minutes(usage.extensions))
+    }),
+];
+
+const UNCLASSIFIED: Column<ProjectUsage> = ("UNCLASSIFIED MIN", |usage| {
+    Cell::text(&minutes(usage.unclassified))
+});
+
+/// Programs read these by title or by position, so a new column goes to the end.
+const CSV_COLUMNS: &[CsvColumn<Row>] = &[
+    ("project", |row| row.project.clone()),
+    ("month", |row| row.month.clone()),
+    ("kind", |row| row.kind.to_owned()),
+    ("direction", |row| row.direction.to_owned()),
+    ("calls", |row| row.calls.to_string()),
+    ("seconds", |row| row.seconds.to_string()),
+    ("minutes", |row| row.minutes.to_string()),
+    ("complete", |row| row.complete.to_string()),
+];
+
+/// The usage to show.
+#[derive(Debug, Args)]
+#[command(mut_arg("output_format", rows::with_help))]
+pub struct UsageArgs {
+    /// Name or id of one project, or "default" [default: all that the API key sees]
+    id: Option<String>,
+    /// A month in UTC [default: the present one]
+    #[arg(long, value_name = "YYYY-MM")]
+    month: Option<String>,
+    #[command(flatten)]
+    view: View,
+}
+
+/// The calls of one kind and direction. There is no row with a total, because a sum over a column would count it too.
+#[derive(Serialize)]
+struct Row {
+    project: String,
+    month: String,
+    kind: &'static str,
+    direction: &'static str,
+    calls: u64,
+    seconds: u64,
+    minutes: u64,
+    complete: bool,
+}
+
+pub(super) fn run(args: &UsageArgs, out: &mut dyn Write) -> Result<(), CliError> {
+    match args.view.row_format()? {
+        Some(format) => export(&items(&fetch(args)?), format, out),
+        None => args.view.show_with(|| fetch(args), out, render),
+    }
+}
+
+fn fetch(args: &UsageArgs) -> Result<Value, CliError> {
+    let client = args.view.client()?;
+    let ids = match &args.id {
+        Some(id) => vec![id.clone()],
+        None => {
+            let list = client.call(&methods::LIST_PROJECTS, &ListProjectsRequest::default())?;
+            list.items
+                .iter()
+                .map(|project| project.id.clone())
+                .collect()
+        }
+    };
+    let mut items = Vec::new();
+    let mut problems = BTreeSet::new();
+    for id in ids {
+        let request = GetProjectUsageRequest {
+            id,
+            month: args.month.clone().unwrap_or_default(),
+        };
+        let usage = client.call(&methods::GET_PROJECT_USAGE, &request)?;
+        problems.extend(usage.problems.iter().cloned());
+        items.push(usage.json().clone());
+    }
+    Ok(json!({"items": items, "problems": problems}))
+}
+
+fn items(list: &Value) -> Vec<ProjectUsage> {
+    let mut items: Vec<ProjectUsage> =
+        serde_json::from_value(list["items"].clone()).unwrap_or_default();
+    for usage in &mut items {
+        // A node with release 0.2.0 sends only the totals.
+        usage.unclassified.get_or_insert(UsagePart {
+            inbound: usage.inbound,
+            outbound: usage.outbound,
+        });
+    }
+    items
+}
+
+fn render(output: &Output, list: &Value) -> String {
+    let items = items(list);
+    let has_unclassified = items.iter().any(|usage| minutes(usage.unclassified) > 0);
+    Table::new(output.format(), COLUMNS, &[])
+        .with_column(has_unclassified.then_some(UNCLASSIFIED))
+        .render(&items)
+}
+
+/// Both directions together.
+fn minutes(part: Option<UsagePart>) -> u64 {
+    let part = part.unwrap_or_default();
+    part.inbound.unwrap_or_default().minutes + part.outbound.unwrap_or_default().minutes
+}
+
+/// Writes all rows, and then fails if any is incomplete.
+fn export(items: &[ProjectUsage], format: RowFormat, out: &mut dyn Write) -> Result<(), CliError> {
+    let mut writer = RowWriter::begin(format, CSV_COLUMNS, out)?;
+    let mut gaps = Gaps::default();
+    for usage in items {
+        for row in to_rows(usage) {
+            writer.write(&row, &to_json(&row))?;
+        }
+        gaps.add(Gaps::new(0, &usage.problems));
+    }
+    writer.flush()?;
+    gaps.finish_export()
+}
+
+fn to_rows(usage: &ProjectUsage) -> Vec<Row> {
+    let mut parts = vec![
+        ("lent_carriers", usage.lent_carriers),
+        ("own_carriers", usage.own_carriers),
+        ("extensions", usage.extensions),
+    ];
+    if minutes(usage.unclassified) > 0 {
+        parts.push(("unclassified", usage.unclassified));
+    }
+    let mut rows = Vec::new();
+    for (kind, part) in parts {
+        let part = part.unwrap_or_default();
+        for (direction, sums) in [("inbound", part.inbound), ("outbound", part.outbound)] {
+            let sums = sums.unwrap_or_default();
+            rows.push(Row {
+                project: usage.id.clone(),
+                month: usage.month.clone(),
+                kind,
+                direction,
+                calls: sums.calls,
+                seconds: sums.seconds,
+                minutes: sums.minutes,
+                complete: usage.problems.is_empty(),
+            });
+        }
+    }
+    rows
+}
