@@ -178,6 +178,16 @@ impl OutboundTrunkSpec {
         self.registrar().is_some()
     }
 
+    /// The user that the trunk registers, which is also that of its Contact; `None` if it does not register.
+    #[must_use]
+    pub fn registered_user(&self) -> Option<&str> {
+        let registration = self.options.as_ref()?.registration.as_ref()?;
+        Some(match &*registration.user {
+            "" => &*self.auth.username,
+            user => user,
+        })
+    }
+
     /// The address from which the trunk's requests must leave; `None` for any.
     #[must_use]
     pub fn source_ip(&self) -> Option<IpAddr> {

@@ -58,6 +58,7 @@ pub struct Catalog {
     rule_claims: ClaimIndex<DispatchRule>,
     inbound_numbers: NumberIndex<TrunkId>,
     outbound_numbers: NumberIndex<TrunkId>,
+    registered_users: NumberIndex<TrunkId>,
     rule_numbers: NumberIndex<DispatchRuleId>,
     /// `None` in the root catalog.
     project: Option<Arc<Project>>,
@@ -173,6 +174,15 @@ impl Catalog {
         let trunks = trunks.filter_map(|id| self.outbound_trunks.get(id));
         let trunks = trunks.chain(self.lent_trunks());
         trunks.filter(move |trunk| contains_number(&trunk.spec.numbers, number))
+    }
+
+    /// Whether an outbound trunk registers with this user in its Contact.
+    #[must_use]
+    pub fn registers_as(&self, user: &str) -> bool {
+        self.registered_users
+            .candidates(&PhoneNumber::new(user))
+            .filter_map(|id| self.outbound_trunks.get(id))
+            .any(|trunk| trunk.spec.registered_user() == Some(user))
     }
 
     /// The rules of either direction that name a number, by ascending id.
@@ -319,10 +329,10 @@ impl Catalog {
             .chain(self.accounts().iter().cloned().map(Object::Account))
     }
 
-    /// The number of inbound trunks and dispatch rules.
+    /// The number of inbound trunks, including lent ones, and of dispatch rules.
     #[must_use]
     pub fn inbound_object_count(&self) -> usize {
-        self.inbound_trunks.len() + self.dispatch_rules.len()
+        self.inbound_trunks.len() + self.lent.inbound_trunks().len() + self.dispatch_rules.len()
     }
 
     /// How many trunks, route sets, rules, country routes, webhooks and accounts there are.
@@ -546,13 +556,20 @@ impl Catalog {
             None => self.outbound_trunks.remove(id),
         };
         if let Some(before) = before {
-            self.outbound_numbers
-                .change(id, &before.spec.numbers, false);
+            self.index_outbound_trunk(&before, false);
         }
         if let Some(now) = now {
-            self.outbound_numbers.change(id, &now.spec.numbers, true);
+            self.index_outbound_trunk(now, true);
         }
         self.update_borrowers(id);
+    }
+
+    fn index_outbound_trunk(&mut self, trunk: &OutboundTrunk, is_added: bool) {
+        let user = trunk.spec.registered_user().map(PhoneNumber::new);
+        self.registered_users
+            .change(&trunk.id, user.as_slice(), is_added);
+        self.outbound_numbers
+            .change(&trunk.id, &trunk.spec.numbers, is_added);
     }
 
     fn fold_dispatch_rule(&mut self, id: &DispatchRuleId, now: Option<&Arc<DispatchRule>>) {

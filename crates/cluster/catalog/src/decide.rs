@@ -11,6 +11,7 @@ mod follow;
 mod inbound;
 mod outbound;
 mod own_trunks;
+mod ownership;
 
 mod project;
 mod route;

@@ -72,8 +72,12 @@ impl NumberOwners {
         }
     }
 
-    pub(crate) fn remove(&mut self, project: ProjectId, entries: &[PhoneNumber]) {
-        for Pattern { prefix, length } in entries.iter().flat_map(Pattern::of) {
+    pub(crate) fn remove<'a>(
+        &mut self,
+        project: ProjectId,
+        entries: impl IntoIterator<Item = &'a PhoneNumber>,
+    ) {
+        for Pattern { prefix, length } in entries.into_iter().flat_map(Pattern::of) {
             let mut owners = self.by_prefix.remove(&prefix).unwrap_or_default();
             let removed = Owner { project, length };
             if let Some(position) = owners.iter().position(|owner| *owner == removed) {
@@ -87,8 +91,13 @@ impl NumberOwners {
 
     /// The project that owns all numbers of the pattern by one entry.
     pub(crate) fn owner(&self, pattern: &Pattern) -> Option<ProjectId> {
+        self.owners(pattern).next()
+    }
+
+    /// All such projects, once for each of their entries.
+    pub(crate) fn owners(&self, pattern: &Pattern) -> impl Iterator<Item = ProjectId> {
         self.with_shorter_prefix(pattern)
-            .find(|owner| owner.length.is_none() || owner.length == pattern.length)
+            .filter(move |owner| owner.length.is_none() || owner.length == pattern.length)
             .map(|owner| owner.project)
     }
 
@@ -119,7 +128,9 @@ impl NumberOwners {
     /// The owners at the pattern's prefix and at its beginnings, whose numbers are long enough to have that prefix.
     fn with_shorter_prefix(&self, pattern: &Pattern) -> impl Iterator<Item = &Owner> {
         let prefix = &*pattern.prefix;
+        // The longest first, so that a single number takes one look-up.
         (1..=prefix.len())
+            .rev()
             .filter_map(move |end| self.by_prefix.get(prefix.get(..end)?))
             .flatten()
             .filter(move |owner| owner.length.is_none_or(|length| length >= prefix.len()))

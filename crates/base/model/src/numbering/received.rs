@@ -1,9 +1,9 @@
 //! Reads the numbers of inbound calls in the form that a carrier writes them.
 
 use super::dialled::{EXTENSION_DIGITS, likely_reading};
-use super::plan::Plan;
+use super::plan::{Plan, Reading};
 use crate::number::cleaned;
-use crate::{CountryCode, PhoneNumber, international};
+use crate::{CountryCode, NumberBlock, PhoneNumber, international};
 
 /// North American numbers have this many digits with their area code. Without it, they have no international form.
 const NANP_DIGITS: usize = 10;
@@ -45,6 +45,25 @@ impl ReceivedFormat<'_> {
                 *number = PhoneNumber::new(&rewritten);
             }
         }
+    }
+}
+
+impl PhoneNumber {
+    /// Whether this is a SIP user, or has at most six digits, so that it has a meaning only at one PBX or provider.
+    /// Prefixes and ranges are no extensions.
+    #[must_use]
+    pub fn is_extension(&self) -> bool {
+        let is_short = |digits: &str| digits.len() <= EXTENSION_DIGITS;
+        self.normalized().strip_prefix('+').is_none_or(is_short) && NumberBlock::of(self).is_none()
+    }
+
+    /// Whether the number begins with a country code, and has a length that the country uses.
+    #[must_use]
+    pub fn fits_numbering_plan(&self) -> bool {
+        let number = self.normalized();
+        let digits = number.strip_prefix('+');
+        digits.is_some_and(|digits| digits.bytes().all(|octet| octet.is_ascii_digit()))
+            && likely_reading(&number, None).is_some_and(Reading::has_possible_length)
     }
 }
 

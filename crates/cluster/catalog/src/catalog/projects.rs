@@ -4,6 +4,7 @@
 //! projects. [`Catalog::of_project`] gives one project's catalog, from which no other can be reached. So code that
 //! takes a catalog needs no filter, and an id of another project is one that does not exist.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use imbl::OrdMap;
@@ -24,7 +25,10 @@ pub struct Projects {
     by_domain: OrdMap<Box<str>, ProjectId>,
     /// Ids of objects are unique in the cluster, because quotas, bindings and the state of trunks are kept by id.
     by_object: OrdMap<Box<str>, ProjectId>,
+    /// Reservations, and the public numbers of inbound trunks. Each number has one owner.
     numbers: NumberOwners,
+    /// The extensions of inbound trunks, which several projects may list.
+    extensions: NumberOwners,
     /// The number of accounts in all projects.
     accounts: usize,
     requires_reservations: bool,
@@ -90,10 +94,17 @@ impl Projects {
         self.requires_reservations
     }
 
-    /// The project that has reserved or listed a called number, in any spelling.
+    /// The project that has reserved or listed a called number, in any spelling. An extension has an owner only if it is reserved.
     #[must_use]
     pub fn of_number(&self, number: &str) -> Option<ProjectId> {
         self.numbers.owner(&Pattern::of_number(&normalize(number)))
+    }
+
+    /// The projects whose inbound trunks list an extension.
+    #[must_use]
+    pub fn with_extension(&self, extension: &str) -> BTreeSet<ProjectId> {
+        let pattern = Pattern::of_number(&normalize(extension));
+        self.extensions.owners(&pattern).collect()
     }
 
     /// The project that has this SIP domain, or whose id is its first label.
@@ -128,8 +139,11 @@ impl Projects {
         })
     }
 
-    pub(crate) fn numbers(&self) -> &NumberOwners {
-        &self.numbers
+    /// Another project that keeps `project` from owning a number, prefix or range.
+    pub(crate) fn rival(&self, project: ProjectId, entry: &PhoneNumber) -> Option<ProjectId> {
+        self.numbers
+            .rival(project, entry)
+            .or_else(|| self.extensions.rival(project, entry))
     }
 
     fn catalogs(&self) -> impl Iterator<Item = &Catalog> {
@@ -149,10 +163,14 @@ impl Projects {
         if let Some(ObjectId::InboundTrunk(id)) = &id
             && let Some(before) = catalog.inbound_trunk(id)
         {
-            self.numbers.remove(project, &before.spec.numbers);
+            let (extensions, public) = split_extensions(&before.spec.numbers);
+            self.extensions.remove(project, extensions);
+            self.numbers.remove(project, public);
         }
         if let Some(trunk) = event.inbound_trunk() {
-            self.numbers.insert(project, &trunk.spec.numbers);
+            let (extensions, public) = split_extensions(&trunk.spec.numbers);
+            self.extensions.insert(project, extensions);
+            self.numbers.insert(project, public);
         }
         self.accounts -= catalog.accounts.len();
         Arc::make_mut(catalog).fold(event);
@@ -192,6 +210,11 @@ impl Projects {
             .or_insert_with(|| Shared(Arc::default()));
         Arc::make_mut(&mut shared.0).project = Some(Arc::clone(project));
     }
+}
+
+/// The extensions among the entries, and the others.
+fn split_extensions(entries: &[PhoneNumber]) -> (Vec<&PhoneNumber>, Vec<&PhoneNumber>) {
+    entries.iter().partition(|entry| entry.is_extension())
 }
 
 impl Catalog {
@@ -295,7 +318,7 @@ impl Catalog {
         self.projects.by_object.get(id).copied().or_else(of_default)
     }
 
-    pub(super) fn objects_of(&self, project: ProjectId) -> &Self {
+    pub(crate) fn objects_of(&self, project: ProjectId) -> &Self {
         self.projects
             .by_id
             .get(&project)

@@ -1,15 +1,12 @@
 //! Decides the operator's commands for projects, and checks that the change of one project takes nothing from another.
 
-use std::collections::HashSet;
 use std::sync::Arc;
 
 use tandem_model::{
-    ApiKeyForm, ApiKeySpec, PhoneNumber, Project, ProjectId, ProjectSpec, ProjectState, Role,
-    Sealed,
+    ApiKeyForm, ApiKeySpec, Project, ProjectId, ProjectSpec, ProjectState, Role, Sealed,
 };
 
-use super::{api_key, first_free};
-use crate::number_owners::NumberOwners;
+use super::{api_key, first_free, ownership};
 use crate::object::stamps;
 use crate::validate::check_numbers_with_blocks;
 use crate::{
@@ -146,12 +143,7 @@ fn check_spec(
         return Err(Refusal::invalid("carriers", text));
     }
     check_numbers_with_blocks("numbers", &spec.numbers)?;
-    check_numbers_are_free(
-        root,
-        id,
-        &Vec::from_iter(&spec.numbers),
-        Requester::Operator,
-    )
+    ownership::check_reservations(root, id, spec, before)
 }
 
 fn check_domain(projects: &Projects, id: ProjectId, domain: &str) -> Result<(), Refusal> {
@@ -185,17 +177,7 @@ pub(super) fn check_events(root: &Catalog, own: &Catalog, events: &[Event]) -> R
         check_id(root, own, event)?;
     }
     lent_references::check_deletions(own, events)?;
-    let added = added_numbers(own, events);
-    if own.project().is_none() {
-        return check_numbers_are_free(root, ProjectId::DEFAULT, &added, Requester::Operator);
-    }
-    // Before the next check, so that the answer does not show which numbers are in use.
-    if root.projects().requires_reservations()
-        && let Some(number) = added.iter().find(|number| !own.has_reserved(number))
-    {
-        return Err(unavailable(number));
-    }
-    check_numbers_are_free(root, own.project_id(), &added, Requester::Project)
+    ownership::check_trunks(root, own, events)
 }
 
 fn check_within_project(project: &Project, events: &[Event]) -> Result<(), Refusal> {
@@ -261,88 +243,4 @@ fn check_id(root: &Catalog, own: &Catalog, event: &Event) -> Result<(), Refusal>
         )
     };
     Err(Refusal::invalid("id", text))
-}
-
-/// The called numbers that inbound trunks have not listed before.
-fn added_numbers<'a>(own: &Catalog, events: &'a [Event]) -> Vec<&'a PhoneNumber> {
-    let mut added = Vec::new();
-    for trunk in events.iter().filter_map(Event::inbound_trunk) {
-        let stored = own
-            .inbound_trunk(&trunk.id)
-            .into_iter()
-            .flat_map(|stored| &stored.spec.numbers);
-        let before: HashSet<_> = stored.map(PhoneNumber::as_str).collect();
-        added.extend(
-            trunk
-                .spec
-                .numbers
-                .iter()
-                .filter(|number| !before.contains(number.as_str())),
-        );
-    }
-    added
-}
-
-/// Only the operator learns which project has a number.
-#[derive(Clone, Copy)]
-enum Requester {
-    Operator,
-    Project,
-}
-
-fn check_numbers_are_free(
-    root: &Catalog,
-    project: ProjectId,
-    numbers: &[&PhoneNumber],
-    requester: Requester,
-) -> Result<(), Refusal> {
-    let owners = root.projects().numbers();
-    let taken = numbers
-        .iter()
-        .find_map(|number| Some((*number, owners.rival(project, number)?)));
-    let taken = taken.or_else(|| {
-        Some((
-            listed_by_default(root, project, numbers)?,
-            ProjectId::DEFAULT,
-        ))
-    });
-    match (taken, requester) {
-        (None, _) => Ok(()),
-        (Some((number, _)), Requester::Project) => Err(unavailable(number)),
-        (Some((number, other)), Requester::Operator) => Err(Refusal::Conflict {
-            other: other.to_string(),
-            text: format!(
-                "numbers has {:?}, which overlaps a number of the project {other}: remove it there first",
-                number.as_str()
-            ),
-        }),
-    }
-}
-
-/// The first of `numbers` that overlaps a trunk of the default project. Its numbers are not in the index, so that a cluster
-/// without projects pays nothing for that.
-fn listed_by_default<'a>(
-    root: &Catalog,
-    project: ProjectId,
-    numbers: &[&'a PhoneNumber],
-) -> Option<&'a PhoneNumber> {
-    if project.is_default() || numbers.is_empty() {
-        return None;
-    }
-    let wanted = NumberOwners::of(project, numbers.iter().copied());
-    let mut listed = root.inbound_trunks().flat_map(|trunk| &trunk.spec.numbers);
-    let overlapping = listed.find(|entry| wanted.rival(ProjectId::DEFAULT, entry).is_some())?;
-    let overlapping = NumberOwners::of(ProjectId::DEFAULT, [overlapping]);
-    numbers
-        .iter()
-        .copied()
-        .find(|number| overlapping.rival(project, number).is_some())
-}
-
-fn unavailable(number: &PhoneNumber) -> Refusal {
-    let text = format!(
-        "numbers has {:?}, which is not available to this project: ask the operator to reserve it",
-        number.as_str()
-    );
-    Refusal::invalid("trunk.numbers", text)
 }

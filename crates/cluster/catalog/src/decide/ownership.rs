@@ -1,0 +1,232 @@
+//! Checks that no two projects claim the same inbound calls.
+//!
+//! A public number has one owner. An extension, such as `200`, may be listed by several projects, if the source address or the
+//! credentials of a call tell their trunks apart.
+
+use std::collections::HashSet;
+use std::net::{IpAddr, Ipv6Addr};
+
+use tandem_model::{
+    AllowedAddress, InboundTrunk, InboundTrunkSpec, PhoneNumber, ProjectId, ProjectSpec, TrunkId,
+};
+
+use crate::number_owners::NumberOwners;
+use crate::{Catalog, Event, Refusal};
+
+/// An entry that a change wants, and the project that has it already.
+#[derive(Clone, Copy)]
+struct Overlap<'a> {
+    entry: &'a PhoneNumber,
+    owner: ProjectId,
+}
+
+impl Overlap<'_> {
+    /// Only the operator learns which project has a number.
+    fn refusal(self, requester: ProjectId) -> Refusal {
+        if !requester.is_default() {
+            return unavailable(self.entry);
+        }
+        let remedy = if self.owner.is_default() {
+            "remove it there first, or lend the inbound trunk that lists it"
+        } else {
+            "remove it there first"
+        };
+        Refusal::Conflict {
+            other: self.owner.to_string(),
+            text: format!(
+                "numbers has {:?}, which overlaps a number of the project {}: {remedy}",
+                self.entry.as_str(),
+                self.owner
+            ),
+        }
+    }
+}
+
+/// Checks the numbers that the operator newly reserves. They may be among those of a trunk that is lent to the project.
+pub(super) fn check_reservations(
+    root: &Catalog,
+    project: ProjectId,
+    spec: &ProjectSpec,
+    before: &ProjectSpec,
+) -> Result<(), Refusal> {
+    let added = added_entries(&before.numbers, &spec.numbers);
+    overlap_with_projects(root, project, &added)
+        .or_else(|| overlap_with_default(root, project, &added, |id, _| spec.carriers.contains(id)))
+        .map_or(Ok(()), |overlap| Err(overlap.refusal(ProjectId::DEFAULT)))
+}
+
+/// Checks the inbound trunks that `events` write to the catalog `own`.
+pub(super) fn check_trunks(root: &Catalog, own: &Catalog, events: &[Event]) -> Result<(), Refusal> {
+    let project = own.project_id();
+    let trunks = || events.iter().filter_map(Event::inbound_trunk);
+    let added: Vec<_> = trunks()
+        // The operator's lent trunk may list a whole block. Its reserved numbers still go to their projects.
+        .filter(|trunk| own.borrowers(&trunk.id).next().is_none())
+        .flat_map(|trunk| {
+            let before = own
+                .inbound_trunk(&trunk.id)
+                .map(|stored| &*stored.spec.numbers);
+            added_entries(before.unwrap_or_default(), &trunk.spec.numbers)
+        })
+        .filter(|entry| !own.has_reserved(entry))
+        .collect();
+    // Before the next check, so that the answer does not show which numbers are in use.
+    if !project.is_default()
+        && root.projects().requires_reservations()
+        && let Some(entry) = added.first()
+    {
+        return Err(unavailable(entry));
+    }
+    if let Some(overlap) = overlap_of_listing(root, project, &added) {
+        return Err(overlap.refusal(project));
+    }
+    trunks().try_for_each(|trunk| check_extensions(root, own, trunk))
+}
+
+fn added_entries<'a>(before: &[PhoneNumber], now: &'a [PhoneNumber]) -> Vec<&'a PhoneNumber> {
+    let before: HashSet<_> = before.iter().map(PhoneNumber::as_str).collect();
+    now.iter()
+        .filter(|entry| !before.contains(entry.as_str()))
+        .collect()
+}
+
+/// Equal extensions of two trunks are left to [`check_extensions`].
+fn overlap_of_listing<'a>(
+    root: &Catalog,
+    project: ProjectId,
+    entries: &[&'a PhoneNumber],
+) -> Option<Overlap<'a>> {
+    let (extensions, public): (Vec<_>, Vec<_>) = entries
+        .iter()
+        .copied()
+        .partition(|entry| entry.is_extension());
+    let owned_by_other = |entry: &'a PhoneNumber| {
+        let owner = root.projects().of_number(entry.as_str())?;
+        (owner != project).then_some(Overlap { entry, owner })
+    };
+    overlap_with_projects(root, project, &public)
+        .or_else(|| overlap_with_default(root, project, &public, |_, _| false))
+        .or_else(|| extensions.iter().copied().find_map(owned_by_other))
+        .or_else(|| {
+            overlap_with_default(root, project, &extensions, |_, listed| {
+                listed.is_extension()
+            })
+        })
+}
+
+fn overlap_with_projects<'a>(
+    root: &Catalog,
+    project: ProjectId,
+    entries: &[&'a PhoneNumber],
+) -> Option<Overlap<'a>> {
+    entries.iter().copied().find_map(|entry| {
+        let owner = root.projects().rival(project, entry)?;
+        Some(Overlap { entry, owner })
+    })
+}
+
+/// The default project's numbers are not in the index, so that a cluster without projects pays nothing for it. `is_shared`
+/// exempts an entry of one of its trunks.
+fn overlap_with_default<'a>(
+    root: &Catalog,
+    project: ProjectId,
+    entries: &[&'a PhoneNumber],
+    is_shared: impl Fn(&TrunkId, &PhoneNumber) -> bool,
+) -> Option<Overlap<'a>> {
+    if project.is_default() || entries.is_empty() {
+        return None;
+    }
+    let owner = ProjectId::DEFAULT;
+    let wanted = NumberOwners::of(project, entries.iter().copied());
+    let listed =
+        root.inbound_trunks().find_map(|trunk| {
+            trunk.spec.numbers.iter().find(|listed| {
+                wanted.rival(owner, listed).is_some() && !is_shared(&trunk.id, listed)
+            })
+        })?;
+    let listed = NumberOwners::of(owner, [listed]);
+    let entry = entries
+        .iter()
+        .copied()
+        .find(|entry| listed.rival(project, entry).is_some())?;
+    Some(Overlap { entry, owner })
+}
+
+/// Runs for every change of a trunk, because a new address can take another project's calls just as a new number can.
+fn check_extensions(root: &Catalog, own: &Catalog, trunk: &InboundTrunk) -> Result<(), Refusal> {
+    let projects = root.projects();
+    let is_shared =
+        |entry: &&PhoneNumber| entry.is_extension() && projects.of_number(entry.as_str()).is_none();
+    let mut compared = HashSet::new();
+    for extension in trunk.spec.numbers.iter().filter(is_shared) {
+        let is_ambiguous = projects
+            .with_extension(extension.as_str())
+            .into_iter()
+            .chain([ProjectId::DEFAULT])
+            .filter(|other| *other != own.project_id())
+            .flat_map(|other| root.objects_of(other).inbound_trunks_of_number(extension))
+            .any(|other| {
+                compared.insert(other.id.as_str()) && !are_distinguishable(&trunk.spec, &other.spec)
+            });
+        if is_ambiguous {
+            let text = format!(
+                "numbers has {:?}, which is not available for calls from these addresses: list only your PBX in allowed_addresses, \
+                 or leave numbers empty and register at the PBX",
+                extension.as_str()
+            );
+            return Err(Refusal::invalid("trunk.numbers", text));
+        }
+    }
+    Ok(())
+}
+
+/// Whether no call can be admitted by both trunks.
+fn are_distinguishable(one: &InboundTrunkSpec, other: &InboundTrunkSpec) -> bool {
+    let have_own_logins = has_default_challenge(one)
+        && has_default_challenge(other)
+        && one.auth.username != other.auth.username;
+    have_own_logins || !have_common_source(&one.allowed_addresses, &other.allowed_addresses)
+}
+
+/// A caller is challenged before it names its user, so the challenge must be the same for both trunks.
+fn has_default_challenge(spec: &InboundTrunkSpec) -> bool {
+    spec.auth.password.is_some()
+        && spec.auth.realm.is_empty()
+        && spec
+            .options
+            .as_ref()
+            .is_none_or(|options| options.digests.is_none())
+}
+
+/// An empty list admits every source.
+fn have_common_source(one: &[AllowedAddress], other: &[AllowedAddress]) -> bool {
+    let overlaps_other =
+        |address: &AllowedAddress| other.iter().any(|other| overlap(address, other));
+    one.is_empty() || other.is_empty() || one.iter().any(overlaps_other)
+}
+
+/// Of two networks that overlap, one has the first address of the other.
+fn overlap(one: &AllowedAddress, other: &AllowedAddress) -> bool {
+    let has_start_of = |outer: &AllowedAddress, inner: &AllowedAddress| {
+        let outer = outer.network();
+        (as_ipv6(outer.network())..=as_ipv6(outer.broadcast()))
+            .contains(&as_ipv6(inner.network().network()))
+    };
+    has_start_of(one, other) || has_start_of(other, one)
+}
+
+/// The matcher compares addresses in this form, in which `::/0` also has all IPv4 addresses.
+fn as_ipv6(address: IpAddr) -> Ipv6Addr {
+    match address {
+        IpAddr::V4(address) => address.to_ipv6_mapped(),
+        IpAddr::V6(address) => address,
+    }
+}
+
+fn unavailable(number: &PhoneNumber) -> Refusal {
+    let text = format!(
+        "numbers has {:?}, which is not available to this project: ask the operator to reserve it",
+        number.as_str()
+    );
+    Refusal::invalid("trunk.numbers", text)
+}
