@@ -10,6 +10,7 @@
 //! Start at `decide`. Calls from accounts take another path, in `matcher/dial_plan.rs`.
 
 mod dial_plan;
+mod lent;
 mod reading;
 
 use std::net::IpAddr;
@@ -29,7 +30,7 @@ use crate::rule_set::{RuleSet, RuleSets, best_admitting};
 use crate::rules::Rules;
 use crate::stem_forms::StemForms;
 use crate::trie::Trie;
-use crate::trunk_entry::{EntryBase, TrunkFilter, TrunkMatch};
+use crate::trunk_entry::{EntryBase, TrunkEntry, TrunkFilter, TrunkMatch};
 use crate::trunk_index::TrunkIndex;
 use crate::trunkless::WithoutTrunk;
 use crate::{
@@ -48,6 +49,8 @@ pub struct Matcher {
     /// numbers.
     trunk_index: TrunkIndex,
     trunk_shapes: Shapes,
+    /// These entries cache no rules.
+    lent_trunks: Vec<TrunkEntry<0>>,
     /// For each called number, how many of its trunks have `allowed_numbers`.
     restricted: Map<u32>,
     formats: Formats,
@@ -55,7 +58,7 @@ pub struct Matcher {
     stem_forms: StemForms,
     listed: ListedNetworks,
     rules: Rules,
-    /// For the accounts, and the countries of their trunks.
+    /// For the accounts, the countries of their trunks, and the reserved numbers.
     catalog: Catalog,
     calls_without_trunk: CallsWithoutTrunk,
 }
@@ -76,6 +79,7 @@ impl Matcher {
             trunks: Trie::default(),
             trunk_index: TrunkIndex::default(),
             trunk_shapes: Shapes::default(),
+            lent_trunks: Vec::new(),
             restricted: Map::default(),
             formats: Formats::default(),
             number_headers: NumberHeaders::default(),
@@ -111,13 +115,13 @@ impl Matcher {
         for trunk in catalog.inbound_trunks() {
             matcher.put_trunk(trunk);
         }
-        matcher.share_accounts(catalog);
+        matcher.share_catalog(catalog);
         matcher.revision = catalog.revision();
         matcher
     }
 
     /// Updates the index with the events of one revision of the catalog, and adopts that revision.
-    /// [`Self::share_accounts`] must follow. Events of the vault are ignored here, because their effect can only be
+    /// [`Self::share_catalog`] must follow. Events of the vault are ignored here, because their effect can only be
     /// read from the catalog: for those, pass the result of [`Catalog::inbound_changes_to`] instead.
     pub fn apply(&mut self, revision: Revision, events: &[Event]) {
         for event in events {
@@ -156,6 +160,10 @@ impl Matcher {
             }
         }
         self.revision = revision;
+    }
+
+    pub(crate) fn catalog(&self) -> &Catalog {
+        &self.catalog
     }
 
     /// The catalog revision of the index.
@@ -259,7 +267,7 @@ impl Matcher {
 
     /// Finds the first trunk of [`Self::trunk_keys`] that admits a call. `Ok(None)` means that no trunk serves the
     /// called number, and `Err` that its trunks refuse this source or caller.
-    fn find_trunk<R: Recorder>(
+    fn find_own_trunk<R: Recorder>(
         &self,
         call: Numbers,
         called: &str,
@@ -419,11 +427,8 @@ impl Matcher {
             }
             self.trunk_shapes.update_count(numbers.shape(), is_added);
         }
-        self.formats.update_count(trunk, is_added);
-        self.number_headers.update_count(trunk, is_added);
+        self.count_settings(trunk, is_added);
         self.stem_forms.update_count(trunk, is_added);
-        self.listed
-            .update_count(&trunk.spec.allowed_addresses, is_added);
         let spec = &trunk.spec;
         for called in called_keys(&spec.numbers) {
             if called.is_some() && !spec.allowed_numbers.is_empty() {
@@ -439,6 +444,14 @@ impl Matcher {
                 });
             }
         }
+    }
+
+    /// Counts the settings that are needed before the trunk of a call is known.
+    fn count_settings(&mut self, trunk: &InboundTrunk, is_added: bool) {
+        self.formats.update_count(trunk, is_added);
+        self.number_headers.update_count(trunk, is_added);
+        self.listed
+            .update_count(&trunk.spec.allowed_addresses, is_added);
     }
 
     fn put_rule(&mut self, rule: &Arc<DispatchRule>) {

@@ -1,16 +1,29 @@
-//! Finds the project of an inbound call, and keeps a matcher for each project.
+//! Keeps a matcher for each project, and finds the project of an inbound call with them.
 //!
-//! The project comes first, and only its own matcher decides the call. So no trunk or rule of another project can take it,
-//! however narrow or wide that is.
+//! The indexes over all projects only say which projects to ask. Each of these answers with its own matcher, so its answer does not
+//! depend on the trunks of the others. `projects/search.rs` has the order of the questions.
 
-use std::net::IpAddr;
+mod search;
+
 use std::sync::Arc;
 
 use imbl::OrdMap;
-use tandem_catalog::{Catalog, Event};
-use tandem_model::ProjectId;
+use tandem_catalog::{Catalog, ObjectId};
+use tandem_model::{InboundTrunk, ProjectId};
 
-use crate::{Attempt, Matcher, Routing};
+use self::search::{Choice, ProjectSearch};
+use crate::formats::{Formats, NumberHeaders};
+use crate::{Attempt, CallNumbers, Invite, Matcher, Routing};
+
+/// The project that gets an inbound call, also if it rejects the call.
+pub struct Recipient {
+    /// The default project for a call that no project claims.
+    pub project: ProjectId,
+    /// The numbers with which the project's matcher finds the call's trunk.
+    pub numbers: CallNumbers<'static>,
+    /// Whether only credentials can tell `project` from another one. The call must then be challenged, and not be recorded.
+    pub is_provisional: bool,
+}
 
 /// The routing of all projects at one revision. Cloning it is cheap.
 #[derive(Clone)]
@@ -18,8 +31,10 @@ pub struct ClusterRouting {
     /// Of the default project, with the root catalog.
     root: Routing,
     matchers: OrdMap<ProjectId, Arc<Matcher>>,
-    /// The inbound trunks of the other projects, without rules. It only reads numbers, and lists sources.
-    all_trunks: Arc<Matcher>,
+    /// Of the trunks in `matchers`, except lent ones.
+    formats: Formats,
+    /// Likewise.
+    number_headers: NumberHeaders,
 }
 
 impl ClusterRouting {
@@ -29,7 +44,8 @@ impl ClusterRouting {
         Self {
             root: Routing::new(Arc::default(), matcher),
             matchers: OrdMap::new(),
-            all_trunks: Arc::default(),
+            formats: Formats::default(),
+            number_headers: NumberHeaders::default(),
         }
     }
 
@@ -50,14 +66,25 @@ impl ClusterRouting {
     }
 
     fn index(&mut self, before: &Catalog, after: &Catalog) {
-        let mut changes = before.inbound_changes_to(after);
+        let changes = before.inbound_changes_to(after);
         let matcher = Arc::make_mut(self.matchers.entry(after.project_id()).or_default());
         matcher.apply(after.revision(), &changes);
-        matcher.share_accounts(after);
-        changes.retain(|event| {
-            event.inbound_trunk().is_some() || matches!(event, Event::InboundTrunkDeleted(_))
-        });
-        Arc::make_mut(&mut self.all_trunks).apply(after.revision(), &changes);
+        matcher.share_catalog(after);
+        for event in &changes {
+            if let Some(ObjectId::InboundTrunk(id)) = event.object_id()
+                && let Some(old) = before.inbound_trunk(&id)
+            {
+                self.count_settings(old, false);
+            }
+            if let Some(new) = event.inbound_trunk() {
+                self.count_settings(new, true);
+            }
+        }
+    }
+
+    fn count_settings(&mut self, trunk: &InboundTrunk, is_added: bool) {
+        self.formats.update_count(trunk, is_added);
+        self.number_headers.update_count(trunk, is_added);
     }
 
     /// The catalog with all projects.
@@ -87,62 +114,45 @@ impl ClusterRouting {
         self.matchers.get(&project).cloned().unwrap_or_default()
     }
 
-    /// Whether a trunk of any project has this address in its `allowed_addresses`.
+    /// Finds the project of a new call, and reads its numbers. Live calls and dry runs both begin here.
     #[must_use]
-    pub fn lists_source(&self, source: IpAddr) -> bool {
-        self.root.matcher().lists_source(source) || self.all_trunks.lists_source(source)
+    pub fn recipient(&self, invite: &Invite<'_>) -> Recipient {
+        let Choice {
+            project,
+            is_provisional,
+        } = ProjectSearch::new(self, invite).choose();
+        Recipient {
+            project,
+            numbers: self.read_numbers(project, invite).into_owned(),
+            is_provisional,
+        }
     }
 
-    /// The owner of the called number; the default project for a number without one. `call` has the users of From and To,
-    /// `requested` is that of the Request-URI, and `field` gives the value of a header field.
-    ///
-    /// To counts first, then the Request-URI. A trunk that reads the number from another header gets only the calls that have
-    /// no owner otherwise.
-    #[must_use]
-    pub fn project_of_call<'a>(
-        &self,
-        call: &Attempt<'_>,
-        requested: &str,
-        field: impl Fn(&str) -> Option<&'a [u8]>,
-    ) -> ProjectId {
-        let projects = self.root().projects();
-        let default = self.root.matcher();
-        // A phone of the default project may dial the number of another project, which is a call to the outside.
-        if projects.is_empty() || default.accounts().by_user(call.caller).is_some() {
-            return ProjectId::DEFAULT;
+    fn read_numbers<'a>(&self, project: ProjectId, invite: &Invite<'a>) -> CallNumbers<'a> {
+        let matcher = self.matcher(project);
+        let numbers = matcher.read_invite(invite);
+        if invite.requested.is_empty() || invite.requested == invite.call.called {
+            return numbers;
         }
-        let attempts = [
-            *call,
-            Attempt {
-                called: requested,
-                ..*call
-            },
-        ];
-        let in_format = |attempt: &Attempt<'_>| {
-            projects.of_number(&self.all_trunks.compared_numbers(attempt).called)
+        // A trunk without numbers also matches the To of a call that another project's number has forwarded.
+        let owner = self.root().projects().of_number(&numbers.called);
+        if owner.is_none_or(|owner| owner == project) {
+            return numbers;
+        }
+        let forwarded = Attempt {
+            called: invite.requested,
+            ..invite.call
         };
-        let owner = |attempt: &Attempt<'_>| {
-            let as_written = || projects.of_number(attempt.called);
-            let of_default = || default.names_called(attempt).then_some(ProjectId::DEFAULT);
-            if attempt.called.starts_with('+') {
-                return as_written().or_else(of_default);
-            }
-            // Otherwise a project could take the calls to a national number by listing its digits.
-            of_default()
-                .or_else(|| in_format(attempt))
-                .or_else(as_written)
-        };
-        let in_header = || {
-            let called = self.all_trunks.called_in_header(call, field)?;
-            in_format(&Attempt {
-                called: &called,
-                ..*call
-            })
-        };
-        attempts
-            .iter()
-            .find_map(owner)
-            .or_else(in_header)
-            .unwrap_or_default()
+        CallNumbers {
+            is_from_request_uri: true,
+            ..matcher.read_numbers(&forwarded, "")
+        }
+    }
+
+    /// `project` must be the default project, or one in the catalog.
+    fn matcher(&self, project: ProjectId) -> &Matcher {
+        self.matchers
+            .get(&project)
+            .map_or(self.root.matcher(), Arc::as_ref)
     }
 }

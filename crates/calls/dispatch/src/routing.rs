@@ -64,7 +64,7 @@ impl Routing {
             catalog.revision(),
             &self.catalog.inbound_changes_to(&catalog),
         );
-        matcher.share_accounts(&catalog);
+        matcher.share_catalog(&catalog);
         Self::new(catalog, Arc::new(matcher))
     }
 

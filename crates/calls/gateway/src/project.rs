@@ -1,7 +1,7 @@
-//! Finds the project of a SIP request outside a dialog, before any trunk or account is looked at.
+//! Finds the project of a SIP request outside a dialog.
 
 use tandem_control_plane::ControlPlane;
-use tandem_dispatch::{Attempt, ClusterRouting};
+use tandem_dispatch::{Attempt, Invite, Recipient, RequestUris};
 use tandem_model::{CallId, PinInput, ProjectId};
 use tandem_sip_proto::{Message, Method, Uri};
 
@@ -17,28 +17,30 @@ pub(crate) fn of_request(request: IncomingRequest<'_>, plane: &ControlPlane) -> 
     match message.to().ok().and_then(|to| to.tag()) {
         // Our tag in a dialog begins with the id of its call.
         Some(tag) => CallId::project_of(&String::from_utf8_lossy(tag)),
-        None => of_invite(request, &CallInfo::of_invite(message), plane),
+        None => of_invite(request, &CallInfo::of_invite(message), plane).project,
     }
 }
 
 /// The project of a phone's REGISTER or SUBSCRIBE.
 pub(crate) fn of_phone(request: &Message, plane: &ControlPlane) -> ProjectId {
-    of_domain(request, &plane.cluster_routing()).unwrap_or_default()
+    RequestUris::from_message(request)
+        .project(plane.cluster_routing().root().projects())
+        .unwrap_or_default()
 }
 
-/// The project whose domain an INVITE names, or else the owner of its called number.
+/// The project of an INVITE, and the numbers that it is routed with. `info` has the users of From and To.
 pub(crate) fn of_invite(
     invite: IncomingRequest<'_>,
     info: &CallInfo,
     plane: &ControlPlane,
-) -> ProjectId {
-    let routing = plane.cluster_routing();
-    if routing.root().projects().is_empty() {
-        return ProjectId::DEFAULT;
-    }
+) -> Recipient {
     let message = invite.message;
-    of_domain(message, &routing).unwrap_or_else(|| {
-        let call = Attempt {
+    let requested = Uri::parse(message.request_uri())
+        .map(|uri| uri.user_decoded())
+        .unwrap_or_default();
+    let fields: Vec<_> = message.all_headers().collect();
+    plane.cluster_routing().recipient(&Invite {
+        call: Attempt {
             called: &info.called,
             caller: &info.caller,
             is_private: info.is_private,
@@ -46,23 +48,9 @@ pub(crate) fn of_invite(
             pin: PinInput::NotAsked,
             authenticated: None,
             account: None,
-        };
-        let requested = Uri::parse(message.request_uri())
-            .map(|uri| uri.user_decoded())
-            .unwrap_or_default();
-        routing.project_of_call(&call, &requested, |name| {
-            message.header_by_text(name.as_bytes())
-        })
+        },
+        requested: &requested,
+        uris: RequestUris::from_message(message),
+        fields: &fields,
     })
-}
-
-/// A proxy may rewrite the Request-URI, and leaves To as it is. A `tel:` URI and a service URN have no host, so From counts
-/// in their place.
-fn of_domain(request: &Message, routing: &ClusterRouting) -> Option<ProjectId> {
-    let projects = routing.root().projects();
-    let of_uri = |uri: Uri<'_>| projects.of_domain(std::str::from_utf8(uri.host()).ok()?);
-    match Uri::parse(request.request_uri()) {
-        Ok(uri) if !uri.is_tel() => of_uri(uri).or_else(|| of_uri(request.to().ok()?.uri())),
-        Ok(_) | Err(_) => of_uri(request.from().ok()?.uri()),
-    }
 }

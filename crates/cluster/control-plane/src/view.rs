@@ -114,7 +114,7 @@ impl Observer for View {
                 matcher.apply(*revision, if is_own { &envelope.events } else { &[] });
             }
         }
-        matcher.share_accounts(catalog);
+        matcher.share_catalog(catalog);
         self.publish(matcher, catalog);
     }
 

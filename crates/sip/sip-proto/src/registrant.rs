@@ -41,12 +41,25 @@ pub struct Binding {
     pub record: String,
     /// The user part of our Contact.
     pub user: String,
+    /// The value of the parameter `line` in our Contact, which tells apart the calls of bindings with the same user. It must
+    /// need no escapes. Empty for no parameter.
+    pub line: String,
     /// The requested duration in seconds. The registrar may grant less.
     pub expires_s: u32,
     /// The credentials for challenges.
     pub login: Option<Login>,
     /// The host name of this node in Via and Contact.
     pub host: HostName,
+}
+
+impl Binding {
+    fn contact(&self, flow: Flow) -> String {
+        let contact = contact_of(&self.user, flow, false, &self.host);
+        if self.line.is_empty() {
+            return contact;
+        }
+        format!("{};line={}>", contact.trim_end_matches('>'), self.line)
+    }
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -193,12 +206,11 @@ impl Registrant {
         }
     }
 
-    /// This node's Contact, without parameters; `None` without a target.
+    /// This node's Contact, without `expires`; `None` without a target.
     #[must_use]
     pub fn contact(&self) -> Option<String> {
         let flow = *self.targets.get(self.at)?;
-        let binding = &self.binding;
-        Some(contact_of(&binding.user, flow, false, &binding.host))
+        Some(self.binding.contact(flow))
     }
 
     /// Registers at once, and removes the `former` Contacts of other nodes in the same request (RFC 3261 §10.2.2). So a
@@ -451,11 +463,10 @@ impl Registrant {
         let Binding {
             registrar,
             record,
-            user,
             host,
             ..
         } = &self.binding;
-        let contact = contact_of(user, flow, false, host);
+        let contact = self.binding.contact(flow);
         let (contacts, expires_s) = match &mut self.take_over {
             Some(take_over) => take_over.next_request(&contact, expires_s),
             None => (vec![format!("{contact};expires={expires_s}")], expires_s),

@@ -23,6 +23,7 @@ fn registrant() -> Registrant {
         registrar: "sip:r.example".to_owned(),
         record: "sip:a@r.example".to_owned(),
         user: "a".to_owned(),
+        line: String::new(),
         expires_s: 600,
         login: Some(Login {
             username: "a".to_owned(),

@@ -46,6 +46,13 @@ pub(super) fn remedy(search: &Search<'_>) -> String {
 
 /// The remedy for a call that no trunk admits: change one of the nearest trunks, or else create a new one.
 fn trunk_remedy(search: &Search<'_>) -> String {
+    if let Some(Subject::Trunk(nearest)) = search.trunks.first().map(|one| &one.subject)
+        && search.routing.catalog().is_lent(&nearest.id)
+    {
+        return "The nearest trunk is a lent one. The operator must reserve the called number for this project, and let that trunk \
+                admit the source and the caller. If you do not know the peer, change nothing."
+            .to_owned();
+    }
     let changed = try_nearest(search, &search.trunks, |routed| routed.trunk().is_some());
     let is_changed = changed.is_some();
     let Some(mut trial) = changed.or_else(|| try_new_trunk(search)) else {
@@ -179,6 +186,11 @@ fn try_new_trunk(search: &Search<'_>) -> Option<Trial> {
 }
 
 fn try_object(search: &Search<'_>, object: Object, steps: Vec<String>) -> Option<Trial> {
+    // Only the operator can change a lent trunk.
+    if matches!(&object, Object::InboundTrunk(trunk) if search.routing.catalog().is_lent(&trunk.id))
+    {
+        return None;
+    }
     let draft = Draft {
         put: vec![object],
         ..Draft::default()

@@ -90,6 +90,7 @@ impl<'a> Search<'a> {
             .map(|trunk| self.compare(Subject::Trunk(trunk)));
         let others = catalog
             .inbound_trunks()
+            .chain(catalog.lent_inbound_trunks())
             .take(scan_limit(self.needs_trunk()));
         let others = others.map(|trunk| {
             // Each trunk reads the numbers with its own format.

@@ -28,8 +28,9 @@ use crate::{Attempt, BuiltInRule, Decision, Match, PinInput, Refusal, Verdict, e
 const MIN_OUTSIDE_DIGITS: usize = 7;
 
 impl Matcher {
-    /// Adopts the accounts of a catalog, and their trunks. They are indexed already, so this copies none of them.
-    pub fn share_accounts(&mut self, catalog: &Catalog) {
+    /// Adopts the parts of a catalog that [`Self::apply`] leaves out: the accounts, which are indexed already, and the lent trunks.
+    pub fn share_catalog(&mut self, catalog: &Catalog) {
+        self.adopt_lent_trunks(catalog);
         self.catalog = catalog.clone();
     }
 

@@ -4,11 +4,12 @@ use std::borrow::Cow;
 use std::net::IpAddr;
 
 use tandem_model::{InboundTrunk, normalize};
-use tandem_sip_proto::NameAddr;
 
 use super::Matcher;
-use crate::formats::{NormalizedNumbers, format_of, number_header_of};
-use crate::{Attempt, Refusal, Verdict};
+use crate::formats::{
+    Formats, HeaderField, NormalizedNumbers, NumberHeaders, format_of, reads_header,
+};
+use crate::{Attempt, Invite, Refusal, Verdict};
 
 /// The numbers by which a call is routed and recorded, and which its participant shows.
 #[derive(Clone, PartialEq, Eq)]
@@ -22,6 +23,14 @@ pub struct CallNumbers<'a> {
 }
 
 impl CallNumbers<'_> {
+    pub(crate) fn into_owned(self) -> CallNumbers<'static> {
+        CallNumbers {
+            caller: self.caller.into_owned().into(),
+            called: self.called.into_owned().into(),
+            is_from_request_uri: self.is_from_request_uri,
+        }
+    }
+
     /// The same call with these numbers.
     #[must_use]
     pub fn of<'a>(&'a self, call: &Attempt<'a>) -> Attempt<'a> {
@@ -46,6 +55,23 @@ enum Progress {
 }
 
 impl Matcher {
+    /// Like [`Self::read_numbers`], but a header field that the call's trunk names comes first.
+    #[must_use]
+    pub fn read_invite<'a>(&self, invite: &Invite<'a>) -> CallNumbers<'a> {
+        let call = invite.call;
+        let Some(called) = self.called_in_header(&call, invite.fields) else {
+            return self.read_numbers(&call, invite.requested);
+        };
+        self.read_numbers(
+            &Attempt {
+                called: &called,
+                ..call
+            },
+            "",
+        )
+        .into_owned()
+    }
+
     /// Reads the numbers of a new call. `call` has the users of From and To, and `requested` is that of the Request-URI.
     ///
     /// A forwarded call keeps the number that was first dialled in To (RFC 3261 §8.2.2.1), so `requested` counts where To
@@ -65,35 +91,38 @@ impl Matcher {
             numbers.called = requested.into();
             numbers.is_from_request_uri = true;
         }
-        if self.formats.iter().any(|format| format.country.is_some()) {
+        if self.formats.has_country() {
             self.write_in_e164(&mut numbers, call);
         }
         numbers
     }
 
     /// The called number in a header field of a new call, if it leads to a trunk that names this field. It takes the place of
-    /// both To and the Request-URI in [`Self::read_numbers`]. `field` returns the first value of the field with a name.
-    #[must_use]
-    pub fn called_in_header<'a>(
+    /// both To and the Request-URI in [`Self::read_numbers`].
+    fn called_in_header<'a>(
         &self,
         call: &Attempt<'_>,
-        field: impl Fn(&str) -> Option<&'a [u8]>,
+        fields: &[HeaderField<'a>],
     ) -> Option<Cow<'a, str>> {
-        self.number_headers.iter().find_map(|name| {
-            let called = number_in(field(name)?)?;
-            let retargeted = Attempt {
-                called: &called,
-                ..*call
-            };
-            let trunk = self.trunk_of(&self.compared_numbers(&retargeted), call.source);
-            (number_header_of(trunk.ok()??) == Some(name)).then_some(called)
-        })
+        self.number_headers
+            .numbers_in(fields)
+            .into_iter()
+            .find_map(|(name, called)| {
+                let retargeted = Attempt {
+                    called: &called,
+                    ..*call
+                };
+                let trunk = self.trunk_of(&self.compared_numbers(&retargeted), call.source);
+                reads_header(trunk.ok()??, &name).then_some(called)
+            })
     }
 
-    /// Whether a trunk that admits the call lists its called number, in any of the trunks' formats.
-    pub(crate) fn names_called(&self, call: &Attempt<'_>) -> bool {
-        let trunk = self.trunk_of(&self.compared_numbers(call), call.source);
-        trunk.is_ok_and(|trunk| trunk.is_some_and(|trunk| !trunk.spec.numbers.is_empty()))
+    pub(crate) fn formats(&self) -> &Formats {
+        &self.formats
+    }
+
+    pub(crate) fn number_headers(&self) -> &NumberHeaders {
+        &self.number_headers
     }
 
     /// Whether `requested`, the user of the Request-URI, routes the call further than the user of To does.
@@ -151,18 +180,19 @@ impl Matcher {
     }
 
     /// The numbers as the call's trunk compares them. The trunk is not known yet, so they are read in each format that
-    /// some trunk has. A reading counts if it leads to a trunk with that format.
+    /// some trunk has. A reading counts if it leads to a trunk that reads the numbers alike.
     pub(crate) fn compared_numbers<'a>(&self, call: &Attempt<'a>) -> NormalizedNumbers<'a> {
         let plain = NormalizedNumbers::plain(call);
         let mut for_any_number = None;
         let mut refused = None;
-        for format in self.formats.iter() {
+        for format in self.formats.applicable_to(&[call.called, call.caller]) {
             let read = NormalizedNumbers::in_format(call, format);
             if read == plain {
                 continue;
             }
             match self.trunk_of(&read, call.source) {
-                Ok(Some(trunk)) if format_of(trunk) != format => {}
+                Ok(Some(trunk)) if NormalizedNumbers::in_format(call, format_of(trunk)) != read => {
+                }
                 Ok(Some(trunk)) if trunk.spec.numbers.is_empty() => for_any_number = Some(read),
                 Ok(Some(_)) => return read,
                 Ok(None) => {}
@@ -182,7 +212,8 @@ impl Matcher {
         }
     }
 
-    fn trunk_of(
+    /// The trunk that admits a call, as far as that is known without credentials.
+    pub(crate) fn trunk_of(
         &self,
         numbers: &NormalizedNumbers<'_>,
         source: IpAddr,
@@ -191,18 +222,4 @@ impl Matcher {
         let found = self.find_trunk(call, &numbers.called, caller, &mut ())?;
         Ok(found.map(|entry| &**entry.trunk()))
     }
-}
-
-/// The user of the first address in a header field, or the value itself if it is a bare number.
-fn number_in(value: &[u8]) -> Option<Cow<'_, str>> {
-    let number = match NameAddr::list(value).next()? {
-        Ok(address) => address.uri().user_decoded(),
-        Err(_) => std::str::from_utf8(value)
-            .ok()?
-            .split(';')
-            .next()?
-            .trim()
-            .into(),
-    };
-    (!number.is_empty()).then_some(number)
 }

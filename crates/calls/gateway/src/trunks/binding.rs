@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use tandem_control_plane::Vault;
-use tandem_model::{OutboundTrunkSpec, Registration};
+use tandem_model::{OutboundTrunkSpec, ProjectId, Registration};
 use tandem_sip_proto::digest::Login;
 use tandem_sip_proto::locate::Destination;
 use tandem_sip_proto::{Binding, HostName};
@@ -37,13 +37,15 @@ pub(crate) fn registrar_at(spec: &OutboundTrunkSpec) -> Option<Destination> {
 
 /// The binding to register: the user at the trunk's `from_host`, or at the registrar's host. `None` if the trunk has no
 /// registration, or its password cannot be decrypted. `host` is this node's name in Via and Contact.
-pub(crate) fn binding(spec: &OutboundTrunkSpec, vault: &Vault, host: HostName) -> Option<Binding> {
+pub(crate) fn binding(
+    spec: &OutboundTrunkSpec,
+    project: ProjectId,
+    vault: &Vault,
+    host: HostName,
+) -> Option<Binding> {
     let registration = registration(spec)?;
     let registrar = spec.registrar()?;
-    let user = match &*registration.user {
-        "" => &spec.auth.username,
-        user => user,
-    };
+    let user = spec.registered_user()?;
     let domain = spec.from_domain()?;
     let password = spec
         .auth
@@ -59,6 +61,8 @@ pub(crate) fn binding(spec: &OutboundTrunkSpec, vault: &Vault, host: HostName) -
         registrar: format!("sip:{registrar}"),
         record: format!("sip:{user}@{domain}"),
         user: user.to_owned(),
+        // Two projects may register the same user, each at its own PBX.
+        line: project.to_field(),
         expires_s: seconds(expires),
         login: password.ok()?.map(|password| Login {
             username: spec.auth.username.to_string(),
@@ -122,7 +126,8 @@ mod tests {
                 "sip:ann@[2001:db8::1]",
             ),
         ] {
-            let made = binding(&spec, &vault, HostName::default()).expect("it registers");
+            let made = binding(&spec, ProjectId::DEFAULT, &vault, HostName::default())
+                .expect("it registers");
             assert_eq!((&*made.registrar, &*made.record), (registrar, record));
             assert_eq!(made.expires_s, 3600);
             let login = made.login.expect("it has a password");
@@ -130,7 +135,8 @@ mod tests {
         }
         let none = OutboundTrunkSpec::default();
         assert!(
-            binding(&none, &vault, HostName::default()).is_none() && registrar_at(&none).is_none()
+            binding(&none, ProjectId::DEFAULT, &vault, HostName::default()).is_none()
+                && registrar_at(&none).is_none()
         );
     }
 }

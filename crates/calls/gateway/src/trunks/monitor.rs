@@ -392,7 +392,7 @@ impl TrunkMonitor {
         let wanted = plan
             .registrars
             .as_ref()
-            .and_then(|_| binding(spec, vault, host));
+            .and_then(|_| binding(spec, plan.project, vault, host));
         let has_same_source = self
             .trunks
             .get(id)

@@ -91,7 +91,7 @@ fn documented_file_applies_and_exports() {
 }
 
 #[test]
-fn both_apis_share_accounts_and_page() {
+fn both_apis_share_catalog_and_page() {
     let user = User::new();
     let rest = |method, path: &str, body: Value| {
         let path = format!("/v2/sip/accounts{path}");

@@ -24,6 +24,7 @@ fn binding() -> Binding {
         registrar: "sip:provider.example".to_owned(),
         record: "sip:ann@provider.example".to_owned(),
         user: "ann".to_owned(),
+        line: String::new(),
         expires_s: 600,
         login: Some(Login {
             username: "ann".to_owned(),

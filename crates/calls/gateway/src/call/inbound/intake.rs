@@ -64,6 +64,8 @@ pub(crate) struct Intake<'a> {
     invite: &'a Message,
     flow: Flow,
     id: CallId,
+    /// Whether the project in `id` is only one of several that credentials must choose from.
+    is_project_provisional: bool,
     info: CallInfo,
     began: Instant,
     spans: CallSpans,
@@ -80,7 +82,9 @@ struct Prepared {
 pub(crate) fn handle_invite(invite: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
     let mut intake = Intake::new(invite, cx);
     intake.spans = CallSpans::new(&intake.id, "inbound", &Span::none());
-    intake.read_numbers(cx.services);
+    if intake.is_project_provisional {
+        return intake.challenge_for_project(cx);
+    }
     let overload = || cx.overload().filter(|_| !intake.may_be_emergency(cx));
     if let Some(reason) = cx.unavailable().or_else(overload) {
         return intake.refuse(None, &try_later(reason, cx.config), cx);
@@ -115,11 +119,17 @@ pub(crate) fn handle_invite(invite: IncomingRequest<'_>, cx: &mut CallContext<'_
 impl<'a> Intake<'a> {
     /// Gives an INVITE the id of its call or of its refusal.
     pub(crate) fn new(invite: IncomingRequest<'a>, cx: &CallContext<'_>) -> Self {
-        let info = CallInfo::of_invite(invite.message);
-        let id = cx.new_call_id(project::of_invite(invite, &info, &cx.services.plane));
+        let mut info = CallInfo::of_invite(invite.message);
+        let recipient = project::of_invite(invite, &info, &cx.services.plane);
+        // All later steps, the record and a gateway that takes the call over see only these numbers.
+        info.caller = recipient.numbers.caller.into();
+        info.called = recipient.numbers.called.into();
+        let id = cx.new_call_id(recipient.project);
         tracing::debug!(
             call = %id,
             transport = invite.flow.transport.as_str(),
+            project = %recipient.project,
+            is_from_request_uri = recipient.numbers.is_from_request_uri,
             "an INVITE has arrived"
         );
         Self {
@@ -127,6 +137,7 @@ impl<'a> Intake<'a> {
             invite: invite.message,
             flow: invite.flow,
             id,
+            is_project_provisional: recipient.is_provisional,
             info,
             began: cx.now,
             spans: CallSpans::none(),
@@ -159,6 +170,19 @@ impl Intake<'_> {
         instruments::call_decided(decision.verdict.code(), begun.elapsed());
         note_decision(&self.id, &matching, &decision);
         decision
+    }
+
+    /// Asks for the credentials that choose the project. No other setting of the provisional project may affect the call.
+    fn challenge_for_project(&self, cx: &mut CallContext<'_>) {
+        match &self.decide(None, cx.services).trunk {
+            Some(trunk) => {
+                self.authenticate(None, &TrunkCredentials::of_inbound(trunk), cx);
+            }
+            // The trunk was deleted just now.
+            None => cx
+                .endpoint
+                .refuse_uniformly(self.tx, UNIFORM_STATUS, cx.now),
+        }
     }
 
     /// Reads the session timer.

@@ -1,11 +1,11 @@
-//! The calling and the called number of an INVITE: as its header fields have them, and as the call is routed with them.
+//! The calling and the called number of an INVITE, as its header fields have them.
 //!
-//! The two can differ, because the matcher may rewrite a number, or read the called one from the Request-URI or from
+//! The call may be routed with others, because the matcher may rewrite a number, or read the called one from the Request-URI or from
 //! another header field.
 
 use std::borrow::Cow;
 
-use tandem_dispatch::{Attempt, emergency};
+use tandem_dispatch::emergency;
 use tandem_model::Account;
 use tandem_sip_proto::{HeaderError, NameAddr, Uri};
 
@@ -14,34 +14,6 @@ use crate::services::Services;
 use crate::sip::evidence;
 
 impl Intake<'_> {
-    /// Replaces the users of From and To by the numbers that the call is routed with. All later steps, the record and
-    /// a gateway that takes the call over see only these.
-    pub(super) fn read_numbers(&mut self, services: &Services) {
-        let uri = Uri::parse(self.invite.request_uri());
-        let requested = uri.map(|uri| uri.user_decoded()).unwrap_or_default();
-        let written = self.attempt(None);
-        let matcher = services.plane.matcher_of(self.project());
-        let field = |name: &str| self.invite.header_by_text(name.as_bytes());
-        let in_header = matcher.called_in_header(&written, field);
-        let read = match &in_header {
-            Some(called) => matcher.read_numbers(&Attempt { called, ..written }, ""),
-            None => matcher.read_numbers(&written, &requested),
-        };
-        if read.caller == written.caller && read.called == written.called {
-            return;
-        }
-        tracing::debug!(
-            call = %self.id,
-            is_from_request_uri = read.is_from_request_uri,
-            is_from_header = in_header.is_some(),
-            "the numbers of an INVITE differ from its From and To"
-        );
-        let caller = read.caller.into();
-        let called = read.called.into();
-        self.info.caller = caller;
-        self.info.called = called;
-    }
-
     /// The user in From, which may be the user of an account or of a trunk.
     pub(super) fn written_caller(&self) -> Cow<'_, str> {
         user(self.invite.from())

@@ -1,0 +1,95 @@
+//! Matches calls to the inbound trunks that the operator has lent to the project.
+//!
+//! Each lent trunk serves all reserved numbers, which the project's own trunks may list too. The index has room for only one
+//! trunk for each number, so the few lent trunks are kept in a list beside it.
+
+use std::sync::Arc;
+
+use tandem_catalog::Catalog;
+use tandem_model::{InboundTrunk, PhoneNumber};
+
+use super::Matcher;
+use crate::considered::Recorder;
+use crate::key::Numbers;
+use crate::options::Caller;
+use crate::trunk_entry::{EntryBase, TrunkEntry, TrunkFilter, TrunkMatch};
+use crate::{Outcome, Refusal};
+
+impl Matcher {
+    /// Finds the trunk that admits a call: an own one that lists the called number, else a lent one, else an own one without
+    /// numbers. `Ok(None)` means that no trunk serves the called number, and `Err` that its trunks refuse this source or caller.
+    pub(super) fn find_trunk<R: Recorder>(
+        &self,
+        call: Numbers,
+        called: &str,
+        caller: Caller<'_>,
+        recorder: &mut R,
+    ) -> Result<Option<TrunkMatch<'_>>, Refusal> {
+        let own = self.find_own_trunk(call, called, caller, recorder);
+        if self.lent_trunks.is_empty()
+            || matches!(own, Ok(Some(own)) if !own.trunk().spec.numbers.is_empty())
+            || !self.catalog.has_reserved(&PhoneNumber::new(called))
+        {
+            return own;
+        }
+        match self.find_lent_trunk(caller, recorder) {
+            Ok(lent) => Ok(Some(lent)),
+            Err(refusal) if matches!(own, Ok(None)) => Err(refusal),
+            Err(_) => own,
+        }
+    }
+
+    fn find_lent_trunk<R: Recorder>(
+        &self,
+        caller: Caller<'_>,
+        recorder: &mut R,
+    ) -> Result<TrunkMatch<'_>, Refusal> {
+        let mut refusal = Refusal::SourceNotAllowed;
+        for lent in self.lent_trunks.iter().map(TrunkEntry::as_match) {
+            let outcome = outcome(lent, caller);
+            recorder.trunk(&lent.trunk().id, outcome);
+            if outcome == Outcome::Chosen {
+                return Ok(lent);
+            }
+            if outcome == Outcome::CallerNotAllowed {
+                refusal = Refusal::CallerNotAllowed;
+            }
+        }
+        Err(refusal)
+    }
+
+    /// Replaces the lent trunks by those of `catalog`.
+    pub(super) fn adopt_lent_trunks(&mut self, catalog: &Catalog) {
+        for old in std::mem::take(&mut self.lent_trunks) {
+            self.count_settings(old.as_match().trunk(), false);
+        }
+        let mut trunks: Vec<&Arc<InboundTrunk>> = catalog.lent_inbound_trunks().collect();
+        // A trunk for any source or caller must not hide one that lists them.
+        trunks.sort_by_key(|trunk| {
+            (
+                trunk.spec.allowed_addresses.is_empty(),
+                trunk.spec.allowed_numbers.is_empty(),
+            )
+        });
+        for trunk in trunks {
+            self.count_settings(trunk, true);
+            let key = self.hasher.id(trunk.id.as_str());
+            let filter = Arc::new(TrunkFilter::new(trunk, key));
+            self.lent_trunks
+                .push(TrunkEntry::new(EntryBase::new(key, &filter, None, None)));
+        }
+    }
+}
+
+fn outcome(lent: TrunkMatch<'_>, caller: Caller<'_>) -> Outcome {
+    let allowed = &lent.trunk().spec.allowed_numbers;
+    let is_allowed = allowed.is_empty()
+        || allowed
+            .iter()
+            .any(|number| number.normalized() == caller.number);
+    match lent.rejection(caller) {
+        Some(rejection) => rejection,
+        None if is_allowed => Outcome::Chosen,
+        None => Outcome::CallerNotAllowed,
+    }
+}
