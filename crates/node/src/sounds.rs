@@ -5,7 +5,7 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result, bail};
 use tandem_audio::Sound;
-use tandem_model::WaitPolicy;
+use tandem_model::{ProjectId, WaitPolicy};
 use tandem_prompts::Prompts;
 
 use crate::config::Config;
@@ -42,7 +42,8 @@ pub async fn speak_sounds(config: &Config, prompts: &Prompts) -> BTreeMap<String
         .iter()
         .filter_map(|(name, value)| Some((name, text_of(value)?)));
     let spoken = texts.map(async |(name, text)| {
-        let speech = prompts.speak(text, "sounds").await.ok()?;
+        let owner = ProjectId::DEFAULT.pool_owner("sounds");
+        let speech = prompts.speak(text, &owner).await.ok()?;
         Some((name.clone(), speech.sound.sound().clone()))
     });
     futures::future::join_all(spoken)

@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 use tandem_api_base::context::Context;
 use tandem_api_base::keys::{KeyLease, KeyLeases, KeyUseError};
 use tandem_api_base::{ApiError, Code};
+use tandem_model::PoolOwner;
 use tandem_pools::{Permit, Pool, PoolKind};
 use tandem_tasks::CancellationToken;
 use tandem_tasks::lock;
@@ -131,7 +132,7 @@ impl Readers {
         })
     }
 
-    fn take_slot(&self, owner: &str) -> Result<Arc<Slot>, ApiError> {
+    fn take_slot(&self, owner: &PoolOwner) -> Result<Arc<Slot>, ApiError> {
         let mut slots = lock(&self.slots);
 
         let permit = self.pool.try_acquire(owner).or_else(|| {

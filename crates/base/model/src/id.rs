@@ -200,7 +200,7 @@ identifier!(
 
 impl CallId {
     /// Begins the ids of calls outside the default project. No random part has the letter `O`.
-    const PROJECT_PREFIX: &str = "SCL_O";
+    pub const PROJECT_PREFIX: &str = "SCL_O";
 
     /// Gives a newly generated id to a project.
     #[must_use]

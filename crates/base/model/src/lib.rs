@@ -101,7 +101,7 @@ pub use profile::{
     UnknownChoice,
 };
 pub use project::{OwnTrunks, Project, ProjectLimits, ProjectSpec, ProjectState};
-pub use project_id::ProjectId;
+pub use project_id::{PoolOwner, ProjectId};
 pub use project_scope::ProjectScope;
 pub use reason::ReasonCode;
 pub use registration::Registration;

@@ -98,11 +98,12 @@ impl ProjectId {
     /// The owner of a unit in a shared pool. A project has one share, however many keys and rules it creates. In the default
     /// project, `own` has one of its own.
     #[must_use]
-    pub fn pool_owner(self, own: &str) -> Cow<'_, str> {
-        if self.is_default() {
-            return own.into();
+    pub fn pool_owner(self, own: &str) -> PoolOwner {
+        let name = if self.is_default() { own } else { "" };
+        PoolOwner {
+            project: self,
+            name: name.into(),
         }
-        self.to_string().into()
     }
 
     /// Reads the output of [`Self::qualify`].
@@ -111,6 +112,24 @@ impl ProjectId {
         let parts = qualified.split_once('/');
         let parts = parts.and_then(|(project, name)| Some((Self::parse(project)?, name)));
         parts.unwrap_or((Self::DEFAULT, qualified))
+    }
+}
+
+/// The owner of a unit in a shared pool. Only [`ProjectId::pool_owner`] makes one, so no pool can forget the project.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct PoolOwner {
+    project: ProjectId,
+    name: Box<str>,
+}
+
+impl PoolOwner {
+    /// A part of this owner, such as its requests to one server. Use it only beside a pool that counts the whole owner.
+    #[must_use]
+    pub fn part(&self, name: &str) -> Self {
+        Self {
+            project: self.project,
+            name: format!("{} {name}", self.name).into(),
+        }
     }
 }
 

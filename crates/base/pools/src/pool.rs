@@ -4,6 +4,7 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 
 use tandem_limits::units_to_leave;
+use tandem_model::PoolOwner;
 use tandem_tasks::lock;
 
 use crate::PoolKind;
@@ -25,14 +26,14 @@ struct Shared {
 struct Counts {
     free: usize,
     /// Has no entry for an owner without units, so the size of the pool bounds it.
-    by_owner: HashMap<Box<str>, usize>,
+    by_owner: HashMap<PoolOwner, usize>,
 }
 
 /// One unit, which returns to its pool when this is dropped.
 #[must_use = "dropping it returns the unit"]
 pub struct Permit {
     pool: Pool,
-    owner: Box<str>,
+    owner: PoolOwner,
 }
 
 impl Pool {
@@ -52,13 +53,13 @@ impl Pool {
 
     /// Takes a unit without waiting. `None` if the owner has its share.
     #[must_use]
-    pub fn try_acquire(&self, owner: &str) -> Option<Permit> {
+    pub fn try_acquire(&self, owner: &PoolOwner) -> Option<Permit> {
         self.try_acquire_up_to(owner, usize::MAX)
     }
 
     /// Like [`Self::try_acquire`], but also `None` if the owner has `max_units` already.
     #[must_use]
-    pub fn try_acquire_up_to(&self, owner: &str, max_units: usize) -> Option<Permit> {
+    pub fn try_acquire_up_to(&self, owner: &PoolOwner, max_units: usize) -> Option<Permit> {
         let mut counts = lock(&self.0.counts);
         let free = counts.free;
         let held = counts.by_owner.get(owner).copied().unwrap_or(0);
@@ -68,10 +69,10 @@ impl Pool {
             return None;
         }
         counts.free -= 1;
-        counts.by_owner.insert(owner.into(), held + 1);
+        counts.by_owner.insert(owner.clone(), held + 1);
         Some(Permit {
             pool: self.clone(),
-            owner: owner.into(),
+            owner: owner.clone(),
         })
     }
 }
@@ -89,9 +90,15 @@ impl Drop for Permit {
 
 #[cfg(test)]
 mod tests {
+    use tandem_model::ProjectId;
+
     use super::*;
 
-    fn take_all(pool: &Pool, owner: &str) -> Vec<Permit> {
+    fn key(name: &str) -> PoolOwner {
+        ProjectId::DEFAULT.pool_owner(name)
+    }
+
+    fn take_all(pool: &Pool, owner: &PoolOwner) -> Vec<Permit> {
         std::iter::from_fn(|| pool.try_acquire(owner)).collect()
     }
 
@@ -99,20 +106,28 @@ mod tests {
     fn greedy_owner_leaves_a_unit() {
         for size in 2..300 {
             let pool = Pool::new(PoolKind::Streams, size);
-            let _greedy = take_all(&pool, "greedy");
-            assert!(pool.try_acquire("other").is_some(), "{size}");
+            let _greedy = take_all(&pool, &key("greedy"));
+            assert!(pool.try_acquire(&key("other")).is_some(), "{size}");
         }
     }
 
     #[test]
     fn returned_units_go_to_smaller_owners() {
         let pool = Pool::new(PoolKind::Streams, 256);
-        let mut held = ["a", "b", "c"].map(|owner| take_all(&pool, owner));
+        let mut held = ["a", "b", "c"].map(|owner| take_all(&pool, &key(owner)));
         assert_eq!(held.each_ref().map(Vec::len), [224, 16, 8]);
         held[0].truncate(220);
-        assert!(pool.try_acquire("a").is_none());
-        assert!(pool.try_acquire("c").is_some());
+        assert!(pool.try_acquire(&key("a")).is_none());
+        assert!(pool.try_acquire(&key("c")).is_some());
         drop(held);
         assert!(lock(&pool.0.counts).by_owner.is_empty());
+    }
+
+    #[test]
+    fn keys_of_one_project_have_one_share() {
+        let pool = Pool::new(PoolKind::Streams, 256);
+        let project = ProjectId::from_random(1);
+        let held = ["a", "b"].map(|name| take_all(&pool, &project.pool_owner(name)));
+        assert_eq!(held.each_ref().map(Vec::len), [224, 0]);
     }
 }

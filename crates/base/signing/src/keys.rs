@@ -1,14 +1,13 @@
 //! Chooses the API key of a signature. Keys come from the node's configuration, and from *the log*: the cluster's
 //! replicated settings, where clients create and revoke them.
 
-use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use http::Request;
-use tandem_model::{PERSON_PREFIX, ProjectId, Role, SigningKey};
+use tandem_model::{PERSON_PREFIX, PoolOwner, ProjectId, Role, SigningKey};
 
 use crate::{Unsigned, UnsignedRequest};
 
@@ -172,7 +171,7 @@ impl Signer {
 
     /// The owner of its requests in a shared pool: their project, or else their requester, or else `server`.
     #[must_use]
-    pub fn pool_owner<'a>(&'a self, server: &'a str) -> Cow<'a, str> {
+    pub fn pool_owner(&self, server: &str) -> PoolOwner {
         self.project.pool_owner(self.requester().unwrap_or(server))
     }
 

@@ -7,7 +7,7 @@ use std::sync::Mutex;
 use std::time::Instant;
 
 use tandem_limits::{ProjectShares, Rate, RecentMap, TokenBucket, units_to_leave};
-use tandem_model::{AccountId, ProjectId, ReasonCode};
+use tandem_model::{AccountId, PoolOwner, ProjectId, ReasonCode};
 use tandem_pools::{Permit, Pool, PoolKind};
 use tandem_tasks::lock;
 
@@ -172,7 +172,8 @@ impl LegAdmission {
         account: &AccountId,
         has_spare: bool,
     ) -> Option<EmergencyPermit> {
-        let acquire = |pool: &Pool, owner: &str, max_without_spare: usize| {
+        let owner = project.pool_owner("");
+        let acquire = |pool: &Pool, owner: &PoolOwner, max_without_spare: usize| {
             let max_ports = if has_spare {
                 self.ports / 2
             } else {
@@ -183,7 +184,7 @@ impl LegAdmission {
         // The reserved ports are for the first emergency call of each account.
         let of_account = acquire(
             &self.emergencies_by_account,
-            account.as_str(),
+            &owner.part(account.as_str()),
             PORTS_PER_CALL,
         )?;
         let of_project = if project.is_default() {
@@ -191,11 +192,7 @@ impl LegAdmission {
         } else {
             // A customer can create any number of accounts, so together they get half of what is kept for others.
             let kept = units_to_leave(self.reserved, self.max_calls);
-            Some(acquire(
-                &self.emergencies_by_project,
-                &project.pool_owner(""),
-                kept / 2,
-            )?)
+            Some(acquire(&self.emergencies_by_project, &owner, kept / 2)?)
         };
         Some(EmergencyPermit {
             _of_account: of_account,

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use moka::future::Cache;
 use tandem_http_client::HttpClient;
-use tandem_model::{CallbackUrl, ProjectId};
+use tandem_model::{CallbackUrl, PoolOwner, ProjectId};
 use tandem_pools::{Permit, Pool, PoolKind};
 use tokio::time::{sleep, timeout};
 
@@ -71,7 +71,7 @@ impl Prompts {
     ///
     /// # Errors
     /// [`PromptError`] if this node is too busy.
-    pub async fn speak(&self, text: &str, owner: &str) -> Result<Speech, PromptError> {
+    pub async fn speak(&self, text: &str, owner: &PoolOwner) -> Result<Speech, PromptError> {
         let Inner {
             http,
             service,
@@ -115,7 +115,7 @@ impl Prompts {
         &self,
         url: &CallbackUrl,
         project: ProjectId,
-        owner: &str,
+        owner: &PoolOwner,
     ) -> Result<Arc<LoadedSound>, PromptError> {
         within(LOAD_TIMEOUT, self.fetch_unless_fresh(url, project, owner)).await
     }
@@ -124,7 +124,11 @@ impl Prompts {
     ///
     /// # Errors
     /// [`PromptError`].
-    pub async fn decode(&self, file: Bytes, owner: &str) -> Result<Arc<LoadedSound>, PromptError> {
+    pub async fn decode(
+        &self,
+        file: Bytes,
+        owner: &PoolOwner,
+    ) -> Result<Arc<LoadedSound>, PromptError> {
         let sounds = &self.0.sounds;
         let key = SoundKey::of_file(&file).await?;
         within(
@@ -138,7 +142,7 @@ impl Prompts {
         &self,
         url: &CallbackUrl,
         project: ProjectId,
-        owner: &str,
+        owner: &PoolOwner,
     ) -> Result<Arc<LoadedSound>, PromptError> {
         let Inner {
             http,
@@ -161,7 +165,7 @@ impl Prompts {
             .unwrap_or_default();
         let _turn_at_server = turn(
             &self.0.loads_by_server,
-            &format!("{owner} {server}"),
+            &owner.part(server),
             MAX_LOADS_PER_SERVER,
         )
         .await;
@@ -189,7 +193,7 @@ impl Prompts {
 }
 
 /// Waits, because many callers may reach a menu at once, and most loads take milliseconds.
-async fn turn(loads: &Pool, owner: &str, max_loads: usize) -> Permit {
+async fn turn(loads: &Pool, owner: &PoolOwner, max_loads: usize) -> Permit {
     loop {
         if let Some(permit) = loads.try_acquire_up_to(owner, max_loads) {
             return permit;

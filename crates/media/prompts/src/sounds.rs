@@ -8,6 +8,7 @@ use bytes::Bytes;
 use moka::future::Cache;
 use sha2::{Digest as _, Sha256};
 use tandem_audio::Sound;
+use tandem_model::PoolOwner;
 use tandem_pools::{Permit, Pool, PoolKind};
 
 use crate::PromptError;
@@ -35,7 +36,7 @@ pub struct LoadedSound {
 /// The units of memory for one sound or file.
 pub(crate) struct Reservation<'a> {
     pool: &'a Pool,
-    owner: &'a str,
+    owner: &'a PoolOwner,
     units: Vec<Permit>,
 }
 
@@ -120,7 +121,7 @@ impl Sounds {
         }
     }
 
-    pub(crate) fn reserve<'a>(&'a self, owner: &'a str) -> Reservation<'a> {
+    pub(crate) fn reserve<'a>(&'a self, owner: &'a PoolOwner) -> Reservation<'a> {
         Reservation {
             pool: &self.memory,
             owner,
@@ -136,7 +137,7 @@ impl Sounds {
     pub(crate) async fn get_or_load(
         &self,
         key: SoundKey,
-        owner: &str,
+        owner: &PoolOwner,
         load: impl Future<Output = Result<Sound, PromptError>>,
     ) -> Result<Arc<LoadedSound>, PromptError> {
         let loading = async {
@@ -154,7 +155,11 @@ impl Sounds {
         loaded.map_err(Arc::unwrap_or_clone)
     }
 
-    pub(crate) async fn synthesize(&self, text: &str, owner: &str) -> Result<Sound, PromptError> {
+    pub(crate) async fn synthesize(
+        &self,
+        text: &str,
+        owner: &PoolOwner,
+    ) -> Result<Sound, PromptError> {
         let text = text.to_owned();
         let worker = if text.len() > MAX_SHORT_TEXT_LEN {
             &self.long_texts
@@ -164,7 +169,11 @@ impl Sounds {
         worker.run(owner, move || Sound::from_text(&text)).await
     }
 
-    pub(crate) async fn decode(&self, file: Bytes, owner: &str) -> Result<Sound, PromptError> {
+    pub(crate) async fn decode(
+        &self,
+        file: Bytes,
+        owner: &PoolOwner,
+    ) -> Result<Sound, PromptError> {
         let max_short_len = if file.starts_with(b"RIFF") {
             MAX_SHORT_WAV_LEN
         } else {

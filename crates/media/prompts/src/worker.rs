@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use moka::future::Cache;
+use tandem_model::PoolOwner;
 use tokio::sync::Mutex;
 
 use crate::PromptError;
@@ -13,7 +14,7 @@ const MAX_OWNERS: u64 = 1_024;
 /// Runs one job at a time. A job waits for at most one job of each other owner, however many those have queued.
 pub(crate) struct Worker {
     thread: Arc<Mutex<()>>,
-    queues: Cache<String, Arc<Mutex<()>>>,
+    queues: Cache<PoolOwner, Arc<Mutex<()>>>,
 }
 
 impl Worker {
@@ -26,7 +27,7 @@ impl Worker {
 
     pub(crate) async fn run<T: Send + 'static>(
         &self,
-        owner: &str,
+        owner: &PoolOwner,
         job: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, PromptError> {
         // Tokio's mutex is first in, first out.
@@ -47,6 +48,8 @@ impl Worker {
 mod tests {
     use std::sync::mpsc;
 
+    use tandem_model::ProjectId;
+
     use super::*;
 
     #[tokio::test]
@@ -56,7 +59,13 @@ mod tests {
         let busy = worker.thread.lock().await;
         let job = |owner: &'static str| {
             let sender = sender.clone();
-            worker.run(owner, move || sender.send(owner).expect("open"))
+            let worker = &worker;
+            async move {
+                let key = ProjectId::DEFAULT.pool_owner(owner);
+                worker
+                    .run(&key, move || sender.send(owner).expect("open"))
+                    .await
+            }
         };
 
         let _ = tokio::join!(biased; job("a"), job("a"), job("a"), job("b"), async { drop(busy) });

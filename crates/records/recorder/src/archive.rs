@@ -276,7 +276,7 @@ impl Archive {
                     .bucket(recording)
                     .map(|bucket| bucket.origin())
                     .unwrap_or_default();
-                Endpoint::Requested(recording.project().pool_owner(&origin).into_owned())
+                Endpoint::Requested(recording.project().pool_owner(&origin))
             }
         }
     }

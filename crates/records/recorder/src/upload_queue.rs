@@ -5,6 +5,8 @@
 
 use std::collections::{HashMap, HashSet, VecDeque};
 
+use tandem_model::PoolOwner;
+
 use crate::RecordingId;
 use crate::bucket::PART_OCTETS;
 
@@ -26,7 +28,7 @@ pub(crate) enum Endpoint {
     Node,
     /// Scheme, host and port of a bucket that an API client has named. All buckets of a project count as one endpoint,
     /// under its id, so that it cannot take the turns of others.
-    Requested(String),
+    Requested(PoolOwner),
 }
 
 /// A file that waits for its upload.
@@ -139,12 +141,14 @@ impl UploadQueue {
 
 #[cfg(test)]
 mod tests {
+    use tandem_model::ProjectId;
+
     use super::*;
 
     fn upload(host: &str) -> Upload {
         Upload {
             id: RecordingId::new(rand::random(), host),
-            endpoint: Endpoint::Requested(host.to_owned()),
+            endpoint: Endpoint::Requested(ProjectId::DEFAULT.pool_owner(host)),
             octets: 1 << 30,
             is_repeated: false,
         }

@@ -2,10 +2,9 @@
 //!
 //! A *stream* connects a call or a room to a *bot*, a server that exchanges audio over a WebSocket.
 
-use std::borrow::Cow;
-
 use tandem_model::{
-    CallId, DispatchRuleId, ReasonCode, Residency, RoomName, StreamFormat, StreamSides, StreamSpec,
+    CallId, DispatchRuleId, PoolOwner, ReasonCode, Residency, RoomName, StreamFormat, StreamSides,
+    StreamSpec,
 };
 use tandem_rtp_io::LegId;
 use tandem_stream_proto::{CallInfo, StreamInfo};
@@ -76,7 +75,7 @@ impl StreamRequest {
     }
 
     /// The owner of the stream in the node's pool.
-    pub(crate) fn pool_owner(&self) -> Cow<'_, str> {
+    pub(crate) fn pool_owner(&self) -> PoolOwner {
         let own = self
             .requester()
             .or_else(|| Some(self.call.as_ref()?.rule.as_ref()?.as_str()));

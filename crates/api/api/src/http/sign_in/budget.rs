@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 
 use tandem_api_base::{ApiError, Code};
 use tandem_limits::{Rate, RecentMap, Source, TokenBucket};
+use tandem_model::ProjectId;
 use tandem_pools::{Permit, Pool, PoolKind};
 use tandem_tasks::lock;
 
@@ -52,6 +53,8 @@ impl Budget {
         let owner = source
             .map(|source| format!("{source} {step}"))
             .unwrap_or_default();
+        // A person has no project before the sign-in.
+        let owner = ProjectId::DEFAULT.pool_owner(&owner);
         self.open_steps.try_acquire(&owner).ok_or_else(|| {
             let text = "there are too many sign-ins at this node: try again shortly";
             ApiError::new(Code::ResourceExhausted, text)

@@ -152,7 +152,7 @@ fn play(
     let listener = Listener {
         call: call.id.clone(),
         slot: call.slot,
-        owner: call.id.project().pool_owner(owner).into(),
+        owner: call.id.project().pool_owner(owner),
     };
     let prompter = &mut call.script.running().prompter;
     prompter.play(prompt, is_repeat, listener.clone(), &call.media, cx.node());

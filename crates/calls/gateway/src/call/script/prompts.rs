@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use tandem_audio::Sound;
-use tandem_model::{CallId, ReasonCode};
+use tandem_model::{CallId, PoolOwner, ReasonCode};
 use tandem_prompts::{LoadedSound, PromptError, Speech};
 use tandem_rtp_io::Playback;
 use tandem_twiml::Prompt;
@@ -32,7 +32,7 @@ pub(super) struct Listener {
     pub(super) call: CallId,
     pub(super) slot: Slot,
     /// The API key or the rule, in whose share of the node's pools the prompt counts.
-    pub(super) owner: Box<str>,
+    pub(super) owner: PoolOwner,
 }
 
 impl Prompter {
