@@ -1,7 +1,11 @@
-//! The list of a node's pools.
+//! The list of a node's pools, and of all other tables and queues that projects share. Add a row for each new one.
 
+/// The rows after `others:` are tables and queues that share their room by other means than a [`Pool`](crate::Pool).
 macro_rules! kinds {
-    ($($variant:ident = $unit:literal, $owner:literal, $size:literal, $refusal:literal;)+) => {
+    (
+        pools: { $($variant:ident = $unit:literal, $owner:literal, $size:literal, $refusal:literal;)+ }
+        others: { $($($cell:literal),+;)+ }
+    ) => {
         /// The resource in a [`Pool`](crate::Pool).
         #[derive(Clone, Copy, PartialEq, Eq, Debug)]
         pub enum PoolKind {
@@ -12,22 +16,58 @@ macro_rules! kinds {
         const TABLE: &str = concat!(
             "| Pool | Owner of a unit | Size at each node | Rejection |\n|---|---|---|---|\n",
             $("| ", $unit, " | ", $owner, " | ", $size, " | ", $refusal, " |\n",)+
+            $($("| ", $cell, " ",)+ "|\n",)+
         );
     };
 }
 
 kinds! {
-    Streams = "Media streams", "The API key, or else the rule", "`streams.max_streams`", "`too-many-streams`";
-    Callbacks = "Requests for routes and TwiML, and status callbacks", "The API key; for the request of a rule, the server's host and port", "8,192", "As if the server had failed";
-    Retries = "Status callbacks that wait for their next attempt", "The API key; for the request of a rule, the server's host and port", "4,096", "The callback is not repeated";
-    PromptLoads = "Files and speech of prompts that are being fetched or decoded", "The API key, or else the rule", "128", "The prompt waits for 15 s, and then has `prompt-failed`";
-    PromptMemory = "Memory of long prompts and of their files, in MiB", "The API key, or else the rule", "512", "`prompt-failed`";
-    Watchers = "Readers of `Watch`, of `WatchCalls`, and of `WatchGateways`", "The API key or person", "256 each", "`resource_exhausted`";
-    SignIns = "Requests to the identity provider", "The client's address, with the step of the sign-in", "128", "429";
-    SipLookups = "DNS look-ups of SIP servers", "The name; the API key if its request has chosen the name", "1,024", "The call is not placed";
-    TrunkLookups = "DNS look-ups for the OPTIONS and REGISTER of trunks", "The project, which gets at most 16", "512", "The look-up waits";
-    Probes = "OPTIONS to trunks without a response yet", "The project, which gets at most 64", "4,096", "The request waits";
-    EmergencyPorts = "RTP ports of emergency calls", "The account and its project, which each get at most half", "`rtp.ports`", "503 with `no-port`";
+    pools: {
+        Streams = "Media streams", "The API key, or else the rule", "`streams.max_streams`", "`too-many-streams`";
+        Callbacks = "Requests for routes and TwiML, and status callbacks", "The API key; for the request of a rule, the server's host and port", "8,192", "As if the server had failed";
+        Retries = "Status callbacks that wait for their next attempt", "The API key; for the request of a rule, the server's host and port", "4,096", "The callback is not repeated";
+        PromptLoads = "Files and speech of prompts that are being fetched or decoded", "The API key, or else the rule", "128", "The prompt waits for 15 s, and then has `prompt-failed`";
+        PromptMemory = "Memory of long prompts and of their files, in MiB", "The API key, or else the rule", "512", "`prompt-failed`";
+        Watchers = "Readers of `Watch`, of `WatchCalls`, and of `WatchGateways`", "The API key or person", "256 each", "`resource_exhausted`";
+        SignIns = "Requests to the identity provider", "The client's address, with the step of the sign-in", "128", "429";
+        SipLookups = "DNS look-ups of SIP servers", "The name; the API key if its request has chosen the name", "1,024", "The call is not placed";
+        TrunkLookups = "DNS look-ups for the OPTIONS and REGISTER of trunks", "The project, which gets at most 16", "512", "The look-up waits";
+        Probes = "OPTIONS to trunks without a response yet", "The project, which gets at most 64", "4,096", "The request waits";
+        WebrtcConnections = "WebRTC connections of clients and agents", "The identity", "10,000", "503";
+        EmergencyPorts = "RTP ports of emergency calls", "The account and its project, which each get at most half", "`rtp.ports`", "503 with `no-port`";
+    }
+    others: {
+        "Calls", "The project. The default project may take all", "`limits.calls`, and what `limits.thread_load` allows", "503 with `overloaded`";
+        "RTP ports of other calls, also in quarantine", "The project. The default project may take all", "`rtp.ports`", "503 with `no-port`";
+        "Inbound calls without an ACK yet", "The source; a carrier has a share in each project", "Twice the free calls", "503 with `source-limit`";
+        "Calls that wait for a trunk's `calls_per_second`", "The project. Projects take turns", "10,000 for each trunk", "`calls-per-second`";
+        "Trunks with OPTIONS or a registration", "The project", "4,096", "The last trunks of the largest project are not monitored";
+        "OPTIONS and REGISTER of a customer's trunks", "The project", "200 a second for each project", "The request waits";
+        "SIP connections", "The source; also the project, if the node has opened them", "`limits.connections`", "The new one is closed, or the oldest of the largest source";
+        "Host names of TLS servers", "The project", "4,096", "The oldest of the largest project is looked up again";
+        "SIP messages that wait for their thread", "The source, because the project is not known yet. Only the operator can exempt one", "16 MiB of unknown sources", "The message is dropped, or gets 503";
+        "SIP transactions", "None. The limits of sources, calls and subscriptions bound them", "`limits.transactions`", "503";
+        "Wrong SIP passwords", "The user and the source, within a project", "100,000", "The oldest counts are forgotten";
+        "Used digest nonces", "None", "100,000 of trunks, and as many of accounts", "The oldest are challenged again";
+        "Registrations of phones", "The account, within its project's `objects`", "No common limit", "None for other accounts";
+        "Subscriptions of phones (BLF, MWI)", "The project, and in it the account", "200,000 for each SIP thread", "503";
+        "Requests of phones that wait for another node, or for the disk", "None", "1,024 and 4,096 for each SIP thread", "The request is served without waiting";
+        "Transactions that are relayed to a phone's node", "The source", "8,192", "The message is dropped";
+        "BYEs without a response yet", "None", "16,384 for each SIP thread", "The BYE is sent, but a challenge is not answered";
+        "Ids of placed calls, for repeated requests", "None", "65,536", "The oldest are forgotten before their 10 minutes";
+        "Rejected calls with a log line and webhooks", "A known source within a project; all unknown sources together", "10 a second for each owner", "The call is not reported";
+        "SIP traces of calls in memory", "The project", "16 MiB by default", "The oldest of the larger projects are dropped";
+        "Ended calls in memory", "None", "10,000 by default", "The oldest are read from the database";
+        "Records of rejected calls that wait for the disk", "The project", "2,000", "The record is not stored";
+        "Records and traces in the database", "The project. The largest keeps half, and what the others leave", "`records.max_bytes`", "The oldest are deleted";
+        "Reads of the database", "The project. A customer gets at most half", "4", "The request waits for 5 s";
+        "API requests", "The source within a project, the API key, and the project", "Their `requests_per_second`", "429";
+        "API connections", "The source, and the API key if it has a limit", "Half of the open files", "The oldest of the largest source is closed";
+        "Rooms, and their names in the directory", "The project, within its `rooms`", "262,144 names", "429";
+        "Agent workers", "The project, within its `workers`", "4,096 in the cluster", "The connection is closed";
+        "Caches of DNS answers, tokens and prompts", "None", "Fixed", "The entry is fetched or computed again";
+        "Agents with metrics of their own", "None", "100", "The label is `other`";
+    }
 }
 
 #[cfg(test)]

@@ -6,7 +6,8 @@
 use std::collections::{BTreeSet, HashMap};
 use std::time::Instant;
 
-use tandem_model::AccountId;
+use tandem_limits::ProjectShares;
+use tandem_model::{AccountId, ProjectId};
 use tandem_sip_proto::{Deadlines, Endpoint, Flow, Message, ServerTx};
 
 use crate::{Presence, Refusal, Subscription};
@@ -24,6 +25,7 @@ pub struct Notifier {
     by_tag: HashMap<Vec<u8>, u32>,
     by_resource: AccountIndex,
     by_subscriber: AccountIndex,
+    shares: ProjectShares,
     expiries: Deadlines<u32>,
     /// Subscriptions that may need a NOTIFY.
     due: BTreeSet<u32>,
@@ -48,9 +50,10 @@ impl Notifier {
     /// Accepts a new subscription, and answers its request.
     ///
     /// # Errors
-    /// [`Refusal::UNAVAILABLE`] if there are too many.
+    /// [`Refusal::UNAVAILABLE`] if there are too many, or if the subscriber's project has its share.
     pub fn subscribe(
         &mut self,
+        project: ProjectId,
         mut subscription: Subscription,
         request: &Message,
         tx: ServerTx,
@@ -63,9 +66,10 @@ impl Notifier {
         }
         self.last_id = self.last_id.wrapping_add(1);
         let id = self.last_id;
-        if self.count() >= MAX_SUBSCRIPTIONS || self.by_id.contains_key(&id) {
+        if self.by_id.contains_key(&id) || !self.shares.try_add(project, MAX_SUBSCRIPTIONS) {
             return Err(Refusal::UNAVAILABLE);
         }
+        subscription.project = project;
         subscription.accept(request, tx, endpoint, now);
         self.by_tag
             .insert(subscription.tag.clone().into_bytes(), id);
@@ -167,6 +171,7 @@ impl Notifier {
 
     fn remove(&mut self, id: u32) {
         if let Some(subscription) = self.by_id.remove(&id) {
+            self.shares.remove(subscription.project);
             self.by_tag.remove(subscription.tag.as_bytes());
             self.expiries.set(id, subscription.expires_at, None);
             self.by_resource.remove(&(subscription.resource, id));

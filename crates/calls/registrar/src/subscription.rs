@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use tandem_model::{Account, AccountId};
+use tandem_model::{Account, AccountId, ProjectId};
 use tandem_sip_proto::{
     Dialog, Endpoint, Flow, HeaderName, Message, Method, OutgoingRequest, Reply, ServerTx,
 };
@@ -22,6 +22,8 @@ pub struct Subscription {
     pub subscriber: AccountId,
     /// The watched account.
     pub resource: AccountId,
+    /// The project of both accounts, once the notifier has accepted the subscription.
+    pub(crate) project: ProjectId,
     credentials_hash: u64,
     dialog: Dialog,
     flow: Flow,
@@ -68,6 +70,7 @@ impl Subscription {
         Ok(Self {
             subscriber: subscriber.id.clone(),
             resource: resource.id.clone(),
+            project: ProjectId::DEFAULT,
             credentials_hash: subscriber.spec.credentials_hash(),
             dialog,
             flow,

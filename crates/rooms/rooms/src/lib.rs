@@ -50,9 +50,9 @@ pub use tandem_room::{
     UnknownTrack,
 };
 pub use tandem_rtc_io::{
-    Answer, Budget, Channel, Description, MediaKind, Offer, OfferedTrack, Offerer, OpusOptions,
-    PROBE_TIMEOUT, PeerCommand, PeerEvent, PeerEvents, PeerId, Quality, ReceiverReport,
-    RelayedEvent, RoomKey, Rtc, RtcConfig, RtcOwner, Speaker, TrackHeader, Uplink,
+    Answer, Budget, Channel, Description, MAX_PEERS, MediaKind, Offer, OfferedTrack, Offerer,
+    OpusOptions, PROBE_TIMEOUT, PeerCommand, PeerEvent, PeerEvents, PeerId, Quality,
+    ReceiverReport, RelayedEvent, RoomKey, Rtc, RtcConfig, RtcOwner, Speaker, TrackHeader, Uplink,
     start as start_rtc,
 };
 pub use tandem_rtp_io::{NoSession, Relay, RelayKeys, RelaySession};

@@ -77,7 +77,7 @@ impl Capture {
     /// Marks the beginning of a call in the gateway. Calls are kept longer than other messages, and live calls longest.
     pub fn begin(&self, sip_call_id: &[u8], project: ProjectId) {
         let mut store = self.store();
-        store.begin_call(sip_call_id);
+        store.begin_call(sip_call_id, project);
         store.claim(sip_call_id, project);
         drop(store);
         if let Some(hep) = &self.0.hep {

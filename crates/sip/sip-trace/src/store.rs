@@ -6,6 +6,7 @@ use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
 
 use ahash::RandomState;
+use tandem_limits::ProjectShares;
 use tandem_model::ProjectId;
 use tandem_sip_proto::Flow;
 
@@ -15,6 +16,8 @@ use crate::call_trace::CallTrace;
 
 /// The most live calls to skip in the search for a record to drop.
 const MAX_SKIPPED: usize = 64;
+/// The calls of small projects are skipped for longer, so that even a live call of a large project goes before them.
+const MAX_SKIPPED_OF_SMALL: usize = 4 * MAX_SKIPPED;
 /// The most records to drop for one message. If that is not enough, the message is not recorded.
 const MAX_DROPPED_AT_ONCE: usize = 64;
 /// The most dropped traces that keep their memory for the next `Call-ID`.
@@ -64,6 +67,7 @@ pub(crate) struct Store {
     spare: Vec<u32>,
     /// Traces of the gateway's calls, oldest first.
     calls: VecDeque<TraceRef>,
+    calls_by_project: ProjectShares,
     /// Traces of other messages, oldest first.
     others: VecDeque<TraceRef>,
     /// Usage by traces outside the gateway's calls.
@@ -77,6 +81,8 @@ pub(crate) struct Store {
 struct TraceRef {
     trace: u32,
     generation: u32,
+    /// The project for which a call counts.
+    project: ProjectId,
 }
 
 /// Memory taken by traces.
@@ -123,6 +129,7 @@ impl Store {
             free: Vec::new(),
             spare: Vec::new(),
             calls: VecDeque::new(),
+            calls_by_project: ProjectShares::default(),
             others: VecDeque::new(),
             usage_of_others: Usage::default(),
             index_octets: 0,
@@ -214,7 +221,7 @@ impl Store {
     }
 
     /// Marks a trace as a live call of the gateway.
-    pub(crate) fn begin_call(&mut self, call_id: &[u8]) {
+    pub(crate) fn begin_call(&mut self, call_id: &[u8], project: ProjectId) {
         // A peer may try a refused `Call-ID` again, and be admitted after a change of the catalog.
         if let Some(index) = self.by_call_id.get(call_id) {
             self.traces[*index as usize].is_withheld = false;
@@ -227,7 +234,9 @@ impl Store {
         if !trace.is_call {
             trace.is_call = true;
             self.usage_of_others.subtract(Usage::of(trace));
+            self.calls_by_project.add(project);
             self.calls.push_back(TraceRef {
+                project,
                 trace: *index,
                 generation: trace.generation,
             });
@@ -291,20 +300,27 @@ impl Store {
         self.others.push_back(TraceRef {
             trace: index,
             generation,
+            project: ProjectId::DEFAULT,
         });
         index
     }
 
     /// Drops one trace other than `spared`. Messages outside calls go first if they exceed their share, then ended
-    /// calls, and live calls last.
+    /// calls, and live calls last. Projects with few traces are spared.
     fn forget_one(&mut self, spared: Option<u32>) {
         let is_call = !self.exceeds_share_of_others() && !self.calls.is_empty();
-        for skipped in 0..=MAX_SKIPPED {
+        for skipped in 0..=MAX_SKIPPED_OF_SMALL {
             let Some(trace_ref) = self.pop_oldest(is_call) else {
                 return;
             };
             let trace = &mut self.traces[trace_ref.trace as usize];
-            if spared == Some(trace_ref.trace) || (trace.is_live && skipped < MAX_SKIPPED) {
+            let is_small = is_call && self.calls_by_project.is_small(trace_ref.project);
+            let is_skipped = if is_small {
+                skipped < MAX_SKIPPED_OF_SMALL
+            } else {
+                trace.is_live && skipped < MAX_SKIPPED
+            };
+            if spared == Some(trace_ref.trace) || is_skipped {
                 let queue = if is_call {
                     &mut self.calls
                 } else {
@@ -323,7 +339,9 @@ impl Store {
                 self.free.push(trace_ref.trace);
             }
             self.index_octets = self.index_octets + trace.size() - before.index;
-            if !is_call {
+            if is_call {
+                self.calls_by_project.remove(trace_ref.project);
+            } else {
                 self.usage_of_others.subtract(before);
             }
             return;
@@ -371,9 +389,25 @@ mod tests {
             ..Bounds::default()
         });
         for call_id in (0..1_000_u32).map(u32::to_be_bytes) {
-            store.begin_call(&call_id);
+            store.begin_call(&call_id, ProjectId::DEFAULT);
             store.end_call(&call_id);
         }
         assert!(store.others.len() <= 20);
+    }
+
+    #[test]
+    fn calls_of_one_project_displace_no_other_traces() {
+        let [ann, bob] = [1, 2].map(ProjectId::from_random);
+        let mut store = Store::new(Bounds {
+            calls: 10,
+            ..Bounds::default()
+        });
+        store.begin_call(b"ann", ann);
+        store.end_call(b"ann");
+        for call_id in (0..100_u32).map(u32::to_be_bytes) {
+            store.begin_call(&call_id, bob);
+        }
+        assert!(store.get(b"ann").is_some());
+        assert_eq!(store.held().0, 10);
     }
 }

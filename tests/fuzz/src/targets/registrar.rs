@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 use std::time::Instant;
 
-use tandem_model::{Account, AccountId, AccountSpec, Revision, Stamps, Timestamp};
+use tandem_model::{Account, AccountId, AccountSpec, ProjectId, Revision, Stamps, Timestamp};
 use tandem_registrar::{LocationService, Notifier, Policy, Presence, Register, Subscription};
 use tandem_sip_proto::{
     Dialog, Endpoint, EndpointConfig, Flow, KeepAlive, Limits, Message, NameAddr, RefusedNetworks,
@@ -50,7 +50,14 @@ pub(super) fn run(octets: &[u8]) {
         let mut notifier = Notifier::default();
         let now = Instant::now();
         let mut endpoint = Endpoint::new(EndpointConfig::default());
-        let _ = notifier.subscribe(subscription, &message, ServerTx(0), &mut endpoint, now);
+        let _ = notifier.subscribe(
+            ProjectId::DEFAULT,
+            subscription,
+            &message,
+            ServerTx(0),
+            &mut endpoint,
+            now,
+        );
         notifier.notify(0, |_| Ok(Presence::default()), &mut endpoint, now);
         assert!(endpoint.poll_transmit().is_some());
     }

@@ -135,8 +135,9 @@ impl Phones {
                 .with_locations(|locations| locations.cursor());
             own.due_at = Some(now + POLL_INTERVAL);
         }
+        let project = project::of_phone(request, &self.services.plane);
         own.notifier
-            .subscribe(subscription, request, tx, endpoint, now)
+            .subscribe(project, subscription, request, tx, endpoint, now)
     }
 
     pub(super) fn subscriptions_due(&mut self, endpoint: &mut Endpoint, now: Instant) {

@@ -1,5 +1,6 @@
 use std::time::{Duration, Instant};
 
+use tandem_model::ProjectId;
 use tandem_sip_proto::{Dialog, Endpoint, EndpointConfig, ServerTx};
 
 use super::*;
@@ -30,6 +31,7 @@ impl Rig {
                 .unwrap();
         self.notifier
             .subscribe(
+                ProjectId::DEFAULT,
                 subscription,
                 &message,
                 ServerTx(0),

@@ -43,9 +43,10 @@ use tandem_api_base::revoked_tokens::is_revoked;
 use tandem_api_base::rooms::check_room_limit;
 use tandem_control_plane::ControlPlane;
 use tandem_model::{ReasonCode, Residency, Role, RoomName};
+use tandem_pools::{Permit, Pool, PoolKind};
 use tandem_rooms::{
-    Client, ClientFeatures, Cluster, EntryNode, Join, JoinError, ParticipantInfo, ParticipantKind,
-    ParticipantSink, PeerId, Replaces, Rtc,
+    Client, ClientFeatures, Cluster, EntryNode, Join, JoinError, MAX_PEERS, ParticipantInfo,
+    ParticipantKind, ParticipantSink, PeerId, Replaces, Rtc,
 };
 use tandem_tasks::CancellationToken;
 use tandem_tasks::lock;
@@ -104,6 +105,7 @@ pub(crate) struct Signal {
     stopping: CancellationToken,
     sessions: Arc<Mutex<HashMap<Box<str>, RunningSession>>>,
     budgets: Arc<Budgets>,
+    connections: Pool,
 }
 
 /// A valid request of a client that is within its budgets.
@@ -179,6 +181,7 @@ impl Signal {
             stopping,
             sessions: Arc::default(),
             budgets: Arc::new(Budgets::new()),
+            connections: Pool::new(PoolKind::WebrtcConnections, MAX_PEERS),
         };
         (signal, SignalOwner(inbox))
     }
@@ -336,6 +339,24 @@ impl Signal {
         Err((StatusCode::FORBIDDEN, text))
     }
 
+    /// Counts the WebRTC connections of a client for its project.
+    fn acquire_connections(
+        &self,
+        joiner: &Joiner,
+        request: &ClientRequest,
+    ) -> Result<Vec<Permit>, Refusal> {
+        let owner = joiner.room.project().pool_owner(&joiner.identity);
+        let count = if request.has_two_connections { 2 } else { 1 };
+        (0..count)
+            .map(|_| self.connections.try_acquire(&owner))
+            .collect::<Option<_>>()
+            .ok_or_else(|| {
+                let text =
+                    "this node has no more WebRTC connections for this project: try again later";
+                (StatusCode::SERVICE_UNAVAILABLE, text.to_owned())
+            })
+    }
+
     /// Joins a client to a room of this node.
     fn join(
         &self,
@@ -355,6 +376,7 @@ impl Signal {
             let text = "this node has no rooms, and no other node answers";
             return Err((StatusCode::SERVICE_UNAVAILABLE, text.to_owned()));
         };
+        let permits = self.acquire_connections(&joiner, &request)?;
         let (events, inbox) = mpsc::channel(EVENT_BOUND);
         let sink = Arc::new(EventSink::new(events.clone()));
         let open = |offerer| match &media_node {
@@ -413,6 +435,7 @@ impl Signal {
             watchdog: Watchdog::new(),
             has_other_nodes: self.rooms.has_other_nodes(),
             allowance,
+            _permits: permits,
         })
     }
 

@@ -17,6 +17,7 @@ use prost::Message as _;
 use tandem_api_base::keys::KeyLease;
 use tandem_api_base::messages::to_wire::{departed, disconnect_reason, participant, room};
 use tandem_model::{RoomSid, TrackId};
+use tandem_pools::Permit;
 use tandem_rooms::{
     Channel, Departure, Offerer, ParticipantHandle, ParticipantInfo, ParticipantKind, PeerCommand,
     PeerEvent, PeerId, Quality, RoomInfo, RoomUpdate, Rooms, Rtc, Sender,
@@ -95,6 +96,8 @@ pub(crate) struct Session {
     /// Whether another node could continue the room if this one fell silent.
     pub(super) has_other_nodes: bool,
     pub(super) allowance: Allowance,
+    /// Count its connections for its project.
+    pub(super) _permits: Vec<Permit>,
 }
 
 /// The connections of a client.
