@@ -206,9 +206,14 @@ impl Records {
     pub async fn to_replay(
         &self,
         context: &Context,
+        projects: ProjectScope,
         since: Option<Timestamp>,
     ) -> (Vec<StoredCall>, Vec<String>) {
-        let live = self.plane.calls().list(CallFilter::Live, usize::MAX);
+        let live = self
+            .plane
+            .calls()
+            .of_projects(projects)
+            .list(CallFilter::Live, usize::MAX);
         let mut calls: Vec<_> = live.into_iter().map(|record| self.own(record)).collect();
         let mut problems = Vec::new();
         let answering = self.others.origins().await;
@@ -225,7 +230,7 @@ impl Records {
             let mut reader = self.store.reader(*scope).await;
             for table in Table::ALL {
                 let mut found = reader
-                    .search(Search::new(table, &query, None, MAX_REPLAYED))
+                    .search_in(projects, Search::new(table, &query, None, MAX_REPLAYED))
                     .await;
                 if *scope == Scope::Node {
                     found.retain(|call| !answering.contains(&call.origin));

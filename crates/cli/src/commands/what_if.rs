@@ -30,6 +30,8 @@ const COLUMNS: &[Column<ChangedCall>] = &[
         change(call, |routing| vec![&routing.room_name])
     }),
 ];
+/// Shown only if a listed call belongs to another project than the default one.
+const PROJECT: Column<ChangedCall> = ("PROJECT", |call| Cell::text(&call.project));
 const WIDE: &[Column<ChangedCall>] = &[
     ("RULE", |call| {
         change(call, |routing| vec![&routing.rule_name, &routing.rule_id])
@@ -114,7 +116,11 @@ fn render(report: &WhatIfResponse, output: &Output) -> String {
     if calls.is_empty() {
         return summary;
     }
-    let mut text = format!("{}\n{summary}", output.table(COLUMNS, WIDE, calls));
+    let mut columns = COLUMNS.to_vec();
+    if calls.iter().any(|call| !call.project.is_empty()) {
+        columns.insert(1, PROJECT);
+    }
+    let mut text = format!("{}\n{summary}", output.table(&columns, WIDE, calls));
     if *changed as usize != calls.len() {
         text += &format!(
             "The latest {} are listed; --limit shows more.\n",

@@ -10,14 +10,33 @@ use tandem_api_base::context::Context;
 use tandem_api_base::{ApiError, Outcome};
 use tandem_api_calls::hidden_numbers::hides_numbers;
 use tandem_dispatch::{
-    Attempt, HiddenParty, PseudonymKey, Routed, Routing, asks_for_privacy, asserted_attributes,
-    entry, header_attributes, header_rules, residency,
+    Attempt, CallNumbers, HiddenParty, Invite, PseudonymKey, RequestUris, Routed, Routing,
+    asks_for_privacy, asserted_attributes, entry, header_attributes, header_rules, residency,
 };
-use tandem_model::{Account, CallId, IdSuffix, ReasonCode, Residency, Revision};
+use tandem_model::{Account, CallId, IdSuffix, PhoneNumber, ReasonCode, Residency, Revision};
 use tandem_wire::admin as wire;
 
 use super::numbers::{reading_text, requested_user};
 use super::{ExplainService, from_wire, to_wire};
+
+/// The project that gets the call of a dry run.
+pub(super) struct Target {
+    routing: Routing,
+    /// `None` if the numbers are still to be read with `routing`.
+    numbers: Option<CallNumbers<'static>>,
+    /// Whether the trunks of other projects admit the call too, with other credentials.
+    is_provisional: bool,
+}
+
+impl Target {
+    fn new(routing: Routing) -> Self {
+        Self {
+            routing,
+            numbers: None,
+            is_provisional: false,
+        }
+    }
+}
 
 impl ExplainService {
     pub(crate) async fn explain(
@@ -35,22 +54,78 @@ impl ExplainService {
         if !request.call_id.is_empty() {
             return Ok(self.explain_call(context, &request).await?.into());
         }
-        let routing = self.routing_at(request.revision.map(Revision)).await?;
+        let revision = request.revision.map(Revision);
+        let routing = self.routing_at(revision).await?;
+        let caller = context.caller.clone();
+        let draft = request.draft.take();
+        let described = request.clone();
+        let mut target = on_blocking_thread(self, move |this| {
+            this.target(this.drafted(&routing, draft)?, &described, &caller)
+        })
+        .await??;
+        if let Some(revision) = revision {
+            target = self.rewound(target, revision).await?;
+        }
         let caller = context.caller.clone();
         on_blocking_thread(self, move |this| {
-            let routing = this.drafted(&routing, request.draft.take())?;
-            Ok(this.dry_run(&routing, &request, &caller)?.into())
+            Ok(this.dry_run(&target, &request, &caller)?.into())
         })
         .await?
     }
 
-    pub(super) fn dry_run(
+    /// Finds the project as a live call does, if the caller may see all. Other callers stay in `own`, the routing of their
+    /// project, so that they learn nothing about the numbers of others.
+    pub(super) fn target(
         &self,
-        routing: &Routing,
+        own: Routing,
         request: &wire::ExplainRequest,
         caller: &Caller,
-    ) -> Result<wire::ExplainResponse, ApiError> {
-        let account = account(routing, &request.account)?;
+    ) -> Result<Target, ApiError> {
+        if !self.covers_all_projects(caller) {
+            return Ok(Target::new(own));
+        }
+        let cluster = self.plane.cluster_routing().updated(own);
+        let uris = RequestUris::from_request_uri(&request.request_uri);
+        if !request.account.is_empty() {
+            let projects = cluster.root().projects();
+            let project = uris
+                .project(projects)
+                .unwrap_or_else(|| projects.of_object(&request.account));
+            return Ok(Target::new(cluster.of_project(project)));
+        }
+        let call = self.described_call(request, None)?;
+        let recipient = with_invite(request, &call, |invite| cluster.recipient(invite));
+        Ok(Target {
+            routing: cluster.of_project(recipient.project),
+            numbers: Some(recipient.numbers),
+            is_provisional: recipient.is_provisional,
+        })
+    }
+
+    /// Gives another project its trunks and rules of a past revision. Each project has its own history, so the default
+    /// project's past catalog still has the present objects of the others.
+    async fn rewound(&self, target: Target, revision: Revision) -> Result<Target, ApiError> {
+        let project = target.routing.catalog().project_id();
+        if project == self.plane.project() {
+            return Ok(target);
+        }
+        let past = self.plane.of_project(project).catalog_at(revision).await?;
+        on_blocking_thread(self, move |_| {
+            let present = target.routing.catalog();
+            Target::new(
+                target
+                    .routing
+                    .with_catalog(present.assuming(&present.inbound_changes_to(&past))),
+            )
+        })
+        .await
+    }
+
+    fn described_call<'a>(
+        &self,
+        request: &'a wire::ExplainRequest,
+        account: Option<&'a Account>,
+    ) -> Result<Attempt<'a>, ApiError> {
         let call = Attempt {
             called: &request.to,
             caller: account.map_or(&request.from, |account| account.spec.caller_id()),
@@ -62,13 +137,30 @@ impl ExplainService {
         };
         from_wire::number("to", call.called)?;
         from_wire::number("from", call.caller)?;
-        let requested = requested_user(&request.request_uri);
-        let numbers = routing.read_numbers(&call, &requested);
+        Ok(call)
+    }
+
+    pub(super) fn dry_run(
+        &self,
+        target: &Target,
+        request: &wire::ExplainRequest,
+        caller: &Caller,
+    ) -> Result<wire::ExplainResponse, ApiError> {
+        let routing = &target.routing;
+        let account = account(routing, &request.account)?;
+        let call = self.described_call(request, account)?;
+        let numbers = target.numbers.clone().unwrap_or_else(|| {
+            with_invite(request, &call, |invite| {
+                routing.matcher().read_invite(invite).into_owned()
+            })
+        });
         let reading = reading_text(&call, &numbers);
         let call = numbers.of(&call);
         let routed = routing.route(&call, |_| request.authenticated);
         let mut answer = to_wire::explanation(&routed, routing.explain(&call, &routed));
         answer.cause.insert_str(0, &reading);
+        answer.cause += project_text(target, &call, &routed);
+        answer.project = self.project_field(routing.catalog().project_id());
         answer.sip_account_id = call.account.map(ToString::to_string).unwrap_or_default();
         // The real pseudonym of a number would confirm a guess at a hidden caller.
         let key = &if hides_numbers(caller) {
@@ -80,6 +172,38 @@ impl ExplainService {
         let residency = residency::of_decision(&routed.decision, account, routing.catalog());
         add_residency(&mut answer, residency);
         Ok(answer)
+    }
+}
+
+/// Calls `read` with the INVITE that a request describes.
+fn with_invite<T>(
+    request: &wire::ExplainRequest,
+    call: &Attempt<'_>,
+    read: impl FnOnce(&Invite<'_>) -> T,
+) -> T {
+    let fields: Vec<_> = fields(request).collect();
+    read(&Invite {
+        call: *call,
+        requested: &requested_user(&request.request_uri),
+        uris: RequestUris::from_request_uri(&request.request_uri),
+        fields: &fields,
+    })
+}
+
+/// A sentence on what else a live call needs to reach the project; empty if its number is enough.
+fn project_text(target: &Target, call: &Attempt<'_>, routed: &Routed) -> &'static str {
+    let catalog = target.routing.catalog();
+    let is_unowned = call.account.is_none()
+        && routed
+            .trunk()
+            .is_some_and(|trunk| trunk.spec.numbers.is_empty())
+        && !catalog.has_reserved(&PhoneNumber::new(call.called));
+    if target.is_provisional {
+        " Other projects list this extension too, so the user in the credentials chooses the project."
+    } else if is_unowned && catalog.project().is_some() {
+        " The number is not reserved for this project, so the peer must call the project's domain or a Contact that it has registered."
+    } else {
+        ""
     }
 }
 

@@ -21,6 +21,7 @@ mod replay;
 mod to_wire;
 mod what_if;
 
+use tandem_api_base::auth::Caller;
 use tandem_api_base::blocking::on_blocking_thread;
 use tandem_api_base::commands::Commands;
 use tandem_api_base::forward::Forwarder;
@@ -28,7 +29,7 @@ use tandem_api_base::{ApiError, Handles};
 use tandem_api_calls::records::Records;
 use tandem_control_plane::ControlPlane;
 use tandem_dispatch::Routing;
-use tandem_model::Revision;
+use tandem_model::{ProjectId, Revision};
 use tandem_wire::admin as wire;
 
 use crate::objects::draft::DraftPlanner;
@@ -51,6 +52,24 @@ impl ExplainService {
             forwarder: handles.forwarder.clone(),
             planner: DraftPlanner::new(handles),
             records,
+        }
+    }
+
+    fn has_projects(&self) -> bool {
+        !self.plane.cluster_routing().root().projects().is_empty()
+    }
+
+    /// Whether a request covers other projects too: it does for an operator who acts in the default project.
+    fn covers_all_projects(&self, caller: &Caller) -> bool {
+        self.plane.project().is_default() && caller.is_operator() && self.has_projects()
+    }
+
+    /// The `project` of an explanation; empty in a cluster without projects.
+    fn project_field(&self, project: ProjectId) -> String {
+        if self.has_projects() {
+            project.to_string()
+        } else {
+            String::new()
         }
     }
 

@@ -125,7 +125,8 @@ impl ExplainService {
     ) -> Option<wire::ExplainResponse> {
         let request =
             Evidence::read(self.records.unrecorded(caller)?, sip_call_id).challenged_call()?;
-        let mut answer = self.dry_run(&self.plane.routing(), &request, caller).ok()?;
+        let target = self.target(self.plane.routing(), &request, caller).ok()?;
+        let mut answer = self.dry_run(&target, &request, caller).ok()?;
         answer.cause.insert_str(
             0,
             "The peer did not answer the digest challenge. At the latest revision: ",
@@ -146,6 +147,7 @@ impl ExplainService {
         let routing = self.routing_at(revision).await.ok();
         on_blocking_thread(self, move |this| {
             let mut answer = general_explanation(&record);
+            answer.project = this.project_field(record.id.project());
             if let Some(routing) = routing {
                 this.add_routing(&mut answer, &record, &routing);
                 let evidence = Evidence::of(trace);

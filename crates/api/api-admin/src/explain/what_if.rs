@@ -5,17 +5,19 @@
 //! whose routing differs.
 
 use std::cmp::Reverse;
+use std::collections::BTreeMap;
 
 use tandem_api_base::auth::Grant;
 use tandem_api_base::blocking::on_blocking_thread;
 use tandem_api_base::context::Context;
 use tandem_api_base::messages::to_wire::timestamp;
+use tandem_api_base::projects::read_scope;
 use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_api_base::{Answer, ApiError, Outcome};
 use tandem_api_calls::call_to_wire::time;
 use tandem_call_store::StoredCall;
 use tandem_dispatch::Routing;
-use tandem_model::Revision;
+use tandem_model::{ProjectId, Revision};
 use tandem_wire::admin as wire;
 use tandem_wire::well_known::Timestamp;
 
@@ -38,6 +40,9 @@ impl ExplainService {
             let text = "draft is missing: send the objects to try, as for Apply";
             return Err(ApiError::invalid(text).with("field", "draft"));
         }
+        // The other nodes read this field, because a caller may have a lower role there.
+        request.all_projects |= !context.is_forwarded && self.covers_all_projects(&context.caller);
+        let projects = read_scope(&context.caller, request.all_projects)?;
         if context.is_forwarded {
             // The asking node may be ahead of this one.
             let wait_revision = request.revision.map(Revision);
@@ -63,7 +68,7 @@ impl ExplainService {
         };
         let (records, problems) = self
             .records
-            .to_replay(context, request.since.map(time))
+            .to_replay(context, projects, request.since.map(time))
             .await;
         let here = on_blocking_thread(self, move |this| {
             this.replay_all(&before, &after, records, limit)
@@ -89,6 +94,24 @@ impl ExplainService {
         Ok(Answer::at(revision, report))
     }
 
+    /// The routing of each project that has one of these calls, if the requester's project has the routing `own`.
+    fn routing_by_project(
+        &self,
+        own: &Routing,
+        calls: &[StoredCall],
+    ) -> BTreeMap<ProjectId, Routing> {
+        let mut found = BTreeMap::from([(self.plane.project(), own.clone())]);
+        if self.plane.project().is_default() {
+            let cluster = self.plane.cluster_routing().updated(own.clone());
+            for project in calls.iter().map(|call| call.record.id.project()) {
+                found
+                    .entry(project)
+                    .or_insert_with(|| cluster.of_project(project));
+            }
+        }
+        found
+    }
+
     fn replay_all(
         &self,
         before: &Routing,
@@ -101,10 +124,16 @@ impl ExplainService {
             revision: catalog.revision().0,
             ..wire::WhatIfResponse::default()
         };
+        let before = self.routing_by_project(before, &records);
+        let after = self.routing_by_project(after, &records);
         for StoredCall {
             record, node_id, ..
         } in records
         {
+            let project = record.id.project();
+            let Some((before, after)) = before.get(&project).zip(after.get(&project)) else {
+                continue;
+            };
             let started_at = Some(timestamp(record.times.started));
             report.replayed += 1;
             let (before, after) = self.replay(&record, before, after);
@@ -116,7 +145,7 @@ impl ExplainService {
             report.calls.push(wire::ChangedCall {
                 call_id: record.id.to_string(),
                 node_id,
-                project: record.id.project().to_field(),
+                project: project.to_field(),
                 started_at,
                 from: record.parties.from.as_str().to_owned(),
                 to: record.parties.to.as_str().to_owned(),

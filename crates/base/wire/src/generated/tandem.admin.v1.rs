@@ -962,6 +962,10 @@ pub struct WhatIfRequest {
     /// The revision that the draft is applied to and compared with. The latest one if absent.
     #[prost(uint64, optional, tag = "4")]
     pub revision: ::core::option::Option<u64>,
+    /// Also replays the calls of the other projects, which a change of a lent trunk affects. Always on for an admin who acts in
+    /// the default project, and rejected for everybody else.
+    #[prost(bool, tag = "5")]
+    pub all_projects: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct WhatIfResponse {

@@ -35727,6 +35727,9 @@ impl serde::Serialize for WhatIfRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.WhatIfRequest", len)?;
         struct_ser.serialize_field("draft", &self.draft)?;
         struct_ser.serialize_field("since", &self.since)?;
@@ -35737,6 +35740,9 @@ impl serde::Serialize for WhatIfRequest {
             #[allow(clippy::needless_borrow)]
             #[allow(clippy::needless_borrows_for_generic_args)]
             struct_ser.serialize_field("revision", ToString::to_string(&v).as_str())?;
+        }
+        if true {
+            struct_ser.serialize_field("all_projects", &self.all_projects)?;
         }
         struct_ser.end()
     }
@@ -35752,6 +35758,8 @@ impl<'de> serde::Deserialize<'de> for WhatIfRequest {
             "since",
             "limit",
             "revision",
+            "all_projects",
+            "allProjects",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -35760,6 +35768,7 @@ impl<'de> serde::Deserialize<'de> for WhatIfRequest {
             Since,
             Limit,
             Revision,
+            AllProjects,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -35786,6 +35795,7 @@ impl<'de> serde::Deserialize<'de> for WhatIfRequest {
                             "since" => Ok(GeneratedField::Since),
                             "limit" => Ok(GeneratedField::Limit),
                             "revision" => Ok(GeneratedField::Revision),
+                            "allProjects" | "all_projects" => Ok(GeneratedField::AllProjects),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -35809,6 +35819,7 @@ impl<'de> serde::Deserialize<'de> for WhatIfRequest {
                 let mut since__ = None;
                 let mut limit__ = None;
                 let mut revision__ = None;
+                let mut all_projects__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Draft => {
@@ -35839,6 +35850,12 @@ impl<'de> serde::Deserialize<'de> for WhatIfRequest {
                                 map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
                             ;
                         }
+                        GeneratedField::AllProjects => {
+                            if all_projects__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allProjects"));
+                            }
+                            all_projects__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -35849,6 +35866,7 @@ impl<'de> serde::Deserialize<'de> for WhatIfRequest {
                     since: since__,
                     limit: limit__.unwrap_or_default(),
                     revision: revision__,
+                    all_projects: all_projects__.unwrap_or_default(),
                 })
             }
         }

@@ -23,7 +23,9 @@ pub struct CallNumbers<'a> {
 }
 
 impl CallNumbers<'_> {
-    pub(crate) fn into_owned(self) -> CallNumbers<'static> {
+    /// Copies the numbers, so that they outlive the INVITE.
+    #[must_use]
+    pub fn into_owned(self) -> CallNumbers<'static> {
         CallNumbers {
             caller: self.caller.into_owned().into(),
             called: self.called.into_owned().into(),
@@ -59,7 +61,8 @@ impl Matcher {
     #[must_use]
     pub fn read_invite<'a>(&self, invite: &Invite<'a>) -> CallNumbers<'a> {
         let call = invite.call;
-        let Some(called) = self.called_in_header(&call, invite.fields) else {
+        let in_header = self.called_in_header(&call, invite.fields);
+        let Some(called) = in_header.filter(|_| call.account.is_none()) else {
             return self.read_numbers(&call, invite.requested);
         };
         self.read_numbers(
