@@ -3,6 +3,7 @@
 mod customer;
 mod every_method;
 mod failover;
+mod operator;
 
 use std::net::TcpStream;
 

@@ -9,13 +9,13 @@ use tandem_call_log::{
 };
 use tandem_call_store::{CallName, RecordingIndex, RecordingSearch, Scope, Search, Table};
 use tandem_model::{
-    CountryCode, PartyNumbers, PhoneNumber, PinInput, PinTag, ReasonCode, Region, Residency,
-    RoomName,
+    CountryCode, PartyNumbers, PhoneNumber, PinInput, PinTag, ProjectId, ProjectScope, ReasonCode,
+    Region, Residency, RoomName,
 };
 use tandem_sip_proto::{Flow, Transport};
 use tandem_sip_trace::{MediaFact, TraceEvent};
 use tandem_test_kit::{TIMEOUT, until_async};
-use tandem_wire::internal::StoredRecording;
+use tandem_wire::internal::{StatsRequest, StoredRecording};
 
 use crate::records::{call, failed, later, number_of, trunk};
 use crate::support::Node;
@@ -44,6 +44,7 @@ with_both_databases!(
     filters,
     pages_across_blocks,
     stats_of_a_trunk,
+    calls_and_stats_of_all_projects,
     abandoned_call_gets_an_estimated_end,
     outline_gives_way_to_the_open_call,
     guess_never_replaces_a_true_end,
@@ -656,4 +657,30 @@ async fn hostile_texts_are_stored(node: Node) {
         .find(CallName::Key(CallKey::SipCallId(&record.sip_call_id)))
         .await;
     assert_eq!(found.unwrap().record, record);
+}
+
+async fn calls_and_stats_of_all_projects(node: Node) {
+    let project = ProjectId::from_random(7);
+    let mut of_customer = call(2);
+    of_customer.id = of_customer.id.in_project(project);
+    node.end(&call(1));
+    node.end(&of_customer);
+    let mut reader = node.reader().await;
+    let search = Search::new(Table::Calls, &CallQuery::default(), None, 10);
+    assert_eq!(reader.search(search.clone()).await.len(), 1);
+    assert_eq!(reader.search_in(ProjectScope::All, search).await.len(), 2);
+
+    let request = StatsRequest {
+        dimension: "region".to_owned(),
+        until_unix_seconds: u32::MAX.into(),
+        all_projects: true,
+        ..StatsRequest::default()
+    };
+    let keys: Vec<_> = reader
+        .stats(request)
+        .await
+        .into_iter()
+        .map(|row| row.key)
+        .collect();
+    assert_eq!(keys, ["eu".to_owned(), format!("{project}/eu")]);
 }
