@@ -208,6 +208,11 @@ const GROUPS: &[Group] = &[
                 "A minute of attacks beside 20 ordinary rooms; needs two idle cores",
             ),
             Task::script(
+                "long projects",
+                "tests/projects/under-attack",
+                "Two minutes of attacks by one project beside another, on a disk of 500 MB; needs two idle cores",
+            ),
+            Task::script(
                 "long codecs",
                 "tests/sdks/codecs",
                 "Firefox and Pipecat hear callers in each codec",

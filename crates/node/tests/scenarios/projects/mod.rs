@@ -1,5 +1,6 @@
 //! Several projects in one cluster.
 
+mod catalog_budgets;
 mod customer;
 mod every_method;
 mod failover;
