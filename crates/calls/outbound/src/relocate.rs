@@ -36,6 +36,11 @@ pub enum MoveError {
     /// The new room is full.
     #[error("the destination room has its maximum number of participants")]
     Full,
+    /// The project has no space for the participant's metadata in the new room.
+    #[error(
+        "the metadata in the project's rooms would exceed metadata_megabytes: shorten it, or ask the operator"
+    )]
+    MetadataLimit,
     /// The call must stay in its regions, or a call in the new room must.
     #[error("the call, or one in the destination room, would be heard outside its regions")]
     OutsideRegions,

@@ -40,6 +40,20 @@ pub struct SavedRoom {
 }
 
 impl SavedRoom {
+    /// The bytes of the texts that applications have chosen. No encoding of the room is shorter.
+    #[must_use]
+    pub fn text_len(&self) -> usize {
+        let of_agents = self.dispatches.iter().flat_map(|dispatch| {
+            let agent = &dispatch.agent;
+            agent
+                .attributes
+                .iter()
+                .map(|(name, value)| name.len() + value.len())
+                .chain([agent.agent_name.len(), agent.metadata.len()])
+        });
+        self.config.metadata.len() + of_agents.sum::<usize>()
+    }
+
     /// The part that the agent of a job may know: that job and its dispatch. `None` if the room has no such job.
     #[must_use]
     pub fn for_agent(&self, job: &str) -> Option<Self> {

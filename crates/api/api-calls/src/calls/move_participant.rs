@@ -136,7 +136,7 @@ fn failed(error: MoveError) -> ApiError {
         MoveError::NotEstablished | MoveError::CallGone | MoveError::OutsideRegions => {
             Code::FailedPrecondition
         }
-        MoveError::Full => Code::ResourceExhausted,
+        MoveError::Full | MoveError::MetadataLimit => Code::ResourceExhausted,
     };
     ApiError::new(code, format!("{PREFIX}{error}"))
 }

@@ -249,9 +249,12 @@ fn dtls_keys(keys: &DtlsKeys) -> wire::SavedDtlsKeys {
 }
 
 fn room_state(room: &SavedRoom) -> Bytes {
-    let octets = encode_room(room);
-    if octets.len() <= MAX_ROOM_STATE_LEN {
-        return octets;
+    // Encoding megabytes for each call would hold up the SIP thread.
+    if room.text_len() <= MAX_ROOM_STATE_LEN {
+        let octets = encode_room(room);
+        if octets.len() <= MAX_ROOM_STATE_LEN {
+            return octets;
+        }
     }
     tracing::debug!(room = %room.sid, "a room is too large for the copies of its calls");
     if room.halted_recordings.is_empty() {

@@ -180,7 +180,9 @@ pub enum ScriptError {
     #[error("the call is being recorded: stop that recording first")]
     AlreadyRecorded,
     /// The recording could not begin.
-    #[error("the node cannot record now: look into its log")]
+    #[error(
+        "the node cannot record now: look at the notices in the call's record, or into the node's log"
+    )]
     RecordingFailed,
     /// No callee of a `<Dial>` can be called.
     #[error(

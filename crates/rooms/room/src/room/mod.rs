@@ -439,14 +439,19 @@ impl Room {
     /// The settings with which another node can create this room again, without agents that must not restart.
     #[must_use]
     pub fn config(&self) -> RoomConfig {
-        let info = self.info();
+        RoomConfig {
+            agents: self.dispatches.repeatable_agents(),
+            ..self.config_without_agents()
+        }
+    }
 
+    fn config_without_agents(&self) -> RoomConfig {
+        let info = self.info();
         RoomConfig {
             empty_timeout_s: info.empty_timeout_s,
             departure_timeout_s: info.departure_timeout_s,
             max_participants: info.max_participants,
             metadata: info.metadata,
-            agents: self.dispatches.repeatable_agents(),
             egress: self.egress.clone(),
             ..RoomConfig::default()
         }

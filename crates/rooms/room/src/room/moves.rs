@@ -25,10 +25,7 @@ impl Room {
         SavedRoom {
             sid: self.sid.clone(),
             created_at: self.created_at,
-            config: RoomConfig {
-                agents: Vec::new(),
-                ..self.config()
-            },
+            config: self.config_without_agents(),
             residency,
             dispatches: self.dispatches.all().to_vec(),
             jobs: self.dispatches.jobs().to_vec(),

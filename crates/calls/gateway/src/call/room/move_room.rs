@@ -170,10 +170,9 @@ fn change_room(
             });
             RoomParticipant::Local(joined.handle)
         }
+        Entering::Now(Err(JoinError::MetadataLimit(_))) => return Err(MoveError::MetadataLimit),
         Entering::Now(Err(JoinError::OutsideResidency)) => return Err(MoveError::OutsideRegions),
-        Entering::Now(Err(
-            JoinError::Full { .. } | JoinError::IdentityTaken | JoinError::MetadataLimit(_),
-        )) => {
+        Entering::Now(Err(JoinError::Full { .. } | JoinError::IdentityTaken)) => {
             return Err(MoveError::Full);
         }
         Entering::Later(handle) => {
