@@ -64,6 +64,13 @@ kinds! {
         "API requests", "The source within a project, the API key, and the project", "Their `requests_per_second`", "429";
         "API connections", "The source, and the API key if it has a limit", "Half of the open files", "The oldest of the largest source is closed";
         "Rooms, and their names in the directory", "The project, within its `rooms`", "262,144 names", "429";
+        "Metadata and attributes in rooms", "The project, within its `metadata_megabytes`", "No common limit", "429, or `metadata-limit`";
+        "Webhook events before their conversion", "The project; in the default project, the room", "256 MiB", "The newest of the largest owner are dropped";
+        "Stored webhook events, and their replicas", "The project, within its `webhook_megabytes`, and in it the room", "A share of the free disk space", "The event is dropped, and listed as failed";
+        "Webhook requests", "The receiver and its project", "32 for a receiver; only one once a customer has 64", "The request waits";
+        "Recordings in progress", "The project, within its `concurrent_recordings`", "4,096", "429, or `recording-limit`; 503 at a full node";
+        "Recordings on disk", "The project, within its `recording_megabytes`", "A share of the free disk space", "429, or `recording-limit`";
+        "Uploads to the buckets of requests", "The project; in the default project, the server", "8 for each owner, and 256 MiB", "The upload waits";
         "Agent workers", "The project, within its `workers`", "4,096 in the cluster", "The connection is closed";
         "Caches of DNS answers, tokens and prompts", "None", "Fixed", "The entry is fetched or computed again";
         "Agents with metrics of their own", "None", "100", "The label is `other`";

@@ -4,6 +4,7 @@ mod catalog_budgets;
 mod customer;
 mod every_method;
 mod failover;
+mod media;
 mod operator;
 
 use std::net::TcpStream;

@@ -9,7 +9,7 @@
 
 use std::time::Instant;
 
-use tandem_model::{Attributes, BRIDGE_ATTRIBUTE, JobId, ParticipantSid, Residency, RoomConfig};
+use tandem_model::{Attributes, BRIDGE_ATTRIBUTE, JobId, ParticipantSid, Residency};
 
 use super::Room;
 use crate::participant::Participant;
