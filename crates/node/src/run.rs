@@ -29,7 +29,7 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, bail};
 use sd_notify::NotifyState;
 use tandem_api::{Backends, Listeners, Options, Running};
-use tandem_gateway::{Callbacks, Recordings, Services};
+use tandem_gateway::{Callbacks, DestinationGuard, Recordings, Services};
 use tandem_membership::enrolment::JoinError;
 use tandem_node::certificates::{Reloader, reload};
 use tandem_node::config::{Config, Threads, sections, warnings};
@@ -279,6 +279,7 @@ impl Node {
                 base_url: outputs.recorder.base_url().into(),
             }),
             capture: capture.handle().clone(),
+            guard: DestinationGuard::new(state.plane().clone(), refused_networks(config)),
             refused: refused_networks(config).with_own_ports(api_ports),
         };
         let signalling = Signalling::start(

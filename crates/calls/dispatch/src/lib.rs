@@ -15,6 +15,7 @@ mod built_in;
 mod candidate;
 mod circuit_breaker;
 mod considered;
+pub mod destinations;
 pub mod emergency;
 mod entry;
 pub mod explain;

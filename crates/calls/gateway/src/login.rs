@@ -4,6 +4,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use tandem_control_plane::Vault;
+use tandem_dispatch::destinations::host_and_port;
 use tandem_model::{Auth, InboundTrunk, ProjectId};
 use tandem_outbound::OutboundRequest;
 use tandem_sip_proto::Message;
@@ -11,7 +12,7 @@ use tandem_sip_proto::digest::Login;
 
 use crate::services::Services;
 use crate::shared::Shared;
-use crate::sip::next_hop::{host_and_port, is_at_trunk};
+use crate::sip::next_hop::is_at_trunk;
 
 impl CallSource {
     pub(crate) fn new(project: ProjectId, trunk: Option<Arc<InboundTrunk>>, peer: IpAddr) -> Self {

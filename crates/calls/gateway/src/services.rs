@@ -25,6 +25,7 @@ use tandem_streams::Streams;
 use tandem_usage::Usage;
 
 use crate::callbacks::Callbacks;
+use crate::guard::DestinationGuard;
 use crate::record::{repair, steps};
 use crate::sip::dialog_tags::DialogTags;
 
@@ -63,6 +64,8 @@ pub struct Services {
     pub capture: Capture,
     /// Networks that a peer cannot make this node send to.
     pub refused: RefusedNetworks,
+    /// Decides where projects may send SIP.
+    pub guard: DestinationGuard,
 }
 
 /// The node's recorder, and the server of its files.

@@ -9,7 +9,8 @@ use tandem_catalog::{Actor, Command};
 use tandem_control_plane::{Config, ControlPlane, ControlPlaneOwner, Vault};
 use tandem_failover_io::Replication;
 use tandem_gateway::{
-    AnswerPolicy, Callbacks, Gateway, GatewayCommand, GatewayConfig, MediaEventForwarder, Services,
+    AnswerPolicy, Callbacks, DestinationGuard, Gateway, GatewayCommand, GatewayConfig,
+    MediaEventForwarder, Services,
 };
 use tandem_http_client::Networks;
 use tandem_membership::nodes::Nodes;
@@ -103,6 +104,7 @@ impl Node {
             tasks,
         ));
         let services = Services {
+            guard: DestinationGuard::new(plane.clone(), RefusedNetworks::default()),
             prompts: tandem_prompts::Prompts::new(callbacks.http().clone(), None),
             recordings: None,
             callbacks,

@@ -302,6 +302,7 @@ mod tests {
         let loopback = vec![defaults.http.listen.ip()];
         defaults.http.local_sites = Some(LocalSites::new(loopback, Vec::new(), Vec::new()));
         defaults.sip.refusals = Refusals::Detailed;
+        defaults.sip.outbound.allowed_networks = Network::loopback();
         defaults
             .sip
             .listeners

@@ -265,6 +265,7 @@ fn start_calling(
     Some(TrunkPlanner::start(
         Arc::clone(&services.nodes),
         Arc::clone(&services.outbound),
+        services.guard.clone(),
         resolver,
         command_sender,
     ))

@@ -173,6 +173,14 @@ impl Dialog {
         self.next_hop.reset();
     }
 
+    /// Applies [`RefusedNetworks::with_untrusted_source`] to a dialog that is pinned to its peer.
+    pub fn distrust_source(&mut self) {
+        self.refused = self
+            .refused
+            .clone()
+            .with_untrusted_source(self.flow.peer.ip());
+    }
+
     /// Sets the host name in Via and Contact. Dialogs of outgoing calls inherit it from the INVITE.
     #[must_use]
     pub fn with_host_name(self, host: HostName) -> Self {

@@ -83,9 +83,13 @@ impl RefusedNetworks {
             .any(|(network, is_refused)| !is_refused && network.contains(&ip))
     }
 
-    /// Also refuses this host.
+    /// Also refuses a source on the loopback, unless that is allowed. Such a source is a proxy beside this node, and the
+    /// other ports there are inner services, which a peer must not name in its Contact.
     #[must_use]
-    pub fn with_refused_host(self, ip: IpAddr) -> Self {
+    pub fn with_untrusted_source(self, ip: IpAddr) -> Self {
+        if !ip.to_canonical().is_loopback() || self.is_allowed(ip) {
+            return self;
+        }
         let host = (IpNet::from(ip.to_canonical()), true);
         let networks = std::iter::once(host)
             .chain(self.networks.iter().copied())

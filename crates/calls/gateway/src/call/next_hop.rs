@@ -8,6 +8,8 @@
 //! - listed by the call's trunk, or
 //! - one of an outbound trunk: the call's own, or for an inbound call one that also leads to the source.
 //!
+//! A project writes its own trunks, so the last two must also pass the check of destinations.
+//!
 //! A peer that has connected over TLS has shown no certificate. A new connection to it must prove the `tls_name` of its
 //! trunk. Without that setting it must prove the host of the next hop, or the name of such an outbound trunk.
 
@@ -132,13 +134,16 @@ pub(crate) fn handle_located(call: &mut LiveCall, located: LocatedHop, cx: &mut 
         trunks.retain(|(_, flows)| has_address(flows, source.peer.ip()));
     }
     let profile = call.profile();
+    let is_of_trunk = |ip| {
+        authority::is_listed(profile, ip, cx.services)
+            || trunks.iter().any(|(_, flows)| has_address(flows, ip))
+    };
     servers.retain(|server| {
         let ip = server.peer.ip();
         ip == source.peer.ip()
             || has_address(&present.flows, ip)
             || matches!(profile.side, Side::Outbound(outbound) if outbound.addresses().contains(&ip))
-            || authority::is_listed(profile, ip, cx.services)
-            || trunks.iter().any(|(_, flows)| has_address(flows, ip))
+            || (is_of_trunk(ip) && cx.services.guard.may_follow(profile.id.project(), source, *server))
     });
     let mut tls_names = Vec::new();
     if hop.is_secure {

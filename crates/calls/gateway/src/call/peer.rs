@@ -59,13 +59,21 @@ impl CallPeer {
     }
 
     /// Keeps our requests to the phone of an account at that phone's host, as for its registered contact.
-    pub(super) fn begin_dialog(&mut self, dialog: Option<&mut Dialog>, info: &CallInfo) {
+    pub(super) fn begin_dialog(
+        &mut self,
+        dialog: Option<&mut Dialog>,
+        info: &CallInfo,
+        project: ProjectId,
+    ) {
         // A new dialog may have another phone of the account.
         self.forget_phone();
         if info.account.is_some()
             && let Some(dialog) = dialog
         {
             dialog.pin_to_peer();
+            if !project.is_default() {
+                dialog.distrust_source();
+            }
         }
     }
 

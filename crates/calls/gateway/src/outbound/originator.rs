@@ -33,6 +33,7 @@ use crate::command::orders::{
     CallOrder, FoundTrunk, MoveOrder, Requester, ScriptOrder, SensitiveInputOrder, TransferOrder,
 };
 use crate::command::{FailoverOrder, GatewayCommand, Order, RingCommand};
+use crate::guard::DestinationGuard;
 use crate::outbound::trunk_search::{TrunkSearch, look_up_targets, refused};
 use crate::services::Services;
 use crate::toll;
@@ -52,6 +53,7 @@ pub struct Originator {
     rooms: Cluster,
     resolver: Resolver,
     search: TrunkSearch,
+    guard: DestinationGuard,
     capture: Capture,
 }
 
@@ -205,6 +207,7 @@ impl Originator {
             usage: Arc::clone(&services.usage),
             phones: Arc::clone(&services.phones),
             search: TrunkSearch::new(services, resolver.clone()),
+            guard: services.guard.clone(),
             command_sender,
             rooms,
             resolver,
@@ -295,7 +298,10 @@ impl Originator {
         )
         .await;
         let targets = match request.dial.phones {
-            None => look_up_targets(&request, &self.resolver).await?,
+            None => {
+                self.guard.wait_for_carriers(&request, &self.resolver).await;
+                look_up_targets(&request, &self.resolver).await?
+            }
             Some(_) if contacts.is_empty() => {
                 return Err(refused(
                     ReasonCode::NotRegistered,

@@ -18,6 +18,7 @@ use tandem_usage::Usage;
 use tokio::sync::oneshot;
 
 use crate::command::orders::FoundTrunk;
+use crate::guard::DestinationGuard;
 use crate::record::steps;
 use crate::services::Services;
 use crate::sip::next_hop::{MAX_TARGETS, next_hop};
@@ -34,6 +35,7 @@ pub(crate) struct TrunkSearch {
     plane: ControlPlane,
     usage: Arc<Usage>,
     chooser: Arc<TrunkChooser>,
+    guard: DestinationGuard,
     resolver: Resolver,
 }
 
@@ -43,6 +45,7 @@ impl TrunkSearch {
             plane: services.plane.clone(),
             usage: Arc::clone(&services.usage),
             chooser: Arc::clone(services.outbound.trunk_chooser()),
+            guard: services.guard.clone(),
             resolver,
         }
     }
@@ -121,6 +124,13 @@ impl TrunkSearch {
             .cloned()
     }
 
+    async fn allowed_targets(&self, request: &mut OutboundRequest) -> Result<Vec<Flow>, NotTaken> {
+        let mut targets = look_up_targets(request, &self.resolver).await?;
+        self.guard.wait_for_carriers(request, &self.resolver).await;
+        self.guard.admit_call(request, None, &mut targets)?;
+        Ok(targets)
+    }
+
     /// Chooses trunks until one has an address. The loop ends, because each round removes one trunk from the untried
     /// ones.
     async fn find(
@@ -140,7 +150,7 @@ impl TrunkSearch {
             request = chosen.request;
             let began = Instant::now();
             let started = tandem_telemetry::now();
-            let error = match look_up_targets(&request, &self.resolver).await {
+            let error = match self.allowed_targets(&mut request).await {
                 Ok(targets) => {
                     return Ok(FoundTrunk {
                         request,
@@ -155,7 +165,10 @@ impl TrunkSearch {
                 reason: error.reason,
                 status: None,
             };
-            self.report_failure(&request, failure);
+            // A number that this call must not show says nothing about the trunk, which other projects may use too.
+            if error.reason != ReasonCode::CarrierRestricted {
+                self.report_failure(&request, failure);
+            }
             unresolved.push(DialAttempt {
                 started,
                 trunk: request.dial.trunk_id.clone(),

@@ -14,6 +14,7 @@ use super::unstored::Registered;
 use crate::auth::Authenticator;
 use crate::auth::accounts::respond_once;
 use crate::edge::Edge;
+use crate::guard::refused_for_peer;
 use crate::project;
 use crate::sip::request::IncomingRequest;
 
@@ -114,7 +115,8 @@ impl Phones {
             return Err(Refusal::UNAVAILABLE);
         }
         let plane = &self.services.plane;
-        let refused = endpoint.refused_networks();
+        let project = plane.catalog().projects().of_object(account.id.as_str());
+        let refused = refused_for_peer(project, flow, endpoint);
         let revision = plane.catalog().revision();
         let now = tandem_telemetry::now();
         let registry = &self.services.phones;

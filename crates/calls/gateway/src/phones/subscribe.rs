@@ -12,6 +12,7 @@ use super::Phones;
 use super::lookups::{Lookups, NextStep};
 use crate::auth::Authenticator;
 use crate::edge::Edge;
+use crate::guard::refused_for_peer;
 use crate::project;
 use crate::sip::request::IncomingRequest;
 use crate::token::Token;
@@ -120,9 +121,15 @@ impl Phones {
         let tag = self
             .command_sender
             .draw_tag(|| format!("{:016x}", rand::random::<u64>()));
+        let project = self
+            .services
+            .plane
+            .catalog()
+            .projects()
+            .of_object(subscriber.id.as_str());
         let dialog = Dialog::uas(request, &tag, flow)
             .map_err(|_| Refusal::BAD_REQUEST)?
-            .with_refused_networks(endpoint.refused_networks())
+            .with_refused_networks(refused_for_peer(project, flow, endpoint))
             .with_host_name(self.config.host_name(None, flow));
         let resource = self.account_in_to(request);
         let subscription =

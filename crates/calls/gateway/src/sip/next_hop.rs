@@ -1,9 +1,10 @@
 //! Selects the next hop of an INVITE (RFC 3261 §8.1.2).
 
-use tandem_model::{OutboundTrunkSpec, SipTransport};
+use tandem_dispatch::destinations::destination_at;
+use tandem_model::OutboundTrunkSpec;
 use tandem_outbound::OutboundRequest;
+use tandem_sip_proto::NameAddr;
 use tandem_sip_proto::locate::Destination;
-use tandem_sip_proto::{NameAddr, Transport};
 
 /// Maximum number of targets of one call. All are addresses of one host name.
 pub(crate) const MAX_TARGETS: usize = 8;
@@ -40,12 +41,7 @@ fn is_at(hop: &Destination, trunk: &OutboundTrunkSpec) -> bool {
 }
 
 fn hop(trunk: &OutboundTrunkSpec, own: Option<&str>) -> Result<Destination, String> {
-    let route = trunk
-        .headers
-        .literal
-        .iter()
-        .find(|(name, _)| name.eq_ignore_ascii_case("Route"));
-    if let Some((_, value)) = route {
+    if let Some(value) = trunk.custom_route() {
         let first = NameAddr::list(value.as_bytes()).next();
         let uri = first.and_then(Result::ok).map(|first| first.uri().raw());
         let uri = String::from_utf8_lossy(uri.unwrap_or_default()).into_owned();
@@ -60,38 +56,6 @@ fn hop(trunk: &OutboundTrunkSpec, own: Option<&str>) -> Result<Destination, Stri
 /// The destination of a trunk's address. The port is only set if the address has one.
 pub(crate) fn destination(trunk: &OutboundTrunkSpec) -> Destination {
     destination_at(&trunk.address, trunk.transport)
-}
-
-/// The destination of an address over this transport.
-pub(crate) fn destination_at(address: &str, transport: SipTransport) -> Destination {
-    let (host, port) = host_and_port(address);
-    Destination {
-        host: host.to_owned(),
-        port,
-        transport: match transport {
-            SipTransport::Auto => None,
-            SipTransport::Udp => Some(Transport::Udp),
-            SipTransport::Tcp => Some(Transport::Tcp),
-            SipTransport::Tls => Some(Transport::Tls),
-        },
-        is_secure: transport == SipTransport::Tls,
-    }
-}
-
-/// Splits an address into host and port. An IPv6 address with a port must have brackets.
-pub(crate) fn host_and_port(address: &str) -> (&str, Option<u16>) {
-    let unbracketed = |host: &'_ str| -> usize { usize::from(host.starts_with('[')) };
-    let plain = |host| {
-        let from = unbracketed(host);
-        host.get(from..host.len() - from).unwrap_or(host)
-    };
-    match address.rsplit_once(':') {
-        Some((host, port)) if !host.contains(':') || host.ends_with(']') => match port.parse() {
-            Ok(port) => (plain(host), Some(port)),
-            Err(_) => (plain(address), None),
-        },
-        Some(_) | None => (plain(address), None),
-    }
 }
 
 #[cfg(test)]
@@ -127,18 +91,5 @@ mod tests {
         assert_eq!(host(&trunk, own), expected("192.0.2.9", false));
         trunk.headers.literal = headers(&[("Route", "nonsense")]);
         assert!(host(&trunk, None).is_err());
-    }
-
-    #[test]
-    fn addresses_may_have_a_port() {
-        for (address, expected) in [
-            ("sip.example.test", ("sip.example.test", None)),
-            ("192.0.2.1:5080", ("192.0.2.1", Some(5080))),
-            ("[2001:db8::1]", ("2001:db8::1", None)),
-            ("[2001:db8::1]:5080", ("2001:db8::1", Some(5080))),
-            ("2001:db8::1", ("2001:db8::1", None)),
-        ] {
-            assert_eq!(host_and_port(address), expected);
-        }
     }
 }

@@ -114,9 +114,17 @@ impl TrunkAddresses {
             .any(|key| self.needed.contains_key(&key) && !self.known.contains_key(&key))
     }
 
-    /// `None` if the address is not needed, or is pending.
-    pub(super) fn get(&self, trunk: &TrunkId, kind: AddressKind) -> Option<LookupResult> {
-        Some(self.known.get(&(trunk.clone(), kind))?.found.clone())
+    /// The server and its result. `None` if the address is not needed, or is pending.
+    pub(super) fn get(
+        &self,
+        trunk: &TrunkId,
+        kind: AddressKind,
+    ) -> Option<(&Destination, LookupResult)> {
+        let key = (trunk.clone(), kind);
+        Some((
+            &self.needed.get(&key)?.destination,
+            self.known.get(&key)?.found.clone(),
+        ))
     }
 
     fn start_waiting(&mut self, project: ProjectId) {

@@ -3,12 +3,13 @@
 use std::time::Duration;
 
 use tandem_control_plane::Vault;
+use tandem_dispatch::destinations::destination_at;
 use tandem_model::{OutboundTrunkSpec, ProjectId, Registration};
 use tandem_sip_proto::digest::Login;
 use tandem_sip_proto::locate::Destination;
 use tandem_sip_proto::{Binding, HostName};
 
-use crate::sip::next_hop::{destination_at, proxy};
+use crate::sip::next_hop::proxy;
 use tandem_dispatch::parties::transport_parameter;
 
 /// The Request-URI of OPTIONS to a trunk.

@@ -22,6 +22,7 @@ use tandem_model::{ProjectId, Timestamp, TrunkId};
 use tandem_outbound::Outbound;
 use tandem_outbound::lines::{ClaimStage, LineDuty, LineTerm, Lines};
 use tandem_pools::Permit;
+use tandem_sip_io::LookupError;
 use tandem_sip_proto::{
     ClientTx, Deadlines, Endpoint, Flow, Health, Message, Probe, Registrant, RegistrationState,
 };
@@ -392,6 +393,7 @@ impl TrunkMonitor {
         let wanted = plan
             .registrars
             .as_ref()
+            .filter(|found| !matches!(found, Err(LookupError::Restricted)))
             .and_then(|_| binding(spec, plan.project, vault, host));
         let has_same_source = self
             .trunks

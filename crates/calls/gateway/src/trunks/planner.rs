@@ -25,6 +25,7 @@ use super::addresses::{AddressKey, AddressKind, Query, TrunkAddresses};
 use super::binding::registrar_at;
 use super::monitor::is_same;
 use crate::command::{GatewayCommand, TrunkPlan};
+use crate::guard::DestinationGuard;
 use crate::sip::next_hop::first_hop;
 
 /// How often the catalog and the other gateways are checked. A registered trunk needs two checks to change its gateway.
@@ -48,12 +49,15 @@ impl TrunkPlanner {
     pub fn start(
         nodes: Arc<Nodes>,
         outbound: Arc<Outbound>,
+        guard: DestinationGuard,
         resolver: Resolver,
         command_sender: CommandSender<GatewayCommand>,
     ) -> Self {
+        let carriers = guard.clone().follow_carriers(resolver.clone());
         let planner = PlannerTask {
             nodes,
             outbound,
+            guard,
             command_sender,
             revision: None,
             trunks: Vec::new(),
@@ -63,6 +67,7 @@ impl TrunkPlanner {
         };
         let task = TaskGroup::current();
         task.spawn("planner of trunks", planner.run());
+        task.spawn("addresses of carriers", carriers);
         Self { task }
     }
 
@@ -75,6 +80,7 @@ impl TrunkPlanner {
 struct PlannerTask {
     nodes: Arc<Nodes>,
     outbound: Arc<Outbound>,
+    guard: DestinationGuard,
     command_sender: CommandSender<GatewayCommand>,
     /// The catalog revision of `trunks`.
     revision: Option<Revision>,
@@ -191,7 +197,14 @@ impl PlannerTask {
 
     /// Sends the plans to the gateway if they have changed.
     fn send_plans(&mut self, all_tasks: &[TrunkTasks]) {
-        let found = |tasks: &TrunkTasks, kind| self.addresses.get(&tasks.trunk.id, kind);
+        // Checked each time, so that a change by the operator does not wait for the next look-up.
+        let found = |tasks: &TrunkTasks, kind| {
+            let (hop, found) = self.addresses.get(&tasks.trunk.id, kind)?;
+            Some(found.and_then(|targets| {
+                self.guard
+                    .trunk_targets(tasks.project, &tasks.trunk, hop, &targets)
+            }))
+        };
         let plan = |tasks: &TrunkTasks| TrunkPlan {
             project: tasks.project,
             trunk: Arc::clone(&tasks.trunk),

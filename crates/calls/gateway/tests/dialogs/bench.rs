@@ -12,7 +12,7 @@ use tandem_control_plane::{Config, ControlPlane, ControlPlaneOwner, Vault};
 use tandem_failover_io::MovableCalls as _;
 use tandem_failover_io::Replication;
 use tandem_gateway::{
-    AnswerPolicy, Callbacks, EdgeConfig, Gateway, GatewayCommand, GatewayConfig,
+    AnswerPolicy, Callbacks, DestinationGuard, EdgeConfig, Gateway, GatewayCommand, GatewayConfig,
     MediaEventForwarder, Mover, Originator, Services,
 };
 use tandem_http_client::Networks;
@@ -180,6 +180,7 @@ impl Bench {
         );
         let callbacks = Callbacks::start(http(), SigningKeys::default(), &tasks);
         let services = Services {
+            guard: DestinationGuard::new(plane.clone(), RefusedNetworks::default()),
             prompts: tandem_prompts::Prompts::new(callbacks.http().clone(), None),
             recordings: None,
             callbacks,

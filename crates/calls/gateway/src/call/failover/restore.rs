@@ -188,7 +188,8 @@ pub(super) fn restore(
         call.details = DetailsWriter::resumed();
         call.final_status = 200;
         call.peer.add_addresses(&peer_addresses);
-        call.peer.begin_dialog(call.side.dialog(), &call.info);
+        call.peer
+            .begin_dialog(call.side.dialog(), &call.info, call.id.project());
         next_hop::restore(call, &servers, &tls_names, cx.node());
         let phone = Some(phone.unwrap_or_default());
         call.peer

@@ -433,7 +433,8 @@ impl Intake<'_> {
             spans: self.spans,
         };
         cx.add_call(call, |call, cx| {
-            call.peer.begin_dialog(call.side.dialog(), &call.info);
+            call.peer
+                .begin_dialog(call.side.dialog(), &call.info, call.id.project());
             let project = call.id.project();
             let is_flood =
                 trust_level == TrustLevel::Stranger && cx.edge.is_flood(project, peer, cx.now);

@@ -153,9 +153,32 @@ fn admit(
     })
 }
 
+/// Drops the targets that the call's project must not reach. A refusal is recorded.
+fn admit_targets(order: &mut CallOrder, cx: &CallContext<'_>) -> Result<(), (ReasonCode, String)> {
+    let refer = order.referral.as_ref().map(ReferTarget::request);
+    let is_own = |flow: &Flow| {
+        cx.endpoint
+            .refused_networks()
+            .is_own(flow.transport, flow.peer, flow.local.ip())
+    };
+    // This node calls its own listener for an attended transfer. A Route could lead to any of its other ports.
+    if refer.is_some()
+        && order.request.dial.trunk.custom_route().is_none()
+        && order.targets.iter().all(is_own)
+    {
+        return Ok(());
+    }
+    cx.services
+        .guard
+        .admit_call(&mut order.request, refer, &mut order.targets)
+        .inspect_err(|denied| toll::record_refusal(&cx.services.plane, &order.request, denied))
+        .map_err(|denied| (denied.reason, denied.text))
+}
+
 /// Admits a call, reserves an RTP port, and builds the offer and the INVITE.
 fn prepare(order: &mut CallOrder, cx: &CallContext<'_>) -> Result<Prepared, (ReasonCode, String)> {
     order.request.residency = admit(&order.request, cx)?;
+    admit_targets(order, cx)?;
     let request = &order.request;
     let referral = order.referral.as_ref();
     let unresolved = || {

@@ -24,6 +24,8 @@ pub(crate) struct Redirects {
     open: Option<(Message, Contacts)>,
     /// Whether a contact with an Identity field was chosen.
     is_signed: bool,
+    /// The server that is being looked up.
+    hop: Option<Box<Destination>>,
 }
 
 impl Redirects {
@@ -32,6 +34,7 @@ impl Redirects {
             visited: vec![first.into()],
             open: None,
             is_signed: false,
+            hop: None,
         }
     }
 
@@ -116,7 +119,7 @@ impl Outbound {
         endpoint: &mut Endpoint,
         now: Instant,
     ) -> bool {
-        let mut targets: Vec<Flow> = found.unwrap_or_default();
+        let mut targets = self.allowed_targets(&found.unwrap_or_default(), node);
         targets.truncate(MAX_TARGETS);
         let identities = self.redirects.identities(uri);
         let Some(uac) = self.invite().and_then(ForkingUac::redirected) else {
@@ -133,6 +136,21 @@ impl Outbound {
         true
     }
 
+    /// The servers of a contact that the call's project may reach. A refusal becomes a notice in the call's record.
+    fn allowed_targets(&mut self, found: &[Flow], node: LocalNode<'_>) -> Vec<Flow> {
+        let Some(hop) = self.redirects.hop.take() else {
+            return Vec::new();
+        };
+        node.services
+            .guard
+            .redirection_targets(&self.request, &hop, found)
+            .inspect_err(|restriction| {
+                node.services
+                    .notice(&self.request.call, restriction.reason())
+            })
+            .unwrap_or_default()
+    }
+
     /// Looks up the next contact. Without one, the call fails with the 3xx.
     fn look_up_contact(&mut self, slot: Slot, node: LocalNode<'_>) {
         let trunk = &self.request.dial.trunk;
@@ -147,6 +165,7 @@ impl Outbound {
             }
             return;
         };
+        self.redirects.hop = Some(Box::new(hop.clone()));
         let command_sender = node.command_sender.clone();
         let resolver = self.resolver.with_source(self.request.source_ip());
         resolver.look_up(self.request.call.project(), hop, move |found| {

@@ -221,7 +221,8 @@ fn apply_answer(
         }
         outbound.stage = Stage::Talking(Box::new(dialog));
     }
-    call.peer.begin_dialog(call.side.dialog(), &call.info);
+    call.peer
+        .begin_dialog(call.side.dialog(), &call.info, call.id.project());
     add_attributes(&made, &mut call.participant, &mut call.info, services);
     let agreed = match message.session_description() {
         // A provisional response had the SDP answer.

@@ -53,6 +53,10 @@ fn send_refer(
         return Err(TransferError::NotEstablished);
     }
     let policy = call.profile().toll_policy(&request.owner, cx.services);
+    cx.services
+        .guard
+        .check_transfer(request, call.peer.flow().peer)
+        .map_err(TransferError::Denied)?;
     toll::admit_transfer(cx.services, &policy, request).map_err(TransferError::Denied)?;
     if call.ask(refer_out::refer(request, cx.services), cx.endpoint, cx.now) {
         Ok(())

@@ -271,7 +271,8 @@ fn replace(
         }
         Side::Outbound(outbound) => outbound.continue_in(dialog, cx.endpoint, cx.now),
     }
-    call.peer.begin_dialog(call.side.dialog(), &call.info);
+    call.peer
+        .begin_dialog(call.side.dialog(), &call.info, call.id.project());
     cx.calls.await_ack(invite.tx, call.slot);
     peer_changed(call, replacement.stream, cx.services);
     let capture = &cx.services.capture;

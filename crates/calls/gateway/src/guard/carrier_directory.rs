@@ -1,0 +1,176 @@
+//! Keeps the addresses of the operator's carriers current, as the catalog and the DNS change.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::sync::{Arc, Mutex};
+use std::time::{Duration, Instant};
+
+use futures::StreamExt as _;
+use tandem_catalog::Catalog;
+use tandem_dispatch::destinations::OperatorCarriers;
+use tandem_model::ProjectId;
+use tandem_sip_io::Resolver;
+use tandem_sip_proto::Transport;
+use tandem_sip_proto::locate::Destination;
+use tandem_tasks::lock;
+use tokio::sync::oneshot;
+
+/// How often a name is looked up. The resolver asks the DNS only when a record has expired.
+const LOOKUP_INTERVAL: Duration = Duration::from_secs(5);
+/// How long an address counts after a name has last led to it. Carriers publish a few of their servers at a time.
+const ADDRESS_LIFETIME: Duration = Duration::from_secs(24 * 60 * 60);
+/// The most addresses of one name. The oldest are forgotten.
+const MAX_ADDRESSES: usize = 256;
+/// The most names that are looked up at the same time.
+const MAX_LOOKUPS: usize = 16;
+
+/// A host name and its port.
+type Name = (String, Option<u16>);
+
+/// Has one entry for each host name in the operator's trunks.
+#[derive(Default)]
+pub(super) struct CarrierDirectory {
+    state: Mutex<State>,
+    /// Held during a round of look-ups, so that waiting calls share one.
+    round: tokio::sync::Mutex<()>,
+}
+
+#[derive(Default)]
+struct State {
+    /// The revision of the operator's last change in `carriers`; `None` if they must be built again.
+    revision: Option<u64>,
+    carriers: Arc<OperatorCarriers>,
+    resolved: BTreeMap<Name, ResolvedName>,
+}
+
+struct ResolvedName {
+    looked_up_at: Instant,
+    last_seen: BTreeMap<SocketAddr, Instant>,
+}
+
+impl CarrierDirectory {
+    /// The carriers of this root catalog, with the addresses that are known so far.
+    pub(super) fn carriers(&self, root: &Catalog) -> Arc<OperatorCarriers> {
+        // The changes of other projects do not count, so they cannot make a SIP thread do this work.
+        let revision = root
+            .revision()
+            .0
+            .saturating_sub(root.revisions_since_change());
+        let mut state = lock(&self.state);
+        if state.revision.replace(revision) != Some(revision) {
+            let carriers = OperatorCarriers::new(root).with_addresses(|server| {
+                let resolved = state.resolved.get(&name(server))?;
+                Some(resolved.last_seen.keys().copied().collect())
+            });
+            state.carriers = Arc::new(carriers);
+        }
+        Arc::clone(&state.carriers)
+    }
+
+    /// Looks up the names that are new or due, in the root catalog as it is after any earlier round.
+    pub(super) async fn refresh(
+        &self,
+        root: impl Fn() -> Arc<Catalog> + Send,
+        resolver: &Resolver,
+    ) {
+        let _round = self.round.lock().await;
+        let due = self.due_servers(&root());
+        let mut lookups = futures::stream::iter(due)
+            .map(|server| look_up(server, resolver.clone()))
+            .buffer_unordered(MAX_LOOKUPS);
+        while let Some((name, addresses)) = lookups.next().await {
+            lock(&self.state).insert(name, addresses, Instant::now());
+        }
+    }
+
+    /// Also forgets the names that no trunk has any more.
+    fn due_servers(&self, root: &Catalog) -> Vec<Destination> {
+        let carriers = self.carriers(root);
+        let mut servers: BTreeMap<_, _> = carriers
+            .named_servers()
+            .map(|server| (name(server), server))
+            .collect();
+        let mut state = lock(&self.state);
+        state.resolved.retain(|name, _| servers.contains_key(name));
+        servers.retain(|name, _| {
+            state
+                .resolved
+                .get(name)
+                .is_none_or(|resolved| resolved.looked_up_at.elapsed() >= LOOKUP_INTERVAL)
+        });
+        servers.into_values().cloned().collect()
+    }
+}
+
+impl State {
+    fn insert(&mut self, name: Name, addresses: Vec<SocketAddr>, now: Instant) {
+        let before = self
+            .resolved
+            .remove(&name)
+            .map(|resolved| resolved.last_seen);
+        let mut last_seen = before.clone().unwrap_or_default();
+        // A failure of the DNS must not open the way to a carrier.
+        if !addresses.is_empty() {
+            last_seen.retain(|_, at| now.duration_since(*at) < ADDRESS_LIFETIME);
+        }
+        last_seen.extend(addresses.into_iter().map(|address| (address, now)));
+        while last_seen.len() > MAX_ADDRESSES
+            && let Some((&oldest, _)) = last_seen.iter().min_by_key(|(_, at)| **at)
+        {
+            last_seen.remove(&oldest);
+        }
+        if before.is_none_or(|before| before.keys().ne(last_seen.keys())) {
+            self.revision = None;
+        }
+        self.resolved.insert(
+            name,
+            ResolvedName {
+                looked_up_at: now,
+                last_seen,
+            },
+        );
+    }
+}
+
+fn name(server: &Destination) -> Name {
+    (server.host.clone(), server.port)
+}
+
+/// The addresses of a carrier for every transport, because its SRV records may name other servers for each.
+async fn look_up(server: Destination, resolver: Resolver) -> (Name, Vec<SocketAddr>) {
+    let mut pending = Vec::new();
+    for destination in variants(&server) {
+        let (reply, found) = oneshot::channel();
+        // The task may have ended.
+        resolver.look_up(ProjectId::DEFAULT, destination, |flows| {
+            drop(reply.send(flows))
+        });
+        pending.push(found);
+    }
+    let mut addresses = Vec::new();
+    for found in pending {
+        if let Ok(Ok(flows)) = found.await {
+            addresses.extend(flows.iter().map(|flow| flow.peer));
+        }
+    }
+    (name(&server), addresses)
+}
+
+fn variants(server: &Destination) -> Vec<Destination> {
+    let by_transport =
+        [Transport::Udp, Transport::Tcp, Transport::Tls].map(|transport| Destination {
+            host: server.host.clone(),
+            port: None,
+            transport: Some(transport),
+            is_secure: transport.is_secure(),
+        });
+    // With a port, the name's own addresses are looked up in place of its SRV records (RFC 3263 §4.2).
+    let host = Destination {
+        port: Some(Transport::Udp.default_port()),
+        ..server.clone()
+    };
+    by_transport
+        .into_iter()
+        .chain([host, server.clone()])
+        .collect()
+}
