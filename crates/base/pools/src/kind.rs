@@ -52,13 +52,14 @@ kinds! {
         "Registrations of phones", "The account, within its project's `objects`", "No common limit", "None for other accounts";
         "Subscriptions of phones (BLF, MWI)", "The project, and in it the account", "200,000 for each SIP thread", "503";
         "Requests of phones that wait for another node, or for the disk", "None", "1,024 and 4,096 for each SIP thread", "The request is served without waiting";
-        "Transactions that are relayed to a phone's node", "The source", "8,192", "The message is dropped";
+        "Calls whose SIP is relayed between nodes", "The source", "8,192", "The message is dropped";
         "BYEs without a response yet", "None", "16,384 for each SIP thread", "The BYE is sent, but a challenge is not answered";
         "Ids of placed calls, for repeated requests", "None", "65,536", "The oldest are forgotten before their 10 minutes";
         "Rejected calls with a log line and webhooks", "A known source within a project; all unknown sources together", "10 a second for each owner", "The call is not reported";
         "SIP traces of calls in memory", "The project", "16 MiB by default", "The oldest of the larger projects are dropped";
         "Ended calls in memory", "None", "10,000 by default", "The oldest are read from the database";
         "Records of rejected calls that wait for the disk", "The project", "2,000", "The record is not stored";
+        "Traces that wait for the disk", "The project", "2,000; 150 traces and 200 KiB a second for each customer", "The call is stored without its trace";
         "Records and traces in the database", "The project. The largest keeps half, and what the others leave", "`records.max_bytes`", "The oldest are deleted";
         "Reads of the database", "The project. A customer gets at most half", "4", "The request waits for 5 s";
         "API requests", "The source within a project, the API key, and the project", "Their `requests_per_second`", "429";

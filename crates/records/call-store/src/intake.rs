@@ -3,6 +3,7 @@
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use tandem_call_log::{CallRecord, RecordChange, RecordSink};
+use tandem_limits::ProjectShares;
 use tandem_model::Timestamp;
 use tandem_tasks::lock;
 use tandem_telemetry::instruments;
@@ -23,8 +24,8 @@ pub(crate) struct Intake(Arc<Mutex<Queue>>);
 struct Queue {
     /// Boxed, so that a SIP thread copies little when the queue grows.
     changes: Vec<(RecordChange, Box<CallRecord>)>,
-    refused: usize,
-    flooded: usize,
+    refused: ProjectShares,
+    flooded: ProjectShares,
     /// The earliest start of an answered call whose change found the queue full.
     dropped_since: Option<Timestamp>,
 }
@@ -62,15 +63,9 @@ impl Queue {
     /// The change to queue. Refused calls have budgets of their own, so that they never take the place of others.
     fn admit(&mut self, change: RecordChange, record: &CallRecord) -> Option<RecordChange> {
         let is_within_budget = match change {
-            RecordChange::Refused => {
-                self.refused += 1;
-                self.refused <= MAX_REFUSED
-            }
+            RecordChange::Refused => self.refused.try_add(record.id.project(), MAX_REFUSED),
             RecordChange::Flooded if record.is_of_stranger() => false,
-            RecordChange::Flooded => {
-                self.flooded += 1;
-                self.flooded <= MAX_FLOODED
-            }
+            RecordChange::Flooded => self.flooded.try_add(record.id.project(), MAX_FLOODED),
             RecordChange::Opened
             | RecordChange::HandedOver
             | RecordChange::Ended

@@ -26,6 +26,7 @@ mod replication;
 mod sql;
 mod stats;
 mod store;
+mod trace_budget;
 mod waiting_traces;
 mod writer;
 

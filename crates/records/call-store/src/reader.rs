@@ -1,5 +1,6 @@
 //! Reads the databases of a node for one request.
 
+use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
@@ -7,7 +8,7 @@ use tandem_model::{ProjectId, ProjectScope};
 use tandem_sip_trace::Captured;
 use tandem_tasks::lock;
 use tandem_wire::internal as wire;
-use tokio::sync::Semaphore;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use crate::local::LocalFile;
 use crate::progress::{Progress, Storage};
@@ -16,6 +17,8 @@ use crate::{CallName, Retention, Search, StoreError, StoredCall, Table, codec, d
 
 /// The most reads at once of each database. Further ones wait.
 const MAX_READS: usize = 4;
+/// The most reads at once of one customer, so that its slow searches leave turns for the others.
+const MAX_READS_OF_CUSTOMER: usize = MAX_READS / 2;
 /// The longest read, with its wait for the others.
 const READ_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -35,6 +38,8 @@ pub(crate) struct Databases {
     idle: Mutex<Vec<Postgres>>,
     local_turns: Arc<Semaphore>,
     postgres_turns: Arc<Semaphore>,
+    /// Bounded by the number of projects.
+    customer_turns: Mutex<HashMap<ProjectId, Arc<Semaphore>>>,
 }
 
 impl Databases {
@@ -52,6 +57,7 @@ impl Databases {
             local,
             postgres,
             idle: Mutex::default(),
+            customer_turns: Mutex::default(),
             local_turns: Arc::new(Semaphore::new(MAX_READS)),
             postgres_turns: Arc::new(Semaphore::new(MAX_READS)),
         }
@@ -70,8 +76,23 @@ impl Databases {
         self.postgres.is_some()
     }
 
+    /// Waits among the reads of the same customer. `None` for the default project, which has no such limit.
+    async fn customer_turn(&self, project: ProjectId) -> Option<OwnedSemaphorePermit> {
+        if project.is_default() {
+            return None;
+        }
+        let new_turns = || Arc::new(Semaphore::new(MAX_READS_OF_CUSTOMER));
+        let turns = Arc::clone(
+            lock(&self.customer_turns)
+                .entry(project)
+                .or_insert_with(new_turns),
+        );
+        turns.acquire_owned().await.ok()
+    }
+
     pub(crate) async fn read<T: Send + 'static>(
         self: Arc<Self>,
+        project: ProjectId,
         place: Storage,
         read: impl Read<T>,
     ) -> Result<T, StoreError> {
@@ -80,7 +101,11 @@ impl Databases {
             Storage::Postgres => &self.postgres_turns,
             Storage::Local | Storage::Outbox => &self.local_turns,
         };
-        let turn = tokio::time::timeout(READ_TIMEOUT, Arc::clone(turns).acquire_owned()).await;
+        let both_turns = async {
+            let own = self.customer_turn(project).await;
+            (own, Arc::clone(turns).acquire_owned().await)
+        };
+        let turn = tokio::time::timeout(READ_TIMEOUT, both_turns).await;
         let turn = turn.map_err(|_| StoreError::TooSlow)?;
         let reading = tokio::task::spawn_blocking(move || {
             // Held by the thread, which goes on if the request is cancelled.
@@ -241,7 +266,10 @@ impl Reader {
     {
         let mut all = Vec::new();
         for place in std::mem::take(&mut self.places) {
-            match Arc::clone(&self.databases).read(place, read.clone()).await {
+            match Arc::clone(&self.databases)
+                .read(self.project, place, read.clone())
+                .await
+            {
                 Ok(found) => {
                     all.extend(found);
                     self.places.push(place);

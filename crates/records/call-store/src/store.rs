@@ -123,7 +123,9 @@ impl CallStore {
         &self,
         read: impl Read<T>,
     ) -> Result<T, StoreError> {
-        Arc::clone(&self.databases).read(Storage::Local, read).await
+        Arc::clone(&self.databases)
+            .read(self.project, Storage::Local, read)
+            .await
     }
 
     fn places(&self, scope: Scope) -> Vec<Storage> {

@@ -10,6 +10,7 @@ use tandem_sip_trace::{Capture, Captured};
 use tandem_telemetry::instruments;
 use tandem_wire::internal as wire;
 
+use crate::trace_budget::TraceBudget;
 use crate::{Retention, codec};
 
 /// How long after the end of a call its trace is stored. The answer to its BYE and late packets come in between.
@@ -23,6 +24,7 @@ pub(crate) struct WaitingTraces {
     retention: Retention,
     /// Those of normal calls and those of failed ones, oldest first.
     queues: [VecDeque<Waiting>; 2],
+    budget: TraceBudget,
     /// Traces that could not be stored, and are not yet in the metrics.
     missed: u64,
 }
@@ -47,6 +49,7 @@ impl WaitingTraces {
             capture,
             retention,
             queues: Default::default(),
+            budget: TraceBudget::new(),
             missed: 0,
         }
     }
@@ -58,7 +61,9 @@ impl WaitingTraces {
             return;
         }
         let queue = &mut self.queues[usize::from(has_failed)];
-        let has_room = !is_backlogged && queue.len() < MAX_WAITING_TRACES;
+        let has_room = !is_backlogged
+            && queue.len() < MAX_WAITING_TRACES
+            && self.budget.take_place(record.id.project(), Instant::now());
         let read = || {
             self.capture
                 .read_call(record.id.project(), record.sip_call_ids())
@@ -84,7 +89,16 @@ impl WaitingTraces {
         let mut traces = Vec::new();
         for queue in &mut self.queues {
             while let Some(waiting) = queue.pop_front_if(|one| takes_all || one.due <= now) {
-                traces.push(waiting.complete(&self.capture));
+                let project = waiting.record.id.project();
+                let due = waiting.complete(&self.capture);
+                if self
+                    .budget
+                    .take_bytes(project, due.trace.compressed.len(), now)
+                {
+                    traces.push(due);
+                } else {
+                    self.missed += 1;
+                }
             }
         }
         traces

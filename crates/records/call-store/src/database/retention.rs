@@ -7,7 +7,7 @@
 
 use std::time::Duration;
 
-use tandem_model::Timestamp;
+use tandem_model::{CallId, ProjectId, Timestamp};
 
 use super::{Table, blocks};
 use crate::config::DAY;
@@ -158,14 +158,49 @@ fn beyond_shares(
         let Some(row_bytes) = sql.number(&mean, &[])? else {
             continue;
         };
-        if let Some(limit) =
-            start_after(sql, table, "1 = 1", max_bytes / 100 * percent / row_bytes)?
-        {
-            tracing::debug!(table, "the oldest rows are deleted for records.max_bytes");
-            deletions.push((table, format!("started_ns <= {limit}")));
+        let max_rows = max_bytes / 100 * percent / row_bytes;
+        for (rows, kept) in divide_rows(sql, table, max_rows)? {
+            if let Some(limit) = start_after(sql, table, &rows, kept)? {
+                tracing::debug!(table, "the oldest rows are deleted for records.max_bytes");
+                deletions.push((table, format!("{rows} AND started_ns <= {limit}")));
+            }
         }
     }
     Ok(deletions)
+}
+
+/// Conditions that divide a table, each with the number of rows to keep. A customer with more than half of `max_rows` loses
+/// its own rows first, so that its flood of calls does not push out the history of the others.
+fn divide_rows(
+    sql: &mut dyn Sql,
+    table: &str,
+    max_rows: u64,
+) -> Result<Vec<(String, u64)>, StoreError> {
+    // Traces have no column for the project, but the id of a customer's call begins with it.
+    let marker = CallId::PROJECT_PREFIX;
+    let prefix = format!("substr(call_id, 1, {})", marker.len() + ProjectId::TAG_LEN);
+    let select = format!(
+        "SELECT {prefix} AS prefix, count(*) AS row_count FROM {table} \
+         WHERE substr(call_id, 1, {}) = '{marker}' GROUP BY 1 ORDER BY 2 DESC LIMIT 1",
+        marker.len()
+    );
+    let largest = sql
+        .query(&select, &[])?
+        .pop()
+        .filter(|row| row.number("row_count") > max_rows / 2)
+        // Only a valid prefix is safe inside a statement.
+        .filter(|row| !CallId::project_of(row.text("prefix")).is_default());
+    let Some(largest) = largest else {
+        return Ok(vec![("1 = 1".to_owned(), max_rows)]);
+    };
+    let own = format!("{prefix} = '{}'", largest.text("prefix"));
+    let others = format!("NOT ({own})");
+    let count = format!("SELECT count(*) FROM {table} WHERE {others}");
+    let rows_of_others = sql.number(&count, &[])?.unwrap_or(0).min(max_rows / 2);
+    Ok(vec![
+        (own, max_rows - rows_of_others),
+        (others, max_rows / 2),
+    ])
 }
 
 /// The start of the call that follows the latest `count` ones; `None` if there are no more than those.

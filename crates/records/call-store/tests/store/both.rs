@@ -52,6 +52,7 @@ with_both_databases!(
     erasure,
     index_of_recordings,
     retention_by_age_and_size,
+    flood_of_one_project_deletes_its_own_calls,
     hostile_texts_are_stored,
 );
 
@@ -592,6 +593,30 @@ async fn index_of_recordings(node: Node) {
     index.note_deleted_orphan("f".into()).await.unwrap();
     node.store().settle(Scope::All, TIMEOUT).await.unwrap();
     assert!(index.deleted_orphans().await.contains(&"f".to_owned()));
+}
+
+async fn flood_of_one_project_deletes_its_own_calls(node: Node) {
+    let bob = ProjectId::from_random(1);
+    (0..10).for_each(|number| node.end(&call(number)));
+    for mut record in (10..3_010).map(call) {
+        record.id = record.id.in_project(bob);
+        node.end(&record);
+    }
+    assert_eq!(node.all().await.len(), 10);
+    let node = node
+        .restart_after(|config| config.retention.max_bytes = 1_000_000)
+        .await;
+    until_async("the oldest calls are deleted", async || {
+        let search = Search::new(Table::Calls, &CallQuery::default(), None, 2_000);
+        let kept = node
+            .reader()
+            .await
+            .search_in(ProjectScope::One(bob), search)
+            .await;
+        (500..1_500).contains(&kept.len()).then_some(())
+    })
+    .await;
+    assert_eq!(node.all().await.len(), 10);
 }
 
 async fn retention_by_age_and_size(node: Node) {
