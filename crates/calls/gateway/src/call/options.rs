@@ -2,8 +2,8 @@
 
 use tandem_dispatch::{Attempt, BuiltInRule, HiddenParty, PinInput};
 use tandem_model::{
-    Attributes, CallId, DtmfMethod, HeaderRules, MachinePolicy, MediaConfig, Residency, RingPolicy,
-    StreamSpec, TrunkOptions, VoicePolicy, WaitPolicy,
+    Attributes, CallId, DtmfMethod, HeaderRules, MachinePolicy, MediaConfig, PhoneNumber,
+    Residency, RingPolicy, StreamSpec, TrunkOptions, VoicePolicy, WaitPolicy,
 };
 use tandem_registrar_io::phones::{DialogRole, DialogState};
 use tandem_sip_proto::Flow;
@@ -18,6 +18,7 @@ use crate::sip::header_filter::HeaderFilter;
 use crate::sip::headers;
 use crate::sip::offer::{inbound_media, outbound_media};
 use crate::slot::Slot;
+use crate::toll::operator_carrier::OperatorCarrier;
 use crate::toll::policy::TollPolicy;
 
 /// A read-only view of a call: its parties, its peer's flow, and the settings that apply to it.
@@ -241,6 +242,29 @@ impl<'a> CallProfile<'a> {
             Side::Outbound(outbound) => {
                 TollPolicy::of_request(outbound.request(), &catalog).with_owner(owner, &catalog)
             }
+        }
+    }
+
+    /// The peer, if it is a carrier of the operator, and the call belongs to another project.
+    pub(super) fn operator_carrier(&self, services: &Services) -> Option<OperatorCarrier> {
+        let project = self.id.project();
+        if project.is_default() {
+            return None;
+        }
+        let root = services.plane.catalog();
+        match self.side {
+            Side::Inbound(_) if self.info.account.is_some() => None,
+            Side::Inbound(inbound) => OperatorCarrier::from_inbound_call(
+                &root,
+                project,
+                inbound.trunk.as_ref().map(|trunk| &trunk.id),
+                &PhoneNumber::new(&self.info.called),
+                &services.guard.carriers_at(self.flow.peer),
+            ),
+            Side::Outbound(outbound) => OperatorCarrier::from_outbound_call(
+                &root,
+                outbound.request().dial.trunk_id.as_ref()?,
+            ),
         }
     }
 

@@ -1,7 +1,9 @@
 //! The rules for a project's calls over a trunk of the operator, who answers to the carrier for what these calls show.
 
+use std::sync::Arc;
+
 use tandem_catalog::Catalog;
-use tandem_model::ReasonCode;
+use tandem_model::{OutboundTrunk, ReasonCode};
 use tandem_outbound::{OutboundRequest, TransferRequest};
 use tandem_usage::Denied;
 
@@ -35,21 +37,38 @@ pub(super) fn check(request: &OutboundRequest, catalog: &Catalog) -> Result<(), 
         .literal
         .iter()
         .filter(|(name, value)| of_carrier.get(*name) != Some(value));
-    match added.find(|(name, _)| of_carrier.contains_key(*name) || !is_allowed(name)) {
+    match added.find(|(name, _)| sets_header(lent, name) || !is_allowed(name)) {
         Some((name, _)) => Err(denied_header(name)),
         None => Ok(()),
     }
 }
 
 /// Checks that a transfer names only its target. The headers of a URI would go into the carrier's INVITE (RFC 3261 §19.1.5).
-pub(super) fn check_transfer(transfer: &TransferRequest) -> Result<(), Denied> {
+pub(super) fn check_transfer(
+    transfer: &TransferRequest,
+    trunks: &[Arc<OutboundTrunk>],
+) -> Result<(), Denied> {
     if transfer.to.contains('?') {
         return Err(denied("the target of a transfer cannot have headers"));
     }
-    match transfer.headers.iter().find(|(name, _)| !is_allowed(name)) {
+    let is_operators = |name: &str| trunks.iter().any(|trunk| sets_header(trunk, name));
+    match transfer
+        .headers
+        .iter()
+        .find(|(name, _)| is_operators(name) || !is_allowed(name))
+    {
         Some((name, _)) => Err(denied_header(name)),
         None => Ok(()),
     }
+}
+
+fn sets_header(trunk: &OutboundTrunk, name: &str) -> bool {
+    trunk
+        .spec
+        .headers
+        .literal
+        .keys()
+        .any(|own| own.eq_ignore_ascii_case(name))
 }
 
 fn is_allowed(header: &str) -> bool {

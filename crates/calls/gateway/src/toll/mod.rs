@@ -9,6 +9,7 @@
 //! them. An *attempt* is the try of one trunk of a route set.
 
 mod lent_carrier;
+pub(crate) mod operator_carrier;
 pub(crate) mod policy;
 
 use tandem_call_log::DialAttempt;
@@ -20,6 +21,7 @@ use tandem_sip_proto::locate::Destination;
 use tandem_telemetry::instruments;
 use tandem_usage::{Budget, CallOwner, Denied, NewDestination, QuotaOwner, Usage};
 
+use self::operator_carrier::OperatorCarrier;
 use self::policy::TollPolicy;
 use crate::record;
 use crate::services::Services;
@@ -165,15 +167,18 @@ pub(crate) fn may_redirect(services: &Services, request: &OutboundRequest, uri: 
 pub(crate) fn admit_transfer(
     services: &Services,
     policy: &TollPolicy<'_>,
+    carrier: Option<&OperatorCarrier>,
     transfer: &TransferRequest,
 ) -> Result<(), Denied> {
     let checked = policy
         .check_project()
-        .and_then(|()| policy.check_refer(transfer))
         .and_then(|()| policy.check_trunk())
         .and_then(|()| {
             let destination = policy.check_address(transfer.to.as_bytes())?;
             let mut budgets = policy.budgets();
+            if let Some(carrier) = carrier {
+                budgets.extend(carrier.check_transfer(policy, transfer)?);
+            }
             for budget in &mut budgets {
                 // The new call takes the place of the transferred one.
                 budget.quota.concurrent_calls = 0;

@@ -9,13 +9,14 @@ use tandem_model::{
     Project, ReasonCode, Role, TrunkId, TrunkOptions, UsageLimits, international,
     international_prefix,
 };
-use tandem_outbound::{OutboundRequest, TransferRequest};
+use tandem_outbound::OutboundRequest;
 use tandem_sip_proto::NameAddr;
 use tandem_usage::{Budget, CallOwner, Denied};
 
 use super::{check_active, lent_carrier};
 
 /// The limits of a trunk and an owner together.
+#[derive(Clone)]
 pub(crate) struct TollPolicy<'a> {
     /// `None` for a trunk inside the request, and for a call without a trunk.
     pub(super) trunk: Option<&'a TrunkId>,
@@ -37,8 +38,6 @@ pub(crate) struct TollPolicy<'a> {
     pub(super) project: Option<Arc<Project>>,
     /// Why the call must not use its lent trunk.
     pub(super) carrier_refusal: Option<Denied>,
-    /// Whether the operator has lent the trunk to the project.
-    pub(super) is_lent: bool,
 }
 
 impl<'a> TollPolicy<'a> {
@@ -62,7 +61,6 @@ impl<'a> TollPolicy<'a> {
             is_emergency: request.is_emergency,
             project: catalog.project().cloned(),
             carrier_refusal: lent_carrier::check(request, catalog).err(),
-            is_lent: dial.trunk_id.as_ref().is_some_and(|id| catalog.is_lent(id)),
         }
     }
 
@@ -85,14 +83,6 @@ impl<'a> TollPolicy<'a> {
             check_active(project)?;
         }
         self.carrier_refusal.clone().map_or(Ok(()), Err)
-    }
-
-    /// Checks that the carrier of a lent trunk gets nothing in a REFER that it must not get in an INVITE.
-    pub(super) fn check_refer(&self, transfer: &TransferRequest) -> Result<(), Denied> {
-        if !self.is_lent {
-            return Ok(());
-        }
-        lent_carrier::check_transfer(transfer)
     }
 
     /// Checks that the owner may use the trunk. A disabled or deleted account may use none.
@@ -213,7 +203,6 @@ impl<'a> TollPolicy<'a> {
             is_emergency: false,
             project: catalog.project().cloned(),
             carrier_refusal: None,
-            is_lent: false,
         }
     }
 

@@ -38,6 +38,11 @@ impl Catalog {
             .filter(|trunk| !self.is_lent_indirectly(&trunk.id))
     }
 
+    /// The ids of all lent outbound trunks, including those inside lent route sets.
+    pub fn lent_trunk_ids(&self) -> impl Iterator<Item = &TrunkId> {
+        self.lent.outbound_trunks().keys()
+    }
+
     /// The lent inbound trunks, by ascending id. Their numbers are the project's reserved ones; without any, they are idle.
     pub fn lent_inbound_trunks(&self) -> impl DoubleEndedIterator<Item = &Arc<InboundTrunk>> {
         self.lent.inbound_trunks().values()

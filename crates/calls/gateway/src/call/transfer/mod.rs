@@ -57,7 +57,9 @@ fn send_refer(
         .guard
         .check_transfer(request, call.peer.flow().peer)
         .map_err(TransferError::Denied)?;
-    toll::admit_transfer(cx.services, &policy, request).map_err(TransferError::Denied)?;
+    let carrier = call.profile().operator_carrier(cx.services);
+    toll::admit_transfer(cx.services, &policy, carrier.as_ref(), request)
+        .map_err(TransferError::Denied)?;
     if call.ask(refer_out::refer(request, cx.services), cx.endpoint, cx.now) {
         Ok(())
     } else {

@@ -226,8 +226,14 @@ pub(super) fn referred_request(
     let hides_number = call.hides_number();
     let owner = call.call_owner();
     let here = own_uri_if_replacing(call.flow, &refer_request, own, node.services);
-    let dial = dial(&refer_request, trunk, here, &node.config.redirects)
-        .ok_or(Refused::new(400, ReasonCode::BadRequest))?;
+    let dial = dial(
+        &refer_request,
+        trunk,
+        here,
+        &node.config.redirects,
+        &catalog,
+    )
+    .ok_or(Refused::new(400, ReasonCode::BadRequest))?;
     let mut request = request_into_room(
         call,
         node.new_call_id(call.id.project()),
@@ -448,6 +454,7 @@ fn dial(
     mut named: NamedTrunk,
     here: Option<Box<str>>,
     policy: &RedirectPolicy,
+    catalog: &Catalog,
 ) -> Option<Dial> {
     let uri = Uri::parse(&refer_request.to.uri).ok()?;
     let host = String::from_utf8_lossy(uri.host());
@@ -458,13 +465,19 @@ fn dial(
         && !user.is_empty()
         && refer_request.to.replaces.is_none()
         && destination(&trunk.spec).host.eq_ignore_ascii_case(&host);
-    let is_allowed = uri.is_sip() && policy.allows(&host, &trunk.spec);
+    // A lent trunk only calls numbers, at the address that the operator has set.
+    let is_lent = catalog.is_lent(&trunk.id);
+    let is_allowed = uri.is_sip() && !is_lent && policy.allows(&host, &trunk.spec);
     let goes_there = here.is_some() || (is_allowed && !needs_format);
     let mut spec = trunk.spec.clone();
     if let Some(options) = spec.options.as_mut().filter(|_| here.is_some()) {
         // This node calls itself, and must not do that through the carrier's proxy or from the trunk's address.
         options.profile = None;
         options.source_ip = None;
+    }
+    if is_lent && here.is_some() {
+        // The project could read the operator's headers in the call that receives this INVITE.
+        spec.headers.literal.clear();
     }
     if user.is_empty() && !goes_there {
         return None;
