@@ -7,6 +7,7 @@ mod failover;
 mod lending;
 mod media;
 mod operator;
+mod sip_edge;
 
 use std::net::TcpStream;
 

@@ -1,0 +1,50 @@
+//! One project's passwords and addresses change nothing at the SIP edge for another.
+
+use std::io::Read as _;
+use std::net::TcpStream;
+
+use serde_json::json;
+use tandem_test_kit::TIMEOUT;
+
+use super::customer::{Customer, EXTENSION};
+use super::{BOBS_NUMBER, list_number, two_customers};
+use crate::receiver::Receiver;
+use crate::registrar::client::Client;
+use crate::support::{Node, write_node_config};
+
+#[test]
+fn wrong_passwords_lock_out_no_other_project() {
+    let data = tempfile::tempdir().expect("a folder");
+    let sections = format!("[sip.per_source]\nauth_failures = 1\n{}", super::SECTIONS);
+    let node = Node::serve(&write_node_config(data.path(), "", &sections));
+    let receiver = Receiver::start();
+    let [ann, bob] = two_customers(&node, &receiver);
+    let register = |customer: &Customer, user, password| {
+        let mut phone = Client::new(node.sip, user);
+        phone.to = format!("<sip:{user}@{}>", customer.project);
+        phone.password = password;
+        phone.register()
+    };
+    // Ten users lock out the whole source.
+    for user in [EXTENSION, "a", "b", "c", "d", "e", "f", "g", "h", "i"] {
+        assert_eq!(register(&bob, user, "mistyped"), 401);
+    }
+    assert_eq!(register(&bob, EXTENSION, "password-mark-of-bob"), 401);
+    assert_eq!(register(&ann, EXTENSION, "password-mark-of-ann"), 200);
+}
+
+#[test]
+fn addresses_of_a_customer_lift_no_flood_limit() {
+    let data = tempfile::tempdir().expect("a folder");
+    let sections = "[limits]\nconnections_per_source = 1\n";
+    let node = Node::serve(&write_node_config(data.path(), "", sections));
+    let bob = Customer::create(node.http, "mark-of-bob", &json!({}));
+    let trunk = json!({"numbers": [BOBS_NUMBER], "allowed_addresses": ["127.0.0.0/8"]});
+    assert_eq!(list_number(&bob, &trunk).0, 200);
+
+    let connect = || TcpStream::connect(node.listener("TCP", true)).expect("connected");
+    let _first = connect();
+    let mut second = connect();
+    second.set_read_timeout(Some(TIMEOUT)).expect("set");
+    assert_eq!(second.read(&mut [0]).expect("closed by the node"), 0);
+}
