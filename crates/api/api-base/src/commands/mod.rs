@@ -3,6 +3,7 @@
 //! The *catalog* is the replicated configuration, such as trunks and rules, and its *revision* grows with each recorded
 //! write. The Raft leader *decides* a write: it records or refuses it.
 
+mod destinations;
 pub mod targets;
 
 use std::sync::Arc;
@@ -90,6 +91,7 @@ impl Commands {
     pub async fn execute(&self, context: &Context, command: Command) -> Result<Receipt, ApiError> {
         self.check_key_may_change(&context.caller)?;
         targets::check(&command, &self.plane.catalog(), &self.refused)?;
+        destinations::check(&command, &self.plane, &self.refused)?;
         self.endpoints
             .check_command(&command, &self.plane.catalog())?;
         let begun = Instant::now();

@@ -146,7 +146,7 @@ impl Customer {
         let agents = json!([{"agent_name": AGENT, "metadata": mark}]);
         let objects = json!([
             {"inbound_trunk": {"name": "in", "metadata": mark, "numbers": [number]}},
-            {"outbound_trunk": {"name": "out", "metadata": mark, "address": "127.0.0.1:9", "numbers": [number]}},
+            {"outbound_trunk": {"name": "out", "metadata": mark, "address": "localhost:9", "numbers": [number]}},
             {"dispatch_rule": {"name": "all", "metadata": mark, "rule": {"dispatchRuleDirect": {"roomName": ROOM}}, "room_config": {"metadata": mark, "agents": agents}}},
             {"account": {"user": EXTENSION, "name": mark, "password": format!("password-{mark}")}},
             {"webhook": {"url": receiver, "events": ["livekit", "call-started", "call-hangup"]}},
