@@ -8,6 +8,7 @@ use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::paging::{PageSize, Paging};
+use tandem_api_base::projects::read_scope;
 use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_api_base::{Handles, Outcome};
 use tandem_call_log::trunks::{RegistrationState, TargetState, TrunkState, TrunkStates};
@@ -48,9 +49,10 @@ impl TrunkHealthService {
         )?;
         let ids = &request.trunk_ids;
         let root = self.plane.catalog_of(ProjectId::DEFAULT);
-        let is_own = |id: &TrunkId| root.projects().of_object(id.as_str()) == context.project();
+        let projects = read_scope(&context.caller, request.all_projects)?;
         let is_wanted = |id: &TrunkId| {
-            is_own(id) && (ids.is_empty() || ids.iter().any(|one| one == id.as_str()))
+            projects.contains(root.projects().of_object(id.as_str()))
+                && (ids.is_empty() || ids.iter().any(|one| one == id.as_str()))
         };
         let failing = self.chooser.health().failing();
         let mut own = BTreeMap::from_iter(self.trunk_states.list());

@@ -41,7 +41,9 @@ pub struct RuleWarnings {
 }
 
 impl RuleWarnings {
-    pub(crate) fn with_plane(&self, plane: ControlPlane) -> Self {
+    /// The warnings for the project of this handle.
+    #[must_use]
+    pub fn with_plane(&self, plane: ControlPlane) -> Self {
         Self {
             plane,
             ..self.clone()

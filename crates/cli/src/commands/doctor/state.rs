@@ -40,7 +40,10 @@ impl State {
             trunks: client
                 .call(
                     &methods::LIST_TRUNK_HEALTH,
-                    &ListTrunkHealthRequest::default(),
+                    &ListTrunkHealthRequest {
+                        all_projects: node.all_projects,
+                        ..ListTrunkHealthRequest::default()
+                    },
                 )?
                 .items
                 .clone(),
@@ -162,11 +165,15 @@ fn failing_trunk(trunk: &TrunkHealth) -> Option<String> {
             .registration
             .as_ref()
             .is_some_and(|registration| registration.state == "failed");
-    is_failing.then(|| {
-        format!(
-            "trunk {} has a failing server, registration or calls: see `tandem trunk health`",
-            trunk.trunk_id
-        )
+    let problem = format!(
+        "trunk {} has a failing server, registration or calls",
+        trunk.trunk_id
+    );
+    is_failing.then(|| match trunk.project.as_str() {
+        "" | "default" => format!("{problem}: see `tandem trunk health`"),
+        project => {
+            format!("project {project}: {problem}: see `tandem trunk health --project {project}`")
+        }
     })
 }
 

@@ -1,5 +1,7 @@
 //! Finds settings that are valid, but unsafe or unable to work: the method `Diagnose`.
 
+mod destinations;
+
 use std::sync::{Arc, OnceLock};
 
 use tandem_api_base::auth::Grant;
@@ -9,11 +11,16 @@ use tandem_api_base::warnings::{KnownWorkers, RuleWarnings};
 use tandem_api_base::{Answer, Handles, Outcome};
 use tandem_catalog::Catalog;
 use tandem_control_plane::ControlPlane;
-use tandem_model::{InboundTrunkSpec, Role};
+use tandem_model::{ApiKeyId, InboundTrunkSpec, ProjectId, Role};
+use tandem_sip_proto::RefusedNetworks;
 use tandem_wire::admin::{DiagnoseRequest, DiagnoseResponse, Finding};
 
-/// The most findings about trunks, about rules and about keys.
+use self::destinations::RestrictedTrunks;
+
+/// The most findings of one kind in one project.
 const MAX_FINDINGS: usize = 20;
+/// After this many findings, the remaining projects are only counted.
+const MAX_TOTAL_FINDINGS: usize = 2_000;
 /// No carrier has a wider network.
 const MIN_PREFIX_LEN: u8 = 7;
 
@@ -35,6 +42,7 @@ pub(crate) struct DiagnosisService {
     plane: ControlPlane,
     node: NodeDiagnosis,
     rules: RuleWarnings,
+    networks: RefusedNetworks,
     workers: Option<Arc<dyn KnownWorkers>>,
 }
 
@@ -44,6 +52,7 @@ impl DiagnosisService {
             plane: handles.plane.clone(),
             node,
             rules: handles.warnings.clone(),
+            networks: handles.refused.clone(),
             workers: handles.workers.clone(),
         }
     }
@@ -61,15 +70,14 @@ impl DiagnosisService {
             .get()
             .map(|describe| describe())
             .unwrap_or_default();
-        response
-            .findings
-            .extend(findings("trunks", open_trunks(&catalog)));
-        response
-            .findings
-            .extend(findings("rules", self.broken_rules(&catalog)));
-        response
-            .findings
-            .extend(findings("rules", rules_without_trunk(&catalog)));
+        response.findings.extend(self.findings_in(&catalog));
+        response.all_projects = context.caller.is_operator() && !catalog.projects().is_empty();
+        if response.all_projects {
+            let restricted = RestrictedTrunks::look_up(&catalog, &self.networks).await;
+            response
+                .findings
+                .extend(self.findings_of_projects(&catalog, &restricted));
+        }
         response
             .findings
             .extend(findings("keys", self.overpowered_keys(&catalog)));
@@ -83,12 +91,52 @@ impl DiagnosisService {
         Ok(Answer::at(catalog.revision(), response))
     }
 
+    /// The findings about the trunks and rules of one project.
+    fn findings_in(&self, catalog: &Catalog) -> Vec<Finding> {
+        findings("trunks", open_trunks(catalog))
+            .chain(findings("rules", self.broken_rules(catalog)))
+            .chain(findings("rules", rules_without_trunk(catalog)))
+            .collect()
+    }
+
+    /// The findings of all projects but the default one.
+    fn findings_of_projects(
+        &self,
+        root: &Catalog,
+        restricted: &RestrictedTrunks<'_>,
+    ) -> Vec<Finding> {
+        let mut all = Vec::new();
+        for (index, catalog) in root.of_each_project().skip(1).enumerate() {
+            if all.len() >= MAX_TOTAL_FINDINGS {
+                let text = format!(
+                    "{} more projects were not checked: solve these problems first",
+                    root.projects().len() - index
+                );
+                all.extend(findings("trunks", std::iter::once(text)));
+                break;
+            }
+            let prefix = project_prefix(root, catalog.project_id());
+            let found = self
+                .findings_in(catalog)
+                .into_iter()
+                .chain(findings("trunks", restricted.problems(catalog)));
+            all.extend(found.map(|finding| Finding {
+                text: format!("{prefix}{}", finding.text),
+                ..finding
+            }));
+        }
+        all
+    }
+
     fn broken_rules(&self, catalog: &Catalog) -> impl Iterator<Item = String> {
-        catalog.dispatch_rules().flat_map(|rule| {
-            self.rules
+        let rules = self
+            .rules
+            .with_plane(self.plane.of_project(catalog.project_id()));
+        catalog.dispatch_rules().flat_map(move |rule| {
+            rules
                 .rule_warnings(rule, catalog.accounts())
                 .into_iter()
-                .map(|warning| format!("rule {}: {warning}", rule.id))
+                .map(move |warning| format!("rule {}: {warning}", rule.id))
         })
     }
 
@@ -111,10 +159,12 @@ impl DiagnosisService {
                         .signs
                         .then_some("the receiver of signed webhooks")?
                 };
-                Some(format!(
-                    "{user} has the key {}, which can change trunks and rules: give it one of \
-                     `tandem key create --role application`",
-                    key.id
+let project = ApiKeyId::project_of(key.id.as_str());
+let prefix = project_prefix(catalog, project);
+Some(format!(
+"{prefix}{user} has the key {}, which can change trunks and rules: give it one of \
+                     `tandem key create --role application{}`",
+key.id, project_option(project)
                 ))
             })
     }
@@ -127,12 +177,30 @@ fn findings(subject: &str, texts: impl Iterator<Item = String>) -> impl Iterator
     })
 }
 
+/// The beginning of a finding that names its project; empty for the default one.
+fn project_prefix(root: &Catalog, id: ProjectId) -> String {
+    match root.projects().get(id).map(|project| &*project.spec.name) {
+        None => String::new(),
+        Some("") => format!("project {id}: "),
+        Some(name) => format!("project {id} ({name}): "),
+    }
+}
+
+/// The option with which a command acts in a project, after a space; empty for the default one.
+fn project_option(id: ProjectId) -> String {
+    if id.is_default() {
+        return String::new();
+    }
+    format!(" --project {id}")
+}
+
 fn open_trunks(catalog: &Catalog) -> impl Iterator<Item = String> {
-    catalog.inbound_trunks().filter(|trunk| admits_everybody(&trunk.spec)).map(|trunk| {
+    catalog.inbound_trunks().filter(|trunk| admits_everybody(&trunk.spec)).map(move |trunk| {
         format!(
             "trunk {0} admits calls from every address without a password: name the carrier with \
-             `tandem trunk in update {0} --allowed-addresses NETWORKS`",
-            trunk.id
+             `tandem trunk in update {0} --allowed-addresses NETWORKS{1}`",
+            trunk.id,
+            project_option(catalog.project_id())
         )
     })
 }
@@ -149,11 +217,12 @@ fn rules_without_trunk(catalog: &Catalog) -> impl Iterator<Item = String> {
                     catalog.inbound_trunk(id).is_none() && catalog.outbound_trunk(id).is_none()
                 })
         })
-        .map(|rule| {
+        .map(move |rule| {
             format!(
                 "rule {0} matches no call, because none of its trunks exists: name one with \
-                 `tandem rule update {0} --trunks TRUNK`",
-                rule.id
+                 `tandem rule update {0} --trunks TRUNK{1}`",
+                rule.id,
+                project_option(catalog.project_id())
             )
         })
 }
