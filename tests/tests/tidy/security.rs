@@ -1,4 +1,4 @@
-//! Checks the table of attack classes in `docs/attack-classes.md`.
+//! Checks the table of attack classes in `docs/attack-classes.md`, and the tables of hostile parties and projects in `SECURITY.md`.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -57,11 +57,15 @@ fn every_attack_class_names_existing_tests() {
 fn every_hostile_party_names_existing_tests() {
     let page = fs::read_to_string(root().join("SECURITY.md")).expect("text");
     let names = test_names();
-    for row in page.lines().filter(|line| line.starts_with("| ")).skip(1) {
+    let rows = page
+        .lines()
+        .filter(|line| line.starts_with("| ") && !line.ends_with("| Tests |"));
+    for row in rows {
         for test in row.rsplit('|').nth(1).expect("a cell").split(',') {
+            let test = test.trim_matches([' ', '`']);
             assert!(
-                names.contains(test.trim_matches([' ', '`'])),
-                "{test} is no test"
+                names.contains(test) || root().join(test).is_file(),
+                "{test} is neither a test nor a script"
             );
         }
     }

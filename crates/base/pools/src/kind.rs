@@ -37,6 +37,9 @@ kinds! {
         EmergencyPorts = "RTP ports of emergency calls", "The account and its project, which each get at most half", "`rtp.ports`", "503 with `no-port`";
     }
     others: {
+        "Unanswered API requests", "The project. The default project has no limit", "For each project, bodies of 64 MiB, or 256 changes", "`resource_exhausted`";
+        "Threads that serve API requests", "The project. The default project has no limit", "For each project, one, and one more for dry runs and the history", "The request waits";
+        "Changes that wait for the log", "The project. The default project has no limit", "For each project, one change of objects and one of keys", "The change waits";
         "Calls", "The project. The default project may take all", "`limits.calls`, and what `limits.thread_load` allows", "503 with `overloaded`";
         "RTP ports of other calls, also in quarantine", "The project. The default project may take all", "`rtp.ports`", "503 with `no-port`";
         "Inbound calls without an ACK yet", "The source; a carrier has a share in each project", "Twice the free calls", "503 with `source-limit`";
