@@ -442,8 +442,8 @@ async function faults() {
 }
 
 async function projects() {
-  assert.equal(await page.getByText(/project/i).count(), 0);
-  await open("projects");
+  assert.deepEqual(await page.getByText(/project/i).allInnerTexts(), ["Projects"]);
+  await follow("Projects");
   await button("New project").click();
   await field("Name").fill("Dental practice");
   await inspect("project-editor");
@@ -456,9 +456,9 @@ async function projects() {
   await see(/^Leave p-/);
   await see("No calls yet.");
   await inspect("project-overview");
-  await open("cluster");
+  await page.goto(new URL("#/cluster", page.url()).href);
   await see("in the default project");
-  await button(/^Leave p-/).click();
+  await Promise.all([page.waitForEvent("load"), button(/^Leave p-/).click()]);
   await follow("Projects");
   await see("Dental practice");
   await follow("Cluster");

@@ -6,6 +6,9 @@ import {SignInPage} from "./shell/SignIn";
 
 const Console = () => (token.value ? <Shell /> : <SignInPage />);
 
+// The back button can revive the console of another project, with its token, even after the user has signed out.
+addEventListener("pageshow", ({persisted}) => persisted && location.reload());
+
 // Before the first page, so that neither the form nor the controls change under the user's hands.
 Promise.all([loadIssuer(), reloadHolder().then(returnFromProvider)]).then(() =>
   render(<Console />, document.getElementById("app")!),

@@ -39,7 +39,7 @@ export async function request<T>(method: string, body: object, options: RequestO
     if (hasExpired && !holder.value.is_person) throw new ApiError("invalid_token", EXPIRED);
     const response = await twirp<T>(usedToken, method, body, {
       ...options,
-      headers: {...(options.headers ?? headers), ...projectHeaders},
+      headers: {...projectHeaders, ...(options.headers ?? headers)},
     });
     const offset = Date.parse(response.headers.get("Date") ?? "") - Date.now();
     clockOffsetMs = Math.abs(offset) > CLOCK_TOLERANCE_MS ? offset : 0;

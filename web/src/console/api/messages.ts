@@ -11,6 +11,7 @@ export interface Gaps {
 }
 
 export interface Call {
+  project: string;
   sip_account_id: string;
   call_id: string;
   sip_call_id: string;
@@ -122,6 +123,7 @@ export interface CallStats {
 }
 
 export interface CallStatsGroup {
+  project: string;
   key: string;
   name: string;
   stats: CallStats;
@@ -190,6 +192,7 @@ export interface CallRouting {
 }
 
 export interface Explanation {
+  project: string;
   sip_account_id: string;
   verdict: string;
   status: number;
@@ -523,6 +526,7 @@ export interface Project {
   domain: string;
   numbers: string[];
   carriers: string[];
+  own_trunks: "allowed" | "forbidden" | "operator-carriers";
   regions: string[];
   limits: Record<string, number>;
   first_key: string;
@@ -533,10 +537,24 @@ export interface CreatedProject {
   secret: string;
 }
 
-export interface ProjectUsage {
+export interface DirectionUsage {
+  calls: Uint64;
+  seconds: Uint64;
+  minutes: Uint64;
+}
+
+export interface UsagePart {
+  inbound: DirectionUsage;
+  outbound: DirectionUsage;
+}
+
+export interface ProjectUsage extends UsagePart {
+  id: string;
   month: string;
-  inbound: {calls: Uint64; minutes: Uint64};
-  outbound: {calls: Uint64; minutes: Uint64};
+  lent_carriers: UsagePart;
+  own_carriers: UsagePart;
+  extensions: UsagePart;
+  unclassified: UsagePart;
   problems: string[];
 }
 
@@ -551,6 +569,8 @@ export interface AdminResponses {
   CreateProject: CreatedProject;
   UpdateProject: Project;
   ListProjects: {items: Project[]; next_page_token: string; reservations_required: boolean};
+  RequireReservations: object;
+  GetProject: Project;
   GetProjectUsage: ProjectUsage;
   Diff: {changes: ObjectChange[]; next_page_token: string; from_revision: Uint64; to_revision: Uint64};
   Drain: ClusterStatus;

@@ -1,7 +1,7 @@
 // The sign-in of people at the identity provider, and the renewal of their tokens. The node talks to the provider.
 import {signal} from "@preact/signals";
 import {ApiError, NODE_URL, exchange} from "../../shared/twirp";
-import {forget, holder, keep, reloadHolder, selectedProject, token, type Role} from "./session";
+import {forget, holder, keep, projectUrl, reloadHolder, selectedProject, token, type Role} from "./session";
 
 const ATTEMPT_KEY = "tandem.attempt";
 const RENEWAL_KEY = "tandem.renewal";
@@ -70,7 +70,7 @@ export async function loadIssuer() {
 export async function leaveForProvider() {
   const request = {redirect_uri: `${NODE_URL}/console`};
   const {url, ...begun} = await step<{url: string; state: string; attempt: object}>("begin", request);
-  store(ATTEMPT_KEY, {...begun, hash: location.hash});
+  store(ATTEMPT_KEY, {...begun, hash: location.hash, project: selectedProject});
   location.assign(url);
 }
 
@@ -78,7 +78,7 @@ export async function leaveForProvider() {
 export async function returnFromProvider() {
   const {state, code, error, error_description} = Object.fromEntries(new URLSearchParams(location.search));
   if (!state) return;
-  const begun = stored<{state: string; attempt: object; hash: string}>(ATTEMPT_KEY);
+  const begun = stored<{state: string; attempt: object; hash: string; project: string}>(ATTEMPT_KEY);
   sessionStorage.removeItem(ATTEMPT_KEY);
   // The code must not stay in the browser's history.
   history.replaceState(null, "", location.pathname + (begun?.hash ?? ""));
@@ -88,6 +88,8 @@ export async function returnFromProvider() {
     if (begun?.state !== state) throw new Error("This sign-in did not begin in this tab. Sign in again.");
     if (!code) throw new Error(`The identity provider refuses: ${error_description ?? error}`);
     accept(await step<Issued>("finish", {code, attempt: begun.attempt}));
+    // The provider returns to one fixed address.
+    if (begun.project) location.replace(projectUrl(begun.project) + begun.hash);
   } catch (failure) {
     signInFailure.value = failure as Error;
   }

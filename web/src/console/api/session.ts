@@ -1,11 +1,10 @@
 // The user's token and role. They only select the controls to show: the node checks every request.
 import {computed, signal} from "@preact/signals";
 import {claimsOf, type Claims} from "../../shared/token";
-import {ApiError, exchange} from "../../shared/twirp";
+import {ApiError, NODE_URL, exchange} from "../../shared/twirp";
 
 const TOKEN_KEY = "tandem.token";
 const HOLDER_KEY = "tandem.holder";
-const PROJECT_KEY = "tandem.project";
 export const DEFAULT_PROJECT = "default";
 export const EXPIRED = "The token has expired.";
 
@@ -24,6 +23,8 @@ export interface Holder {
   projects: string[];
   /** Whether the cluster has any project besides the default one. */
   has_projects: boolean;
+  /** True for admins, and for a project's first key, which manages the keys of the project's agents. */
+  manages_keys: boolean;
 }
 
 /** A person has every grant that their role allows. */
@@ -35,6 +36,7 @@ const NOBODY: Holder = {
   project: DEFAULT_PROJECT,
   projects: [],
   has_projects: false,
+  manages_keys: false,
 };
 
 export const token = signal(sessionStorage.getItem(TOKEN_KEY) ?? "");
@@ -46,14 +48,17 @@ export const may = computed(() => permissions(claims.value, holder.value));
 
 export const includes = (role: Role, required: Role) => ROLES.indexOf(role) >= ROLES.indexOf(required);
 
-function permissions(claimed: Claims, {role, is_person, project}: Holder) {
+function permissions(claimed: Claims, {role, is_person, project, manages_keys}: Holder) {
   const {sip, video} = is_person ? PERSON_GRANTS : claimed;
+  const operate = Boolean(sip?.admin) && includes(role, "admin");
   return {
     read: Boolean(sip?.admin || sip?.read),
     readCluster: Boolean(sip?.admin || sip?.read) && project === DEFAULT_PROJECT,
     hangUp: Boolean(sip?.admin) && includes(role, "application"),
     write: Boolean(sip?.admin) && includes(role, "editor"),
-    operate: Boolean(sip?.admin) && includes(role, "admin"),
+    operate,
+    manageKeys: operate || manages_keys,
+    manageProjects: operate && project === DEFAULT_PROJECT,
     listRooms: Boolean(video?.roomList),
     listen: Boolean(video?.roomRecord) && includes(role, "application"),
   };
@@ -67,23 +72,29 @@ export function describeRefusal({message}: ApiError) {
 }
 
 /** The project that the user has switched to; empty for the token's own. */
-export const selectedProject = sessionStorage.getItem(PROJECT_KEY) ?? "";
+export const selectedProject = new URLSearchParams(location.search).get("project") ?? "";
 export const projectHeaders: Record<string, string> = selectedProject ? {"Tandem-Project": selectedProject} : {};
 
-async function holderOf(candidate: string, selection = projectHeaders): Promise<Holder> {
-  const headers = {Authorization: `Bearer ${candidate}`, ...selection};
-  const {name, role, is_person, project, projects, has_projects} = (await exchange<Holder>("/v1/whoami", {headers}))
-    .message;
-  return {name, role, is_person, project, projects, has_projects};
+async function holderOf(candidate: string) {
+  const headers = {Authorization: `Bearer ${candidate}`, ...projectHeaders};
+  return (await exchange<Holder>("/v1/whoami", {headers})).message;
 }
 
-/** Loads the page again, so that no data of the former project stays. An empty id returns to the token's own project. */
-export async function switchProject(id: string) {
-  keep(token.value, await holderOf(token.value, id ? {"Tandem-Project": id} : {}));
-  sessionStorage.setItem(PROJECT_KEY, id);
-  location.hash = "";
-  location.reload();
-}
+/**
+ * The console's address in a project, or in the token's own for an empty id. The project is in the query, so the
+ * browser loads the console again, and no data or request of the former project stays.
+ */
+export const projectUrl = (project: string) =>
+  `${NODE_URL}/console` + (project && `?${new URLSearchParams({project})}`);
+
+export const switchProject = (id: string) => location.assign(projectUrl(id));
+
+/** Tests the field `project` of a response, which may be empty for the present project. */
+export const isOtherProject = (id?: string): id is string =>
+  Boolean(id) && id !== (selectedProject || holder.value.project);
+
+/** Makes a link to a page lead into the project that owns the page's subject. */
+export const inProject = (id: string | undefined, link: string) => (isOtherProject(id) ? projectUrl(id) + link : link);
 
 /** Keeps a token for this tab. */
 export function keep(accepted: string, found: Holder) {
@@ -118,5 +129,6 @@ export async function reloadHolder() {
 /** Forgets the token, the drafts and all loaded data. */
 export function forget() {
   sessionStorage.clear();
+  history.replaceState(null, "", projectUrl("") + location.hash);
   location.reload();
 }

@@ -1,9 +1,10 @@
 import {Download, FlaskConical, PhoneOff} from "lucide-preact";
+import {useEffect} from "preact/hooks";
 import {Alert, Button, Card} from "../../shared/components";
 import {admin, now} from "../api/client";
 import type {Call, CallTrace} from "../api/messages";
 import {pollNow, useQuery} from "../api/query";
-import {may} from "../api/session";
+import {inProject, isOtherProject, may} from "../api/session";
 import {CallRecordings} from "../recordings/CallRecordings";
 import {link} from "../shell/location";
 import {Confirm, DialogButton} from "../ui/dialogs";
@@ -106,7 +107,12 @@ function Panels({call}: {call: Call}) {
 
 export function CallPage({id}: {id: string}) {
   const query = useQuery("live", () => admin("GetCall", {call_id: id}));
-  const call = query.data;
+  const project = query.data?.project;
+  // An operator finds any call by its id, but the call's rules, room and recordings exist only in its project.
+  const call = isOtherProject(project) ? undefined : query.data;
+  useEffect(() => {
+    if (isOtherProject(project)) location.replace(inProject(project, location.hash));
+  }, [project]);
   return (
     <Page
       title={call ? partiesOf(call) : "Call"}
@@ -123,7 +129,7 @@ export function CallPage({id}: {id: string}) {
           Its node was lost, so nobody saw the end. The real duration may differ.
         </Alert>
       )}
-      <Loaded query={query}>{(call) => <Panels call={call} />}</Loaded>
+      <Loaded query={{...query, data: call}}>{(call) => <Panels call={call} />}</Loaded>
     </Page>
   );
 }

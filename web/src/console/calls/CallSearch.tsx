@@ -1,10 +1,12 @@
-// The search for calls. Its parameters have the names of ListCallsRequest, apart from `period`.
+// The search for calls. Its parameters have the names of ListCallsRequest, apart from `period` and `projects`.
 import {X} from "lucide-preact";
 import {Button, Field} from "../../shared/components";
+import {ApiError} from "../../shared/twirp";
 import {admin} from "../api/client";
 import type {Call} from "../api/messages";
 import {useQuery} from "../api/query";
 import {useTrunks} from "../catalog/objects";
+import {projectScope} from "../projects/scope";
 import {DAY_MS, PERIODS, ago, findPeriod} from "../statistics/period";
 import {bindParameter, link, route, setParameters, type Parameters} from "../shell/location";
 import {capitalized} from "../ui/format";
@@ -52,15 +54,35 @@ const STATUSES: Options = [
   ["6", "6xx Global failure"],
 ];
 
+/** People also paste Tandem's own id of a call, which logs and webhooks show. ListCalls knows only SIP's Call-ID. */
+async function toSipCallId(id: string) {
+  if (!id.startsWith("SCL_")) return id;
+  try {
+    return (await admin("GetCall", {call_id: id})).sip_call_id || id;
+  } catch (error) {
+    if (error instanceof ApiError && ["not_found", "invalid_argument"].includes(error.code)) return id;
+    throw error;
+  }
+}
+
 /** The fields of a ListCallsRequest. A period ends now, so each call of this function may give another start. */
-export function requestOf({period, number, sip_call_id, final_status, max_mos, ...others}: Parameters) {
+export async function requestOf({
+  period,
+  projects: _,
+  number,
+  sip_call_id,
+  final_status,
+  max_mos,
+  ...others
+}: Parameters) {
   const lengthMs = findPeriod(period)?.lengthMs;
   return {
     ...others,
+    ...projectScope(),
     ...(lengthMs && {since: ago(lengthMs)}),
     // People paste numbers with spaces.
     number: number?.replace(/\s/g, ""),
-    sip_call_id: sip_call_id?.trim(),
+    sip_call_id: sip_call_id && (await toSipCallId(sip_call_id.trim())),
     final_status: final_status && Number(final_status),
     max_mos: max_mos && Number(max_mos),
   };
@@ -112,7 +134,9 @@ function TimeFields() {
 
 /** The statistics lack the refused calls of strangers, so the reasons of the listed calls are added. */
 function useReasons(listed: Call[]): Options {
-  const {data} = useQuery("revision", () => admin("GetCallStats", {by: "reason", since: ago(REASONS_MS)}));
+  const scope = projectScope();
+  const load = () => admin("GetCallStats", {...scope, by: "reason", since: ago(REASONS_MS)});
+  const {data} = useQuery("revision", load, [scope]);
   const reasons = new Set([...(data?.groups.map(({key}) => key) ?? []), ...listed.map(({reason}) => reason)]);
   return [...reasons]
     .filter(Boolean)
@@ -124,14 +148,14 @@ export function CallSearch({listed}: {listed: Call[]}) {
   const {parameters} = route.value;
   const trunks = [...useTrunks().values()].map(({id, name, kind}): Options[0] => [
     id,
-    `${name} (${kind.replace("_trunk", "")})`,
+    `${name} (${kind.name.replace("_trunk", "")})`,
   ]);
   const reasons = useReasons(listed);
   return (
     <div class="vstack gap-2 flex-grow-0" role="search">
       <div class="search-fields">
         <Field label="Number" placeholder="+4930… or a part" {...bindParameter("number")} />
-        <Field label="Call-ID" {...bindParameter("sip_call_id")} />
+        <Field label="Call-ID" placeholder="SIP's, or SCL_…" {...bindParameter("sip_call_id")} />
         <Choice label="Trunk" name="trunk_id" options={trunks} />
         <Choice label="Direction" name="direction" options={DIRECTIONS} />
         <Choice label="Status" name="final_status" options={STATUSES} />

@@ -2,8 +2,10 @@ import {PhoneIncoming, PhoneOutgoing} from "lucide-preact";
 import {Badge} from "../../shared/components";
 import {now} from "../api/client";
 import type {Call} from "../api/messages";
+import {inProject} from "../api/session";
 import {useTrunks, type Trunks} from "../catalog/objects";
 import {regionOf} from "../cluster/status";
+import {showsAllProjects, useProjectNames} from "../projects/scope";
 import {link} from "../shell/location";
 import {Age, dayAndTime, duration} from "../ui/format";
 import {Table, type Column} from "../ui/layout";
@@ -27,7 +29,7 @@ export const partiesOf = ({from, to}: {from: string; to: string}) =>
   `${shortened(from)} → ${shortened(to)}`.replace(/[\p{Cc}\p{Cf}]/gu, "\ufffd");
 
 export const CallLink = ({call}: {call: Call}) => (
-  <a class="fw-medium" href={link(`calls/${call.call_id}`)}>
+  <a class="fw-medium" href={inProject(call.project, link(`calls/${call.call_id}`))}>
     {partiesOf(call)}
   </a>
 );
@@ -70,8 +72,9 @@ const stateCell = (call: Call) => (
   </>
 );
 
-const columnsFor = (trunks: Trunks): Column<Call>[] => [
+const columnsFor = (trunks: Trunks, projectName: (id: string) => string): Column<Call>[] => [
   {title: "Call", cell: callCell},
+  ...(showsAllProjects() ? [{title: "Project", cell: (call: Call) => projectName(call.project)}] : []),
   {title: "State", cell: stateCell},
   {
     title: "Trunk",
@@ -98,6 +101,6 @@ const columnsFor = (trunks: Trunks): Column<Call>[] => [
 ];
 
 export function CallTable({calls, empty}: {calls: Call[]; empty: string}) {
-  const columns = columnsFor(useTrunks());
+  const columns = columnsFor(useTrunks(), useProjectNames());
   return <Table label="Calls" columns={columns} rows={calls} keyOf={(call) => call.call_id} empty={empty} />;
 }

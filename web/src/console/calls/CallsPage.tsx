@@ -1,6 +1,7 @@
 import {Card, Segments} from "../../shared/components";
 import {admin} from "../api/client";
 import {useQuery, useSettled} from "../api/query";
+import {ScopePicker} from "../projects/scope";
 import {bindParameter, route, type Parameters} from "../shell/location";
 import {Loaded, Missing} from "../ui/feedback";
 import {Page, Pager} from "../ui/layout";
@@ -17,7 +18,7 @@ export function CallsPage() {
   const isFiltered = Object.values(filter).some(Boolean);
   // A search may read millions of stored calls, so it is repeated less often.
   const refresh = isFiltered && !LIVE_STATES.includes(filter.which ?? "") ? "slow" : "live";
-  const load = () => admin("ListCalls", {...requestOf(filter), page_token, limit: PAGE_SIZE});
+  const load = async () => admin("ListCalls", {...(await requestOf(filter)), page_token, limit: PAGE_SIZE});
   const query = useQuery(refresh, load, [filter, page_token]);
   const exporting = useExport(() => requestOf({...chosen, number, sip_call_id}));
   const empty = isFiltered ? "No call matches these filters." : "No calls yet.";
@@ -27,6 +28,7 @@ export function CallsPage() {
       summary="The calls of all nodes, the latest first."
       actions={
         <>
+          <ScopePicker />
           <Segments label="State" options={{"": "All", live: "Live", ended: "Ended"}} {...bindParameter("which")} />
           {exporting.buttons}
         </>

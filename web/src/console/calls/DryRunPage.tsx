@@ -4,7 +4,7 @@ import {Alert, Button, Card, Checkbox, Empty, Field, Form, Segments, type Parent
 import {admin} from "../api/client";
 import type {Placement} from "../api/messages";
 import {useAction} from "../api/query";
-import {may} from "../api/session";
+import {isOtherProject, may} from "../api/session";
 import {bindParameter, route} from "../shell/location";
 import {Failure} from "../ui/feedback";
 import {Prose, capitalized} from "../ui/format";
@@ -70,10 +70,11 @@ function Inbound() {
       headers: parseHeaders(headers),
     };
     const explanation = await admin("Explain", call);
-    const {trunk_id, rule_id} = explanation;
+    const {project, trunk_id, rule_id} = explanation;
+    const options = isOtherProject(project) ? {headers: {"Tandem-Project": project}} : {};
     // Placement knows only the latest revision, and no built-in rules.
     const hasParts = !revision && explanation.status === 200 && explanation.considered.some(({id}) => id === rule_id);
-    const found = hasParts && (await admin("ExplainPlacement", {trunk_id, rule_id}));
+    const found = hasParts && (await admin("ExplainPlacement", {trunk_id, rule_id}, options));
     return (
       <>
         <ExplanationView explanation={explanation} />

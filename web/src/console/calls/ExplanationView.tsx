@@ -2,7 +2,9 @@
 import {Check, Minus, X} from "lucide-preact";
 import {Alert, Badge, type Parent, type Tone} from "../../shared/components";
 import type {CallRouting, Candidate, Explanation} from "../api/messages";
+import {inProject} from "../api/session";
 import {ObjectLink} from "../catalog/ObjectLink";
+import {ProjectName} from "../projects/scope";
 import {link} from "../shell/location";
 import {Prose, capitalized, count} from "../ui/format";
 
@@ -30,10 +32,10 @@ function headline({verdict, status, reason}: Explanation, isPoor = false): [Tone
 
 function CandidateRow({
   candidate: {kind, id, name, outcome, failed, detail},
-  trunkKind,
+  explanation,
 }: {
   candidate: Candidate;
-  trunkKind: string;
+  explanation: Explanation;
 }) {
   const [Icon, tone] =
     outcome === "chosen" ? ([Check, "success"] as const) : ([failed.length > 0 ? X : Minus, "secondary"] as const);
@@ -43,7 +45,13 @@ function CandidateRow({
       <div class="flex-grow-1">
         <div class="actions justify-content-between">
           <span>
-            {capitalized(kind)} <ObjectLink kind={kind === "rule" ? "dispatch_rule" : trunkKind} id={id} name={name} />
+            {capitalized(kind)}{" "}
+            <ObjectLink
+              kind={kind === "rule" ? "dispatch_rule" : trunkKindOf(explanation)}
+              id={id}
+              name={name}
+              project={explanation.project}
+            />
           </span>
           <Badge tone={tone}>{outcome}</Badge>
         </div>
@@ -59,12 +67,13 @@ function CandidateRow({
 
 /** The outcome, its cause and its remedy. With `isPoor`, a routed call is not shown as a success. */
 export function Decision({explanation, isPoor, children}: Parent & {explanation: Explanation; isPoor?: boolean}) {
-  const {considered, trunk_id, rule_id, revision, remedy, now} = explanation;
+  const {project, considered, trunk_id, rule_id, revision, remedy, now} = explanation;
   const [tone, title] = headline(explanation, isPoor);
   const chosen = (kind: string, id: string) =>
-    id && <ObjectLink kind={kind} id={id} name={considered.find((other) => other.id === id)?.name} />;
+    id && <ObjectLink kind={kind} id={id} name={considered.find((other) => other.id === id)?.name} project={project} />;
   const account = chosen("account", explanation.sip_account_id);
   const steps = {
+    ...(project && {Project: <ProjectName id={project} />}),
     ...(account ? {Account: account} : {Trunk: chosen(trunkKindOf(explanation), trunk_id)}),
     Rule: chosen("dispatch_rule", rule_id),
     Room: explanation.room_name,
@@ -98,7 +107,7 @@ export function Decision({explanation, isPoor, children}: Parent & {explanation:
         ))}
       </ol>
       {children}
-      <a class="small" href={link("history", {until: revision})}>
+      <a class="small" href={inProject(project, link("history", {until: revision}))}>
         Decided at revision {revision}
       </a>
     </>
@@ -115,7 +124,7 @@ export function Candidates({explanation}: {explanation: Explanation}) {
       <summary>{count(considered.length + candidates_left_out, "candidate")}</summary>
       <ul class="list-group mt-2">
         {considered.map((candidate) => (
-          <CandidateRow candidate={candidate} trunkKind={trunkKindOf(explanation)} />
+          <CandidateRow candidate={candidate} explanation={explanation} />
         ))}
       </ul>
       {candidates_left_out > 0 && <small class="mt-2">Only the nearest {considered.length} are listed.</small>}

@@ -4,22 +4,23 @@ import {Alert, Button} from "../../shared/components";
 import {admin} from "../api/client";
 import type {Call, Gaps} from "../api/messages";
 import {useAction} from "../api/query";
+import {showsAllProjects} from "../projects/scope";
 import {Failure, Missing, toast} from "../ui/feedback";
 import {saveFile} from "../ui/files";
 import {count, number} from "../ui/format";
-import {CSV_HEADER, csvLine} from "./csv";
+import {callsCsv} from "./csv";
 
 const PAGE_SIZE = 2000;
 /** The file is made in the tab's memory. The command line has no such limit. */
 const MAX_CALLS = 100_000;
 
 const FORMATS = {
-  csv: {type: "text/csv", header: CSV_HEADER, line: csvLine},
-  jsonl: {type: "application/jsonl", header: "", line: (call: Call) => `${JSON.stringify(call)}\n`},
+  csv: () => ({type: "text/csv", ...callsCsv(showsAllProjects())}),
+  jsonl: () => ({type: "application/jsonl", header: "", line: (call: Call) => `${JSON.stringify(call)}\n`}),
 };
 
 async function exportCalls(filter: object, extension: keyof typeof FORMATS) {
-  const {type, header, line} = FORMATS[extension];
+  const {type, header, line} = FORMATS[extension]();
   const parts = [header];
   const gaps: Required<Gaps> = {unreachable_nodes: 0, problems: []};
   let page_token = "";
@@ -41,8 +42,8 @@ async function exportCalls(filter: object, extension: keyof typeof FORMATS) {
 }
 
 /** The buttons, and the report of the last export. `filter` returns the fields of a ListCallsRequest. */
-export function useExport(filter: () => object) {
-  const action = useAction((extension: keyof typeof FORMATS) => exportCalls(filter(), extension));
+export function useExport(filter: () => Promise<object>) {
+  const action = useAction(async (extension: keyof typeof FORMATS) => exportCalls(await filter(), extension));
   const buttons = (
     <div class="btn-group" role="group" aria-label="Export">
       <Button icon={Download} busy={action.busy} onClick={() => action.run("csv")}>

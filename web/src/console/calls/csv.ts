@@ -74,7 +74,13 @@ export function csvCell(value: Cell) {
   return /[",]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
 }
 
-const line = (cells: Cell[]) => `${cells.map(csvCell).join(",")}\n`;
+export const csvLine = (cells: Cell[]) => `${cells.map(csvCell).join(",")}\n`;
 
-export const CSV_HEADER = line(Object.keys(COLUMNS));
-export const csvLine = (call: Call) => line(Object.values(COLUMNS).map((cell) => cell(call)));
+/** An export of all projects has the project as its last column. */
+export function callsCsv(hasAllProjects: boolean) {
+  const columns: typeof COLUMNS = hasAllProjects ? {...COLUMNS, project: (call) => call.project} : COLUMNS;
+  return {
+    header: csvLine(Object.keys(columns)),
+    line: (call: Call) => csvLine(Object.values(columns).map((cell) => cell(call))),
+  };
+}

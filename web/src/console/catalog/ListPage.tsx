@@ -10,6 +10,7 @@ import {capitalized} from "../ui/format";
 import {Page, type Column} from "../ui/layout";
 import {SearchedTable} from "../ui/SearchedTable";
 import {objectLink, type Kind} from "./kinds";
+import {LentCarriers} from "./LentCarriers";
 import {ObjectLink} from "./ObjectLink";
 import {idOf, loadObjects, titleOf, useTrunkNames} from "./objects";
 import {showSetting} from "./values";
@@ -84,6 +85,7 @@ export function ListPage({
         <Field label="Search" placeholder="Name, id or any value" {...bindParameter("search")} />
       </div>
       {children}
+      <LentCarriers kinds={kinds} />
       {kinds.map((kind) => (
         <ObjectList key={kind.name} kind={kind} more={more} />
       ))}

@@ -1,11 +1,12 @@
+import {inProject} from "../api/session";
 import {KINDS, objectLink} from "./kinds";
 import type {Trunks} from "./objects";
 
 /** Plain text for a kind that has no page, such as a webhook. */
-export function ObjectLink({kind, id, name}: {kind: string; id: string; name?: string}) {
+export function ObjectLink({kind, id, name, project}: {kind: string; id: string; name?: string; project?: string}) {
   const known = KINDS.find((other) => other.name === kind);
   return known && id ? (
-    <a class="fw-semibold" href={objectLink(known, id)}>
+    <a class="fw-semibold" href={inProject(project, objectLink(known, id))}>
       {name || id}
     </a>
   ) : (
@@ -16,5 +17,5 @@ export function ObjectLink({kind, id, name}: {kind: string; id: string; name?: s
 /** Calls and statistics name a trunk without its direction. A deleted trunk is shown as its id. */
 export function TrunkLink({id, trunks}: {id: string; trunks: Trunks}) {
   const trunk = trunks.get(id);
-  return <ObjectLink kind={trunk?.kind ?? ""} id={id} name={trunk?.name} />;
+  return <ObjectLink kind={trunk?.kind.name ?? ""} id={id} name={trunk?.name} />;
 }

@@ -14,6 +14,7 @@ import {Loaded, toast} from "../ui/feedback";
 import {capitalized, count} from "../ui/format";
 import {Facts, Page, Table, type Column} from "../ui/layout";
 import {isWithin, objectLink, type Kind} from "./kinds";
+import {loadLent} from "./lent";
 import {flatten, loadObject, titleOf, useTrunkNames} from "./objects";
 import {Targets, TryNumber} from "./RouteSet";
 import {showSetting} from "./values";
@@ -112,14 +113,22 @@ function WriteActions({kind, id, title}: {kind: Kind; id: string; title: string}
   );
 }
 
+async function loadOwnOrLent(kind: Kind, id: string) {
+  const lent = (await loadLent([kind])).find((carrier) => carrier.id === id);
+  return {lent, object: lent ? undefined : (await loadObject(kind, id)).object};
+}
+
 export function ObjectPage({kind, id}: {kind: Kind; id: string}) {
-  const query = useQuery("revision", () => loadObject(kind, id));
-  const object = query.data?.object;
-  const title = object ? titleOf(kind, object) : id;
-  const isTrunk = kind.section === "trunks";
+  const query = useQuery("revision", () => loadOwnOrLent(kind, id));
+  const {object, lent} = query.data ?? {};
+  const title = object ? titleOf(kind, object) : (lent?.name ?? id);
+  const hasStats = kind.section === "trunks" && Boolean(object ?? lent);
+  const withoutSettings = lent
+    ? `This ${kind.label} is lent to your project. Only the operator can change it.`
+    : `This ${kind.label} does not exist. Its history shows whether it was deleted.`;
   const actions = (
     <>
-      {object && isTrunk && <PeriodPicker />}
+      {hasStats && <PeriodPicker />}
       {kind.callFilter && (
         <a class="btn btn-plain" href={link("calls", {[kind.callFilter]: id})}>
           <Phone size={16} />
@@ -141,25 +150,19 @@ export function ObjectPage({kind, id}: {kind: Kind; id: string}) {
     >
       {object?.account && <Phones id={id} />}
       {object?.route_set && <Targets routes={object.route_set.routes} />}
-      {object && isTrunk && <TrunkStats id={id} />}
+      {hasStats && <TrunkStats id={id} />}
       <div class="columns narrow-first">
         <div class="vstack gap-3">
           <Card title="Settings">
             <Loaded query={query}>
-              {() =>
-                object ? (
-                  <SettingList kind={kind} object={object} />
-                ) : (
-                  <Empty>This {kind.label} does not exist. Its history shows whether it was deleted.</Empty>
-                )
-              }
+              {() => (object ? <SettingList kind={kind} object={object} /> : <Empty>{withoutSettings}</Empty>)}
             </Loaded>
           </Card>
           {object?.outbound_trunk && <Health id={id} />}
           {object?.route_set && <TryNumber id={id} />}
           {object?.account && <PhoneSettings user={object.account.user} />}
         </div>
-        <Timeline title="History" scope={{kind: kind.name, id}} />
+        {query.data && !lent && <Timeline title="History" scope={{kind: kind.name, id}} />}
       </div>
     </Page>
   );

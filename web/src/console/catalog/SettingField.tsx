@@ -2,12 +2,11 @@
 import {useState} from "preact/hooks";
 import {Button, Checkbox, Field} from "../../shared/components";
 import type {Settings} from "../api/messages";
+import {Choices} from "../ui/Choices";
 import {ROOM_MODES, roomOf, type Setting} from "./kinds";
 import {STORED, type TrunkNames} from "./objects";
 import {TargetFields} from "./RouteSet";
 
-/** More trunks than these are found by a search. */
-const MAX_TRUNK_CHOICES = 12;
 /** 32 characters that do not look alike, so 16 of them have 80 bits. */
 const PASSWORD_ALPHABET = "23456789abcdefghijkmnpqrstuvwxyz";
 const PASSWORD_LENGTH = 16;
@@ -93,27 +92,6 @@ function RoomFields({value, error, onValue}: Binding<Settings>) {
   );
 }
 
-function TrunkChoice({trunks, value = [], onValue}: Binding<string[]> & {trunks: TrunkNames}) {
-  const [search, setSearch] = useState("");
-  const found = [...trunks].filter((trunk) => trunk.join(" ").toLowerCase().includes(search.toLowerCase()));
-  const ids = new Set([...found.slice(0, MAX_TRUNK_CHOICES).map(([id]) => id), ...value]);
-  return (
-    <fieldset class="vstack gap-1">
-      <legend class="form-label">Trunks</legend>
-      {trunks.size > MAX_TRUNK_CHOICES && <Field label="Find a trunk" value={search} onValue={setSearch} />}
-      {[...ids].map((id) => (
-        <Checkbox
-          key={id}
-          label={trunks.get(id) ?? id}
-          checked={value.includes(id)}
-          onValue={(checked) => onValue(checked ? [...value, id] : value.filter((other) => other !== id))}
-        />
-      ))}
-      <small>Without a selection, the rule applies to all trunks.</small>
-    </fieldset>
-  );
-}
-
 /** An emptied name becomes null, so that the agent keeps its metadata while the user types another name. */
 function AgentFields({label, hint, value, error, onValue}: Binding<Settings[]> & {label: string; hint?: string}) {
   const agents = value?.length ? value : [{}];
@@ -142,7 +120,15 @@ export function SettingField({
     case "room":
       return <RoomFields {...binding} />;
     case "trunks":
-      return <TrunkChoice trunks={trunks} {...binding} />;
+      return (
+        <Choices
+          label="Trunks"
+          searchLabel="Find a trunk"
+          hint="Without a selection, the rule applies to all trunks."
+          options={trunks}
+          {...binding}
+        />
+      );
     case "routes":
       return <TargetFields {...binding} />;
     case "duration":

@@ -1,6 +1,7 @@
 // Unsaved input of the editor. A draft survives other pages, a new sign-in and a reload, until the tab is closed.
 import {useState} from "preact/hooks";
 import type {CatalogObject, Settings} from "../api/messages";
+import {holder} from "../api/session";
 import {readSetting, withSetting, type Kind, type Setting} from "./kinds";
 import {STORED} from "./objects";
 import {joinRoutes} from "./targets";
@@ -24,7 +25,7 @@ const drafts = new Map<string, Draft>();
 export const toText = (object: CatalogObject) => JSON.stringify(object, null, 2);
 
 export function useDraft(kind: Kind, id: string) {
-  const key = `tandem.draft.${kind.name}.${id}`;
+  const key = `tandem.draft.${holder.value.project}.${kind.name}.${id}`;
   const [draft, setDraft] = useState<Draft | null>(
     () => drafts.get(key) ?? JSON.parse(sessionStorage.getItem(key) ?? "null"),
   );

@@ -5,6 +5,7 @@ import {admin} from "../api/client";
 import type {CatalogObject, Settings} from "../api/messages";
 import {useQuery} from "../api/query";
 import {INBOUND_TRUNK, OUTBOUND_TRUNK, ROUTE_SET, type Kind} from "./kinds";
+import {loadLent, type Carrier} from "./lent";
 
 /** The largest page that a node returns. */
 const PAGE_SIZE = 1000;
@@ -49,27 +50,26 @@ export type TrunkNames = Map<string, string>;
 /** The names of inbound trunks by id, if objects of this kind refer to trunks. */
 export function useTrunkNames(kind: Kind): TrunkNames {
   const isNeeded = kind.settings.some(({type}) => type === "trunks");
-  const {data} = useQuery("revision", async () => (isNeeded ? loadObjects(INBOUND_TRUNK) : []));
+  const trunks = useById(isNeeded ? [INBOUND_TRUNK] : []);
   return useMemo(
-    () =>
-      new Map(data?.map((trunk) => [idOf(INBOUND_TRUNK, trunk), titleOf(INBOUND_TRUNK, trunk)])).set(
-        ACCOUNTS_TRUNK,
-        "SIP accounts",
-      ),
-    [data],
+    () => new Map([...trunks].map(([id, {name}]) => [id, name])).set(ACCOUNTS_TRUNK, "SIP accounts"),
+    [trunks],
   );
 }
 
-async function loadTrunks(kind: Kind) {
-  const trunks = await loadObjects(kind);
-  return trunks.map((trunk) => ({id: idOf(kind, trunk), kind: kind.name, name: titleOf(kind, trunk)}));
+async function loadOwn(kind: Kind): Promise<Carrier[]> {
+  const objects = await loadObjects(kind);
+  return objects.map((object) => ({id: idOf(kind, object), kind, name: titleOf(kind, object)}));
 }
 
+/** Includes the carriers that are lent to the project. */
 function useById(kinds: Kind[]) {
-  const {data} = useQuery("revision", () => Promise.all(kinds.map(loadTrunks)));
-  return useMemo(() => new Map(data?.flat().map((trunk) => [trunk.id, trunk])), [data]);
+  const {data} = useQuery("revision", () => Promise.all([...kinds.map(loadOwn), loadLent(kinds)]));
+  return useMemo(() => new Map(data?.flat().map((carrier) => [carrier.id, carrier])), [data]);
 }
 
+/** All trunks and route sets by id. Empty while they load. */
+export const useCarriers = () => useById([INBOUND_TRUNK, OUTBOUND_TRUNK, ROUTE_SET]);
 /** The trunks of both directions by id. Empty while they load. */
 export const useTrunks = () => useById([INBOUND_TRUNK, OUTBOUND_TRUNK]);
 /** The outbound trunks and route sets by id. Empty while they load. */

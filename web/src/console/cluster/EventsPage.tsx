@@ -6,6 +6,7 @@ import type {Call, HistoryEntry} from "../api/messages";
 import {useQuery} from "../api/query";
 import {CallLink, hasFailed} from "../calls/CallTable";
 import {authorOf, summarize} from "../history/Changes";
+import {projectScope} from "../projects/scope";
 import {bindParameter, link} from "../shell/location";
 import {Loaded, Missing} from "../ui/feedback";
 import {Age, Prose, timeOfDay} from "../ui/format";
@@ -54,7 +55,7 @@ function changeEvent(entry: HistoryEntry): FeedEvent {
 
 async function loadFeed() {
   const [{calls, ...gaps}, {entries}] = await Promise.all([
-    admin("ListCalls", {limit: MAX_EVENTS}),
+    admin("ListCalls", {...projectScope(), limit: MAX_EVENTS}),
     admin("ListHistory", {limit: MAX_REVISIONS}),
   ]);
   const bySource: Record<string, FeedEvent[]> = {

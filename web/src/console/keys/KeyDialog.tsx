@@ -1,7 +1,8 @@
 import {useState} from "preact/hooks";
 import {Checkbox, Field} from "../../shared/components";
+import {may} from "../api/session";
 import {CommentField, Confirm} from "../ui/dialogs";
-import {COUNTS, LISTS, ROLES, type Settings} from "./settings";
+import {AGENT_ROLES, COUNTS, LISTS, ROLES, type Settings} from "./settings";
 
 interface Props {
   title: string;
@@ -24,9 +25,11 @@ export function KeyDialog({title, verb, initial, onSave, onClose}: Props) {
   return (
     <Confirm title={title} verb={verb} onConfirm={({comment}) => onSave(settings, comment)} onClose={onClose}>
       <Field label="Description" maxLength={256} value={settings.description} {...bind("description")} />
-      <Field label="Role" options={ROLES} value={settings.role} {...bind("role")} />
+      <Field label="Role" options={may.value.operate ? ROLES : AGENT_ROLES} value={settings.role} {...bind("role")} />
       <Field label="Expires" hint="Leave it empty for never." dateTime value={settings.expires} {...bind("expires")} />
-      <Checkbox label="Sign callbacks, media streams and webhooks" checked={settings.signs} {...bind("signs")} />
+      {may.value.operate && (
+        <Checkbox label="Sign callbacks, media streams and webhooks" checked={settings.signs} {...bind("signs")} />
+      )}
       <details>
         <summary>Limits</summary>
         <div class="vstack gap-3 pt-3">

@@ -4,6 +4,7 @@ import {Alert, Badge, Button, Card, Field, Segments, type Tone} from "../../shar
 import {admin} from "../api/client";
 import type {CreatedKey, Key} from "../api/messages";
 import {pollNow, useQuery} from "../api/query";
+import {may} from "../api/session";
 import {bindParameter, route} from "../shell/location";
 import {CommentField, Confirm, Dialog, DialogButton} from "../ui/dialogs";
 import {Loaded, Missing, toast} from "../ui/feedback";
@@ -11,7 +12,7 @@ import {Age, capitalized, dateAndTime} from "../ui/format";
 import {Page, type Column} from "../ui/layout";
 import {SearchedTable} from "../ui/SearchedTable";
 import {KeyDialog} from "./KeyDialog";
-import {creationOf, settingsOf, updateOf, type Settings} from "./settings";
+import {AGENT_ROLES, creationOf, settingsOf, updateOf, type Settings} from "./settings";
 
 const SCOPES = {"": "Current", all: "With revoked"};
 const TONES: Record<Key["state"], Tone> = {active: "success", expired: "warning", revoked: "secondary"};
@@ -47,13 +48,16 @@ function RevokeDialog({apiKey: {id}, onClose}: {apiKey: Key; onClose(): void}) {
 
 function Actions({apiKey}: {apiKey: Key}) {
   if (apiKey.source === "configuration" || apiKey.state === "revoked") return null;
+  if (!may.value.operate && !(apiKey.role in AGENT_ROLES)) return null;
   return (
     <div class="actions justify-content-end">
-      <DialogButton
-        icon={Pencil}
-        label={`Edit ${apiKey.id}`}
-        dialog={(close) => <EditDialog apiKey={apiKey} onClose={close} />}
-      />
+      {may.value.operate && (
+        <DialogButton
+          icon={Pencil}
+          label={`Edit ${apiKey.id}`}
+          dialog={(close) => <EditDialog apiKey={apiKey} onClose={close} />}
+        />
+      )}
       <DialogButton
         icon={Ban}
         label={`Revoke ${apiKey.id}`}

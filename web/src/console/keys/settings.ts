@@ -1,9 +1,11 @@
 // Converts between API keys and the values of their form.
 import type {Key} from "../api/messages";
+import {splitList} from "../ui/lists";
 
+/** The roles of the keys that a project's first key may create and revoke. */
+export const AGENT_ROLES = {viewer: "Viewer: reads", application: "Application: also rooms, calls and agents"};
 export const ROLES = {
-  viewer: "Viewer: reads",
-  application: "Application: also rooms, calls and agents",
+  ...AGENT_ROLES,
   editor: "Editor: also trunks and rules",
   admin: "Admin: also keys, members and backups",
 };
@@ -48,7 +50,6 @@ export function settingsOf(key?: Key): Settings {
   };
 }
 
-const listOf = (text: string) => text.split(/[\s,]+/).filter(Boolean);
 const timeOf = (text: string) => (text ? new Date(text).toISOString() : undefined);
 
 function countOf(name: keyof typeof COUNTS, text: string) {
@@ -59,7 +60,7 @@ function countOf(name: keyof typeof COUNTS, text: string) {
 /** The CreateKeyRequest. */
 export function creationOf(settings: Settings) {
   const {description, role, expires, signs, deny_changes, own_calls_only} = settings;
-  const lists = LIST_NAMES.map((name) => [name, listOf(settings[name])]);
+  const lists = LIST_NAMES.map((name) => [name, splitList(settings[name])]);
   const counts = COUNT_NAMES.map((name) => [name, countOf(name, settings[name])]);
   const limits = {...Object.fromEntries([...lists, ...counts]), deny_changes, own_calls_only};
   return {description, role, signs, limits, expires_at: timeOf(expires)};
@@ -69,7 +70,7 @@ export function creationOf(settings: Settings) {
 export function updateOf(id: string, before: Settings, after: Settings) {
   const isChanged = (name: keyof Settings) => before[name] !== after[name];
   const ifChanged = (name: keyof Settings) => (isChanged(name) ? after[name] : undefined);
-  const lists = LIST_NAMES.filter(isChanged).map((name) => [name, {values: listOf(after[name])}]);
+  const lists = LIST_NAMES.filter(isChanged).map((name) => [name, {values: splitList(after[name])}]);
   const counts = COUNT_NAMES.filter(isChanged).map((name) => [name, countOf(name, after[name])]);
   return {
     id,

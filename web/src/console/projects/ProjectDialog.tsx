@@ -1,20 +1,10 @@
 import {useState} from "preact/hooks";
 import {Field} from "../../shared/components";
 import type {Project} from "../api/messages";
+import {useCarriers} from "../catalog/objects";
+import {Choices} from "../ui/Choices";
 import {CommentField, Confirm} from "../ui/dialogs";
-
-const STATES = {active: "Active", suspended: "Suspended: no new calls or requests"};
-const LISTS = {numbers: "Reserved numbers", carriers: "Lent trunks", regions: "Regions"} as const;
-const LIMITS = {
-  concurrent_calls: "Calls at once",
-  calls_per_second: "Calls in a second",
-  calls_per_day: "Calls in a day",
-  minutes_per_day: "Minutes in a day",
-  requests_per_second: "Requests in a second",
-  rooms: "Rooms",
-  workers: "Agent workers",
-  objects: "Trunks, rules and accounts",
-};
+import {LIMITS, OWN_TRUNKS, STATES, changedSettings, formValues, type FormValues} from "./settings";
 
 interface Props {
   /** Absent for a new project. */
@@ -24,52 +14,52 @@ interface Props {
   onClose(): void;
 }
 
-function settingsOf(values: Record<string, string>) {
-  const list = (name: string) => [name, {values: values[name].split(/[\s,]+/).filter(Boolean)}];
-  const limits = Object.keys(LIMITS).filter((name) => values[name]);
-  return {
-    name: values.name,
-    state: values.state,
-    domain: values.domain,
-    ...Object.fromEntries(Object.keys(LISTS).map(list)),
-    limits: Object.fromEntries(limits.map((name) => [name, values[name]])),
-  };
-}
-
 /** The form for a new project, and for the change of one. */
 export function ProjectDialog({project, onSave, onClose}: Props) {
+  // The list is polled, and the changes are those from the state that the form began with.
+  const [initial] = useState(formValues(project));
+  const [values, setValues] = useState(initial);
+  const carriers = [...useCarriers().values()];
+  const bind = <Name extends keyof FormValues>(name: Name) => ({
+    name,
+    value: values[name],
+    onValue: (value: FormValues[Name]) => setValues((current) => ({...current, [name]: value})),
+  });
   return (
     <Confirm
-      title={project ? `Edit ${project.id}` : "New project"}
+      title={project ? `Edit ${project.name || project.id}` : "New project"}
       verb={project ? "Save" : "Create"}
-      onConfirm={(values) => onSave(settingsOf(values), values.comment)}
+      onConfirm={async ({comment}) => onSave(changedSettings(initial, values), comment)}
       onClose={onClose}
     >
-      <Field label="Name" name="name" maxLength={64} defaultValue={project?.name} />
-      {project && <StateField initial={project.state} />}
-      <Field label="SIP domain of its phones" name="domain" defaultValue={project?.domain} />
-      {Object.entries(LISTS).map(([name, label]) => (
-        <Field
-          label={label}
-          name={name}
-          hint="Separated by commas."
-          defaultValue={project?.[name as keyof typeof LISTS].join(", ")}
-        />
-      ))}
+      <Field label="Name" maxLength={64} {...bind("name")} />
+      {project && <Field label="State" options={STATES} {...bind("state")} />}
+      <Field
+        label="Reserved numbers"
+        rows={2}
+        hint="A number, a prefix such as +4930* or a range such as +4930100..+4930149 in each line."
+        {...bind("numbers")}
+      />
+      <Choices
+        label="Lent carriers"
+        searchLabel="Find a carrier"
+        hint="Your trunks and route sets that the project may use with its reserved numbers."
+        options={new Map(carriers.map(({id, name, kind}) => [id, `${name} (${kind.label})`]))}
+        {...bind("carriers")}
+      />
+      <Field label="Own trunks" options={OWN_TRUNKS} {...bind("own_trunks")} />
+      <Field label="SIP domain of its phones" {...bind("domain")} />
+      <Field label="Regions" hint="Separated by commas." {...bind("regions")} />
       <details>
         <summary>Limits</summary>
         <div class="vstack gap-3 pt-3">
+          <small>Write 0 for no limit.</small>
           {Object.entries(LIMITS).map(([name, label]) => (
-            <Field label={label} name={name} hint="0 for no limit." defaultValue={project?.limits[name]?.toString()} />
+            <Field label={label} placeholder={project ? "" : "Default"} {...bind(name as keyof typeof LIMITS)} />
           ))}
         </div>
       </details>
       <CommentField />
     </Confirm>
   );
-}
-
-function StateField({initial}: {initial: string}) {
-  const [state, setState] = useState(initial);
-  return <Field label="State" name="state" options={STATES} value={state} onValue={setState} />;
 }

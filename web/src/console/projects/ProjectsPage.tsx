@@ -1,22 +1,25 @@
-import {Ban, Gauge, LogIn, Pencil, Plus} from "lucide-preact";
+import {Ban, Download, Gauge, Info, LogIn, Pencil, Plus} from "lucide-preact";
 import {useState} from "preact/hooks";
-import {Alert, Badge, Button, Card, Field, type Tone} from "../../shared/components";
+import {Badge, Button, Card, Checkbox, Field, type Tone} from "../../shared/components";
 import {admin} from "../api/client";
 import type {CreatedProject, Project} from "../api/messages";
-import {pollNow, useQuery} from "../api/query";
-import {may, switchProject} from "../api/session";
+import {pollNow, useAction, useQuery} from "../api/query";
+import {holder, may, switchProject} from "../api/session";
+import {useCarriers, type Trunks} from "../catalog/objects";
 import {SecretDialog, commented} from "../keys/KeysPage";
 import {bindParameter} from "../shell/location";
 import {CommentField, Confirm, Dialog, DialogButton} from "../ui/dialogs";
-import {Loaded, toast} from "../ui/feedback";
-import {capitalized} from "../ui/format";
-import {Page, type Column} from "../ui/layout";
+import {Failure, Loaded, toast} from "../ui/feedback";
+import {abridged, capitalized, number} from "../ui/format";
+import {Facts, Page, type Column} from "../ui/layout";
 import {SearchedTable} from "../ui/SearchedTable";
+import {loadProjects} from "./list";
 import {ProjectDialog} from "./ProjectDialog";
+import {LIMITS, OWN_TRUNKS} from "./settings";
+import {UsageDialog, UsageExportDialog} from "./UsageDialogs";
 
+const SHOWN_VALUES = 4;
 const TONES: Record<Project["state"], Tone> = {active: "success", suspended: "warning", closed: "secondary"};
-
-const isOperator = () => may.value.operate && may.value.readCluster;
 
 async function update(id: string, settings: object, comment: string) {
   await admin("UpdateProject", {id, settings}, commented(comment));
@@ -24,21 +27,25 @@ async function update(id: string, settings: object, comment: string) {
   pollNow();
 }
 
-function UsageDialog({id, onClose}: {id: string; onClose(): void}) {
-  const query = useQuery("slow", () => admin("GetProjectUsage", {id}), [id]);
+/** Shows the settings to those who cannot edit them, such as the customer. */
+function SettingsDialog({project, onClose}: {project: Project; onClose(): void}) {
+  const limits = Object.entries(LIMITS).map(([name, label]) => [
+    label,
+    project.limits[name] ? number(project.limits[name]) : "No limit",
+  ]);
+  const facts = {
+    "Reserved numbers": project.numbers.join(", "),
+    "Own trunks": OWN_TRUNKS[project.own_trunks],
+    "SIP domain": project.domain,
+    Regions: project.regions.join(", "),
+    ...Object.fromEntries(limits),
+  };
   return (
-    <Dialog title={`Usage of ${id}`} onClose={onClose}>
-      <Loaded query={query}>
-        {({month, inbound, outbound, problems}) => (
-          <>
-            {problems.length > 0 && <Alert tone="warning">The statistics may be too low: {problems.join("; ")}.</Alert>}
-            <p>
-              Answered calls in {month}: {inbound.calls} inbound with {inbound.minutes} min, and {outbound.calls}{" "}
-              outbound with {outbound.minutes} min.
-            </p>
-          </>
-        )}
-      </Loaded>
+    <Dialog title={`Settings of ${project.name || project.id}`} onClose={onClose}>
+      <Facts facts={facts} />
+      <div class="actions justify-content-end">
+        <Button onClick={onClose}>Close</Button>
+      </div>
     </Dialog>
   );
 }
@@ -60,14 +67,25 @@ function CloseDialog({id, onClose}: {id: string; onClose(): void}) {
 
 function Actions({project}: {project: Project}) {
   const {id} = project;
-  const mayChange = isOperator() && project.state !== "closed";
+  const mayChange = may.value.manageProjects && project.state !== "closed";
   const edit = (close: () => void) => (
     <ProjectDialog project={project} onSave={(settings, comment) => update(id, settings, comment)} onClose={close} />
   );
   return (
     <div class="actions justify-content-end">
-      <DialogButton icon={Gauge} label={`Usage of ${id}`} dialog={(close) => <UsageDialog id={id} onClose={close} />} />
-      {isOperator() && <Button icon={LogIn} label={`Enter ${id}`} onClick={() => switchProject(id)} />}
+      <DialogButton
+        icon={Gauge}
+        label={`Usage of ${id}`}
+        dialog={(close) => <UsageDialog project={project} onClose={close} />}
+      />
+      {may.value.manageProjects && <Button icon={LogIn} label={`Enter ${id}`} onClick={() => switchProject(id)} />}
+      {!mayChange && (
+        <DialogButton
+          icon={Info}
+          label={`Settings of ${id}`}
+          dialog={(close) => <SettingsDialog project={project} onClose={close} />}
+        />
+      )}
       {mayChange && <DialogButton icon={Pencil} label={`Edit ${id}`} dialog={edit} />}
       {mayChange && (
         <DialogButton icon={Ban} label={`Close ${id}`} dialog={(close) => <CloseDialog id={id} onClose={close} />} />
@@ -76,7 +94,7 @@ function Actions({project}: {project: Project}) {
   );
 }
 
-const COLUMNS: Column<Project>[] = [
+const columnsFor = (known: Trunks): Column<Project>[] => [
   {
     title: "Project",
     cell: ({id, name}) => (
@@ -87,7 +105,16 @@ const COLUMNS: Column<Project>[] = [
     ),
   },
   {title: "State", cell: ({state}) => <Badge tone={TONES[state]}>{capitalized(state)}</Badge>},
-  {title: "Reserved numbers", optional: true, cell: ({numbers}) => numbers.join(", ")},
+  {title: "Reserved numbers", optional: true, cell: ({numbers}) => abridged(numbers, SHOWN_VALUES)},
+  {
+    title: "Lent carriers",
+    optional: true,
+    cell: ({carriers}) =>
+      abridged(
+        carriers.map((id) => known.get(id)?.name ?? id),
+        SHOWN_VALUES,
+      ),
+  },
   {title: "Regions", optional: true, cell: ({regions}) => regions.join(", ")},
   {title: "Actions", numeric: true, cell: (project) => <Actions project={project} />},
 ];
@@ -96,6 +123,7 @@ function CreateButton() {
   const [created, setCreated] = useState<CreatedProject>();
   const create = async (settings: object, comment: string) => {
     setCreated(await admin("CreateProject", {settings}, commented(comment)));
+    holder.value = {...holder.value, has_projects: true};
     pollNow();
   };
   return (
@@ -110,26 +138,46 @@ function CreateButton() {
   );
 }
 
+function ReservationsSwitch({isRequired}: {isRequired: boolean}) {
+  const action = useAction((required: boolean) => admin("RequireReservations", {required}).then(pollNow));
+  return (
+    <>
+      <Checkbox label="Projects may use only their reserved numbers" checked={isRequired} onValue={action.run} />
+      <Failure error={action.error} />
+    </>
+  );
+}
+
 export function ProjectsPage() {
-  const query = useQuery("revision", () => admin("ListProjects", {}));
+  const query = useQuery("revision", loadProjects);
+  const columns = columnsFor(useCarriers());
+  const actions = (
+    <>
+      <DialogButton icon={Download} dialog={(close) => <UsageExportDialog onClose={close} />}>
+        Export usage
+      </DialogButton>
+      <CreateButton />
+    </>
+  );
   return (
     <Page
       title="Projects"
       summary="A project's keys reach only its own trunks, rules, rooms, calls and recordings."
-      actions={isOperator() && <CreateButton />}
+      actions={may.value.manageProjects && actions}
     >
       <div class="filters" role="search">
         <Field label="Search" placeholder="Name, id or number" {...bindParameter("search")} />
       </div>
+      {may.value.manageProjects && query.data && <ReservationsSwitch isRequired={query.data.reservations_required} />}
       <Card flush>
         <Loaded query={query}>
           {({items}) => (
             <SearchedTable
               label="Projects"
-              columns={COLUMNS}
-              rows={items}
+              columns={columns}
+              rows={items.toSorted((one, other) => one.name.localeCompare(other.name))}
               keyOf={({id}) => id}
-              empty="There are no projects."
+              empty="No projects yet. Create one for each customer, or for staging."
             />
           )}
         </Loaded>

@@ -21,7 +21,7 @@ export function ProjectPicker() {
       </select>
     );
   }
-  return selectedProject ? <Button onClick={() => switchProject("")}>Leave {project}</Button> : null;
+  return selectedProject ? <Button onClick={() => switchProject("")}>Leave {selectedProject}</Button> : null;
 }
 
 /** Keeps the revision current in a project, which cannot read the cluster's status. */

@@ -52,7 +52,7 @@ const NEEDS = {
   listRooms: {grant: "video.roomList", role: "viewer"},
   listen: {grant: "video.roomRecord", role: "application"},
   write: {grant: "sip.admin", role: "editor"},
-  operate: {grant: "sip.admin", role: "admin"},
+  manageKeys: {grant: "sip.admin", role: "admin"},
 } satisfies Record<string, {grant: string; role: Role}>;
 
 interface Section {
@@ -120,12 +120,12 @@ export const MENU: Record<string, Section[]> = {
   ],
   System: [
     {path: "cluster", title: "Cluster", icon: Server, needs: "readCluster", page: () => <ClusterPage />},
-    {path: "keys", title: "API keys", icon: KeyRound, needs: "operate", page: () => <KeysPage />},
+    {path: "keys", title: "API keys", icon: KeyRound, needs: "manageKeys", page: () => <KeysPage />},
     {
       path: "projects",
       title: "Projects",
       icon: Boxes,
-      isListed: () => holder.value.has_projects,
+      isListed: () => may.value.manageProjects || holder.value.has_projects,
       page: () => <ProjectsPage />,
     },
     {path: "webhooks", title: "Webhooks", icon: Webhook, page: () => <WebhooksPage />},

@@ -4,7 +4,9 @@ import {Card} from "../../shared/components";
 import {admin} from "../api/client";
 import type {CallStats, CallStatsGroup} from "../api/messages";
 import {useQuery} from "../api/query";
+import {inProject, isOtherProject} from "../api/session";
 import {ScoreBadge} from "../calls/Quality";
+import {projectScope, useProjectNames} from "../projects/scope";
 import {link} from "../shell/location";
 import {Loaded, Missing} from "../ui/feedback";
 import {capitalized, count, duration, ifSet, number, percent, score, seconds} from "../ui/format";
@@ -55,11 +57,12 @@ const AGENT_COLUMNS = [
   column("MOS", ({mos}) => <ScoreBadge mos={mos} />),
 ];
 
-function groupCell(by: string, {key, name}: CallStatsGroup) {
+function groupCell(by: string, {key, name, project}: CallStatsGroup) {
   if (!key) return <span class="text-body-secondary">No {by}</span>;
-  if (!CALL_FILTERS[by]) return key;
+  if (!CALL_FILTERS[by] && by !== "project") return key;
+  const filter = by === "project" ? {projects: "own"} : {[CALL_FILTERS[by]]: key};
   return (
-    <a class="fw-medium" href={link("calls", {[CALL_FILTERS[by]]: key, period: chosenPeriod().key})}>
+    <a class="fw-medium" href={inProject(project, link("calls", {...filter, period: chosenPeriod().key}))}>
       {name || key}
     </a>
   );
@@ -78,10 +81,13 @@ function summaryOf({asr, first_word_seconds, mos}: CallStats) {
 /** `by` is as in GetCallStatsRequest. */
 export function GroupTable({by, aside}: {by: string; aside: ComponentChild}) {
   const {key, lengthMs, words} = chosenPeriod();
-  const query = useQuery("slow", () => admin("GetCallStats", {by, since: ago(lengthMs)}), [by, key]);
+  const scope = projectScope();
+  const query = useQuery("slow", () => admin("GetCallStats", {...scope, by, since: ago(lengthMs)}), [by, key, scope]);
+  const projectName = useProjectNames();
   const cell = (group: CallStatsGroup) => (
     <>
       {groupCell(by, group)}
+      {by !== "project" && isOtherProject(group.project) && <small>{projectName(group.project)}</small>}
       <small class="narrow-only">{summaryOf(group.stats)}</small>
     </>
   );
@@ -98,7 +104,7 @@ export function GroupTable({by, aside}: {by: string; aside: ComponentChild}) {
               label={title}
               columns={columns}
               rows={groups}
-              keyOf={({key}) => key}
+              keyOf={({project, key}) => `${project}/${key}`}
               empty={`No call has ended in the ${words}.`}
             />
           )}

@@ -4,6 +4,7 @@ import {admin} from "../api/client";
 import type {CallStats, StatsResponse} from "../api/messages";
 import {useQuery, type Query} from "../api/query";
 import {BEST_SCORE} from "../calls/Quality";
+import {projectScope} from "../projects/scope";
 import {Chart, type Axis, type Series} from "../ui/Chart";
 import {Loaded} from "../ui/feedback";
 import {NONE, count, dayAndTime, duration, ifSet, number, percent, score, seconds} from "../ui/format";
@@ -13,7 +14,8 @@ import {ago, chosenPeriod, type Period} from "./period";
 /** The statistics of the chosen period in steps, of all calls or of one trunk. */
 export function useSteps(trunk_id?: string) {
   const {key, lengthMs, stepMs} = chosenPeriod();
-  const load = () => admin("GetCallStats", {since: ago(lengthMs), step_seconds: stepMs / 1000, trunk_id});
+  const load = () =>
+    admin("GetCallStats", {...projectScope(), since: ago(lengthMs), step_seconds: stepMs / 1000, trunk_id});
   return useQuery("slow", load, [key, trunk_id]);
 }
 

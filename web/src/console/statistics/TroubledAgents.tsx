@@ -1,26 +1,29 @@
 import {Badge, Card} from "../../shared/components";
 import {admin} from "../api/client";
 import {useQuery} from "../api/query";
+import {inProject, isOtherProject} from "../api/session";
+import {projectScope, useProjectNames} from "../projects/scope";
 import {link} from "../shell/location";
 import {count, number} from "../ui/format";
 import {findFailingAgents} from "./findings";
 import {PERIODS, ago, chosenPeriod, type Period} from "./period";
 
 async function failingIn(period: Period) {
-  const {groups} = await admin("GetCallStats", {by: "agent", since: ago(period.lengthMs)});
-  return findFailingAgents(groups).map((group) => ({...group, period}));
+  const {groups} = await admin("GetCallStats", {...projectScope(), by: "agent", since: ago(period.lengthMs)});
+  return findFailingAgents(groups).map((group) => ({...group, id: `${group.project}/${group.key}`, period}));
 }
 
 /** The last hour is judged by itself too, because a day of good calls would hide a failure that has just begun. */
 async function loadFailing(period: Period) {
   const [lately, lasting] = await Promise.all([failingIn(PERIODS[0]), failingIn(period)]);
-  return [...lately, ...lasting.filter(({key}) => !lately.some((other) => other.key === key))];
+  return [...lately, ...lasting.filter(({id}) => !lately.some((other) => other.id === id))];
 }
 
 /** Shows nothing while no agent fails, because many clusters have no agents. */
 export function TroubledAgents() {
   const chosen = chosenPeriod();
   const failing = useQuery("slow", () => loadFailing(chosen), [chosen.key]).data;
+  const projectName = useProjectNames();
   if (!failing?.length) return null;
   return (
     <Card
@@ -29,9 +32,12 @@ export function TroubledAgents() {
       flush
     >
       <ul class="list-group list-group-flush troubles" aria-label="Agents that need attention">
-        {failing.map(({key, stats, period}) => (
-          <li key={key} class="list-group-item">
-            <strong class="text-break">{key || "Unnamed"}</strong>
+        {failing.map(({id, key, project, stats, period}) => (
+          <li key={id} class="list-group-item">
+            <strong class="text-break">
+              {key || "Unnamed"}
+              {isOtherProject(project) && <small>{projectName(project)}</small>}
+            </strong>
             <span>
               <Badge tone="danger">Failing</Badge>
             </span>
@@ -39,7 +45,7 @@ export function TroubledAgents() {
               Fell silent or did not come in {number(stats.agent_failures)} of {count(Number(stats.attempts), "call")}{" "}
               of the {period.words}.
             </div>
-            <a href={link("calls", {agent_name: key, period: period.key})}>Show calls</a>
+            <a href={inProject(project, link("calls", {agent_name: key, period: period.key}))}>Show calls</a>
           </li>
         ))}
       </ul>

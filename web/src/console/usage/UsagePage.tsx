@@ -4,6 +4,7 @@ import type {Usage} from "../api/messages";
 import {useQuery} from "../api/query";
 import {ObjectLink, TrunkLink} from "../catalog/ObjectLink";
 import {useTrunks, type Trunks} from "../catalog/objects";
+import {showsAllProjects} from "../projects/scope";
 import {GroupTable} from "../statistics/GroupTable";
 import {PeriodPicker} from "../statistics/period";
 import {route, setParameters} from "../shell/location";
@@ -64,11 +65,12 @@ const columnsFor = (trunks: Trunks): Column<Usage>[] => [
 
 export function UsagePage() {
   const {by = "trunk"} = route.value.parameters;
+  const groups = showsAllProjects() ? {project: "Project", ...GROUPS} : GROUPS;
   const query = useQuery("live", () => admin("ListUsage", {}));
   const columns = columnsFor(useTrunks());
   const controls = (
     <div class="actions">
-      <Segments label="Group by" options={GROUPS} value={by} onValue={(by) => setParameters({by})} />
+      <Segments label="Group by" options={groups} value={by} onValue={(by) => setParameters({by})} />
       <PeriodPicker />
     </div>
   );

@@ -1,0 +1,12 @@
+import {admin} from "../api/client";
+
+/** All pages of the list of projects. A customer gets only its own project. */
+export async function loadProjects() {
+  let page = await admin("ListProjects", {});
+  const items = [...page.items];
+  while (page.next_page_token) {
+    page = await admin("ListProjects", {page_token: page.next_page_token});
+    items.push(...page.items);
+  }
+  return {items, reservations_required: page.reservations_required};
+}

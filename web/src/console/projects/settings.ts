@@ -1,0 +1,67 @@
+// Converts between projects and the values of their form.
+import type {Project} from "../api/messages";
+import {splitList} from "../ui/lists";
+
+export const STATES = {active: "Active", suspended: "Suspended: no new calls or requests"};
+export const OWN_TRUNKS = {
+  allowed: "Allowed, except to the operator's carriers",
+  forbidden: "Forbidden: only lent carriers",
+  "operator-carriers": "Allowed, also to the operator's carriers",
+};
+export const LIMITS = {
+  concurrent_calls: "Calls at once",
+  calls_per_second: "Calls in a second",
+  calls_per_day: "Calls in a day",
+  minutes_per_day: "Minutes in a day",
+  requests_per_second: "Requests in a second",
+  rooms: "Rooms",
+  workers: "Agent workers",
+  objects: "Trunks, rules and accounts",
+  object_megabytes: "Size of all objects (MB)",
+  log_megabytes_per_day: "Changes in a day (MB)",
+  rule_work: "Combinations of trunks and numbers in rules",
+  webhook_megabytes: "Waiting webhooks at each node (MB)",
+  metadata_megabytes: "Room metadata at each node (MB)",
+  concurrent_recordings: "Recordings at once at each node",
+  recording_megabytes: "Stored recordings at each node (MB)",
+};
+
+const TEXT_NAMES = ["name", "state", "domain", "own_trunks"] as const;
+const LIST_NAMES = ["numbers", "regions"] as const;
+const LIMIT_NAMES = Object.keys(LIMITS) as (keyof typeof LIMITS)[];
+
+type FieldName = (typeof TEXT_NAMES | typeof LIST_NAMES | typeof LIMIT_NAMES)[number];
+export type FormValues = Record<FieldName, string> & {carriers: string[]};
+
+/** Without a project, the values of a new one. */
+export function formValues(project?: Project): FormValues {
+  const limits = LIMIT_NAMES.map((name) => [name, String(project?.limits[name] ?? "")]);
+  return {
+    ...Object.fromEntries(limits),
+    name: project?.name ?? "",
+    state: project?.state ?? "active",
+    domain: project?.domain ?? "",
+    own_trunks: project?.own_trunks ?? "allowed",
+    numbers: project?.numbers.join("\n") ?? "",
+    regions: project?.regions.join(", ") ?? "",
+    carriers: project?.carriers ?? [],
+  };
+}
+
+function parseLimit(name: keyof typeof LIMITS, text: string) {
+  if (/^\d{1,9}$/.test(text.trim())) return Number(text);
+  throw new Error(`${LIMITS[name]} is "${text}": write a whole number, or 0 for no limit.`);
+}
+
+/** The ProjectSettings. They have only the changed fields, so that they undo no change of another operator. */
+export function changedSettings(before: FormValues, after: FormValues) {
+  const isChanged = (name: keyof FormValues) => String(before[name]) !== String(after[name]);
+  const texts = TEXT_NAMES.filter(isChanged).map((name) => [name, after[name]]);
+  const lists = LIST_NAMES.filter(isChanged).map((name) => [name, {values: splitList(after[name])}]);
+  const limits = LIMIT_NAMES.filter(isChanged).map((name) => [name, parseLimit(name, after[name])]);
+  return {
+    ...Object.fromEntries([...texts, ...lists]),
+    ...(isChanged("carriers") && {carriers: {values: after.carriers}}),
+    ...(limits.length > 0 && {limits: Object.fromEntries(limits)}),
+  };
+}

@@ -1,0 +1,37 @@
+import {useState} from "preact/hooks";
+import {Checkbox, Field} from "../../shared/components";
+
+/** More options than these are found by a search. */
+const MAX_SHOWN = 12;
+
+interface Props {
+  label: string;
+  searchLabel: string;
+  hint: string;
+  /** Labels by id. */
+  options: Map<string, string>;
+  value?: string[];
+  onValue(ids: string[]): void;
+}
+
+/** Selects any number of objects by their names. The selected ones are always shown. */
+export function Choices({label, searchLabel, hint, options, value = [], onValue}: Props) {
+  const [search, setSearch] = useState("");
+  const found = [...options].filter((option) => option.join(" ").toLowerCase().includes(search.toLowerCase()));
+  const ids = new Set([...found.slice(0, MAX_SHOWN).map(([id]) => id), ...value]);
+  return (
+    <fieldset class="vstack gap-1">
+      <legend class="form-label">{label}</legend>
+      {options.size > MAX_SHOWN && <Field label={searchLabel} value={search} onValue={setSearch} />}
+      {[...ids].map((id) => (
+        <Checkbox
+          key={id}
+          label={options.get(id) ?? id}
+          checked={value.includes(id)}
+          onValue={(checked) => onValue(checked ? [...value, id] : value.filter((other) => other !== id))}
+        />
+      ))}
+      <small>{hint}</small>
+    </fieldset>
+  );
+}
