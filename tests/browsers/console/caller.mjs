@@ -8,13 +8,13 @@ import {api} from "./traffic.mjs";
 const PACKET_MS = 20;
 const SAMPLES_PER_PACKET = 160;
 
-async function bind() {
+export async function bind() {
   const socket = createSocket("udp4").bind(0, "127.0.0.1").unref();
   await once(socket, "listening");
   return socket;
 }
 
-function offer(port) {
+export function sessionDescription(port) {
   const lines = ["v=0", "o=- 1 1 IN IP4 127.0.0.1", "s=-", "c=IN IP4 127.0.0.1", "t=0 0", `m=audio ${port} RTP/AVP 0`];
   return `${lines.join("\r\n")}\r\n`;
 }
@@ -64,7 +64,7 @@ export async function call(number, lostPercent, from = "+14155550199") {
     await until(`the answer to ${method}`, () => success() ?? send(method, ...rest));
     return success();
   };
-  const answer = await request("INVITE", 1, `<${uri}>`, offer(rtp.address().port));
+  const answer = await request("INVITE", 1, `<${uri}>`, sessionDescription(rtp.address().port));
   const [, to] = /^To: (.*)$/m.exec(answer);
   send("ACK", 1, to);
   const timer = sendAudio(rtp, answer, lostPercent);

@@ -76,3 +76,20 @@ fn key_is_created_changed_and_revoked() {
     let node = Node::start(data.path(), &[]);
     Script::start_behind(node.http, node.http, data.path(), "console_keys.mjs", "").wait();
 }
+
+#[test]
+#[ignore = "needs LiveKit's SDKs and Node.js"]
+fn reseller_onboards_three_customers() {
+    require_packages();
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), &["--answer", "at-once"]);
+    let mut script = Script::start_behind(
+        node.http,
+        node.http,
+        data.path(),
+        "console_resellers.mjs",
+        "",
+    );
+    script.wait_for("onboarded");
+    script.wait();
+}
