@@ -408,6 +408,11 @@ const GROUPS: &[Group] = &[
                 "100,000 registered accounts beside Kamailio",
             ),
             Task::script(
+                "bench projects",
+                "loadtest/projects-run",
+                "The cost of a call beside 1,000 projects, and beside 9,000 prefixes",
+            ),
+            Task::script(
                 "bench recording",
                 "loadtest/recording-run",
                 "100 calls with and without recordings",

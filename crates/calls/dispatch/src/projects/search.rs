@@ -234,6 +234,8 @@ impl<'a> ProjectSearch<'a> {
             .into_iter()
             .flat_map(|formats| formats.applicable_to(&[called]))
             .map(|format| read_in_format(called, format))
+            // Otherwise a project could take an extension by calling its first digit an international prefix.
+            .filter(|reading| !PhoneNumber::new(reading).is_extension())
             .chain([plain.clone()])
             .collect();
         let claims = readings.into_iter().filter_map(|reading| {

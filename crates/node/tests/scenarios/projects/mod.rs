@@ -4,6 +4,7 @@ mod catalog_budgets;
 mod customer;
 mod every_method;
 mod failover;
+mod inbound;
 mod lending;
 mod media;
 mod operator;
