@@ -47,6 +47,7 @@ kinds! {
         "Trunks with OPTIONS or a registration", "The project", "4,096", "The last trunks of the largest project are not monitored";
         "OPTIONS and REGISTER of a customer's trunks", "The project", "200 a second for each project", "The request waits";
         "SIP connections", "The source; also the project, if the node has opened them", "`limits.connections`", "The new one is closed, or the oldest of the largest source";
+        "Addresses of the operator's carriers", "The host name, which only the operator chooses", "256 for each name", "The oldest is forgotten";
         "Host names of TLS servers", "The project", "4,096", "The oldest of the largest project is looked up again";
         "SIP messages that wait for their thread", "The source, because the project is not known yet. Only the operator can exempt one", "16 MiB of unknown sources", "The message is dropped, or gets 503";
         "SIP transactions", "None. The limits of sources, calls and subscriptions bound them", "`limits.transactions`", "503";
