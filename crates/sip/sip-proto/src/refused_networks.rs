@@ -191,6 +191,19 @@ mod tests {
     }
 
     #[test]
+    fn untrusted_source_is_refused_only_on_the_loopback() {
+        let networks = RefusedNetworks::new([], ["127.0.0.9/32".parse().expect("a network")]);
+        for (source, is_refused) in [
+            ("127.0.0.1", true),
+            ("127.0.0.9", false),
+            ("10.0.0.7", false),
+        ] {
+            let refused = networks.clone().with_untrusted_source(ip(source));
+            assert_eq!(refused.contains(ip(source)), is_refused, "{source}");
+        }
+    }
+
+    #[test]
     fn ports_of_this_node() {
         use Transport::{Tcp, Tls, Udp};
 

@@ -47,3 +47,37 @@ fn written_trunk(event: &mut Event) -> Option<&mut OutboundTrunk> {
     };
     Some(Arc::make_mut(trunk))
 }
+
+#[cfg(test)]
+mod tests {
+    use tandem_model::{OutboundTrunkSpec, ProjectId, Stamps, TrunkId};
+
+    use super::*;
+
+    fn written(address: &str, is_guarded: bool) -> [Event; 1] {
+        [Event::OutboundTrunkUpdated(Arc::new(OutboundTrunk {
+            id: TrunkId::from_random(1),
+            stamps: Stamps::default(),
+            spec: OutboundTrunkSpec {
+                address: address.into(),
+                ..OutboundTrunkSpec::default()
+            },
+            is_guarded,
+        }))]
+    }
+
+    #[test]
+    fn only_an_unmoved_trunk_stays_unguarded() {
+        let empty = Catalog::default().of_project(ProjectId::from_random(1));
+        for (own, is_guarded) in [
+            (empty.assuming(&written("pbx.test", false)), false),
+            (empty.assuming(&written("pbx.test", true)), true),
+            (empty.assuming(&written("other.test", false)), true),
+            (empty, true),
+        ] {
+            let mut events = written("pbx.test", false);
+            guard(&own, &mut events).expect("allowed");
+            assert_eq!(events, written("pbx.test", is_guarded));
+        }
+    }
+}

@@ -2,6 +2,7 @@
 
 mod catalog_budgets;
 mod customer;
+mod destinations;
 mod every_method;
 mod failover;
 mod inbound;
