@@ -44,7 +44,7 @@ def prepare(profile):
     """Prepares a program to create worlds. Unless TANDEM names a binary, they run the one of this Cargo profile."""
     require_namespaces()
     use_build(profile)
-    if missing := [name for name in ("curl", "haproxy", "keepalived", "openssl") if not shutil.which(name)]:
+    if missing := [name for name in ("curl", "haproxy", "keepalived", "nft", "openssl") if not shutil.which(name)]:
         skip(f"not installed: {', '.join(missing)}; run tests/setup")
 
 
@@ -98,6 +98,8 @@ class LanWorld(TlsCluster):
         super().__init__(numbers, WEBHOOKS | (settings or {}), in_memory=True)
         self.callers = (f"+1666{serial:07}" for serial in itertools.count())
         self.legs = []
+        # The floating address as the carrier sees it.
+        self.public_ip = self.floating_ip
 
     def start(self, context):
         return self.cleanup.enter_context(context)
@@ -166,7 +168,7 @@ class LanWorld(TlsCluster):
             "address": carrier.address,
             "transport": f"SIP_TRANSPORT_{carrier.transport.upper()}",
             "numbers": ["*"],
-            "source_ip": self.floating_ip,
+            "source_ip": self.public_ip,
         }
         created = self.running()[0].insist("SIP/CreateSIPOutboundTrunk", lambda: {"trunk": trunk | fields})
         self.await_same_revision()
@@ -175,7 +177,7 @@ class LanWorld(TlsCluster):
     def call_in(self, carrier=None, quirk=Quirk.STRICT, ip=None, number=ECHO_NUMBER):
         carrier = carrier or self.carrier
         caller = next(self.callers)
-        dialog = carrier.dialog_to(number, f"<sip:{caller}@{carrier.address}>", gateway=(ip or self.floating_ip, PORTS[carrier.transport]))
+        dialog = carrier.dialog_to(number, f"<sip:{caller}@{carrier.address}>", gateway=(ip or self.public_ip, PORTS[carrier.transport]))
         leg = carrier.invite(dialog, caller, quirk, DEADLINE_SECONDS)
         assert leg.is_live(), f"a call is not answered: {leg}"
         self.legs.append(leg)
@@ -192,7 +194,7 @@ class LanWorld(TlsCluster):
         request = {"sip_trunk_id": self.add_outbound_trunk(carrier, **trunk_fields), "sip_number": caller, "sip_call_to": ECHO_NUMBER}
         requester.api("SIP/CreateSIPParticipant", request | {"room_name": "echo", "participant_identity": caller, "wait_until_answered": True})
         leg = next(leg for leg in list(carrier.legs.values()) if leg.caller == caller)
-        assert leg.nat_peer == leg.signalled_address[0] == self.floating_ip, f"a call has come from another address: {leg}"
+        assert leg.nat_peer == leg.signalled_address[0] == self.public_ip, f"a call has come from another address: {leg}"
         self.legs.append(leg)
         return leg
 

@@ -17,6 +17,7 @@ from kit.wait import DEADLINE_SECONDS, until
 LATE_SECONDS = 15
 # Longer than a standby takes to miss a primary, wait for the address, and send a re-INVITE.
 CALM_PACKETS = 6 * PROOF_PACKETS
+DESK_PASSWORD = "password-of-the-desk"
 
 
 def await_complaint(node, text):
@@ -288,9 +289,35 @@ def trunk_requests():
                 assert FLOATING_IP in request["Contact"] and request["Expires"] != "0", request.text
 
 
+def registered_phone():
+    """The NAT of a phone admits only the address at which the phone has registered."""
+    gateway = (FLOATING_IP, SIP_PORT)
+    with LanWorld() as world, RegionalPhone(world, REGION, gateway) as desk, RegionalPhone(world, REGION, gateway) as caller:
+        world.move_address(world[1])
+        desk.user = "desk"
+        world[1].api("Admin/CreateSIPAccount", {"account": {"user": "desk", "password": DESK_PASSWORD}})
+        number = world[1].add_route({"tandem.ring.accounts": "desk"})["name"]
+        world.await_same_revision()
+        desk.dialog_to("desk").authorized("REGISTER", {}, DESK_PASSWORD).ends_with(200)
+
+        def ring_from(holder):
+            world.move_address(holder)
+            world.await_reported_holders(holder, [holder])
+            call = caller.call(number)
+            ringing = desk.rings()
+            assert ringing.invite.source == gateway, ringing.invite
+            ringing.answer().gets("ACK")
+            call.ends_with(200).hang_up()
+            desk.forget()
+
+        ring_from(world[2])
+        world[1].power_off()
+        ring_from(world[3])
+
+
 TESTS = [power_loss, rolling_restart]
 LONG_TESTS = [
     crash_with_third_node, moves_between_running_nodes, late_address, address_never_arrives, second_holder_without_packets,
     second_holder_with_packets, isolated_standby, isolated_primary, no_quorum, unknown_source, ringing_call, trunk_requests,
-    upgrades_with_agents,
+    upgrades_with_agents, registered_phone,
 ]

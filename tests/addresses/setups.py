@@ -1,4 +1,6 @@
 """Floating addresses with other transports, listeners and ports."""
+import subprocess
+
 from echo_calls import TcpCarrier, TlsCarrier
 from floating import CARRIER_HOST, FLOATING_IP, LanWorld
 from kit.node import SIP_PORT
@@ -7,6 +9,14 @@ from sbc.servers import DNS_PORT, PORTS, SBC_NAME, create_certificate, name_serv
 
 SECOND_IP = ipv4(101)
 SHARED_PORT = 9000
+PUBLIC_IP = ipv4(200)
+# Without state, as in a cloud. The carrier's host does the translation, because the LAN has no router.
+NAT_RULES = f"""
+table ip cloud {{
+    chain to_private {{ type route hook output priority raw; ip daddr {PUBLIC_IP} ip daddr set {FLOATING_IP}; }}
+    chain to_public {{ type filter hook prerouting priority raw; ip saddr {FLOATING_IP} ip saddr set {PUBLIC_IP}; }}
+}}
+"""
 
 
 class SecondAddressWorld(LanWorld):
@@ -161,5 +171,14 @@ def nonlocal_bind():
         return outlive_power_loss(world)
 
 
+def behind_nat():
+    with LanWorld({"sip.floating_advertised_ips": [PUBLIC_IP]}) as world:
+        with world.carrier_host.inside():
+            subprocess.run(["nft", NAT_RULES], check=True)
+        world.public_ip = PUBLIC_IP
+        world.move_address(world[1])
+        return outlive_power_loss(world)
+
+
 TESTS = [second_address]
-LONG_TESTS = [two_addresses, tcp_and_tls, specific_listeners, own_listeners, shared_port, over_ipv6, nonlocal_bind]
+LONG_TESTS = [two_addresses, tcp_and_tls, specific_listeners, own_listeners, shared_port, over_ipv6, nonlocal_bind, behind_nat]
