@@ -27,6 +27,7 @@ const TERMS = {
   "docs/recipes/warm-transfer": ["warm transfer"],
   "docs/records": ["CDR", "GDPR"],
   "docs/regions": ["destination_country"],
+  "docs/resellers": ["reseller"],
   "docs/ringing": ["BLF"],
   "docs/sbc": ["SBC"],
   "docs/tutorials/first-call": ["quickstart"],
