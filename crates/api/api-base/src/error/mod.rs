@@ -197,6 +197,10 @@ impl From<Refusal> for ApiError {
             Refusal::Conflict { other, .. } => Self::invalid(text)
                 .with("reason", "conflict")
                 .with("conflicts_with", other),
+            Refusal::ApiKeys {
+                reason: reason @ ApiKeys::ADMIN_ONLY,
+                ..
+            } => Self::new(Code::PermissionDenied, text).with("reason", reason),
             Refusal::ApiKeys { reason, .. } => {
                 Self::new(Code::FailedPrecondition, text).with("reason", reason)
             }
