@@ -1,5 +1,7 @@
 //! Finds the project that owns a called number.
 
+use std::collections::BTreeMap;
+
 use imbl::OrdMap;
 use tandem_model::{NumberBlock, PhoneNumber, ProjectId, Stem};
 
@@ -36,7 +38,7 @@ impl Pattern {
 }
 
 /// One listing or reservation of a pattern.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 struct Owner {
     project: ProjectId,
     length: Option<usize>,
@@ -45,8 +47,8 @@ struct Owner {
 /// An index from numbers to their projects. Cloning it is cheap.
 #[derive(Clone, Default, Debug)]
 pub(crate) struct NumberOwners {
-    /// An owner is repeated for each trunk that lists its pattern.
-    by_prefix: OrdMap<Box<str>, Vec<Owner>>,
+    /// Each owner has the count of its entries, because thousands of its trunks may list one number.
+    by_prefix: OrdMap<Box<str>, BTreeMap<Owner, usize>>,
 }
 
 impl NumberOwners {
@@ -65,10 +67,8 @@ impl NumberOwners {
         entries: impl IntoIterator<Item = &'a PhoneNumber>,
     ) {
         for Pattern { prefix, length } in entries.into_iter().flat_map(Pattern::of) {
-            self.by_prefix
-                .entry(prefix)
-                .or_default()
-                .push(Owner { project, length });
+            let owners = self.by_prefix.entry(prefix).or_default();
+            *owners.entry(Owner { project, length }).or_default() += 1;
         }
     }
 
@@ -80,8 +80,8 @@ impl NumberOwners {
         for Pattern { prefix, length } in entries.into_iter().flat_map(Pattern::of) {
             let mut owners = self.by_prefix.remove(&prefix).unwrap_or_default();
             let removed = Owner { project, length };
-            if let Some(position) = owners.iter().position(|owner| *owner == removed) {
-                owners.remove(position);
+            if let Some(count) = owners.remove(&removed).filter(|count| *count > 1) {
+                owners.insert(removed, count - 1);
             }
             if !owners.is_empty() {
                 self.by_prefix.insert(prefix, owners);
@@ -94,7 +94,7 @@ impl NumberOwners {
         self.owners(pattern).next()
     }
 
-    /// All such projects, once for each of their entries.
+    /// All such projects, possibly with repetitions.
     pub(crate) fn owners(&self, pattern: &Pattern) -> impl Iterator<Item = ProjectId> {
         self.with_shorter_prefix(pattern)
             .filter(move |owner| owner.length.is_none() || owner.length == pattern.length)
@@ -111,7 +111,7 @@ impl NumberOwners {
                 .range(pattern.prefix.clone()..)
                 .take_while(|(prefix, _)| prefix.starts_with(&*pattern.prefix))
                 .filter(|(prefix, _)| is_possible(prefix))
-                .flat_map(|(_, owners)| owners);
+                .flat_map(|(_, owners)| owners.keys());
             self.with_shorter_prefix(pattern)
                 .chain(longer)
                 .filter(|owner| {
@@ -132,7 +132,7 @@ impl NumberOwners {
         (1..=prefix.len())
             .rev()
             .filter_map(move |end| self.by_prefix.get(prefix.get(..end)?))
-            .flatten()
+            .flat_map(BTreeMap::keys)
             .filter(move |owner| owner.length.is_none_or(|length| length >= prefix.len()))
     }
 }
