@@ -59,6 +59,8 @@ pub(super) fn check_reservations(
 pub(super) fn check_trunks(root: &Catalog, own: &Catalog, events: &[Event]) -> Result<(), Refusal> {
     let project = own.project_id();
     let trunks = || events.iter().filter_map(Event::inbound_trunk);
+    // A prefix is compared with every number below it, so its repetitions would take quadratic time.
+    let mut seen = HashSet::new();
     let added: Vec<_> = trunks()
         // The operator's lent trunk may list a whole block. Its reserved numbers still go to their projects.
         .filter(|trunk| own.borrowers(&trunk.id).next().is_none())
@@ -68,7 +70,7 @@ pub(super) fn check_trunks(root: &Catalog, own: &Catalog, events: &[Event]) -> R
                 .map(|stored| &*stored.spec.numbers);
             added_entries(before.unwrap_or_default(), &trunk.spec.numbers)
         })
-        .filter(|entry| !own.has_reserved(entry))
+        .filter(|&entry| seen.insert(entry.as_str()) && !own.has_reserved(entry))
         .collect();
     // Before the next check, so that the answer does not show which numbers are in use.
     if !project.is_default()
