@@ -18,6 +18,13 @@ pub fn participant_hash(room: &RoomName, identity: &str) -> Box<str> {
     URL_SAFE_NO_PAD.encode(&hash.as_ref()[..16]).into()
 }
 
+/// The time from which a token is valid, in seconds since 1970. A renewed token has that of the first one.
+#[must_use]
+pub fn valid_from(claims: &Map<String, Value>) -> Option<u64> {
+    let seconds = claims.get("nbf").or(claims.get("iat"))?.as_f64()?;
+    Some(seconds as u64)
+}
+
 /// Whether a token with these claims has been revoked for this identity in this room.
 #[must_use]
 pub fn is_revoked(
@@ -26,12 +33,7 @@ pub fn is_revoked(
     identity: &str,
     claims: &Map<String, Value>,
 ) -> bool {
-    let valid_from = claims
-        .get("nbf")
-        .or(claims.get("iat"))
-        .and_then(Value::as_f64);
-    catalog.token_revocations().refuses(
-        &participant_hash(room, identity),
-        valid_from.map(|seconds| seconds as u64),
-    )
+    catalog
+        .token_revocations()
+        .refuses(&participant_hash(room, identity), valid_from(claims))
 }

@@ -151,9 +151,9 @@ fn file_for_an_own_bucket_waits_in_its_projects_folder() {
 }
 
 /// The error has the status of a rejection.
-fn join_as_agent(customer: &Customer, room: &str) -> Result<(), String> {
+fn join(customer: &Customer, room: &str, kind: &str, issued_at: u64) -> Result<(), String> {
     let claims = json!({
-        "iss": customer.key, "sub": "agent", "kind": "agent", "exp": 4_000_000_000_u64,
+        "iss": customer.key, "sub": kind, "kind": kind, "iat": issued_at, "exp": 4_000_000_000_u64,
         "video": {"roomJoin": true, "room": room},
     });
     let secret = EncodingKey::from_secret(customer.secret.as_bytes()).expect("a secret");
@@ -175,9 +175,14 @@ fn agents_of_a_suspended_project_join_only_live_calls() {
     until("the caller is in its room", || ann.participants().pop());
     ann.change(&json!({"state": "suspended"}));
 
-    assert_eq!(join_as_agent(&ann, ROOM), Ok(()));
-    for room in ["empty", "new"] {
-        assert!(join_as_agent(&ann, room).is_err_and(|error| error.contains("403")));
+    for (kind, issued_at) in [
+        ("agent", jsonwebtoken::get_current_timestamp()),
+        ("standard", 1),
+    ] {
+        assert_eq!(join(&ann, ROOM, kind, issued_at), Ok(()));
+        for room in ["empty", "new"] {
+            assert!(join(&ann, room, kind, issued_at).is_err_and(|error| error.contains("403")));
+        }
     }
 }
 

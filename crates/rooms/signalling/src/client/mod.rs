@@ -27,7 +27,7 @@ mod watchdog;
 use std::collections::HashMap;
 use std::net::IpAddr;
 use std::sync::{Arc, Mutex, MutexGuard};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use futures::future::BoxFuture;
 use http::StatusCode;
@@ -39,7 +39,7 @@ use tandem_api_base::call_scope::CallScope;
 use tandem_api_base::key_lookup::KeyLookup;
 use tandem_api_base::keys::{KeyLease, KeyLeases};
 use tandem_api_base::projects::{check_active, check_not_closed};
-use tandem_api_base::revoked_tokens::is_revoked;
+use tandem_api_base::revoked_tokens::{is_revoked, valid_from};
 use tandem_api_base::rooms::check_room_limit;
 use tandem_control_plane::ControlPlane;
 use tandem_model::{ReasonCode, Residency, Role, RoomName};
@@ -282,10 +282,13 @@ impl Signal {
         Ok(Accepted::Joined(Box::new(session)))
     }
 
-    /// A suspended project admits only agents, and clients that resume their sessions.
+    /// A suspended project admits only agents, and clients that return after an interruption.
     fn check_project(&self, joiner: &Joiner, request: &wire::JoinRequest) -> Result<(), Refusal> {
         let project = joiner.room.project();
-        let checked = if request.reconnect || joiner.kind == ParticipantKind::Agent {
+        let checked = if request.reconnect
+            || joiner.kind == ParticipantKind::Agent
+            || self.has_earlier_token(joiner)
+        {
             check_not_closed(&self.plane, project)
         } else {
             check_active(&self.plane, project)
@@ -293,7 +296,19 @@ impl Signal {
         checked.map_err(|error| (error.code.status(), error.message))
     }
 
-    /// A suspended project can still sign tokens for agents, so these join only rooms that have a call, or await one
+    /// Whether a token is older than the last change of its project, such as a suspension. After a restart, nothing else
+    /// tells the person who was talking to a caller from a newcomer.
+    fn has_earlier_token(&self, joiner: &Joiner) -> bool {
+        let catalog = self.plane.catalog_of(joiner.room.project());
+        catalog
+            .project()
+            .zip(valid_from(&joiner.claims))
+            .is_some_and(|(project, valid_from)| {
+                valid_from < Duration::from_nanos(project.stamps.updated_at.unix_nanos).as_secs()
+            })
+    }
+
+    /// A suspended project can still sign any token, so its clients join only rooms that have a call, or await one
     /// from another node.
     fn check_active_or_in_call(&self, room: &RoomName) -> Result<(), Refusal> {
         let Err(error) = check_active(&self.plane, room.project()) else {
