@@ -64,7 +64,7 @@ kinds! {
         "Ended calls in memory", "None", "10,000 by default", "The oldest are read from the database";
         "Records of rejected calls that wait for the disk", "The project", "2,000", "The record is not stored";
         "Traces that wait for the disk", "The project", "2,000; 150 traces and 200 KiB a second for each customer", "The call is stored without its trace";
-        "Records and traces in the database", "The project. The largest keeps half, and what the others leave", "`records.max_bytes`", "The oldest are deleted";
+        "Records and traces in the database", "The project. The largest keeps half, and what the others leave", "`records.max_bytes`; for the largest customer, also the free space", "The oldest are deleted";
         "Reads of the database", "The project. A customer gets at most half", "4", "The request waits for 5 s";
         "API requests", "The source within a project, the API key, and the project", "Their `requests_per_second`", "429";
         "API connections", "The source, and the API key if it has a limit", "Half of the open files", "The oldest of the largest source is closed";

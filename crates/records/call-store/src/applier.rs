@@ -24,6 +24,8 @@ use crate::{Retention, StoreError};
 /// write fewer pages for each record.
 const INTERVAL: Duration = Duration::from_secs(1);
 const SWEEP_INTERVAL: Duration = Duration::from_secs(60);
+/// How often the free space is checked. One customer's calls can write several megabytes a second.
+const DISK_CHECK_INTERVAL: Duration = Duration::from_secs(3);
 /// The time limit of one writing statement in PostgreSQL.
 const WRITE_TIMEOUT: Duration = Duration::from_secs(30);
 /// The least time between two repairs of a damaged SQLite file, each of which leaves that file behind. A failing disk
@@ -116,6 +118,7 @@ pub(crate) struct Applier {
     sql: Option<Box<dyn Sql>>,
     sweep: Option<Sweep>,
     next_sweep: Instant,
+    next_disk_check: Instant,
     next_repair: Instant,
 }
 
@@ -134,6 +137,7 @@ impl Applier {
             sql: None,
             sweep: None,
             next_sweep: Instant::now(),
+            next_disk_check: Instant::now(),
             next_repair: Instant::now(),
         }
     }
@@ -226,6 +230,14 @@ impl Applier {
         if self.sweep.is_none() && Instant::now() >= self.next_sweep {
             self.next_sweep = Instant::now() + SWEEP_INTERVAL;
             self.sweep = Some(Sweep::begin(sql, self.retention, tandem_telemetry::now())?);
+        }
+        if self.sweep.is_none() && Instant::now() >= self.next_disk_check {
+            if let Target::Local { file, .. } = &self.target
+                && let Some(max_bytes) = file.size_for_full_disk()
+            {
+                self.sweep = Some(Sweep::for_full_disk(sql, max_bytes)?);
+            }
+            self.next_disk_check = Instant::now() + DISK_CHECK_INTERVAL;
         }
         // Taken, so that a step that fails does not fail again before every batch of entries.
         if let Some(mut sweep) = self.sweep.take()

@@ -3,6 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
+use tandem_disk::Space;
+
 use crate::gaps::{EPOCH, GapCause, GapFiles};
 use crate::sql::{DamagedFile, Sql as _, Sqlite};
 use crate::{StoreError, database};
@@ -10,6 +12,9 @@ use crate::{StoreError, database};
 /// The memory for pages of the connection that writes. It holds the part of each index that new calls are inserted into
 /// (see `database/blocks.rs`).
 const CACHE_KIB: u32 = 4_096;
+/// A disk is nearly full with less than a quarter and less than this many bytes free. That is well before projects can no
+/// longer change their objects.
+const LOW_FREE_BYTES: u64 = 1 << 30;
 
 /// The file `calls.db`.
 #[derive(Clone)]
@@ -29,6 +34,11 @@ impl LocalFile {
     /// In bytes; 0 if the file is missing.
     pub(crate) fn size(&self) -> u64 {
         self.path.metadata().map_or(0, |file| file.len())
+    }
+
+    /// The size to which the file should shrink because its disk is nearly full; `None` if it need not.
+    pub(crate) fn size_for_full_disk(&self) -> Option<u64> {
+        size_that_fits(self.size(), Space::measure(&self.path).ok()?)
     }
 
     pub(crate) fn for_reading(&self, deadline: Instant) -> Result<Sqlite, StoreError> {
@@ -69,5 +79,30 @@ impl LocalFile {
         self.gaps.note(GapCause::Damaged, EPOCH);
         DamagedFile::set_aside(&self.path)?;
         self.for_writing(origin)
+    }
+}
+
+/// A file with less than a tenth of the disk is not the cause, and keeps its size.
+fn size_that_fits(size: u64, disk: Space) -> Option<u64> {
+    let lacking = LOW_FREE_BYTES
+        .min(disk.total_bytes / 4)
+        .saturating_sub(disk.free_bytes);
+    let fitting = size.saturating_sub(lacking).max(disk.total_bytes / 10);
+    (fitting < size).then_some(fitting)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_large_file_on_a_full_disk_shrinks() {
+        let disk = |free_bytes| Space {
+            free_bytes,
+            total_bytes: 1000,
+        };
+        assert_eq!(size_that_fits(700, disk(250)), None);
+        assert_eq!(size_that_fits(700, disk(200)), Some(650));
+        assert_eq!(size_that_fits(100, disk(0)), None);
     }
 }

@@ -84,13 +84,25 @@ impl Sweep {
             ));
         }
         if size(sql)? > retention.max_bytes {
-            deletions.extend(beyond_shares(sql, retention.max_bytes)?);
+            deletions.extend(beyond_shares(sql, retention.max_bytes, |_| true)?);
         }
         let forget = "DELETE FROM deleted_orphans WHERE deleted_ns < $1";
         sql.execute(forget, vec![before(DELETED_ORPHANS_KEPT).into()])?;
         let minutes_kept = Duration::from_secs(MINUTES_KEPT + HOUR);
         delete_stats(sql, MINUTE, before(minutes_kept))?;
         delete_stats(sql, HOUR, before(retention.stats()))?;
+        Ok(Self { deletions })
+    }
+
+    /// Plans to delete the oldest rows of a customer that has more than half of `max_bytes`. All other rows stay, because
+    /// the operator has not chosen this limit.
+    pub(crate) fn for_full_disk(sql: &mut dyn Sql, max_bytes: u64) -> Result<Self, StoreError> {
+        let deletions = beyond_shares(sql, max_bytes, |part| part.is_of_one_customer)?;
+        if !deletions.is_empty() {
+            tracing::warn!(
+                "the disk is nearly full: the largest project loses its oldest call records"
+            );
+        }
         Ok(Self { deletions })
     }
 
@@ -148,6 +160,7 @@ fn size(sql: &mut dyn Sql) -> Result<u64, StoreError> {
 fn beyond_shares(
     sql: &mut dyn Sql,
     max_bytes: u64,
+    may_shrink: fn(&Part) -> bool,
 ) -> Result<Vec<(&'static str, String)>, StoreError> {
     let mut deletions = Vec::new();
     for (table, percent, row_bytes) in SHARES {
@@ -159,9 +172,12 @@ fn beyond_shares(
             continue;
         };
         let max_rows = max_bytes / 100 * percent / row_bytes;
-        for (rows, kept) in divide_rows(sql, table, max_rows)? {
+        for Part { rows, kept, .. } in divide_rows(sql, table, max_rows)?
+            .into_iter()
+            .filter(may_shrink)
+        {
             if let Some(limit) = start_after(sql, table, &rows, kept)? {
-                tracing::debug!(table, "the oldest rows are deleted for records.max_bytes");
+                tracing::debug!(table, "the oldest rows are deleted to make space");
                 deletions.push((table, format!("{rows} AND started_ns <= {limit}")));
             }
         }
@@ -169,13 +185,18 @@ fn beyond_shares(
     Ok(deletions)
 }
 
-/// Conditions that divide a table, each with the number of rows to keep. A customer with more than half of `max_rows` loses
+/// Some rows of a table.
+struct Part {
+    /// The condition that selects them.
+    rows: String,
+    /// How many of them stay.
+    kept: u64,
+    is_of_one_customer: bool,
+}
+
+/// Divides `max_rows` among the parts of a table. A customer with more than half of `max_rows` loses
 /// its own rows first, so that its flood of calls does not push out the history of the others.
-fn divide_rows(
-    sql: &mut dyn Sql,
-    table: &str,
-    max_rows: u64,
-) -> Result<Vec<(String, u64)>, StoreError> {
+fn divide_rows(sql: &mut dyn Sql, table: &str, max_rows: u64) -> Result<Vec<Part>, StoreError> {
     // Traces have no column for the project, but the id of a customer's call begins with it.
     let marker = CallId::PROJECT_PREFIX;
     let prefix = format!("substr(call_id, 1, {})", marker.len() + ProjectId::TAG_LEN);
@@ -191,15 +212,27 @@ fn divide_rows(
         // Only a valid prefix is safe inside a statement.
         .filter(|row| !CallId::project_of(row.text("prefix")).is_default());
     let Some(largest) = largest else {
-        return Ok(vec![("1 = 1".to_owned(), max_rows)]);
+        return Ok(vec![Part {
+            rows: "1 = 1".to_owned(),
+            kept: max_rows,
+            is_of_one_customer: false,
+        }]);
     };
     let own = format!("{prefix} = '{}'", largest.text("prefix"));
     let others = format!("NOT ({own})");
     let count = format!("SELECT count(*) FROM {table} WHERE {others}");
     let rows_of_others = sql.number(&count, &[])?.unwrap_or(0).min(max_rows / 2);
     Ok(vec![
-        (own, max_rows - rows_of_others),
-        (others, max_rows / 2),
+        Part {
+            rows: own,
+            kept: max_rows - rows_of_others,
+            is_of_one_customer: true,
+        },
+        Part {
+            rows: others,
+            kept: max_rows / 2,
+            is_of_one_customer: false,
+        },
     ])
 }
 
