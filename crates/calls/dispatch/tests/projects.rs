@@ -170,6 +170,25 @@ impl Cluster {
         )
     }
 
+    fn register(&mut self, project: ProjectId, user: &str) {
+        let options = TrunkOptions {
+            registration: Some(Registration::default()),
+            ..TrunkOptions::default()
+        };
+        let registering = OutboundTrunkSpec {
+            address: CARRIER.into(),
+            numbers: vec![PhoneNumber::new(user)],
+            auth: login(user),
+            options: options.boxed(),
+            ..OutboundTrunkSpec::default()
+        };
+        self.run(
+            project,
+            &Command::CreateOutboundTrunk(Box::new(registering)),
+        )
+        .expect("a valid trunk");
+    }
+
     fn recipient(&self, call: Call<'_>) -> Recipient {
         let uri = format!("sip:{}@192.0.2.100;line={}", call.requested, call.line);
         let credentials = format!(
@@ -260,23 +279,7 @@ fn forwarded_call_reaches_the_owner_of_the_request_uri() {
 #[test]
 fn operators_registration_carries_the_numbers_of_customers() {
     let (mut cluster, [ann, _]) = Cluster::with_customers();
-    let options = TrunkOptions {
-        registration: Some(Registration::default()),
-        ..TrunkOptions::default()
-    };
-    let registering = OutboundTrunkSpec {
-        address: CARRIER.into(),
-        numbers: vec![PhoneNumber::new("+4930111222")],
-        auth: login("4930111222"),
-        options: options.boxed(),
-        ..OutboundTrunkSpec::default()
-    };
-    cluster
-        .run(
-            OPERATOR,
-            &Command::CreateOutboundTrunk(Box::new(registering)),
-        )
-        .expect("a valid trunk");
+    cluster.register(OPERATOR, "4930111222");
     cluster.add(OPERATOR, &trunk(&["+4930111222"], CARRIER));
     let of_ann = cluster.add(ann, &trunk(&[ANN], CARRIER));
     assert_eq!(
@@ -286,6 +289,28 @@ fn operators_registration_carries_the_numbers_of_customers() {
         }),
         of_ann
     );
+}
+
+#[test]
+fn listing_takes_neither_registered_nor_rejected_calls() {
+    let (mut cluster, [ann, bob]) = Cluster::with_customers();
+    cluster.add(bob, &trunk(&["7654321", "4155550101"], ""));
+    cluster.register(ann, "7654321");
+    let of_ann = cluster.add(
+        ann,
+        &Trunk {
+            country: "US",
+            ..trunk(&[ANN], CARRIER)
+        },
+    );
+    assert_eq!(
+        cluster.route(Call {
+            requested: "7654321",
+            ..call(ANN, CARRIER)
+        }),
+        of_ann
+    );
+    assert_eq!(cluster.route(call("4155550101", STRANGER)), (ann, None));
 }
 
 #[test]

@@ -12,7 +12,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use tandem_catalog::Projects;
+use tandem_catalog::{Catalog, Projects};
 use tandem_model::{InboundTrunk, PhoneNumber, ProjectId, Timestamp, normalize};
 
 use super::ClusterRouting;
@@ -64,10 +64,11 @@ impl<'a> Claim<'a> {
 /// Orders projects that read the same digits as different numbers of their own. The greatest wins.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Rank {
-    admits_call: bool,
+    /// A trunk admits the call, and its number is assigned or fits its numbering plan. Most national numbers do not fit if a
+    /// project lists them as international ones.
+    admits_real_number: bool,
     is_assigned_by_operator: bool,
-    /// False for most national numbers that a project has listed as if they were international.
-    fits_numbering_plan: bool,
+    admits_call: bool,
     /// So a project cannot take calls from its equal by changing a trunk.
     unchanged_since: Reverse<Option<Timestamp>>,
 }
@@ -141,16 +142,22 @@ impl<'a> ProjectSearch<'a> {
     }
 
     fn by_number(&self) -> Option<ProjectId> {
-        let of_to = || self.owner(self.invite.call.called);
-        let owner = match self.new_target() {
-            // A carrier at which the operator registers has the same Request-URI for the numbers of all projects.
-            Some(target) if self.routing.root().registers_as(target) => {
-                return Some(of_to().map_or(ProjectId::DEFAULT, |owner| owner.project));
-            }
-            Some(target) => self.owner(target).or_else(of_to),
-            None => of_to(),
+        let of_to = self.owner(self.invite.call.called);
+        let Some(target) = self.new_target() else {
+            return of_to.map(|owner| owner.project);
         };
-        owner.map(|owner| owner.project)
+        // A carrier at which the operator registers has the same Request-URI for the numbers of all projects.
+        if self.routing.root().registers_as(target) {
+            return Some(of_to.map_or(ProjectId::DEFAULT, |owner| owner.project));
+        }
+        // Some registrars drop the parameter that names the project, and another project may have listed the registered user.
+        let is_contact = of_to
+            .as_ref()
+            .is_some_and(|owner| self.catalog(owner).registers_as(target));
+        self.owner(target)
+            .filter(|owner| !is_contact || self.is_assigned_by_operator(owner))
+            .or(of_to)
+            .map(|owner| owner.project)
     }
 
     fn by_operators_header(&self) -> Option<ProjectId> {
@@ -219,9 +226,9 @@ impl<'a> ProjectSearch<'a> {
     /// Whether a project has a trunk for the source and the number of a call, but rejects its caller. A call from any other
     /// source may be meant for another project's extension, so only the operator may see its record.
     fn bars_caller(&self, claim: &Claim<'_>) -> bool {
-        let catalog = self.routing.matcher(claim.project).catalog();
         matches!(claim.admission, Err(Refusal::CallerNotAllowed))
-            && catalog
+            && self
+                .catalog(claim)
                 .inbound_trunks_of_number(&claim.number)
                 .flat_map(|trunk| &trunk.spec.allowed_addresses)
                 .any(|address| address.contains(self.invite.call.source))
@@ -281,13 +288,22 @@ impl<'a> ProjectSearch<'a> {
         claims.max_by(|one, other| self.rank(one).cmp(&self.rank(other)))
     }
 
+    fn is_assigned_by_operator(&self, claim: &Claim<'_>) -> bool {
+        claim.project.is_default() || self.catalog(claim).has_reserved(&claim.number)
+    }
+
+    fn catalog(&self, claim: &Claim<'_>) -> &'a Catalog {
+        self.routing.matcher(claim.project).catalog()
+    }
+
     fn rank(&self, claim: &Claim<'_>) -> Rank {
-        let catalog = self.routing.matcher(claim.project).catalog();
+        let admits_call = claim.trunk().is_some();
+        let is_assigned_by_operator = self.is_assigned_by_operator(claim);
         Rank {
-            admits_call: claim.trunk().is_some(),
-            is_assigned_by_operator: claim.project.is_default()
-                || catalog.has_reserved(&claim.number),
-            fits_numbering_plan: claim.number.fits_numbering_plan(),
+            admits_real_number: admits_call
+                && (is_assigned_by_operator || claim.number.fits_numbering_plan()),
+            is_assigned_by_operator,
+            admits_call,
             unchanged_since: Reverse(claim.trunk().map(|trunk| trunk.stamps.updated_at)),
         }
     }
