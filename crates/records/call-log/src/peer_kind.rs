@@ -7,7 +7,7 @@ pub enum PeerKind {
     LentCarrier,
     /// A trunk of the call's project, or one inside the request for the call.
     OwnCarrier,
-    /// A phone with a SIP account.
+    /// A phone with a SIP account, or the node itself in an attended transfer.
     Extension,
 }
 

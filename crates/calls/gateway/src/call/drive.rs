@@ -437,11 +437,12 @@ impl LiveCall {
             .report_dialog(DialogState::Confirmed, services);
         instruments::call_answered(now.elapsed() + (now - self.began));
         let answered = self.details.note_answer();
+        let flow = self.profile().flow;
         let root = services.plane.catalog_of(ProjectId::DEFAULT);
         services.plane.calls().update(&self.id, |record| {
             record.state = CallState::Active;
             record.times.answered = Some(answered);
-            record.details.peer_kind = Some(record::peer_kind(record, &root));
+            record.details.peer_kind = Some(record::peer_kind(record, flow, &root));
             record.final_status = Some(200);
         });
         self.report_status(StatusEvent::Answered, services);
