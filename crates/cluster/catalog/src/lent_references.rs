@@ -74,3 +74,12 @@ fn refers_to(object: &Object, id: &TrunkId) -> bool {
     object.outbound_references().contains(&id.as_str())
         || matches!(object, Object::DispatchRule(rule) if rule.spec.scope.trunk_ids.contains(id))
 }
+
+/// Refuses a project's change of a lent carrier. It must fail even if it changes nothing, or it would confirm a guess of a header.
+pub(crate) fn check_is_own(catalog: &Catalog, id: &TrunkId) -> Result<(), Refusal> {
+    if !catalog.is_lent(id) {
+        return Ok(());
+    }
+    let text = format!("{id} is a lent carrier: only the operator can change it");
+    Err(Refusal::invalid("id", text))
+}

@@ -271,6 +271,9 @@ impl CallService {
                 // The INVITE needs the headers of a lent trunk.
                 let catalog = self.plane.catalog_of(self.plane.project());
                 let stored = catalog.outbound_trunk(&id).ok_or_else(missing)?;
+                if catalog.is_lent(&id) {
+                    check_keeps_headers(request, &stored.spec)?;
+                }
                 (Some(id), stored.spec.clone())
             }
         };
@@ -285,6 +288,24 @@ impl CallService {
         }
         Ok((id, spec))
     }
+}
+
+/// Rejects a header that a lent trunk sets. The gateway notices only a different value, and so would confirm a guess.
+fn check_keeps_headers(
+    request: &wire::CreateSipParticipantRequest,
+    lent: &OutboundTrunkSpec,
+) -> Result<(), ApiError> {
+    let Some(name) = request
+        .headers
+        .keys()
+        .find(|name| lent.headers.literal.contains_key(name.as_str()))
+    else {
+        return Ok(());
+    };
+    Err(not_placed(&Unplaced {
+        reason: ReasonCode::CarrierRestricted,
+        text: format!("on a lent carrier, a call cannot set the header {name}"),
+    }))
 }
 
 /// Converts a trunk in the request to the form of a stored one.

@@ -36,7 +36,13 @@ pub(super) fn check(request: &OutboundRequest, catalog: &Catalog) -> Result<(), 
         .headers
         .literal
         .iter()
-        .filter(|(name, value)| of_carrier.get(*name) != Some(value));
+        .filter(|(name, value)| of_carrier.get(*name) != Some(value))
+        // These count even with the operator's value, or the outcome would confirm a guess.
+        .chain(
+            dial.route
+                .iter()
+                .flat_map(|route| &route.overrides.headers.literal),
+        );
     match added.find(|(name, _)| sets_header(lent, name) || !is_allowed(name)) {
         Some((name, _)) => Err(denied_header(name)),
         None => Ok(()),

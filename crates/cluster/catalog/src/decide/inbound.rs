@@ -9,6 +9,7 @@ use std::sync::Arc;
 use tandem_model::{InboundTrunk, InboundTrunkSpec, ReceivedFormat, Timestamp, TrunkId};
 
 use super::free_trunk_id;
+use crate::lent_references::check_is_own;
 use crate::list_change::{change_list, change_regions, check_list};
 use crate::merge::{change_auth, clear_idle, keep_password, set, sync_encryption};
 use crate::object::stamps;
@@ -73,6 +74,7 @@ fn with_e164_numbers(mut spec: InboundTrunkSpec) -> InboundTrunkSpec {
 }
 
 fn stored<'a>(catalog: &'a Catalog, id: &TrunkId) -> Result<&'a InboundTrunk, Refusal> {
+    check_is_own(catalog, id)?;
     let stored = catalog.inbound_trunk(id).map(Arc::as_ref);
     stored.ok_or(Refusal::NotFound {
         text: texts::TRUNK_NOT_FOUND,

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use tandem_model::{OutboundTrunk, OutboundTrunkSpec, Timestamp, TrunkId, international_prefix};
 
 use super::free_trunk_id;
+use crate::lent_references::check_is_own;
 use crate::list_change::{change_list, check_list};
 use crate::merge::{change_auth, clear_idle, keep_password, set, sync_encryption};
 use crate::numbers::replace_prefix;
@@ -75,6 +76,7 @@ fn with_replaced_prefix(mut spec: OutboundTrunkSpec) -> OutboundTrunkSpec {
 }
 
 fn stored<'a>(catalog: &'a Catalog, id: &TrunkId) -> Result<&'a OutboundTrunk, Refusal> {
+    check_is_own(catalog, id)?;
     let stored = catalog.outbound_trunk(id).map(Arc::as_ref);
     stored.ok_or(Refusal::NotFound {
         text: texts::TRUNK_NOT_FOUND,

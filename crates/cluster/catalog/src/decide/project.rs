@@ -230,17 +230,12 @@ fn check_id(root: &Catalog, own: &Catalog, event: &Event) -> Result<(), Refusal>
     {
         return Ok(());
     }
-    let text = if let ObjectId::InboundTrunk(id)
-    | ObjectId::OutboundTrunk(id)
-    | ObjectId::RouteSet(id) = &id
-        && own.is_lent(id)
-    {
-        format!("{id} is a lent carrier: only the operator can change it")
-    } else {
-        format!(
-            "the id {} is not available: leave it out, and the object gets a new one",
-            id.as_str()
-        )
-    };
+    if let ObjectId::InboundTrunk(id) | ObjectId::OutboundTrunk(id) | ObjectId::RouteSet(id) = &id {
+        lent_references::check_is_own(own, id)?;
+    }
+    let text = format!(
+        "the id {} is not available: leave it out, and the object gets a new one",
+        id.as_str()
+    );
     Err(Refusal::invalid("id", text))
 }

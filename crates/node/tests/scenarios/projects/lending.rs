@@ -40,6 +40,7 @@ fn lent_route_set_fails_over_and_hides_its_headers() {
     for (field, value, status) in [
         ("sip_trunk_id", json!(trunks[1]), 404),
         ("sip_number", json!("+14155550999"), 412),
+        ("headers", json!({"X-Account": SECRET}), 412),
         ("headers", json!({"x-account": "another"}), 412),
     ] {
         let mut forbidden = call.clone();
