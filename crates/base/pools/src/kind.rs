@@ -46,11 +46,11 @@ kinds! {
         "Calls that wait for a trunk's `calls_per_second`", "The project. Projects take turns", "10,000 for each trunk", "`calls-per-second`";
         "Trunks with OPTIONS or a registration", "The project", "4,096", "The last trunks of the largest project are not monitored";
         "OPTIONS and REGISTER of a customer's trunks", "The project", "200 a second for each project", "The request waits";
-        "SIP connections", "The source; also the project, if the node has opened them", "`limits.connections`", "The new one is closed, or the oldest of the largest source";
+        "SIP connections", "The source; also the project, if the node has opened them", "`sip.limits.connections`", "The new one is closed, or the oldest of the largest source";
         "Addresses of the operator's carriers", "The host name, which only the operator chooses", "256 for each name", "The oldest is forgotten";
         "Host names of TLS servers", "The project", "4,096", "The oldest of the largest project is looked up again";
         "SIP messages that wait for their thread", "The source, because the project is not known yet. Only the operator can exempt one", "16 MiB of unknown sources", "The message is dropped, or gets 503";
-        "SIP transactions", "None. The limits of sources, calls and subscriptions bound them", "`limits.transactions`", "503";
+        "SIP transactions", "None. The limits of sources, calls and subscriptions bound them", "`sip.limits.transactions`", "503";
         "Wrong SIP passwords", "The user and the source, within a project", "100,000", "The oldest counts are forgotten";
         "Used digest nonces", "None", "100,000 of trunks, and as many of accounts", "The oldest are challenged again";
         "Registrations of phones", "The account, within its project's `objects`", "No common limit", "None for other accounts";

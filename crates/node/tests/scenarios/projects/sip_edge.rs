@@ -36,7 +36,7 @@ fn wrong_passwords_lock_out_no_other_project() {
 #[test]
 fn addresses_of_a_customer_lift_no_flood_limit() {
     let data = tempfile::tempdir().expect("a folder");
-    let sections = "[limits]\nconnections_per_source = 1\n";
+    let sections = "[sip.limits]\nconnections_per_source = 1\n";
     let node = Node::serve(&write_node_config(data.path(), "", sections));
     let bob = Customer::create(node.http, "mark-of-bob", &json!({}));
     let trunk = json!({"numbers": [BOBS_NUMBER], "allowed_addresses": ["127.0.0.0/8"]});
