@@ -18,6 +18,7 @@ use tandem_model::{CallId, ProjectId};
 use tandem_rooms::Cluster;
 use tandem_telemetry::instruments::ApiRequest;
 use tandem_telemetry::spans;
+use tandem_wire::admin::{ListCallsRequest, ListCallsResponse};
 
 use super::route::{RequestLine, Route};
 use super::shares::ProjectShares;
@@ -29,7 +30,7 @@ use crate::context::Context;
 use crate::forward::Forwarder;
 use crate::forward::other_nodes::is_unknown_call;
 use crate::projects::{PerProject, check_default};
-use crate::request::{Encoding, MethodName, Reply, Request};
+use crate::request::{ADMIN_SERVICE, Encoding, MethodName, Reply, Request};
 use crate::rooms::check_own_rooms;
 use crate::timeouts::too_slow;
 use crate::traced::{code_of, traced};
@@ -158,7 +159,7 @@ impl Dispatcher {
                     encoding: head.encoding,
                     body: body.await?,
                 };
-                if let Some(project) = self.project_of_call(entry.method, &request) {
+                if let Some(project) = self.project_of_call(entry.method, &request).await {
                     tracing::debug!(%project, "the operator acts in the project of a call");
                     request.context.caller =
                         request.context.caller.in_project(&project.to_string())?;
@@ -190,15 +191,49 @@ impl Dispatcher {
     }
 
     /// The project of the call that a request names, if the operator sends it without choosing a project.
-    fn project_of_call(&self, method: &Method, request: &Request) -> Option<ProjectId> {
+    async fn project_of_call(&self, method: &Method, request: &Request) -> Option<ProjectId> {
         let caller = &request.context.caller;
         if !caller.project().is_default() || !caller.is_operator() {
             return None;
         }
-        let id = (method.call_id)(request)?;
-        let project = CallId::try_new(id).ok()?.project();
         let root = self.root_catalog();
+        if root.projects().is_empty() {
+            return None;
+        }
+        let name = (method.call_id)(request).filter(|name| !name.is_empty())?;
+        let project = match CallId::try_new(&name) {
+            Ok(id) if id.as_str().starts_with(CallId::PREFIX) => id.project(),
+            // Boxed, so that the futures of all other requests stay small.
+            Ok(_) | Err(_) => Box::pin(self.project_of_sip_call(&request.context, name)).await?,
+        };
         root.projects().get(project).map(|known| known.id)
+    }
+
+    /// The project of the latest call with this `Call-ID`. A call of the default project wins, so that a customer cannot hide
+    /// it by repeating its `Call-ID`.
+    async fn project_of_sip_call(
+        &self,
+        context: &Context,
+        sip_call_id: String,
+    ) -> Option<ProjectId> {
+        let name = (ADMIN_SERVICE, "ListCalls");
+        let entry = self.find(name)?;
+        for all_projects in [false, true] {
+            let search = ListCallsRequest {
+                sip_call_id: sip_call_id.clone(),
+                all_projects,
+                limit: 1,
+                ..ListCallsRequest::default()
+            };
+            let reply = self
+                .serve_here(entry, name.1, Request::protobuf(context, &search))
+                .await;
+            let found: ListCallsResponse = reply.and_then(Reply::read).ok()?;
+            if let Some(call) = found.calls.first() {
+                return Some(CallId::project_of(&call.call_id));
+            }
+        }
+        None
     }
 
     async fn serve_anywhere(

@@ -67,7 +67,7 @@ pub struct Method {
     pub amend_json: fn(Value) -> Value,
     /// The code of a conflict with another object, for Admin over gRPC.
     pub conflict_code: Code,
-    /// Reads the id of the call that a request is about. The operator then acts in the project of that call.
+    /// Reads the id or `Call-ID` of the call that a request is about. The operator then acts in the project of that call.
     pub call_id: fn(&Request) -> Option<String>,
 }
 

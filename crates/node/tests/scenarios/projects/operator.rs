@@ -99,6 +99,7 @@ fn id_is_enough_to_reach_a_call() {
         "call list --all-projects -o csv",
         &format!("call show {id}"),
         &format!("call trace {id} -o json"),
+        &format!("call trace {} -o json", phone.call_id()),
     ] {
         assert!(run(line).contains(&ann.project), "{line}");
     }
