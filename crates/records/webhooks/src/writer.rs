@@ -24,8 +24,8 @@ const COMPACTION_SLACK: u64 = 32 << 20;
 /// On a small disk, that slack is at most one of this many parts of the free space, but never below the minimum.
 const SLACK_PARTS: u64 = 32;
 const MIN_SLACK: u64 = 1 << 20;
-/// Records in each frame of a snapshot, so that a snapshot is never in memory twice.
-const SNAPSHOT_BATCH: usize = 256;
+/// A frame of a snapshot ends after this many octets, so that a snapshot is never in memory twice.
+const SNAPSHOT_FRAME_OCTETS: usize = 256 << 10;
 
 /// Opens or creates the journal, and returns it with its content. Blocks.
 pub(crate) fn open_journal(path: PathBuf) -> io::Result<(Journal, Outbox)> {
@@ -148,8 +148,16 @@ impl Writer {
         outbox.take_unwritten();
         let snapshot = outbox.snapshot();
         drop(outbox);
+        let mut octets = 0;
         let frames = snapshot
-            .chunks(SNAPSHOT_BATCH)
+            .chunk_by(|last, _| {
+                octets += last.encoded_len();
+                let has_space = octets < SNAPSHOT_FRAME_OCTETS;
+                if !has_space {
+                    octets = 0;
+                }
+                has_space
+            })
             .map(|batch| encode(batch.to_vec()));
         self.journal.replace(frames)?;
         if std::mem::take(&mut self.has_failed) {

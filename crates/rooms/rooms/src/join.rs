@@ -51,6 +51,17 @@ pub struct Join {
 }
 
 impl Join {
+    /// Whether a phone has dialled an emergency number. Only the gateway gives a call `sip.accountID`.
+    pub(crate) fn is_emergency_call(&self) -> bool {
+        self.kind == ParticipantKind::Sip
+            && self.leg.is_some()
+            && self.attributes.contains_key("sip.accountID")
+            && self
+                .attributes
+                .get("sip.ruleID")
+                .is_some_and(|rule| &**rule == "built-in:emergency")
+    }
+
     pub(crate) fn is_listening_stream(&self) -> bool {
         self.kind == ParticipantKind::Stream && self.attributes.contains_key(LISTENER_ATTRIBUTE)
     }

@@ -10,7 +10,7 @@ use tandem_model::{ProjectId, ProjectLimits};
 use tandem_room::MetadataLimit;
 use tandem_tasks::lock;
 
-/// A participant up to this size always fits, so that a full budget stops no ordinary call, emergency call or agent.
+/// A participant up to this size always fits, so that a full budget stops no ordinary call or agent.
 const SMALL_PARTICIPANT_BYTES: usize = 8 << 10;
 
 type LimitsOf = dyn Fn(ProjectId) -> Option<ProjectLimits> + Send + Sync;

@@ -72,7 +72,7 @@ impl Rooms {
     pub(super) fn check_join(&self, join: &Join, opens_room: bool) -> Result<(), MetadataLimit> {
         let project = join.room.project();
         // A call with a former room was admitted at another node, or before a restart.
-        if project.is_default() || join.former_room.is_some() {
+        if project.is_default() || join.former_room.is_some() || join.is_emergency_call() {
             return Ok(());
         }
         let config = join.room_config.as_deref().filter(|_| opens_room);

@@ -325,6 +325,11 @@ fn metadata_limit_binds_every_way_in() {
 
     rooms.delete_room(&full).expect("deleted");
     assert_eq!(rooms.update_participant(&handle, change), Ok(()));
+    let mut emergency = large.clone();
+    for (name, value) in [("sip.accountID", "a"), ("sip.ruleID", "built-in:emergency")] {
+        emergency.attributes.insert(name.into(), value.into());
+    }
+    assert!(rooms.join(emergency).is_ok());
     let continued = Join {
         former_room: rooms.saved(&desk),
         ..large
