@@ -8,7 +8,7 @@ use http::header::{HeaderValue, USER_AGENT};
 use http::{Request, StatusCode};
 use tandem_http_client::{HttpClient, RequestError};
 use tandem_signing::UnsignedRequest;
-use tokio::task::spawn_blocking;
+use tandem_tasks::run_blocking;
 use tokio::time::timeout;
 
 use crate::{Delivery, Receivers, Target};
@@ -39,7 +39,7 @@ impl Attempt {
     ) -> Result<(), Failure> {
         let delivery = self.delivery.clone();
         // Each attempt is signed anew, because signatures expire.
-        let signed = spawn_blocking(move || receivers.target(&delivery)).await;
+        let signed = run_blocking(move || receivers.target(&delivery)).await;
         let target = signed
             .unwrap_or_else(|error| Err(error.to_string()))
             .map_err(Failure::Temporary)?;

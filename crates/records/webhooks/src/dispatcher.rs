@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 use tandem_http_client::HttpClient;
 use tandem_model::ProjectId;
-use tandem_tasks::{CancellationToken, catch_panic, coarse_interval};
+use tandem_tasks::{CancellationToken, ProcessorShare, catch_panic, coarse_interval};
 use tandem_telemetry::instruments::{self, WebhookOutcome};
 use tokio::task::JoinSet;
 use tokio::time::sleep_until;
@@ -35,6 +35,8 @@ pub(crate) struct Dispatcher {
     state_by_receiver: HashMap<String, ReceiverState>,
     /// The running requests of each project. Those of the default project are not counted, because it has no limit.
     running_by_project: HashMap<ProjectId, usize>,
+    /// Each attempt is signed, so receivers that fail at once would otherwise keep all threads busy.
+    share_by_project: HashMap<ProjectId, ProcessorShare>,
     /// The last sequence number that the schedules know.
     scheduled: u64,
     attempts: JoinSet<(Attempt, Result<(), Failure>)>,
@@ -57,6 +59,7 @@ impl Dispatcher {
             receivers,
             state_by_receiver: HashMap::new(),
             running_by_project: HashMap::new(),
+            share_by_project: HashMap::new(),
             scheduled: 0,
             attempts: JoinSet::new(),
         }
@@ -163,16 +166,21 @@ impl Dispatcher {
                 if !project.is_default() {
                     *self.running_by_project.entry(project).or_default() += 1;
                 }
+                let share = (!project.is_default())
+                    .then(|| self.share_by_project.entry(project).or_default().clone());
                 let receivers = Arc::clone(&self.receivers);
                 let http = Arc::clone(&self.http);
                 let limit = self.shared.config.retries.timeout;
                 self.attempts.spawn(async move {
-                    let result =
-                        catch_panic("webhook request", attempt.run(receivers, &http, limit))
-                            .await
-                            .unwrap_or_else(|| {
-                                Err(Failure::Temporary("the request has panicked".to_owned()))
-                            });
+                    let running =
+                        catch_panic("webhook request", attempt.run(receivers, &http, limit));
+                    let result = match share {
+                        Some(share) => Box::pin(share.run(running)).await,
+                        None => running.await,
+                    };
+                    let result = result.unwrap_or_else(|| {
+                        Err(Failure::Temporary("the request has panicked".to_owned()))
+                    });
                     (attempt, result)
                 });
             }
