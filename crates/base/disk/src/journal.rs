@@ -175,10 +175,15 @@ impl Journal {
 }
 
 /// Returns the length of the frame.
+/// The most bytes of a payload that are copied behind their header, to save a system call.
+const MAX_COPIED_LEN: usize = 1 << 20;
+
 fn write_frame(mut file: &File, payload: &[u8]) -> io::Result<usize> {
     let len = u32::try_from(payload.len()).map_err(io::Error::other)?;
     let header = [len, crc32fast::hash(payload)].map(u32::to_be_bytes);
-    file.write_all(&[header.as_flattened(), payload].concat())?;
+    let (start, rest) = payload.split_at(payload.len().min(MAX_COPIED_LEN));
+    file.write_all(&[header.as_flattened(), start].concat())?;
+    file.write_all(rest)?;
     Ok(HEADER_LEN + payload.len())
 }
 

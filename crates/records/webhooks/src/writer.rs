@@ -48,6 +48,8 @@ fn encode(records: Vec<Record>) -> Vec<u8> {
 pub(crate) struct Writer {
     shared: Arc<Shared>,
     journal: Journal,
+    /// Reused, because the allocator would keep the memory of a large frame for each thread that has written one.
+    frame: Vec<u8>,
     needs_sync: bool,
     /// Whether the journal lacks changes, so that only a snapshot can repair it.
     has_failed: bool,
@@ -60,6 +62,7 @@ impl Writer {
         Self {
             shared,
             journal,
+            frame: Vec::new(),
             needs_sync: false,
             has_failed: false,
         }
@@ -107,7 +110,10 @@ impl Writer {
         // After a failure the journal has a gap, which only a snapshot can close.
         if !self.has_failed && !records.is_empty() {
             self.needs_sync = true;
-            result = self.journal.append(&encode(records));
+            self.frame.clear();
+            let batch = Batch { records };
+            batch.encode(&mut self.frame).expect("a vector grows");
+            result = self.journal.append(&self.frame);
         }
         // Also after a failure: events that cannot be stored are still delivered.
         self.shared.released.send_replace(last);
