@@ -84,7 +84,7 @@ impl Webhooks {
             if let Some(subject) = subject
                 && !(is_missed && subject.final_event.is_some())
                 && !erasures.any(|erasure| subject.has_id_of(erasure))
-                && budget.is_none_or(|budget| outbox.admits_subject(&subject, budget))
+                && budget.is_none_or(|budget| outbox.admit_subject(&subject, budget))
             {
                 outbox.set_subject(subject);
             }

@@ -86,7 +86,8 @@ impl Outbox {
     }
 
     /// Whether a subject may begin or grow. Subjects get half of the budget, so that open rooms cannot stop all events.
-    pub(crate) fn admits_subject(&self, subject: &Subject, budget: Budget) -> bool {
+    /// A final event that does not fit counts as dropped.
+    pub(crate) fn admit_subject(&mut self, subject: &Subject, budget: Budget) -> bool {
         let known = self
             .subject_by_id
             .get(&subject.id)
@@ -98,6 +99,7 @@ impl Outbox {
             .map_or(0, |usage| usage.subject_octets);
         let fits = growth == 0 || used + growth <= budget.octets() / 2;
         if !fits {
+            self.dropped += 1;
             tracing::debug!(
                 project = subject.project,
                 "a final webhook event is not stored: its project is at its limit"
@@ -220,12 +222,13 @@ mod tests {
         });
         let mut outbox = Outbox::default();
         outbox.set_subject(first.clone());
-        assert!(outbox.admits_subject(&first, BUDGET));
-        assert!(!outbox.admits_subject(&second, BUDGET));
+        assert!(outbox.admit_subject(&first, BUDGET));
+        assert!(!outbox.admit_subject(&second, BUDGET));
+        assert_eq!(outbox.take_dropped(), 1);
         outbox.set_subject(Subject {
             id: first.id,
             ..Subject::default()
         });
-        assert!(outbox.admits_subject(&second, BUDGET));
+        assert!(outbox.admit_subject(&second, BUDGET));
     }
 }
