@@ -279,6 +279,22 @@ impl<'a> CallProfile<'a> {
     /// The filter for header fields of the peer, whose INVITE or 200 is in the `CallInfo`.
     pub(super) fn header_filter<'s>(&self, services: &'s Services) -> HeaderFilter<'s> {
         HeaderFilter::new(services.tags(), self.hidden_party())
+            .without_fields(self.lent_fields(services))
+    }
+
+    /// The names of the fields that a lent trunk adds to the call's INVITE. The carrier may repeat them in its responses.
+    fn lent_fields(&self, services: &Services) -> Vec<Box<str>> {
+        let trunk = match self.side {
+            Side::Outbound(outbound) if !self.id.project().is_default() => {
+                outbound.request().dial.trunk_id.as_ref()
+            }
+            Side::Inbound(_) | Side::Outbound(_) => None,
+        };
+        trunk
+            .and_then(|id| services.plane.catalog().outbound_trunk(id).cloned())
+            .map_or_else(Vec::new, |lent| {
+                lent.spec.headers.literal.keys().cloned().collect()
+            })
     }
 
     /// The peer, if its number is hidden.

@@ -13,12 +13,26 @@ const BRANCH: &str = "branch=z9hG4bK";
 pub(crate) struct HeaderFilter<'a> {
     tags: DialogTags<'a>,
     hidden: Option<HiddenParty>,
+    /// The names of further fields to leave out.
+    secret_fields: Vec<Box<str>>,
 }
 
 impl<'a> HeaderFilter<'a> {
     /// `hidden` is the peer, if the room must not see its number.
     pub(crate) fn new(tags: DialogTags<'a>, hidden: Option<HiddenParty>) -> Self {
-        Self { tags, hidden }
+        Self {
+            tags,
+            hidden,
+            secret_fields: Vec::new(),
+        }
+    }
+
+    /// Also leaves out the fields with these names.
+    pub(crate) fn without_fields(self, secret_fields: Vec<Box<str>>) -> Self {
+        Self {
+            secret_fields,
+            ..self
+        }
     }
 
     /// The attributes that the rules make from the header fields of a message.
@@ -63,6 +77,10 @@ impl<'a> HeaderFilter<'a> {
         self.hidden
             .as_ref()
             .is_some_and(|party| party.is_shown_by(name, value))
+            || self
+                .secret_fields
+                .iter()
+                .any(|secret| secret.as_bytes().eq_ignore_ascii_case(name))
     }
 
     fn without_secrets(&self, value: &str) -> String {

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use tandem_catalog::Catalog;
-use tandem_model::{OutboundTrunk, ReasonCode};
+use tandem_model::{NumberBlock, OutboundTrunk, ReasonCode};
 use tandem_outbound::{OutboundRequest, TransferRequest};
 use tandem_usage::Denied;
 
@@ -17,7 +17,8 @@ pub(super) fn check(request: &OutboundRequest, catalog: &Catalog) -> Result<(), 
     let Some(lent) = id.and_then(|id| catalog.outbound_trunk(id)) else {
         return Ok(());
     };
-    if !catalog.has_reserved(&dial.from_number) {
+    // A prefix may be reserved too, but is not a number to show.
+    if !catalog.has_reserved(&dial.from_number) || NumberBlock::parse(&dial.from_number).is_some() {
         return Err(denied(
             "the caller's number is not reserved for this project",
         ));

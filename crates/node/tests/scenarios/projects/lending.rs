@@ -1,11 +1,14 @@
 //! Calls over the operator's carriers, and the onboarding of a customer.
 
+use std::net::SocketAddr;
+
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde_json::json;
 use tandem_test_kit::until;
 
 use super::customer::{ADMIN, Customer, ROOM, SIP, text};
 use super::{list_number, start};
+use crate::hostile::{SDP, ScriptedAgent};
 use crate::route_attempts::set_in_order;
 use crate::support::{Node, read_response, send};
 use crate::toll_fraud::Carrier;
@@ -14,9 +17,9 @@ const NUMBER: &str = "+14155550100";
 const SECRET: &str = "account-of-operator";
 
 /// The operator's trunk `acme`, which calls only the US.
-fn create_trunk(node: &Node, carrier: &Carrier) -> String {
+fn create_trunk(node: &Node, address: SocketAddr) -> String {
     let trunk = json!({
-        "name": "acme", "address": carrier.address(), "numbers": ["+14155550999"],
+        "name": "acme", "address": address, "numbers": ["+14155550999"],
         "headers": {"X-Account": SECRET}, "limits": {"allowed_destinations": ["US"]},
     });
     text(&node.sip_api("CreateSIPOutboundTrunk", &json!({"trunk": trunk}))["sip_trunk_id"])
@@ -33,7 +36,7 @@ fn lent_route_set_fails_over_and_hides_its_headers() {
     let carriers = [Carrier::new(), Carrier::new()];
     let trunks = carriers
         .each_ref()
-        .map(|carrier| create_trunk(&node, carrier));
+        .map(|carrier| create_trunk(&node, carrier.address()));
     let set = set_in_order(node.http, &trunks, &json!("30s"));
     let ann = borrower(&node, &set);
     let call = json!({"sip_trunk_id": set, "sip_call_to": "+14155550123", "room_name": ROOM});
@@ -81,7 +84,7 @@ fn lent_route_set_fails_over_and_hides_its_headers() {
 #[test]
 fn transfer_of_an_inbound_call_follows_the_lent_trunk() {
     let (_data, node) = start();
-    create_trunk(&node, &Carrier::new());
+    create_trunk(&node, Carrier::new().address());
     let ann = borrower(&node, "acme");
     assert_eq!(list_number(&ann, &json!({"numbers": [NUMBER]})).0, 200);
     ann.call(
@@ -116,7 +119,7 @@ fn transfer_of_an_inbound_call_follows_the_lent_trunk() {
 #[test]
 fn onboarding_by_names() {
     let (_data, node) = start();
-    create_trunk(&node, &Carrier::new());
+    create_trunk(&node, Carrier::new().address());
     let ann = borrower(&node, "acme");
     let account = json!({"account": {"user": "101", "password": "a-long-password", "outbound_trunk_id": "acme"}});
     ann.call(
@@ -147,4 +150,26 @@ fn onboarding_by_names() {
     assert_eq!([&operator, &ann, &bob].map(status_in_ann), [200, 200, 404]);
     bob.change(&json!({"name": "Ann Lee"}));
     assert_eq!([&operator, &ann].map(status_in_ann), [400, 200]);
+}
+
+#[test]
+fn repeated_header_of_a_lent_trunk_becomes_no_attribute() {
+    let (_data, node) = start();
+    let carrier = ScriptedAgent::new();
+    let trunk = create_trunk(&node, carrier.address);
+    let ann = borrower(&node, &trunk);
+    let call = json!({"sip_trunk_id": trunk, "sip_call_to": "+14155550123", "room_name": ROOM, "include_headers": "SIP_X_HEADERS"});
+    ann.call(SIP, "CreateSIPParticipant", &call);
+    let invite = carrier.expect("INVITE");
+    let lines = format!(
+        "Contact: <sip:{}>\r\nX-Account: {SECRET}\r\nX-Note: shown\r\n",
+        carrier.address
+    );
+    carrier.answer_with(&invite, 200, "answered", (&lines, SDP));
+    let callee = until("the callee has attributes", || {
+        ann.participants()
+            .into_iter()
+            .find(|one| one["attributes"]["sip.h.x-note"] == "shown")
+    });
+    assert!(!callee.to_string().contains(SECRET), "{callee}");
 }
