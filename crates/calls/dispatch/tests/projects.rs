@@ -349,6 +349,16 @@ fn lent_trunks_admit_reserved_numbers() {
 }
 
 #[test]
+fn own_trunk_takes_no_call_from_a_lent_one() {
+    let (mut cluster, _) = Cluster::with_customers();
+    let number = "+14155550177";
+    let lent = cluster.add(OPERATOR, &trunk(&[], CARRIER)).1;
+    let cy = cluster.create_project(number, lent.as_slice());
+    cluster.add(cy, &trunk(&[number], CARRIER));
+    assert_eq!(cluster.route(call(number, CARRIER)), (cy, lent));
+}
+
+#[test]
 fn change_keeps_the_matchers_of_other_projects() {
     let (mut cluster, [ann, bob]) = Cluster::with_customers();
     let before = cluster.0.matcher_of(ann);

@@ -94,6 +94,7 @@ impl DiagnosisService {
     /// The findings about the trunks and rules of one project.
     fn findings_in(&self, catalog: &Catalog) -> Vec<Finding> {
         findings("trunks", open_trunks(catalog))
+            .chain(findings("trunks", missing_caller_id(catalog).into_iter()))
             .chain(findings("rules", self.broken_rules(catalog)))
             .chain(findings("rules", rules_without_trunk(catalog)))
             .collect()
@@ -192,6 +193,18 @@ fn project_option(id: ProjectId) -> String {
         return String::new();
     }
     format!(" --project {id}")
+}
+
+/// Calls over a lent trunk must show a reserved number.
+fn missing_caller_id(catalog: &Catalog) -> Option<String> {
+    let project = catalog
+        .project()
+        .filter(|project| project.spec.numbers.is_empty())?;
+    let trunk = catalog.lent_trunk_ids().next()?;
+    Some(format!(
+        "no number is reserved, so all calls over the lent trunk {trunk} fail, including emergency calls: reserve one with `tandem project update {} --numbers`",
+        project.id
+    ))
 }
 
 fn open_trunks(catalog: &Catalog) -> impl Iterator<Item = String> {

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use tandem_catalog::Catalog;
-use tandem_model::{InboundTrunk, PhoneNumber};
+use tandem_model::{InboundTrunk, OwnTrunks, PhoneNumber};
 
 use super::Matcher;
 use crate::considered::Recorder;
@@ -16,8 +16,8 @@ use crate::trunk_entry::{EntryBase, TrunkEntry, TrunkFilter, TrunkMatch};
 use crate::{Outcome, Refusal};
 
 impl Matcher {
-    /// Finds the trunk that admits a call: an own one that lists the called number, else a lent one, else an own one without
-    /// numbers. `Ok(None)` means that no trunk serves the called number, and `Err` that its trunks refuse this source or caller.
+    /// Finds the trunk that admits a call. A lent one comes first, or a project could escape its limits and its bill.
+    /// `Ok(None)` means that no trunk serves the called number, and `Err` that its trunks refuse this source or caller.
     pub(super) fn find_trunk<R: Recorder>(
         &self,
         call: Numbers,
@@ -25,18 +25,34 @@ impl Matcher {
         caller: Caller<'_>,
         recorder: &mut R,
     ) -> Result<Option<TrunkMatch<'_>>, Refusal> {
-        let own = self.find_own_trunk(call, called, caller, recorder);
         if self.lent_trunks.is_empty()
-            || matches!(own, Ok(Some(own)) if !own.trunk().spec.numbers.is_empty())
             || !self.catalog.has_reserved(&PhoneNumber::new(called))
+            || self.prefers_own_trunk(call, called, caller)
         {
-            return own;
+            return self.find_own_trunk(call, called, caller, recorder);
         }
         match self.find_lent_trunk(caller, recorder) {
             Ok(lent) => Ok(Some(lent)),
-            Err(refusal) if matches!(own, Ok(None)) => Err(refusal),
-            Err(_) => own,
+            Err(refusal) => self
+                .find_own_trunk(call, called, caller, recorder)?
+                .ok_or(refusal)
+                .map(Some),
         }
+    }
+
+    /// A lent trunk for any source cannot tell its carrier from the project's own, so it yields to a trunk that lists the number.
+    fn prefers_own_trunk(&self, call: Numbers, called: &str, caller: Caller<'_>) -> bool {
+        let may_have_carrier = self
+            .catalog
+            .project()
+            .is_some_and(|project| project.spec.own_trunks != OwnTrunks::Forbidden);
+        may_have_carrier
+            && self
+                .find_lent_trunk(caller, &mut ())
+                .is_ok_and(|lent| lent.trunk().spec.allowed_addresses.is_empty())
+            && self
+                .find_own_trunk(call, called, caller, &mut ())
+                .is_ok_and(|own| own.is_some_and(|own| !own.trunk().spec.numbers.is_empty()))
     }
 
     fn find_lent_trunk<R: Recorder>(

@@ -177,7 +177,8 @@ pub(crate) fn admit_transfer(
             let destination = policy.check_address(transfer.to.as_bytes())?;
             let mut budgets = policy.budgets();
             if let Some(carrier) = carrier {
-                budgets.extend(carrier.check_transfer(policy, transfer)?);
+                let catalog = services.plane.catalog_of(transfer.call.project());
+                budgets.extend(carrier.check_transfer(policy, transfer, &catalog)?);
             }
             for budget in &mut budgets {
                 // The new call takes the place of the transferred one.

@@ -6,12 +6,13 @@
 use std::sync::Arc;
 
 use tandem_catalog::Catalog;
-use tandem_model::{OutboundTrunk, OwnTrunks, PhoneNumber, ProjectId, TrunkId};
+use tandem_dispatch::route_sets::{called_number, trunks_of};
+use tandem_model::{OutboundTrunk, OwnTrunks, PhoneNumber, ProjectId, ReasonCode, TrunkId};
 use tandem_outbound::TransferRequest;
 use tandem_usage::{Budget, Denied};
 
 use super::lent_carrier;
-use super::policy::TollPolicy;
+use super::policy::{TollPolicy, number_in};
 
 /// A carrier of the operator that is the peer of a project's call.
 pub(crate) struct OperatorCarrier {
@@ -66,6 +67,7 @@ impl OperatorCarrier {
         &self,
         policy: &TollPolicy<'_>,
         transfer: &TransferRequest,
+        catalog: &Catalog,
     ) -> Result<Option<Budget>, Denied> {
         lent_carrier::check_transfer(transfer, &self.trunks)?;
         let mut outcome = Ok(None);
@@ -78,12 +80,37 @@ impl OperatorCarrier {
                 caller_country: policy.home,
                 ..policy.clone()
             };
-            match over_trunk.check_address(transfer.to.as_bytes()) {
-                Ok(_) if policy.trunk == Some(&trunk.id) => return Ok(None),
-                Ok(_) => return Ok(Budget::of_trunk(&trunk.id, options)),
+            let checked = over_trunk
+                .check_address(transfer.to.as_bytes())
+                .and_then(|_| check_route(catalog, &trunk.id, transfer));
+            match checked {
+                Ok(()) if policy.trunk == Some(&trunk.id) => return Ok(None),
+                Ok(()) => return Ok(Budget::of_trunk(&trunk.id, options)),
                 Err(denied) => outcome = Err(denied),
             }
         }
         outcome
     }
+}
+
+/// A project that has a trunk only through route sets reaches only the numbers for which one of its sets has a route.
+fn check_route(
+    catalog: &Catalog,
+    trunk: &TrunkId,
+    transfer: &TransferRequest,
+) -> Result<(), Denied> {
+    if !catalog.is_lent_indirectly(trunk) {
+        return Ok(());
+    }
+    let target = PhoneNumber::new(&number_in(transfer.to.as_bytes()).unwrap_or_default());
+    let has_route = catalog
+        .lent_route_sets()
+        .any(|set| !trunks_of(catalog, set, &called_number(catalog, set, &target), 0).is_empty());
+    if has_route {
+        return Ok(());
+    }
+    Err(Denied {
+        reason: ReasonCode::DestinationNotAllowed,
+        text: "no lent route set has a route for this number".to_owned(),
+    })
 }

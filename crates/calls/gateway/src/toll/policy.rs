@@ -143,11 +143,7 @@ impl<'a> TollPolicy<'a> {
 
     /// Like [`Self::check_number`], for a URI or the value of a header such as To.
     pub(super) fn check_address(&self, address: &[u8]) -> Result<Option<String>, Denied> {
-        let named = NameAddr::parse(address)
-            .ok()
-            .filter(|_| address.contains(&b'<'));
-        let uri = String::from_utf8_lossy(named.map_or(address, |named| named.uri().raw()));
-        number_of(&uri).map_or(Ok(None), |number| self.check_number(number))
+        number_in(address).map_or(Ok(None), |number| self.check_number(&number))
     }
 
     fn check_lists(&self, dialled: &DialledNumber) -> Result<(), Denied> {
@@ -233,6 +229,15 @@ fn check_trunks(allowed: &[String], ids: &[Option<&str>]) -> Result<(), Denied> 
             allowed.join(", ")
         ),
     })
+}
+
+/// [`number_of`] a URI, or of the value of a header such as To.
+pub(super) fn number_in(address: &[u8]) -> Option<String> {
+    let named = NameAddr::parse(address)
+        .ok()
+        .filter(|_| address.contains(&b'<'));
+    let uri = String::from_utf8_lossy(named.map_or(address, |named| named.uri().raw()));
+    number_of(&uri).map(str::to_owned)
 }
 
 /// The part of a URI that a peer may dial, with its parameters; `None` if the URI only names a host.

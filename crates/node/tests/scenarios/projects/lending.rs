@@ -6,7 +6,7 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde_json::json;
 use tandem_test_kit::until;
 
-use super::customer::{ADMIN, Customer, ROOM, SIP, text};
+use super::customer::{ADMIN, Customer, ROOM, SIP, operate, text};
 use super::{list_number, start};
 use crate::hostile::{SDP, ScriptedAgent};
 use crate::route_attempts::set_in_order;
@@ -114,6 +114,33 @@ fn transfer_of_an_inbound_call_follows_the_lent_trunk() {
         });
         assert_eq!(answer["meta"]["reason"], reason, "{answer}");
     }
+}
+
+#[test]
+fn transfer_needs_a_route_of_the_lent_set() {
+    let (_data, node) = start();
+    let carrier = Carrier::new();
+    let routes = json!([{"prefix": "+1415", "targets": [{"trunk_id": create_trunk(&node, carrier.address())}]}]);
+    let set = text(
+        &operate(
+            node.http,
+            "CreateRouteSet",
+            &json!({"route_set": {"routes": routes}}),
+        )["id"],
+    );
+    let ann = borrower(&node, &set);
+    let call = json!({"sip_trunk_id": set, "sip_call_to": "+14155550123", "room_name": ROOM, "participant_identity": "callee"});
+    ann.call(SIP, "CreateSIPParticipant", &call);
+    carrier.accept();
+    let transfer = json!({"room_name": ROOM, "participant_identity": "callee", "transfer_to": "tel:+12125550124"});
+    until("the transfer is rejected", || {
+        let (_, answer) = ann.ask(SIP, "TransferSIPParticipant", &transfer);
+        (answer["meta"]["reason"] == "destination-not-allowed").then_some(())
+    });
+
+    ann.change(&json!({"numbers": {}}));
+    let diagnosis = operate(node.http, "Diagnose", &json!({})).to_string();
+    assert!(diagnosis.contains("no number is reserved"), "{diagnosis}");
 }
 
 #[test]
