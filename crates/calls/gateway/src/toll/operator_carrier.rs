@@ -3,16 +3,20 @@
 //! The carrier calls the target at the operator's expense. So the target must pass the operator's outbound trunk for that
 //! carrier, even if the transferred call is an inbound one, which a trunk of the project may have admitted.
 
+use std::net::IpAddr;
 use std::sync::Arc;
 
 use tandem_catalog::Catalog;
 use tandem_dispatch::route_sets::{called_number, trunks_of};
-use tandem_model::{OutboundTrunk, OwnTrunks, PhoneNumber, ProjectId, ReasonCode, TrunkId};
+use tandem_model::{
+    InboundTrunk, OutboundTrunk, OwnTrunks, PhoneNumber, ProjectId, ReasonCode, TrunkId,
+};
 use tandem_outbound::TransferRequest;
 use tandem_usage::{Budget, Denied};
 
 use super::lent_carrier;
 use super::policy::{TollPolicy, number_in};
+use crate::sip::next_hop::first_hop;
 
 /// A carrier of the operator that is the peer of a project's call.
 pub(crate) struct OperatorCarrier {
@@ -37,19 +41,25 @@ impl OperatorCarrier {
         at_peer: &[TrunkId],
     ) -> Option<Self> {
         let own = root.of_project(project);
-        let is_operators_number =
-            own.has_reserved(called) || trunk.is_some_and(|id| root.inbound_trunk(id).is_some());
+        let inbound = trunk.and_then(|id| root.inbound_trunk(id));
+        let is_operators_number = inbound.is_some() || own.has_reserved(called);
         let has_own_account = own.project()?.spec.own_trunks == OwnTrunks::OperatorCarriers;
         if !is_operators_number && (at_peer.is_empty() || has_own_account) {
             return None;
         }
-        Some(if at_peer.iter().any(|id| own.is_lent(id)) {
-            Self::new(root, at_peer.iter().filter(|id| own.is_lent(id)))
-        } else if at_peer.is_empty() {
-            // Carriers send from more addresses than the one that receives calls.
-            Self::new(root, own.lent_trunk_ids())
+        // Carriers send from more addresses than the one that receives calls.
+        let of_carrier = match inbound {
+            Some(inbound) if at_peer.is_empty() => trunks_within(root, inbound),
+            Some(_) | None => at_peer.to_vec(),
+        };
+        Some(if of_carrier.iter().any(|id| own.is_lent(id)) {
+            Self::new(root, of_carrier.iter().filter(|id| own.is_lent(id)))
+        } else if !of_carrier.is_empty() {
+            Self::new(root, &of_carrier)
+        } else if inbound.is_some() && own.lent_trunk_ids().next().is_none() {
+            Self::new(root, root.outbound_trunks().map(|trunk| &trunk.id))
         } else {
-            Self::new(root, at_peer)
+            Self::new(root, own.lent_trunk_ids())
         })
     }
 
@@ -91,6 +101,21 @@ impl OperatorCarrier {
         }
         outcome
     }
+}
+
+/// The operator's outbound trunks whose IP address an inbound trunk lists.
+fn trunks_within(root: &Catalog, inbound: &InboundTrunk) -> Vec<TrunkId> {
+    let is_listed = |ip: IpAddr| {
+        inbound
+            .spec
+            .allowed_addresses
+            .iter()
+            .any(|network| network.contains(ip))
+    };
+    root.outbound_trunks()
+        .filter(|trunk| first_hop(&trunk.spec).host.parse().is_ok_and(is_listed))
+        .map(|trunk| trunk.id.clone())
+        .collect()
 }
 
 /// A project that has a trunk only through route sets reaches only the numbers for which one of its sets has a route.
