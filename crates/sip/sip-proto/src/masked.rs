@@ -4,6 +4,8 @@ use crate::cursor::trim;
 
 /// Replaces each octet of a secret. Valid in tokens, quoted strings and base64.
 const MASK: u8 = b'x';
+/// Parts of the media types that carry digits in other requests than INFO, such as the NOTIFY of KPML (RFC 4730).
+const DIGIT_TYPES: [&[u8]; 3] = [b"dtmf", b"kpml", b"telephone-event"];
 
 /// Returns a copy of a message in which secrets are masked octet by octet, so that all lengths stay correct.
 ///
@@ -25,7 +27,9 @@ pub fn masked(message: &[u8]) -> Vec<u8> {
         match Field::of(field) {
             Field::Credentials => mask_credentials(field),
             Field::AuthenticationInfo => mask_parameter(field, b"rspauth"),
-            Field::ContentType => may_have_digits |= find(field, b"dtmf").is_some(),
+            Field::ContentType => {
+                may_have_digits |= DIGIT_TYPES.iter().any(|word| find(field, word).is_some());
+            }
             Field::Other => {}
         }
     }
@@ -207,6 +211,14 @@ mod tests {
                     assert!(!masked(message.as_bytes()).contains(&b'7'), "{message:?}");
                 }
             }
+        }
+    }
+
+    #[test]
+    fn notify_shows_no_digit() {
+        for kind in ["application/kpml-response+xml", "audio/telephone-event"] {
+            let message = format!("NOTIFY sip:x SIP/2.0\r\nc: {kind}\r\n\r\ndigits='7'");
+            assert!(!masked(message.as_bytes()).contains(&b'7'), "{kind}");
         }
     }
 
