@@ -232,6 +232,21 @@ fn source_chooses_among_equal_extensions() {
 }
 
 #[test]
+fn international_prefix_takes_no_extension() {
+    let (mut cluster, [ann, bob]) = Cluster::with_customers();
+    cluster.add(ann, &trunk(&["211"], CARRIER));
+    cluster.add(
+        ann,
+        &Trunk {
+            prefix: "2",
+            ..trunk(&["+11"], PBX)
+        },
+    );
+    let of_bob = cluster.add(bob, &trunk(&["211"], PBX));
+    assert_eq!(cluster.route(call("211", PBX)), of_bob);
+}
+
+#[test]
 fn credentials_choose_among_equal_extensions() {
     let (mut cluster, [ann, bob]) = Cluster::with_customers();
     let with_user = |user| Trunk {

@@ -202,6 +202,8 @@ impl<'a> ProjectSearch<'a> {
             .into_iter()
             .chain([ProjectId::DEFAULT])
             .map(|project| self.claim(project, called))
+            // The catalog compares extensions as they are listed, so a trunk that reads another number has no claim.
+            .filter(|claim| claim.number.normalized() == normalize(called))
             .partition(Claim::is_listed);
         let users = self.invite.digest_users();
         if admitting.len() > 1 && !users.is_empty() {
