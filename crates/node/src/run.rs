@@ -279,7 +279,11 @@ impl Node {
                 base_url: outputs.recorder.base_url().into(),
             }),
             capture: capture.handle().clone(),
-            guard: DestinationGuard::new(state.plane().clone(), refused_networks(config)),
+            guard: DestinationGuard::new(
+                state.plane().clone(),
+                refused_networks(config),
+                config.sip.outbound.host_names(),
+            ),
             refused: refused_networks(config).with_own_ports(api_ports),
         };
         let signalling = Signalling::start(

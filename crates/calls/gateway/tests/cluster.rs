@@ -104,7 +104,7 @@ impl Node {
             tasks,
         ));
         let services = Services {
-            guard: DestinationGuard::new(plane.clone(), RefusedNetworks::default()),
+            guard: DestinationGuard::new(plane.clone(), RefusedNetworks::default(), Vec::new()),
             prompts: tandem_prompts::Prompts::new(callbacks.http().clone(), None),
             recordings: None,
             callbacks,

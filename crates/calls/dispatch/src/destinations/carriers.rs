@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
 
 use tandem_catalog::Catalog;
-use tandem_model::{AllowedAddress, CountryCode, NumberBlock, PhoneNumber, TrunkId};
+use tandem_model::{AllowedAddress, CountryCode, NumberBlock, PhoneNumber, SipTransport, TrunkId};
 use tandem_sip_proto::locate::Destination;
 
-use super::servers::{carrier_key, servers, socket_address, source_networks};
+use super::servers::{carrier_key, destination_at, servers, socket_address, source_networks};
 
 /// The servers of the default project's outbound trunks, and the networks that its inbound trunks list.
 #[derive(Clone, Default)]
@@ -15,7 +15,9 @@ pub struct OperatorCarriers {
     /// By [`carrier_key`].
     by_address: BTreeMap<SocketAddr, BTreeSet<TrunkId>>,
     /// By host name, in lower case and without a final dot.
-    by_name: BTreeMap<String, Vec<(TrunkId, Destination)>>,
+    by_name: BTreeMap<String, Vec<(Option<TrunkId>, Destination)>>,
+    /// Domains with a leading dot, all of whose hosts are carriers.
+    domains: Vec<String>,
     networks: Vec<AllowedAddress>,
     countries: Vec<CountryCode>,
     /// The catalog has an index of the default project's single numbers, but not of its prefixes and ranges.
@@ -42,16 +44,33 @@ impl OperatorCarriers {
         };
         for trunk in root.outbound_trunks() {
             for server in servers(&trunk.spec) {
-                carriers.add(trunk.id.clone(), server);
+                carriers.add(Some(trunk.id.clone()), server);
             }
         }
         carriers
     }
 
-    fn add(&mut self, trunk: TrunkId, server: Destination) {
+    /// Adds the hosts to which calls may be redirected, and the addresses to which the operator's trunks have been. A trunk
+    /// may name only a signing service, which redirects each call to the real carrier.
+    #[must_use]
+    pub fn with_redirections(mut self, hosts: &[String], seen: Vec<SocketAddr>) -> Self {
+        for host in hosts {
+            if host.starts_with('.') {
+                self.domains.push(name_key(host));
+            } else {
+                self.add(None, destination_at(host, SipTransport::Auto));
+            }
+        }
+        for address in seen {
+            self.by_address.entry(carrier_key(address)).or_default();
+        }
+        self
+    }
+
+    fn add(&mut self, trunk: Option<TrunkId>, server: Destination) {
         if let Ok(ip) = server.host.parse() {
             let key = carrier_key(socket_address(ip, &server));
-            self.by_address.entry(key).or_default().insert(trunk);
+            self.by_address.entry(key).or_default().extend(trunk);
         } else {
             self.by_name
                 .entry(name_key(&server.host))
@@ -78,7 +97,7 @@ impl OperatorCarriers {
                 self.by_address
                     .entry(carrier_key(address))
                     .or_default()
-                    .insert(trunk.clone());
+                    .extend(trunk.clone());
             }
         }
         self
@@ -115,7 +134,11 @@ impl OperatorCarriers {
     /// by their ports.
     pub(super) fn has_name(&self, host: &str) -> bool {
         let name = name_key(host);
-        name != "localhost" && self.by_name.contains_key(&name)
+        (name != "localhost" && self.by_name.contains_key(&name))
+            || self
+                .domains
+                .iter()
+                .any(|domain| name.ends_with(domain.as_str()))
     }
 
     /// The countries by which the carriers read national numbers.

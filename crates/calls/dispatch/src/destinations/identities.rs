@@ -1,6 +1,7 @@
 //! Finds the numbers in whose name a request speaks.
 
 use std::collections::BTreeSet;
+use std::net::Ipv4Addr;
 
 use percent_encoding::percent_decode_str;
 use tandem_model::{CountryCode, OutboundTrunkSpec, PhoneNumber, ReceivedFormat, normalize};
@@ -141,8 +142,16 @@ fn leading_number(piece: &str) -> Option<String> {
         .decode_utf8_lossy()
         .to_ascii_lowercase();
     let mut parts = subscriber.split(';');
-    // A display name asserts nothing.
-    let user = parts.next().filter(|user| !user.contains('"'))?;
+    // A display name asserts nothing. A carrier may ignore separators, and whatever follows the number.
+    let user = parts.next()?.rsplit('"').next()?;
+    let digits: String = user
+        .chars()
+        .take_while(|letter| letter.is_ascii_digit() || "+-.() \t".contains(*letter))
+        .filter(char::is_ascii_digit)
+        .collect();
+    if user.parse::<Ipv4Addr>().is_ok() {
+        return None;
+    }
     let prefix = if user.contains('+') {
         String::from("+")
     } else {
@@ -151,9 +160,6 @@ fn leading_number(piece: &str) -> Option<String> {
             .map(|context| normalize(context).into_owned())
             .unwrap_or_default()
     };
-    let number = prefix + normalize(user).strip_prefix('+')?;
-    let digits = number.trim_start_matches('+');
-    let is_public =
-        digits.len() >= MIN_DIGITS && digits.bytes().all(|octet| octet.is_ascii_digit());
-    is_public.then_some(number)
+    let number = prefix + digits.as_str();
+    (number.trim_start_matches('+').len() >= MIN_DIGITS).then_some(number)
 }

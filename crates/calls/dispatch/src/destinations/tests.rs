@@ -64,8 +64,12 @@ fn check(own_trunks: OwnTrunks, trunk: &str, server: &str) -> Result<(), Restric
     let bob = ProjectId::from_random(BOB);
     let networks = RefusedNetworks::new([], ["10.7.0.0/16".parse().expect("a network")])
         .with_inner_networks(&["10.0.0.0/8".parse().expect("a network")]);
-    let carriers =
-        OperatorCarriers::new(&root).with_addresses(|_| Some(vec![address("192.0.2.2:5060")]));
+    let carriers = OperatorCarriers::new(&root)
+        .with_redirections(
+            &["192.0.2.4".to_owned(), ".signed.test".to_owned()],
+            vec![address("192.0.2.5:5080")],
+        )
+        .with_addresses(|_| Some(vec![address("192.0.2.2:5060")]));
     let hop = destination_at(server, SipTransport::Udp);
     let resolved = hop
         .host
@@ -100,6 +104,9 @@ fn carriers_of_the_operator_need_permission() {
         "[::ffff:192.0.2.1]",
         "192.0.2.2",
         "Carrier.test.",
+        "192.0.2.4",
+        "192.0.2.5",
+        "sbc.signed.test",
     ] {
         assert_eq!(
             check(OwnTrunks::Allowed, "new", server),
@@ -149,6 +156,8 @@ fn foreign_numbers_count_only_at_shared_carriers() {
             true,
         ),
         ("Remote-Party-ID", "sip:0014155550101;npdi@a", true),
+        ("From", "<sip:+14155550101%23@a>", true),
+        ("P-Asserted-Identity", "\"Ann\" +14155550101", true),
         ("Diversion", "14155550101", true),
         ("From", "\"+14155550101\" <sip:+14155550102@a>", false),
         ("From", "<sip:+14155550177@a>", false),

@@ -30,6 +30,7 @@ type Name = (String, Option<u16>);
 /// Has one entry for each host name in the operator's trunks.
 #[derive(Default)]
 pub(super) struct CarrierDirectory {
+    redirect_hosts: Vec<String>,
     state: Mutex<State>,
     /// Held during a round of look-ups, so that waiting calls share one.
     round: tokio::sync::Mutex<()>,
@@ -41,14 +42,36 @@ struct State {
     revision: Option<u64>,
     carriers: Arc<OperatorCarriers>,
     resolved: BTreeMap<Name, ResolvedName>,
+    /// The servers to which calls over the operator's trunks were redirected.
+    redirected: RecentAddresses,
 }
 
 struct ResolvedName {
     looked_up_at: Instant,
+    addresses: RecentAddresses,
+}
+
+#[derive(Default)]
+struct RecentAddresses {
     last_seen: BTreeMap<SocketAddr, Instant>,
 }
 
 impl CarrierDirectory {
+    pub(super) fn new(redirect_hosts: Vec<String>) -> Self {
+        Self {
+            redirect_hosts,
+            ..Self::default()
+        }
+    }
+
+    /// Counts these servers as carriers. The hosts of a whole domain cannot be looked up in advance.
+    pub(super) fn note_redirection(&self, addresses: Vec<SocketAddr>) {
+        let mut state = lock(&self.state);
+        if state.redirected.insert(addresses, Instant::now()) {
+            state.revision = None;
+        }
+    }
+
     /// The carriers of this root catalog, with the addresses that are known so far.
     pub(super) fn carriers(&self, root: &Catalog) -> Arc<OperatorCarriers> {
         // The changes of other projects do not count, so they cannot make a SIP thread do this work.
@@ -58,10 +81,12 @@ impl CarrierDirectory {
             .saturating_sub(root.revisions_since_change());
         let mut state = lock(&self.state);
         if state.revision.replace(revision) != Some(revision) {
-            let carriers = OperatorCarriers::new(root).with_addresses(|server| {
-                let resolved = state.resolved.get(&name(server))?;
-                Some(resolved.last_seen.keys().copied().collect())
-            });
+            let carriers = OperatorCarriers::new(root)
+                .with_redirections(&self.redirect_hosts, state.redirected.to_vec())
+                .with_addresses(|server| {
+                    let resolved = state.resolved.get(&name(server))?;
+                    Some(resolved.addresses.to_vec())
+                });
             state.carriers = Arc::new(carriers);
         }
         Arc::clone(&state.carriers)
@@ -103,32 +128,47 @@ impl CarrierDirectory {
 }
 
 impl State {
-    fn insert(&mut self, name: Name, addresses: Vec<SocketAddr>, now: Instant) {
-        let before = self
-            .resolved
-            .remove(&name)
-            .map(|resolved| resolved.last_seen);
-        let mut last_seen = before.clone().unwrap_or_default();
-        // A failure of the DNS must not open the way to a carrier.
-        if !addresses.is_empty() {
-            last_seen.retain(|_, at| now.duration_since(*at) < ADDRESS_LIFETIME);
-        }
-        last_seen.extend(addresses.into_iter().map(|address| (address, now)));
-        while last_seen.len() > MAX_ADDRESSES
-            && let Some((&oldest, _)) = last_seen.iter().min_by_key(|(_, at)| **at)
-        {
-            last_seen.remove(&oldest);
-        }
-        if before.is_none_or(|before| before.keys().ne(last_seen.keys())) {
+    fn insert(&mut self, name: Name, found: Vec<SocketAddr>, now: Instant) {
+        let before = self.resolved.remove(&name);
+        let is_new = before.is_none();
+        let mut addresses = before
+            .map(|resolved| resolved.addresses)
+            .unwrap_or_default();
+        if addresses.insert(found, now) || is_new {
             self.revision = None;
         }
         self.resolved.insert(
             name,
             ResolvedName {
                 looked_up_at: now,
-                last_seen,
+                addresses,
             },
         );
+    }
+}
+
+impl RecentAddresses {
+    /// Also forgets old addresses. Returns whether the set has changed.
+    fn insert(&mut self, addresses: Vec<SocketAddr>, now: Instant) -> bool {
+        // A failure of the DNS must not open the way to a carrier.
+        if addresses.is_empty() {
+            return false;
+        }
+        let before = self.to_vec();
+        self.last_seen
+            .retain(|_, at| now.duration_since(*at) < ADDRESS_LIFETIME);
+        self.last_seen
+            .extend(addresses.into_iter().map(|address| (address, now)));
+        while self.last_seen.len() > MAX_ADDRESSES
+            && let Some((&oldest, _)) = self.last_seen.iter().min_by_key(|(_, at)| **at)
+        {
+            self.last_seen.remove(&oldest);
+        }
+        before != self.to_vec()
+    }
+
+    fn to_vec(&self) -> Vec<SocketAddr> {
+        self.last_seen.keys().copied().collect()
     }
 }
 

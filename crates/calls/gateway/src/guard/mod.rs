@@ -38,13 +38,17 @@ pub struct DestinationGuard {
 }
 
 impl DestinationGuard {
-    /// The [`TrunkPlanner`](crate::TrunkPlanner) looks up the names of carriers for it.
+    /// The [`TrunkPlanner`](crate::TrunkPlanner) looks up the names of carriers for it. The `redirect_hosts` count as carriers too.
     #[must_use]
-    pub fn new(plane: ControlPlane, networks: RefusedNetworks) -> Self {
+    pub fn new(
+        plane: ControlPlane,
+        networks: RefusedNetworks,
+        redirect_hosts: Vec<String>,
+    ) -> Self {
         Self {
             plane,
             networks,
-            directory: Arc::default(),
+            directory: Arc::new(CarrierDirectory::new(redirect_hosts)),
         }
     }
 
@@ -130,13 +134,13 @@ impl DestinationGuard {
         if chosen_by == ChosenBy::Project && is_lent(request, &catalog) {
             chosen_by = ChosenBy::Carrier;
         }
-        self.allowed(
-            project,
-            chosen_by,
-            &hop.host,
-            &asserted_numbers(request, None, &catalog),
-            targets,
-        )
+        let asserted = asserted_numbers(request, None, &catalog);
+        let allowed = self.allowed(project, chosen_by, &hop.host, &asserted, targets)?;
+        if project.is_default() || chosen_by == ChosenBy::Carrier {
+            self.directory
+                .note_redirection(allowed.iter().map(|flow| flow.peer).collect());
+        }
+        Ok(allowed)
     }
 
     /// Whether the requests of a dialog may go to a server that the peer at `source` has named.

@@ -180,7 +180,7 @@ impl Bench {
         );
         let callbacks = Callbacks::start(http(), SigningKeys::default(), &tasks);
         let services = Services {
-            guard: DestinationGuard::new(plane.clone(), RefusedNetworks::default()),
+            guard: DestinationGuard::new(plane.clone(), RefusedNetworks::default(), Vec::new()),
             prompts: tandem_prompts::Prompts::new(callbacks.http().clone(), None),
             recordings: None,
             callbacks,

@@ -20,7 +20,7 @@ pub(super) fn guard(own: &Catalog, events: &mut [Event]) -> Result<(), Refusal> 
             .filter(|stored| stored.spec.has_same_destination(&trunk.spec));
         if unmoved.is_none() && project.spec.own_trunks == OwnTrunks::Forbidden {
             let text = format!(
-                "trunk.address is {:?}, but this project may call only over lent trunks: use one that `tandem trunk list` shows, or ask the operator",
+                "trunk.address is {:?}, but this project may call only over lent trunks: use one that `tandem trunk out list` shows, or ask the operator",
                 trunk.spec.address
             );
             return Err(Refusal::invalid("trunk.address", text));
