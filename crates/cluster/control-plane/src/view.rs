@@ -9,7 +9,7 @@ use tandem_call_log::CallLog;
 use tandem_catalog::{ApiKeys, Catalog, Envelope, Event};
 use tandem_consensus::Observer;
 use tandem_dispatch::{CallsWithoutTrunk, ClusterRouting, Matcher, Routing};
-use tandem_model::{Revision, VaultKeyId};
+use tandem_model::{ProjectId, ProjectLimits, Revision, VaultKeyId};
 use tokio::sync::watch;
 
 use crate::Vault;
@@ -73,6 +73,15 @@ impl View {
 
     pub(crate) fn routing(&self) -> Guard<Arc<ClusterRouting>> {
         self.routing.load()
+    }
+
+    pub(crate) fn limits_of(&self, project: ProjectId) -> Option<ProjectLimits> {
+        if project.is_default() {
+            return None;
+        }
+        let routing = self.routing();
+        let known = routing.root().projects().get(project);
+        Some(known.map(|known| known.spec.limits).unwrap_or_default())
     }
 
     fn publish(&self, matcher: Matcher, catalog: &Arc<Catalog>) {

@@ -44,10 +44,7 @@ impl RoomHost {
     ) -> Result<Self> {
         let webrtc = WebRtc::start(config, tls).await?;
         let here = open_rooms(config, media, webrtc.as_ref());
-        here.set_limits({
-            let plane = plane.clone();
-            move |project| plane.limits_of(project)
-        });
+        here.set_limits(plane.limits_reader());
         let mut relay_owner = None;
         let all = if let Some(backend) = livekit::start(config, plane, media)? {
             Cluster::external(here.clone(), backend)

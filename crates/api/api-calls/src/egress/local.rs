@@ -57,10 +57,7 @@ impl LocalRecorder {
             rooms.here().clone(),
             events,
             index,
-            Box::new({
-                let plane = plane.clone();
-                move |project| plane.limits_of(project)
-            }),
+            Box::new(plane.limits_reader()),
         );
 
         // An external LiveKit server uploads from its own network, so the addresses of its buckets are not checked.

@@ -223,12 +223,13 @@ impl ControlPlane {
     /// has the default limits.
     #[must_use]
     pub fn limits_of(&self, project: ProjectId) -> Option<ProjectLimits> {
-        if project.is_default() {
-            return None;
-        }
-        let root = self.inner.consensus.catalog();
-        let known = root.projects().get(project);
-        Some(known.map(|known| known.spec.limits).unwrap_or_default())
+        self.inner.view.limits_of(project)
+    }
+
+    /// [`Self::limits_of`] as a function. Unlike a handle, it does not keep the log open at shutdown.
+    pub fn limits_reader(&self) -> impl Fn(ProjectId) -> Option<ProjectLimits> + use<> {
+        let view = Arc::clone(&self.inner.view);
+        move |project| view.limits_of(project)
     }
 
     /// The matcher of the last applied revision. Hold the guard for one call, not longer.
