@@ -1,14 +1,24 @@
 //! Shows projects and their changes.
 
-use serde_json::Value;
+use serde_json::{Map, Value};
 use tandem_api_base::messages::to_wire::timestamp;
 use tandem_catalog::ProjectEvent;
-use tandem_model::Project;
+use tandem_model::{OwnTrunks, Project, ProjectLimits};
 use tandem_wire::admin as wire;
+
+/// The limits that release 0.2.0 did not have.
+const LATER_LIMITS: [&str; 7] = [
+    "object_megabytes",
+    "log_megabytes_per_day",
+    "rule_work",
+    "webhook_megabytes",
+    "metadata_megabytes",
+    "concurrent_recordings",
+    "recording_megabytes",
+];
 
 pub(super) fn project(project: &Project) -> wire::Project {
     let spec = &project.spec;
-    let limits = spec.limits;
     wire::Project {
         id: project.id.to_string(),
         name: spec.name.to_string(),
@@ -22,27 +32,49 @@ pub(super) fn project(project: &Project) -> wire::Project {
         carriers: spec.carriers.iter().map(ToString::to_string).collect(),
         own_trunks: spec.own_trunks.name().to_owned(),
         regions: spec.residency.names(),
-        limits: Some(wire::ProjectLimits {
-            calls_per_day: Some(limits.quota.calls_per_day),
-            minutes_per_day: Some(limits.quota.minutes_per_day),
-            concurrent_calls: Some(limits.quota.concurrent_calls),
-            calls_per_second: Some(limits.quota.calls_per_second),
-            requests_per_second: Some(limits.requests_per_second),
-            rooms: Some(limits.rooms),
-            workers: Some(limits.workers),
-            objects: Some(limits.objects),
-            object_megabytes: Some(limits.object_megabytes),
-            log_megabytes_per_day: Some(limits.log_megabytes_per_day),
-            rule_work: Some(limits.rule_work),
-            webhook_megabytes: Some(limits.webhook_megabytes),
-            metadata_megabytes: Some(limits.metadata_megabytes),
-            concurrent_recordings: Some(limits.concurrent_recordings),
-            recording_megabytes: Some(limits.recording_megabytes),
-        }),
+        limits: Some(limits(&spec.limits)),
         first_key: project.first_key.to_string(),
         created_at: Some(timestamp(project.stamps.created_at)),
         updated_at: Some(timestamp(project.stamps.updated_at)),
     }
+}
+
+fn limits(limits: &ProjectLimits) -> wire::ProjectLimits {
+    wire::ProjectLimits {
+        calls_per_day: Some(limits.quota.calls_per_day),
+        minutes_per_day: Some(limits.quota.minutes_per_day),
+        concurrent_calls: Some(limits.quota.concurrent_calls),
+        calls_per_second: Some(limits.quota.calls_per_second),
+        requests_per_second: Some(limits.requests_per_second),
+        rooms: Some(limits.rooms),
+        workers: Some(limits.workers),
+        objects: Some(limits.objects),
+        object_megabytes: Some(limits.object_megabytes),
+        log_megabytes_per_day: Some(limits.log_megabytes_per_day),
+        rule_work: Some(limits.rule_work),
+        webhook_megabytes: Some(limits.webhook_megabytes),
+        metadata_megabytes: Some(limits.metadata_megabytes),
+        concurrent_recordings: Some(limits.concurrent_recordings),
+        recording_megabytes: Some(limits.recording_megabytes),
+    }
+}
+
+/// A project as its event has recorded it. Settings that 0.2.0 lacked are absent while they have their defaults, so that an
+/// upgrade does not rewrite the history.
+fn recorded_settings(changed: &Project) -> Map<String, Value> {
+    let Ok(Value::Object(mut settings)) = serde_json::to_value(project(changed)) else {
+        return Map::new();
+    };
+    if changed.spec.own_trunks == OwnTrunks::default() {
+        settings.remove("own_trunks");
+    }
+    let defaults = serde_json::to_value(limits(&ProjectLimits::default())).unwrap_or_default();
+    if let Some(Value::Object(shown)) = settings.get_mut("limits") {
+        shown.retain(|name, value| {
+            !LATER_LIMITS.contains(&name.as_str()) || *value != defaults[name]
+        });
+    }
+    settings
 }
 
 /// The entry of the history. It has all settings after the change, because the event does not have the former ones.
@@ -50,7 +82,7 @@ pub fn change(event: &ProjectEvent) -> wire::ObjectChange {
     match event {
         ProjectEvent::Set(changed) => {
             let is_new = changed.stamps.created_at == changed.stamps.updated_at;
-            let shown = serde_json::to_value(project(changed)).unwrap_or_default();
+            let shown = recorded_settings(changed);
             let settings = [
                 "state",
                 "domain",
