@@ -4,7 +4,7 @@ use std::process::{Child, Command, Stdio};
 
 use nix::sys::socket::{AddressFamily, SockFlag, SockType, SockaddrStorage, bind, socket};
 use tandem_sip_proto::{Failure, Transport, UacPolicy};
-use tandem_test_kit::{TIMEOUT, require};
+use tandem_test_kit::{TIMEOUT, free_port, require, until};
 
 use crate::peer::{over_tcp, over_udp};
 use crate::uac::{Report, UacCommand, UacHandle, invitation};
@@ -115,9 +115,7 @@ struct Sipp(Child, SocketAddr);
 impl Sipp {
     fn start(arguments: &[&str]) -> Self {
         require("sipp");
-        let free = UdpSocket::bind("127.0.0.1:0").expect("bound");
-        let address = free.local_addr().expect("an address");
-        drop(free);
+        let address = SocketAddr::from(([127, 0, 0, 1], free_port()));
         let mut command = Command::new("sipp");
         command
             .args(["-i", "127.0.0.1", "-p", &address.port().to_string()])
@@ -153,13 +151,11 @@ fn call_to_sipp() {
         let sipp = Sipp::start(&["-sn", "uas", "-t", mode]);
         let target = caller.flow(transport, sipp.1);
         // The connection is refused until SIPp listens.
-        let rings = loop {
+        let rings = until("SIPp listens", || {
             caller.call(vec![target]);
             let report = caller.progress();
-            if report != Report::Failed(Failure::Unreachable) {
-                break report;
-            }
-        };
+            (report != Report::Failed(Failure::Unreachable)).then_some(report)
+        });
         assert_eq!(rings, Report::Progress(180));
         assert_eq!(caller.outcome(), Report::Answered(transport));
         caller.send(UacCommand::HangUp);
