@@ -2210,6 +2210,52 @@ pub struct MediaStream {
     #[prost(string, tag = "6")]
     pub listen: ::prost::alloc::string::String,
 }
+/// A request to an application, an event of a bot's connection, or a verb. A request is listed when it ends.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ApplicationStep {
+    /// A request: "voice-url" (also an action, a <Redirect> or a waitUrl), "fallback-url", "status-callback", "routing-callback"
+    /// or "audio-file". A bot: "bot-connect" (the handshake), "bot-message" (one that was dropped) or "bot-close". TwiML: "verb"
+    /// (it begins) or "skipped". Later releases may add kinds.
+    #[prost(string, tag = "1")]
+    pub kind: ::prost::alloc::string::String,
+    /// "GET" or "POST" for a request.
+    #[prost(string, tag = "2")]
+    pub method: ::prost::alloc::string::String,
+    /// Without credentials, and with `*` for the values of its query. Roles below editor see only the server of a call with a
+    /// hidden number.
+    #[prost(string, tag = "3")]
+    pub url: ::prost::alloc::string::String,
+    /// The HTTP status; for "bot-close" the close code (RFC 6455 §7.4). 0 without one.
+    #[prost(uint32, tag = "4")]
+    pub status: u32,
+    /// How long the request has taken; for "bot-close" how long the bot was connected.
+    #[prost(uint32, tag = "5")]
+    pub duration_ms: u32,
+    /// Empty unless the step has failed: "dns", "refused", "unreachable", "certificate", "tls", "forbidden" (the address),
+    /// "timeout", "closed", "protocol", "status", "too-long", "invalid" (the document, file or message), "unsigned", "busy"
+    /// (a limit of the node) or "abandoned" (the call has stopped waiting). Later releases may add values.
+    #[prost(string, tag = "6")]
+    pub error: ::prost::alloc::string::String,
+    /// In words: the error, why a part is skipped, or what a callback reports.
+    #[prost(string, tag = "7")]
+    pub detail: ::prost::alloc::string::String,
+    /// The first 8 KiB of the response's body. Keys that the caller has pressed, and secrets in URLs, are masked. Empty for
+    /// roles below editor.
+    #[prost(string, tag = "8")]
+    pub document: ::prost::alloc::string::String,
+    /// The length of the whole body.
+    #[prost(uint32, tag = "9")]
+    pub document_bytes: u32,
+    /// The line of the mistake in a broken document, from 1. 0 without one.
+    #[prost(uint32, tag = "10")]
+    pub line: u32,
+    /// The verb, the skipped part, or the element with the mistake, such as "<Gather>".
+    #[prost(string, tag = "11")]
+    pub element: ::prost::alloc::string::String,
+    /// The reason code that the failure gives the call, as its end or as a notice, unless a retry or a fallback succeeds.
+    #[prost(string, tag = "12")]
+    pub reason: ::prost::alloc::string::String,
+}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListUsageRequest {
     /// The size of a page: at most 10,000, and 0 for no limit.
@@ -2636,6 +2682,10 @@ pub struct Call {
     /// The id of the call's project, or "default".
     #[prost(string, tag = "120")]
     pub project: ::prost::alloc::string::String,
+    /// The latest failure of the call's application for each reason code, oldest first, without documents. They are kept even
+    /// if the trace is not.
+    #[prost(message, repeated, tag = "130")]
+    pub application_failures: ::prost::alloc::vec::Vec<ApplicationStep>,
 }
 /// The timing of the talk between a call's peer and an agent.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -2798,7 +2848,7 @@ pub struct TraceEntry {
     /// The same time as Unix time in nanoseconds.
     #[prost(uint64, tag = "4")]
     pub unix_nanos: u64,
-    #[prost(oneof = "trace_entry::What", tags = "2, 3")]
+    #[prost(oneof = "trace_entry::What", tags = "2, 3, 5")]
     pub what: ::core::option::Option<trace_entry::What>,
 }
 /// Nested message and enum types in `TraceEntry`.
@@ -2809,6 +2859,8 @@ pub mod trace_entry {
         Message(super::SipMessage),
         #[prost(message, tag = "3")]
         Media(super::MediaFact),
+        #[prost(message, tag = "5")]
+        Application(super::ApplicationStep),
     }
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -4006,7 +4058,7 @@ pub mod admin_client {
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "MoveCall"));
             self.inner.unary(req, path, codec).await
         }
-        /// Returns the SIP messages and media events of a live or ended call, at any node.
+        /// Returns the SIP messages, the media events and the application's timeline of a live or ended call, at any node.
         pub async fn trace_call(
             &mut self,
             request: impl tonic::IntoRequest<super::TraceCallRequest>,

@@ -441,6 +441,298 @@ impl<'de> serde::Deserialize<'de> for AgentWorker {
         deserializer.deserialize_struct("tandem.admin.v1.AgentWorker", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for ApplicationStep {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ApplicationStep", len)?;
+        if true {
+            struct_ser.serialize_field("kind", &self.kind)?;
+        }
+        if true {
+            struct_ser.serialize_field("method", &self.method)?;
+        }
+        if true {
+            struct_ser.serialize_field("url", &self.url)?;
+        }
+        if true {
+            struct_ser.serialize_field("status", &self.status)?;
+        }
+        if true {
+            struct_ser.serialize_field("duration_ms", &self.duration_ms)?;
+        }
+        if true {
+            struct_ser.serialize_field("error", &self.error)?;
+        }
+        if true {
+            struct_ser.serialize_field("detail", &self.detail)?;
+        }
+        if true {
+            struct_ser.serialize_field("document", &self.document)?;
+        }
+        if true {
+            struct_ser.serialize_field("document_bytes", &self.document_bytes)?;
+        }
+        if true {
+            struct_ser.serialize_field("line", &self.line)?;
+        }
+        if true {
+            struct_ser.serialize_field("element", &self.element)?;
+        }
+        if true {
+            struct_ser.serialize_field("reason", &self.reason)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ApplicationStep {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "kind",
+            "method",
+            "url",
+            "status",
+            "duration_ms",
+            "durationMs",
+            "error",
+            "detail",
+            "document",
+            "document_bytes",
+            "documentBytes",
+            "line",
+            "element",
+            "reason",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Kind,
+            Method,
+            Url,
+            Status,
+            DurationMs,
+            Error,
+            Detail,
+            Document,
+            DocumentBytes,
+            Line,
+            Element,
+            Reason,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "kind" => Ok(GeneratedField::Kind),
+                            "method" => Ok(GeneratedField::Method),
+                            "url" => Ok(GeneratedField::Url),
+                            "status" => Ok(GeneratedField::Status),
+                            "durationMs" | "duration_ms" => Ok(GeneratedField::DurationMs),
+                            "error" => Ok(GeneratedField::Error),
+                            "detail" => Ok(GeneratedField::Detail),
+                            "document" => Ok(GeneratedField::Document),
+                            "documentBytes" | "document_bytes" => Ok(GeneratedField::DocumentBytes),
+                            "line" => Ok(GeneratedField::Line),
+                            "element" => Ok(GeneratedField::Element),
+                            "reason" => Ok(GeneratedField::Reason),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ApplicationStep;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.ApplicationStep")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ApplicationStep, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut kind__ = None;
+                let mut method__ = None;
+                let mut url__ = None;
+                let mut status__ = None;
+                let mut duration_ms__ = None;
+                let mut error__ = None;
+                let mut detail__ = None;
+                let mut document__ = None;
+                let mut document_bytes__ = None;
+                let mut line__ = None;
+                let mut element__ = None;
+                let mut reason__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Kind => {
+                            if kind__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("kind"));
+                            }
+                            kind__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Method => {
+                            if method__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("method"));
+                            }
+                            method__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Url => {
+                            if url__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("url"));
+                            }
+                            url__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Status => {
+                            if status__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("status"));
+                            }
+                            status__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::DurationMs => {
+                            if duration_ms__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("durationMs"));
+                            }
+                            duration_ms__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Error => {
+                            if error__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("error"));
+                            }
+                            error__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Detail => {
+                            if detail__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("detail"));
+                            }
+                            detail__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Document => {
+                            if document__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("document"));
+                            }
+                            document__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::DocumentBytes => {
+                            if document_bytes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("documentBytes"));
+                            }
+                            document_bytes__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Line => {
+                            if line__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("line"));
+                            }
+                            line__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Element => {
+                            if element__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("element"));
+                            }
+                            element__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Reason => {
+                            if reason__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("reason"));
+                            }
+                            reason__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ApplicationStep {
+                    kind: kind__.unwrap_or_default(),
+                    method: method__.unwrap_or_default(),
+                    url: url__.unwrap_or_default(),
+                    status: status__.unwrap_or_default(),
+                    duration_ms: duration_ms__.unwrap_or_default(),
+                    error: error__.unwrap_or_default(),
+                    detail: detail__.unwrap_or_default(),
+                    document: document__.unwrap_or_default(),
+                    document_bytes: document_bytes__.unwrap_or_default(),
+                    line: line__.unwrap_or_default(),
+                    element: element__.unwrap_or_default(),
+                    reason: reason__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.ApplicationStep", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for ApplyRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -981,6 +1273,9 @@ impl serde::Serialize for Call {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Call", len)?;
         if true {
             struct_ser.serialize_field("call_id", &self.call_id)?;
@@ -1147,6 +1442,9 @@ impl serde::Serialize for Call {
         if true {
             struct_ser.serialize_field("project", &self.project)?;
         }
+        if true {
+            struct_ser.serialize_field("application_failures", &self.application_failures)?;
+        }
         struct_ser.end()
     }
 }
@@ -1251,6 +1549,8 @@ impl<'de> serde::Deserialize<'de> for Call {
             "recordingIds",
             "parties",
             "project",
+            "application_failures",
+            "applicationFailures",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -1314,6 +1614,7 @@ impl<'de> serde::Deserialize<'de> for Call {
             RecordingIds,
             Parties,
             Project,
+            ApplicationFailures,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -1395,6 +1696,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                             "recordingIds" | "recording_ids" => Ok(GeneratedField::RecordingIds),
                             "parties" => Ok(GeneratedField::Parties),
                             "project" => Ok(GeneratedField::Project),
+                            "applicationFailures" | "application_failures" => Ok(GeneratedField::ApplicationFailures),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -1473,6 +1775,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                 let mut recording_ids__ = None;
                 let mut parties__ = None;
                 let mut project__ = None;
+                let mut application_failures__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::CallId => {
@@ -1845,6 +2148,12 @@ impl<'de> serde::Deserialize<'de> for Call {
                             }
                             project__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::ApplicationFailures => {
+                            if application_failures__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("applicationFailures"));
+                            }
+                            application_failures__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -1910,6 +2219,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                     recording_ids: recording_ids__.unwrap_or_default(),
                     parties: parties__.unwrap_or_default(),
                     project: project__.unwrap_or_default(),
+                    application_failures: application_failures__.unwrap_or_default(),
                 })
             }
         }
@@ -32104,6 +32414,9 @@ impl serde::Serialize for TraceEntry {
                 trace_entry::What::Media(v) => {
                     struct_ser.serialize_field("media", v)?;
                 }
+                trace_entry::What::Application(v) => {
+                    struct_ser.serialize_field("application", v)?;
+                }
             }
         }
         struct_ser.end()
@@ -32121,6 +32434,7 @@ impl<'de> serde::Deserialize<'de> for TraceEntry {
             "unixNanos",
             "message",
             "media",
+            "application",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -32129,6 +32443,7 @@ impl<'de> serde::Deserialize<'de> for TraceEntry {
             UnixNanos,
             Message,
             Media,
+            Application,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -32155,6 +32470,7 @@ impl<'de> serde::Deserialize<'de> for TraceEntry {
                             "unixNanos" | "unix_nanos" => Ok(GeneratedField::UnixNanos),
                             "message" => Ok(GeneratedField::Message),
                             "media" => Ok(GeneratedField::Media),
+                            "application" => Ok(GeneratedField::Application),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -32205,6 +32521,13 @@ impl<'de> serde::Deserialize<'de> for TraceEntry {
                                 return Err(serde::de::Error::duplicate_field("media"));
                             }
                             what__ = map_.next_value::<::std::option::Option<_>>()?.map(trace_entry::What::Media)
+;
+                        }
+                        GeneratedField::Application => {
+                            if what__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("application"));
+                            }
+                            what__ = map_.next_value::<::std::option::Option<_>>()?.map(trace_entry::What::Application)
 ;
                         }
                         GeneratedField::__SkipField__ => {

@@ -2626,7 +2626,7 @@ pub struct StoredTraceEntries {
     #[prost(uint32, tag = "2")]
     pub left_out: u32,
 }
-/// A SIP message or a media event.
+/// A SIP message, a media event, or a step of the call's application.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct StoredTraceEntry {
     #[prost(uint64, tag = "1")]
@@ -2655,6 +2655,37 @@ pub struct StoredTraceEntry {
     /// Of "closed" and "after-end".
     #[prost(message, optional, tag = "11")]
     pub numbers: ::core::option::Option<StoredMedia>,
+    /// Of the kind "application".
+    #[prost(message, optional, tag = "12")]
+    pub step: ::core::option::Option<StoredApplicationStep>,
+}
+/// As `ApplicationStep` of the Admin API.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StoredApplicationStep {
+    #[prost(string, tag = "1")]
+    pub kind: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub method: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub url: ::prost::alloc::string::String,
+    #[prost(uint32, tag = "4")]
+    pub status: u32,
+    #[prost(uint32, tag = "5")]
+    pub duration_ms: u32,
+    #[prost(string, tag = "6")]
+    pub error: ::prost::alloc::string::String,
+    #[prost(string, tag = "7")]
+    pub detail: ::prost::alloc::string::String,
+    #[prost(string, tag = "8")]
+    pub document: ::prost::alloc::string::String,
+    #[prost(uint32, tag = "9")]
+    pub document_bytes: u32,
+    #[prost(uint32, tag = "10")]
+    pub line: u32,
+    #[prost(string, tag = "11")]
+    pub element: ::prost::alloc::string::String,
+    #[prost(string, tag = "12")]
+    pub reason: ::prost::alloc::string::String,
 }
 /// The most answered calls that one group had at once at the writer, so far in the entry's minute.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
