@@ -3549,6 +3549,9 @@ pub struct SipDispatchRuleInfo {
     /// Tandem's own: the regions that the rule's calls never leave. Empty for all; empty in a replace keeps what is stored.
     #[prost(string, repeated, tag = "74")]
     pub regions: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Tandem's own: among equally specific rules, the highest priority wins; 0 to 65,535. Absent in a replace keeps what is stored.
+    #[prost(uint32, optional, tag = "75")]
+    pub priority: ::core::option::Option<u32>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SipDispatchRuleUpdate {
@@ -3572,6 +3575,19 @@ pub struct SipDispatchRuleUpdate {
     /// Tandem's own. Without any region left, calls may be anywhere.
     #[prost(message, optional, tag = "74")]
     pub regions: ::core::option::Option<ListUpdate>,
+    /// Tandem's own.
+    #[prost(uint32, optional, tag = "75")]
+    pub priority: ::core::option::Option<u32>,
+    /// Tandem's own in an update. Without any number left, the rule matches all called numbers.
+    #[prost(message, optional, tag = "76")]
+    pub numbers: ::core::option::Option<ListUpdate>,
+    /// Tandem's own in an update. Without any number left, the rule matches all callers.
+    #[prost(message, optional, tag = "77")]
+    pub inbound_numbers: ::core::option::Option<ListUpdate>,
+    /// Tandem's own: the names in `room_config.agents`. It removes `agent_split`. An agent that stays keeps its metadata, and so
+    /// does one that replaces the rule's only agent.
+    #[prost(message, optional, tag = "78")]
+    pub agents: ::core::option::Option<ListUpdate>,
 }
 /// With dispatch_rule set, the flat fields of old clients mean nothing.
 #[derive(Clone, PartialEq, ::prost::Message)]

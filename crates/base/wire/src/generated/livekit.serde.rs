@@ -16131,6 +16131,9 @@ impl serde::Serialize for SipDispatchRuleInfo {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("livekit.SIPDispatchRuleInfo", len)?;
         if true {
             struct_ser.serialize_field("sip_dispatch_rule_id", &self.sip_dispatch_rule_id)?;
@@ -16176,6 +16179,9 @@ impl serde::Serialize for SipDispatchRuleInfo {
         if !self.regions.is_empty() {
             struct_ser.serialize_field("regions", &self.regions)?;
         }
+        if let Some(v) = self.priority.as_ref() {
+            struct_ser.serialize_field("priority", v)?;
+        }
         struct_ser.end()
     }
 }
@@ -16215,6 +16221,7 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleInfo {
             "agent_split",
             "agentSplit",
             "regions",
+            "priority",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -16237,6 +16244,7 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleInfo {
             Media,
             AgentSplit,
             Regions,
+            Priority,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -16277,6 +16285,7 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleInfo {
                             "media" => Ok(GeneratedField::Media),
                             "agentSplit" | "agent_split" => Ok(GeneratedField::AgentSplit),
                             "regions" => Ok(GeneratedField::Regions),
+                            "priority" => Ok(GeneratedField::Priority),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -16314,6 +16323,7 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleInfo {
                 let mut media__ = None;
                 let mut agent_split__ = None;
                 let mut regions__ = None;
+                let mut priority__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::SipDispatchRuleId => {
@@ -16426,6 +16436,14 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleInfo {
                             }
                             regions__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Priority => {
+                            if priority__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("priority"));
+                            }
+                            priority__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -16450,6 +16468,7 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleInfo {
                     media: media__,
                     agent_split: agent_split__,
                     regions: regions__.unwrap_or_default(),
+                    priority: priority__,
                 })
             }
         }
@@ -16464,6 +16483,18 @@ impl serde::Serialize for SipDispatchRuleUpdate {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -16507,6 +16538,12 @@ impl serde::Serialize for SipDispatchRuleUpdate {
         }
         struct_ser.serialize_field("media", &self.media)?;
         struct_ser.serialize_field("regions", &self.regions)?;
+        if let Some(v) = self.priority.as_ref() {
+            struct_ser.serialize_field("priority", v)?;
+        }
+        struct_ser.serialize_field("numbers", &self.numbers)?;
+        struct_ser.serialize_field("inbound_numbers", &self.inbound_numbers)?;
+        struct_ser.serialize_field("agents", &self.agents)?;
         struct_ser.end()
     }
 }
@@ -16527,6 +16564,11 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleUpdate {
             "mediaEncryption",
             "media",
             "regions",
+            "priority",
+            "numbers",
+            "inbound_numbers",
+            "inboundNumbers",
+            "agents",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -16539,6 +16581,10 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleUpdate {
             MediaEncryption,
             Media,
             Regions,
+            Priority,
+            Numbers,
+            InboundNumbers,
+            Agents,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -16569,6 +16615,10 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleUpdate {
                             "mediaEncryption" | "media_encryption" => Ok(GeneratedField::MediaEncryption),
                             "media" => Ok(GeneratedField::Media),
                             "regions" => Ok(GeneratedField::Regions),
+                            "priority" => Ok(GeneratedField::Priority),
+                            "numbers" => Ok(GeneratedField::Numbers),
+                            "inboundNumbers" | "inbound_numbers" => Ok(GeneratedField::InboundNumbers),
+                            "agents" => Ok(GeneratedField::Agents),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -16596,6 +16646,10 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleUpdate {
                 let mut media_encryption__ = None;
                 let mut media__ = None;
                 let mut regions__ = None;
+                let mut priority__ = None;
+                let mut numbers__ = None;
+                let mut inbound_numbers__ = None;
+                let mut agents__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::TrunkIds => {
@@ -16648,6 +16702,32 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleUpdate {
                             }
                             regions__ = map_.next_value()?;
                         }
+                        GeneratedField::Priority => {
+                            if priority__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("priority"));
+                            }
+                            priority__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::Numbers => {
+                            if numbers__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("numbers"));
+                            }
+                            numbers__ = map_.next_value()?;
+                        }
+                        GeneratedField::InboundNumbers => {
+                            if inbound_numbers__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("inboundNumbers"));
+                            }
+                            inbound_numbers__ = map_.next_value()?;
+                        }
+                        GeneratedField::Agents => {
+                            if agents__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("agents"));
+                            }
+                            agents__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -16662,6 +16742,10 @@ impl<'de> serde::Deserialize<'de> for SipDispatchRuleUpdate {
                     media_encryption: media_encryption__,
                     media: media__,
                     regions: regions__,
+                    priority: priority__,
+                    numbers: numbers__,
+                    inbound_numbers: inbound_numbers__,
+                    agents: agents__,
                 })
             }
         }

@@ -11130,6 +11130,15 @@ pub struct HeartbeatReply {
     /// Those of them that it has now.
     #[prost(string, repeated, tag = "27")]
     pub held_ips: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The host name under which carriers reach the node. Empty without one.
+    #[prost(string, tag = "28")]
+    pub sip_host: ::prost::alloc::string::String,
+    /// The address that the node writes into SDP. Empty if it is that of SIP.
+    #[prost(string, tag = "29")]
+    pub rtp_ip: ::prost::alloc::string::String,
+    /// The UDP ports of RTP, such as "10000-20000".
+    #[prost(string, tag = "30")]
+    pub rtp_ports: ::prost::alloc::string::String,
     /// Absent without TLS.
     #[prost(message, optional, tag = "140")]
     pub certificate: ::core::option::Option<CertificateReport>,
