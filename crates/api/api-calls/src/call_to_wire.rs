@@ -129,10 +129,17 @@ pub fn call_to_wire(record: &CallRecord) -> wire::Call {
 fn details(details: &CallDetails) -> wire::Call {
     let text = |text: &Option<Box<str>>| text.as_deref().unwrap_or_default().to_owned();
     let attribute = |(name, value): &(Box<str>, Box<str>)| (name.to_string(), value.to_string());
+    let caller = details.caller_id.as_deref();
     let country = details.country.as_ref().map_or("", CountryCode::as_str);
     wire::Call {
         from_uri: text(&details.from_uri),
         to_uri: text(&details.to_uri),
+        caller_name: caller
+            .and_then(|caller| caller.name.as_deref())
+            .map(str::to_owned),
+        forwarded_from: caller
+            .and_then(|caller| caller.forwarded_from.as_deref())
+            .map(str::to_owned),
         number_is_hidden: details.is_number_hidden,
         country: country.to_owned(),
         api_key: text(&details.api_key),

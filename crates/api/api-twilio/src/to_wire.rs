@@ -23,6 +23,8 @@ pub(crate) struct CallResource {
     /// Whole seconds as a text; `None` while the call is live.
     duration: Option<String>,
     answered_by: Option<String>,
+    caller_name: Option<String>,
+    forwarded_from: Option<String>,
     api_version: &'static str,
     uri: String,
 }
@@ -43,6 +45,8 @@ impl CallResource {
             end_time: None,
             duration: None,
             answered_by: None,
+            caller_name: None,
+            forwarded_from: None,
             api_version: PATH_PREFIX.trim_matches('/'),
             uri: format!("{PATH_PREFIX}Accounts/{account}/Calls/{sid}.json"),
         }
@@ -63,6 +67,8 @@ impl CallResource {
             end_time: times.ended.map(rfc2822),
             duration: times.ended.map(|_| seconds.to_string()),
             answered_by: Some(call.answered_by.clone()).filter(|name| !name.is_empty()),
+            caller_name: call.caller_name.clone(),
+            forwarded_from: call.forwarded_from.clone(),
             ..Self::queued(&call.call_id, account, &call.from, &call.to)
         }
     }

@@ -46,7 +46,7 @@ mod trunk_entry;
 mod trunk_index;
 mod trunkless;
 
-pub use asserted::asserted_attributes;
+pub use asserted::{asserted_attributes, display_name};
 pub use attempt::{Attempt, Decision, Match, Refusal, Verdict};
 pub use built_in::BuiltInRule;
 pub use circuit_breaker::{AttemptOutcome, CircuitBreaker};

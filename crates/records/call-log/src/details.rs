@@ -1,4 +1,4 @@
-//! The parts of a record that billing and support need, and that the gateway never reads again.
+//! The parts of a record that billing and support need, and that applications are told.
 
 use std::time::Duration;
 
@@ -17,6 +17,10 @@ pub struct CallDetails {
     pub to_uri: Option<Box<str>>,
     /// Whether the peer's number is hidden, by `Privacy: id` (RFC 3325) or by `hide_phone_number`.
     pub is_number_hidden: bool,
+    /// `None` if the INVITE has only the caller's number, and for an outbound call.
+    pub caller_id: Option<Box<CallerId>>,
+    /// The W3C trace context of the call's span; `None` unless its gateway exports spans.
+    pub traceparent: Option<Box<str>>,
     /// The parties that no other field names: those in header fields, and those of the call that has led to this one.
     pub other_parties: PartyNumbers,
     /// The country of the peer's number.
@@ -53,6 +57,17 @@ pub struct CallDetails {
     pub sent_quality: Option<SentQuality>,
     /// The quality in consecutive parts of the call.
     pub quality: Vec<QualitySample>,
+}
+
+/// The caller ID beyond the number. A call with a hidden number has only `verstat`.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct CallerId {
+    /// The display name in P-Asserted-Identity (RFC 3325), or else in From.
+    pub name: Option<Box<str>>,
+    /// The number that has last forwarded the call (RFC 5806, RFC 7044).
+    pub forwarded_from: Option<Box<str>>,
+    /// The result of the carrier's STIR/SHAKEN verification, such as `TN-Validation-Passed`.
+    pub verstat: Option<Box<str>>,
 }
 
 /// The request of a call to the routing callback of its rule.

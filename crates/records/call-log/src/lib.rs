@@ -15,7 +15,8 @@ mod sink;
 pub mod trunks;
 
 pub use details::{
-    CallDetails, DialAttempt, Impairment, QualitySample, RouteRecord, SentQuality, TransferRecord,
+    CallDetails, CallerId, DialAttempt, Impairment, QualitySample, RouteRecord, SentQuality,
+    TransferRecord,
 };
 pub use events::{CallEvent, CallObserver, LockoutEvent, MoveStep, TransferStep};
 pub use log::{CallLog, ENDED_CALLS, REFUSED_CALLS};

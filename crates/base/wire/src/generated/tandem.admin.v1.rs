@@ -2735,6 +2735,12 @@ pub struct Call {
     pub from_uri: ::prost::alloc::string::String,
     #[prost(string, tag = "51")]
     pub to_uri: ::prost::alloc::string::String,
+    /// The caller's name as the carrier asserts it, or for a call to an application the name in From. Absent if it is hidden.
+    #[prost(string, optional, tag = "150")]
+    pub caller_name: ::core::option::Option<::prost::alloc::string::String>,
+    /// The number that has last forwarded the call, from Diversion or History-Info. Absent if it is hidden.
+    #[prost(string, optional, tag = "151")]
+    pub forwarded_from: ::core::option::Option<::prost::alloc::string::String>,
     /// Whether the peer's number is hidden. Tokens without the grant sip.admin then see only its last four digits.
     #[prost(bool, tag = "52")]
     pub number_is_hidden: bool,

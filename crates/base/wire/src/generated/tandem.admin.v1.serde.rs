@@ -1276,6 +1276,12 @@ impl serde::Serialize for Call {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Call", len)?;
         if true {
             struct_ser.serialize_field("call_id", &self.call_id)?;
@@ -1387,6 +1393,12 @@ impl serde::Serialize for Call {
         }
         if true {
             struct_ser.serialize_field("to_uri", &self.to_uri)?;
+        }
+        if let Some(v) = self.caller_name.as_ref() {
+            struct_ser.serialize_field("caller_name", v)?;
+        }
+        if let Some(v) = self.forwarded_from.as_ref() {
+            struct_ser.serialize_field("forwarded_from", v)?;
         }
         if true {
             struct_ser.serialize_field("number_is_hidden", &self.number_is_hidden)?;
@@ -1518,6 +1530,10 @@ impl<'de> serde::Deserialize<'de> for Call {
             "fromUri",
             "to_uri",
             "toUri",
+            "caller_name",
+            "callerName",
+            "forwarded_from",
+            "forwardedFrom",
             "number_is_hidden",
             "numberIsHidden",
             "country",
@@ -1594,6 +1610,8 @@ impl<'de> serde::Deserialize<'de> for Call {
             EndIsEstimated,
             FromUri,
             ToUri,
+            CallerName,
+            ForwardedFrom,
             NumberIsHidden,
             Country,
             ApiKey,
@@ -1676,6 +1694,8 @@ impl<'de> serde::Deserialize<'de> for Call {
                             "endIsEstimated" | "end_is_estimated" => Ok(GeneratedField::EndIsEstimated),
                             "fromUri" | "from_uri" => Ok(GeneratedField::FromUri),
                             "toUri" | "to_uri" => Ok(GeneratedField::ToUri),
+                            "callerName" | "caller_name" => Ok(GeneratedField::CallerName),
+                            "forwardedFrom" | "forwarded_from" => Ok(GeneratedField::ForwardedFrom),
                             "numberIsHidden" | "number_is_hidden" => Ok(GeneratedField::NumberIsHidden),
                             "country" => Ok(GeneratedField::Country),
                             "apiKey" | "api_key" => Ok(GeneratedField::ApiKey),
@@ -1755,6 +1775,8 @@ impl<'de> serde::Deserialize<'de> for Call {
                 let mut end_is_estimated__ = None;
                 let mut from_uri__ = None;
                 let mut to_uri__ = None;
+                let mut caller_name__ = None;
+                let mut forwarded_from__ = None;
                 let mut number_is_hidden__ = None;
                 let mut country__ = None;
                 let mut api_key__ = None;
@@ -2020,6 +2042,18 @@ impl<'de> serde::Deserialize<'de> for Call {
                             }
                             to_uri__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::CallerName => {
+                            if caller_name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("callerName"));
+                            }
+                            caller_name__ = map_.next_value()?;
+                        }
+                        GeneratedField::ForwardedFrom => {
+                            if forwarded_from__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("forwardedFrom"));
+                            }
+                            forwarded_from__ = map_.next_value()?;
+                        }
                         GeneratedField::NumberIsHidden => {
                             if number_is_hidden__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("numberIsHidden"));
@@ -2199,6 +2233,8 @@ impl<'de> serde::Deserialize<'de> for Call {
                     end_is_estimated: end_is_estimated__.unwrap_or_default(),
                     from_uri: from_uri__.unwrap_or_default(),
                     to_uri: to_uri__.unwrap_or_default(),
+                    caller_name: caller_name__,
+                    forwarded_from: forwarded_from__,
                     number_is_hidden: number_is_hidden__.unwrap_or_default(),
                     country: country__.unwrap_or_default(),
                     api_key: api_key__.unwrap_or_default(),

@@ -2527,6 +2527,21 @@ pub struct StoredDetails {
     /// "lent-carrier", "own-carrier" or "extension". Empty until the answer.
     #[prost(string, tag = "115")]
     pub peer_kind: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "140")]
+    pub caller_id: ::core::option::Option<StoredCallerId>,
+    /// The W3C trace context of the call's span. Empty unless its gateway exports spans.
+    #[prost(string, tag = "141")]
+    pub traceparent: ::prost::alloc::string::String,
+}
+/// Unknown values are empty.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StoredCallerId {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub forwarded_from: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub verstat: ::prost::alloc::string::String,
 }
 /// All times are in milliseconds.
 #[derive(Clone, PartialEq, ::prost::Message)]

@@ -20,7 +20,8 @@ const MAX_VALUES: usize = 32;
 /// The attributes that the header fields of an INVITE assert. `fields` returns names and values as they were sent.
 ///
 /// Anybody can write these fields, so they count only from a peer that its trunk knows by password or address (RFC 3325
-/// §5), and never from the phone of an account. `is_hidden` leaves out numbers and names.
+/// §5), and never from the phone of an account. A local test call, which comes from the loopback and needs no trunk, may
+/// play the carrier. `is_hidden` leaves out numbers and names.
 #[must_use]
 pub fn asserted_attributes<'a>(
     fields: impl Iterator<Item = (&'a [u8], &'a [u8])>,
@@ -28,12 +29,14 @@ pub fn asserted_attributes<'a>(
     trunk: Option<&InboundTrunk>,
     is_hidden: bool,
 ) -> Attributes {
-    let is_trusted =
-        |trunk: &&InboundTrunk| call.account.is_none() && trunk.identifies(call.source);
-    let Some(trunk) = trunk.filter(is_trusted) else {
-        return Attributes::new();
+    let is_known = match trunk {
+        Some(trunk) => trunk.identifies(call.source),
+        None => call.source.to_canonical().is_loopback(),
     };
-    let statements = Statements::of(fields).values(format_of(trunk));
+    if !is_known || call.account.is_some() {
+        return Attributes::new();
+    }
+    let statements = Statements::of(fields).values(trunk.map(format_of).unwrap_or_default());
     // Some carriers withhold a number only by an anonymous From.
     let is_hidden = is_hidden || is_anonymous(call.caller);
     let is_shown = |attribute| !is_hidden || !AssertedAttribute::PERSONAL.contains(&attribute);
@@ -43,6 +46,12 @@ pub fn asserted_attributes<'a>(
     shown
         .filter_map(|(attribute, value)| Some((attribute.name().into(), printable(&value?)?)))
         .collect()
+}
+
+/// The display name in From, which nobody has verified. `None` if it is empty, or if the caller is anonymous.
+#[must_use]
+pub fn display_name(from: &NameAddr<'_>) -> Option<Box<str>> {
+    printable(&from.display_text()).filter(|_| !is_anonymous(&from.uri().user_decoded()))
 }
 
 /// The values of the header fields that name parties, in their order. Malformed ones are left out.

@@ -143,4 +143,11 @@ fn only_a_known_carrier_is_believed() {
     assert_eq!(count(&call(), Some(&open)), 0);
     assert_eq!(count(&call(), None), 0);
     assert_eq!(count(&of_phone, Some(&listing)), 0);
+
+    let local = Attempt {
+        source: [127, 0, 0, 1].into(),
+        ..call()
+    };
+    assert_eq!(count(&local, None), 5);
+    assert_eq!(count(&local, Some(&open)), 0);
 }

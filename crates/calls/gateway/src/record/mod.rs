@@ -43,6 +43,7 @@ pub(crate) fn record(
         ..CallDetails::default()
     };
     if let Some(rule) = decision.and_then(rule_of) {
+        details.caller_id = parties::caller_id(invite, info, rule);
         follow_rule(&mut details, rule);
     }
     CallRecord {
@@ -69,6 +70,12 @@ pub(crate) fn rule_of(decision: &Decision) -> Option<&DispatchRule> {
 /// hidden.
 pub(crate) fn follow_rule(details: &mut CallDetails, rule: &DispatchRule) {
     details.is_number_hidden |= rule.spec.hide_phone_number;
+    if details.is_number_hidden
+        && let Some(caller) = &mut details.caller_id
+    {
+        caller.name = None;
+        caller.forwarded_from = None;
+    }
     let config = rule.spec.room.config.as_ref();
     let agent = config.and_then(|config| config.agents.first());
     details.agent = agent.and_then(|agent| name(&agent.agent_name));

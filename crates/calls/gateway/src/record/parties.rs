@@ -1,6 +1,8 @@
-//! Finds the parties that an INVITE names besides its caller and its callee.
+//! Finds the parties that an INVITE names besides its caller and its callee, and the caller ID.
 
-use tandem_model::{PartyNumbers, PhoneNumber};
+use tandem_call_log::CallerId;
+use tandem_dispatch::display_name;
+use tandem_model::{AssertedAttribute, DispatchRule, PartyNumbers, PhoneNumber};
 use tandem_sip_proto::{Message, NameAddr};
 
 use crate::call_info::CallInfo;
@@ -51,4 +53,37 @@ pub(super) fn of_invite(invite: &Message, info: &CallInfo) -> PartyNumbers {
         parties.add(&to.uri().user_decoded(), None, false);
     }
     parties
+}
+
+/// The caller ID of a call that `rule` has taken; `None` if the INVITE has no more than the number.
+pub(super) fn caller_id(
+    invite: &Message,
+    info: &CallInfo,
+    rule: &DispatchRule,
+) -> Option<Box<CallerId>> {
+    let asserted = |attribute: AssertedAttribute| {
+        info.from_headers
+            .iter()
+            .find(|(name, _)| &**name == attribute.name())
+            .map(|(_, value)| value.clone())
+    };
+    let mut caller = CallerId {
+        name: asserted(AssertedAttribute::Name),
+        forwarded_from: asserted(AssertedAttribute::ForwardedFrom),
+        verstat: asserted(AssertedAttribute::Verstat),
+    };
+    // Nearly every From has a name, so a record keeps it only if an application may ask for it.
+    if caller.name.is_none() && may_have_application(rule) {
+        caller.name = invite.from().ok().as_ref().and_then(display_name);
+    }
+    (caller != CallerId::default()).then(|| Box::new(caller))
+}
+
+/// A PIN or a routing callback may still lead the call to an application.
+fn may_have_application(rule: &DispatchRule) -> bool {
+    let attributes = &rule.spec.attributes;
+    attributes.voice_policy().is_some()
+        || attributes.stream().is_some()
+        || attributes.routing_policy().is_some()
+        || rule.spec.pin.is_some()
 }

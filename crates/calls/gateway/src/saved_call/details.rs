@@ -54,6 +54,12 @@ mod tests {
             from_uri: Some("sip:+4930111@a".into()),
             to_uri: Some("sip:+4930222@b".into()),
             is_number_hidden: false,
+            caller_id: Some(Box::new(tandem_call_log::CallerId {
+                name: Some("Ann Lee".into()),
+                forwarded_from: Some("+4930777".into()),
+                verstat: Some("TN-Validation-Passed".into()),
+            })),
+            traceparent: Some("00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01".into()),
             country: CountryCode::try_new("DE").ok(),
             peer_kind: Some(tandem_call_log::PeerKind::LentCarrier),
             api_key: Some("key".into()),

@@ -7,11 +7,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_call_log::{CallRecord, Direction};
-use tandem_model::{MachinePolicy, StatusEvent, VoicePolicy};
+use tandem_model::{CountryCode, MachinePolicy, PhoneNumber, StatusEvent, VoicePolicy};
 use tandem_signing::Signer;
 use tandem_twiml::{Target, end_status, rfc2822};
 
-use crate::callbacks::{FormRequest, field};
+use crate::callbacks::{Fields, FormRequest, field};
 
 /// Stands for a number that the call hides, as in the voice webhook.
 const HIDDEN: &str = "anonymous";
@@ -40,7 +40,7 @@ pub(super) fn request(
         field("SequenceNumber", sequence_number(event, policy, record)),
     ];
     fields.extend(parties(record, policy));
-    fields.extend(answered_by(record));
+    fields.extend(optional_fields(record));
     fields.extend(
         policy
             .parent
@@ -94,7 +94,7 @@ pub(super) fn detection(
 }
 
 /// `None` unless machine detection has a result.
-pub(crate) fn answered_by(record: &CallRecord) -> Option<(String, String)> {
+fn answered_by(record: &CallRecord) -> Option<(String, String)> {
     Some(field("AnsweredBy", record.details.answered_by?.as_str()))
 }
 
@@ -131,7 +131,7 @@ fn status(event: StatusEvent, record: &CallRecord) -> &'static str {
     }
 }
 
-fn parties(record: &CallRecord, policy: &VoicePolicy) -> [(String, String); 5] {
+fn parties(record: &CallRecord, policy: &VoicePolicy) -> Fields {
     let peer = record.peer_number().as_str();
     let is_hidden = record.details.is_number_hidden || peer.is_empty();
     let peer = if is_hidden { HIDDEN } else { peer };
@@ -142,11 +142,37 @@ fn parties(record: &CallRecord, policy: &VoicePolicy) -> [(String, String); 5] {
         }
         Direction::Outbound => ("outbound-api", record.parties.from.as_str(), peer),
     };
-    [
-        field("Direction", direction),
-        field("From", from),
-        field("To", to),
-        field("Caller", from),
-        field("Called", to),
-    ]
+    let mut fields = number_fields(from, to);
+    fields.push(field("Direction", direction));
+    fields
+}
+
+/// The calling and the called number, each under both of Twilio's names and with its country. As at Twilio, an unknown
+/// country is empty.
+pub(crate) fn number_fields(from: &str, to: &str) -> Fields {
+    let mut fields = Fields::new();
+    for (name, number) in [("From", from), ("To", to), ("Caller", from), ("Called", to)] {
+        let country = PhoneNumber::new(number).country();
+        let code = country.as_ref().map_or("", CountryCode::as_str);
+        fields.push(field(name, number));
+        fields.push(field(&format!("{name}Country"), code));
+    }
+    fields
+}
+
+/// The fields that only some calls have: the caller ID, and the result of machine detection.
+pub(crate) fn optional_fields(record: &CallRecord) -> Fields {
+    let caller = record.details.caller_id.clone().unwrap_or_default();
+    let values = [
+        ("CallerName", &caller.name),
+        ("ForwardedFrom", &caller.forwarded_from),
+        // The former name, which Twilio still sends.
+        ("CalledVia", &caller.forwarded_from),
+        ("StirVerstat", &caller.verstat),
+    ];
+    values
+        .into_iter()
+        .filter_map(|(name, value)| Some(field(name, value.as_deref()?)))
+        .chain(answered_by(record))
+        .collect()
 }

@@ -8,7 +8,7 @@ use tandem_call_log::{CallRecord, Direction};
 use tandem_model::{MachinePolicy, StatusEvent, VoicePolicy};
 use tandem_outbound::OutboundRequest;
 
-pub(crate) use self::form::answered_by;
+pub(crate) use self::form::{number_fields, optional_fields};
 use crate::callbacks::{CallbackQueue, Callbacks, Fields};
 use crate::services::Services;
 

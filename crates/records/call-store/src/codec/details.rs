@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use tandem_call_log::{
-    CallDetails, DialAttempt, Impairment, PeerKind, QualitySample, RouteRecord, SentQuality,
-    TransferRecord,
+    CallDetails, CallerId, DialAttempt, Impairment, PeerKind, QualitySample, RouteRecord,
+    SentQuality, TransferRecord,
 };
 use tandem_model::{AnsweredBy, CountryCode, PartyNumbers, Residency, Timestamp, TrunkId};
 use tandem_wire::internal as wire;
@@ -31,6 +31,8 @@ pub fn encode(details: &CallDetails) -> wire::StoredDetails {
         from_uri: text(details.from_uri.as_deref()),
         to_uri: text(details.to_uri.as_deref()),
         is_number_hidden: details.is_number_hidden,
+        caller_id: details.caller_id.as_deref().map(encode_caller_id),
+        traceparent: text(details.traceparent.as_deref()),
         other_parties: details.other_parties.to_map(),
         country: text(details.country.as_ref().map(CountryCode::as_str)),
         peer_kind: text(details.peer_kind.map(PeerKind::name)),
@@ -91,6 +93,12 @@ pub fn decode(stored: &wire::StoredDetails) -> Option<CallDetails> {
         from_uri: optional(&stored.from_uri),
         to_uri: optional(&stored.to_uri),
         is_number_hidden: stored.is_number_hidden,
+        caller_id: stored
+            .caller_id
+            .as_ref()
+            .map(decode_caller_id)
+            .map(Box::new),
+        traceparent: optional(&stored.traceparent),
         other_parties: PartyNumbers::from_map(&stored.other_parties),
         country: CountryCode::try_new(&stored.country).ok(),
         peer_kind: PeerKind::parse(&stored.peer_kind),
@@ -121,6 +129,22 @@ pub fn decode(stored: &wire::StoredDetails) -> Option<CallDetails> {
         route: stored.route.as_ref().map(decode_route),
         quality: stored.quality.iter().map(decode_sample).collect(),
     })
+}
+
+fn encode_caller_id(caller: &CallerId) -> wire::StoredCallerId {
+    wire::StoredCallerId {
+        name: text(caller.name.as_deref()),
+        forwarded_from: text(caller.forwarded_from.as_deref()),
+        verstat: text(caller.verstat.as_deref()),
+    }
+}
+
+fn decode_caller_id(stored: &wire::StoredCallerId) -> CallerId {
+    CallerId {
+        name: optional(&stored.name),
+        forwarded_from: optional(&stored.forwarded_from),
+        verstat: optional(&stored.verstat),
+    }
 }
 
 fn encode_route(route: &RouteRecord) -> wire::StoredRoute {

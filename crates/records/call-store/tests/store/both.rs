@@ -82,6 +82,8 @@ fn full_record() -> CallRecord {
             from_uri: Some("sip:030123@carrier.test".into()),
             to_uri: Some("sip:100@tandem.test".into()),
             is_number_hidden: true,
+            caller_id: Some(Box::default()),
+            traceparent: None,
             country: CountryCode::try_new("DE").ok(),
             peer_kind: Some(tandem_call_log::PeerKind::LentCarrier),
             api_key: Some("billing".into()),

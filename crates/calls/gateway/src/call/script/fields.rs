@@ -9,7 +9,7 @@ use crate::call::Side;
 use crate::call::options::CallProfile;
 use crate::callbacks::{Fields, field};
 use crate::services::Services;
-use crate::status_callbacks::answered_by;
+use crate::status_callbacks::{number_fields, optional_fields};
 
 /// Stands for a number that the call hides.
 const HIDDEN: &str = "anonymous";
@@ -45,21 +45,16 @@ pub(super) fn of_webhook(call: CallProfile<'_>, has_ended: bool, services: &Serv
         field("ApiVersion", "2010-04-01"),
         field("CallStatus", status),
         field("Direction", direction),
-        field("From", from),
-        field("To", to),
-        field("Caller", from),
-        field("Called", to),
     ];
+    fields.extend(number_fields(from, to));
     fields.extend(
         parent
             .as_ref()
             .map(CallId::to_sid)
             .map(|sid| field("ParentCallSid", sid)),
     );
-    let record = call
-        .machine_policy()
-        .and_then(|_| services.plane.calls().get(call.id));
-    fields.extend(record.as_ref().and_then(answered_by));
+    let record = services.plane.calls().get(call.id);
+    fields.extend(record.iter().flat_map(optional_fields));
     fields.extend(custom_headers(call, services));
     fields
 }
