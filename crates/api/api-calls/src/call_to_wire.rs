@@ -12,7 +12,7 @@ use tandem_call_log::{
 };
 use tandem_dispatch::Outcome as Considered;
 use tandem_model::{
-    AnsweredBy, CallId, Conversation, CountryCode, ReasonCode, RoomName, Utterance,
+    AnsweredBy, Blame, CallId, Conversation, CountryCode, ReasonCode, RoomName, Utterance,
 };
 use tandem_wire::admin as wire;
 
@@ -32,13 +32,20 @@ pub fn time(time: tandem_wire::well_known::Timestamp) -> tandem_model::Timestamp
     }
 }
 
-/// Names the project in the record of another node, which release 0.2.0 does not.
+/// Adds the project and the blame to the record of another node, because release 0.2.0 has neither.
 #[must_use]
-pub fn with_project(call: wire::Call) -> wire::Call {
-    wire::Call {
-        project: CallId::project_of(&call.call_id).to_string(),
-        ..call
+pub fn upgraded(mut call: wire::Call) -> wire::Call {
+    call.project = CallId::project_of(&call.call_id).to_string();
+    if call.blame.is_empty()
+        && let Some(reason) = ReasonCode::of_code(&call.reason)
+    {
+        let blame = reason.blame_with_status(call.final_status.try_into().unwrap_or_default());
+        blame.name().clone_into(&mut call.blame);
+        if blame != Blame::Nobody {
+            reason.code().clone_into(&mut call.failure);
+        }
     }
+    call
 }
 
 /// The record of a call, with the general texts of its reason.
@@ -86,6 +93,8 @@ pub fn call_to_wire(record: &CallRecord) -> wire::Call {
         ended_at: rfc3339(record.times.ended),
         final_status: record.final_status.unwrap_or_default().into(),
         reason: reason(ReasonCode::code),
+        blame: blame(record).to_owned(),
+        failure: record.failure().map_or("", ReasonCode::code).to_owned(),
         cause: reason(ReasonCode::cause),
         remedy: reason(ReasonCode::remedy),
         peer_reason: record.peer_reason.as_deref().unwrap_or_default().to_owned(),
@@ -123,6 +132,14 @@ pub fn call_to_wire(record: &CallRecord) -> wire::Call {
         q850_cause: record.q850_cause().unwrap_or_default().into(),
         ..details(&record.details)
     }
+}
+
+/// Empty for a live call in which nothing has failed yet.
+fn blame(record: &CallRecord) -> &'static str {
+    if record.reason.is_none() && record.failure().is_none() {
+        return "";
+    }
+    record.blame().name()
 }
 
 /// A call with only the fields of the details. The quality over time is too large for lists and webhooks.

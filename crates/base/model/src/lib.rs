@@ -7,6 +7,7 @@ mod account;
 mod address;
 mod api_key;
 mod asserted;
+mod blame;
 mod call_sid;
 mod call_status;
 mod callback_url;
@@ -57,6 +58,7 @@ pub use account::{Account, AccountOptions, AccountSpec};
 pub use address::{AllowedAddress, InvalidAddress};
 pub use api_key::{ApiKey, ApiKeySpec, KeyLimits, KeyState};
 pub use asserted::AssertedAttribute;
+pub use blame::Blame;
 pub use call_status::{CallStatus, SAMPLE_RATE_ATTRIBUTE, SEND_ONLY_ATTRIBUTE, is_listening};
 pub use callback_url::CallbackUrl;
 pub use conference::{

@@ -10,6 +10,7 @@ macro_rules! cached {
 
 mod agents;
 mod api;
+mod applications;
 mod audit;
 mod authentication;
 mod certificates;
@@ -39,6 +40,7 @@ use metrics_exporter_prometheus::{BuildError, Matcher, PrometheusBuilder, Promet
 
 pub use agents::{AgentSeries, waiting_jobs};
 pub use api::ApiRequest;
+pub use applications::application_call;
 pub use audit::audit_entries_waiting;
 pub use authentication::{auth_failed, locked_out};
 pub use certificates::{certificate, public_certificate};
@@ -177,6 +179,7 @@ fn describe() {
     describe_log();
     describe_clients();
     agents::describe();
+    applications::describe();
     failover::describe();
     authentication::describe();
     webhook::describe();

@@ -16,7 +16,7 @@ use std::fmt;
 use opentelemetry::Context;
 use opentelemetry::propagation::{Extractor, TextMapPropagator as _};
 use opentelemetry_sdk::propagation::TraceContextPropagator;
-use tandem_model::ReasonCode;
+use tandem_model::{Blame, ReasonCode};
 use tonic::metadata::MetadataMap;
 use tracing::field::{Empty, display};
 use tracing::{Span, info_span};
@@ -27,26 +27,6 @@ pub const TRACEPARENT: &str = "traceparent";
 
 /// The target of all spans here.
 pub(crate) const TARGET: &str = module_path!();
-
-/// The reasons of calls that have not failed.
-const ORDINARY_ENDS: [ReasonCode; 16] = [
-    ReasonCode::CallerHangup,
-    ReasonCode::CalleeHangup,
-    ReasonCode::OtherPartyHangup,
-    ReasonCode::Cancelled,
-    ReasonCode::Busy,
-    ReasonCode::NoAnswer,
-    ReasonCode::AnsweredElsewhere,
-    ReasonCode::AskerGone,
-    ReasonCode::Removed,
-    ReasonCode::RoomDeleted,
-    ReasonCode::DuplicateIdentity,
-    ReasonCode::EndRequested,
-    ReasonCode::MaxDuration,
-    ReasonCode::Transferred,
-    ReasonCode::Replaced,
-    ReasonCode::TakenOver,
-];
 
 /// The value of [`TRACEPARENT`] for a request that is sent from the current span; `None` without an exporter.
 #[must_use]
@@ -151,17 +131,15 @@ pub fn call(requester: &Span, id: impl fmt::Display, direction: &'static str) ->
     span
 }
 
-/// Records why a call has ended, and the final status of its INVITE. The span is an error, unless a person or an
-/// application has chosen this end.
+/// Records why a call has ended, and the final status of its INVITE. The span is an error, unless this end is
+/// nobody's failure.
 pub fn call_ended(call: &Span, reason: ReasonCode, status: u16) {
     if call.is_disabled() {
         return;
     }
     call.record("reason", reason.code());
     call.record("sip.status_code", i64::from(status));
-    // With other statuses, it is the provider that has declined.
-    let is_declined_by_callee = reason == ReasonCode::Declined && status == 603;
-    if !ORDINARY_ENDS.contains(&reason) && !is_declined_by_callee {
+    if reason.blame_with_status(status) != Blame::Nobody {
         failed(call, reason.code());
     }
 }

@@ -16,7 +16,7 @@ pub(crate) fn count_attempt(record: &CallRecord) {
     };
     match record.times.duration() {
         Some(duration) => series.ended_answered(duration),
-        None => series.ended_unanswered(record.final_status.filter(|_| !record.has_agent_failed())),
+        None => series.ended_unanswered(record.blame()),
     }
     if let Some(delay) = record.times.post_dial_delay() {
         series.record_pdd(delay);

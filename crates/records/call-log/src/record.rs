@@ -4,8 +4,8 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use tandem_model::{
-    AccountId, CallId, DispatchRuleId, Hold, PhoneNumber, PinInput, ReasonCode, Revision, RoomName,
-    Timestamp, TrunkId,
+    AccountId, Blame, CallId, DispatchRuleId, Hold, PhoneNumber, PinInput, ReasonCode, Revision,
+    RoomName, Timestamp, TrunkId,
 };
 
 use crate::CallDetails;
@@ -64,11 +64,38 @@ impl CallRecord {
         }
     }
 
+    /// Why the call has failed: the reason of its end, or else the first notice that fails a call.
+    #[must_use]
+    pub fn failure(&self) -> Option<ReasonCode> {
+        let notice = || {
+            self.notices
+                .iter()
+                .copied()
+                // Callers who wait for a person are meant to overflow to the fallback.
+                .filter(|notice| *notice != ReasonCode::WaitTimeout || self.details.agent.is_some())
+                .find(|notice| notice.fails_call_as_notice())
+        };
+        self.reason
+            .filter(|reason| self.blame_for(*reason) != Blame::Nobody)
+            .or_else(notice)
+    }
+
+    /// Who has caused [`Self::failure`].
+    #[must_use]
+    pub fn blame(&self) -> Blame {
+        self.failure()
+            .map_or(Blame::Nobody, |reason| self.blame_for(reason))
+    }
+
+    fn blame_for(&self, reason: ReasonCode) -> Blame {
+        reason.blame_with_status(self.final_status.unwrap_or_default())
+    }
+
     /// Whether the call's agent has fallen silent, or has not come before the end.
     #[must_use]
     pub fn has_agent_failed(&self) -> bool {
         let has_waited = matches!(
-            self.reason,
+            self.failure(),
             Some(
                 ReasonCode::AgentUnavailable | ReasonCode::RingingTimeout | ReasonCode::WaitTimeout
             )

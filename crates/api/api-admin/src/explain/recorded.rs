@@ -237,6 +237,8 @@ fn general_explanation(record: &CallRecord) -> wire::ExplainResponse {
         verdict: call.verdict,
         status: call.final_status,
         reason: call.reason,
+        blame: call.blame,
+        failure: call.failure,
         cause: call.cause,
         remedy: call.remedy,
         trunk_id: call.trunk_id,

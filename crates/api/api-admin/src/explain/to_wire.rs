@@ -2,7 +2,7 @@
 
 use tandem_dispatch::Routed;
 use tandem_dispatch::explain::{Candidate, Explanation, FailedPredicate};
-use tandem_model::ReasonCode;
+use tandem_model::{Blame, ReasonCode};
 use tandem_wire::admin as wire;
 
 pub(super) fn explanation(routed: &Routed, explanation: Explanation) -> wire::ExplainResponse {
@@ -17,6 +17,15 @@ pub(super) fn explanation(routed: &Routed, explanation: Explanation) -> wire::Ex
         verdict: verdict.to_owned(),
         status: routed.status().into(),
         reason: routed.reason().map_or("", ReasonCode::code).to_owned(),
+        blame: routed
+            .reason()
+            .map_or("", |reason| reason.blame().name())
+            .to_owned(),
+        failure: routed
+            .reason()
+            .filter(|reason| reason.blame() != Blame::Nobody)
+            .map_or("", ReasonCode::code)
+            .to_owned(),
         cause: explanation.cause,
         remedy: explanation.remedy,
         trunk_id,

@@ -25,7 +25,7 @@ use tandem_model::{PhoneNumber, ReasonCode, Timestamp};
 use tandem_wire::admin as wire;
 
 use super::CallFinder;
-use crate::call_to_wire::{call_to_wire, time, with_project};
+use crate::call_to_wire::{call_to_wire, time, upgraded};
 use crate::call_view::{CallView, RecordDefects};
 use crate::hidden_numbers::{as_seen_by, hides_numbers};
 
@@ -212,9 +212,7 @@ impl CallFinder {
                 if request.all_projects && !list.all_projects {
                     answer.problems.push(OLDER_NODE.to_owned());
                 }
-                answer
-                    .calls
-                    .extend(list.calls.into_iter().map(with_project));
+                answer.calls.extend(list.calls.into_iter().map(upgraded));
                 answer.problems.extend(list.problems);
             }
         }

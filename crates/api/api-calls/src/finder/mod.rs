@@ -21,7 +21,7 @@ use tandem_model::CallId;
 use tandem_wire::admin as wire;
 
 pub use self::list::{MAX_SCANNED, Scan, is_page_token};
-use crate::call_to_wire::{unknown, with_project};
+use crate::call_to_wire::{unknown, upgraded};
 use crate::call_view::{CallView, RecordDefects};
 use crate::records::Records;
 
@@ -101,7 +101,7 @@ impl CallFinder {
         replies
             .into_iter()
             .flat_map(Reply::read::<wire::Call>)
-            .map(with_project)
+            .map(upgraded)
             .chain(here.clone().unwrap_or_default())
             // A copy may still lack the trace, and then explains less.
             .min_by_key(|call| (RecordDefects::new(call), Reverse(call.cause.len())))

@@ -10,7 +10,7 @@ use metrics::{
     Counter, Gauge, Histogram, Unit, counter, describe_counter, describe_gauge, describe_histogram,
     gauge, histogram,
 };
-use tandem_model::TrunkId;
+use tandem_model::{Blame, TrunkId};
 use tandem_tasks::lock;
 
 const ATTEMPTS: &str = "tandem_call_attempts_total";
@@ -30,9 +30,6 @@ pub const DEFAULT_MAX_TRUNKS: u16 = 100;
 /// The label of all further trunks.
 const OTHER: &str = "other";
 
-/// Final statuses that the called party or the caller has caused, and not the network (ITU-T E.425).
-const STATUSES_OF_USERS: [u16; 5] = [480, 486, 487, 600, 603];
-
 static TRUNKS: LazyLock<Trunks> = LazyLock::new(Trunks::default);
 static MAX_TRUNKS: AtomicUsize = AtomicUsize::new(DEFAULT_MAX_TRUNKS as usize);
 
@@ -40,7 +37,7 @@ pub(super) fn describe() {
     describe_counter!(
         ATTEMPTS,
         Unit::Count,
-        "Ended calls of a trunk. The outcome is `answered`, `unanswered` (480, 486, 487, 600, 603) or `failed`"
+        "Ended calls of a trunk. The outcome is `answered`, `unanswered` (nobody's failure), `application-failed` (before the answer) or `failed`"
     );
     describe_gauge!(
         CONCURRENT,
@@ -73,6 +70,7 @@ pub fn limit_trunks(count: u16) {
 pub struct TrunkSeries {
     answered: Counter,
     unanswered: Counter,
+    application_failed: Counter,
     failed: Counter,
     concurrent: Gauge,
     pdd: Histogram,
@@ -99,6 +97,7 @@ impl TrunkSeries {
         Self {
             answered: attempts("answered"),
             unanswered: attempts("unanswered"),
+            application_failed: attempts("application-failed"),
             failed: attempts("failed"),
             concurrent: gauge!(CONCURRENT, "trunk" => trunk, "direction" => direction),
             pdd: histogram!(PDD, "trunk" => trunk, "direction" => direction),
@@ -120,13 +119,14 @@ impl TrunkSeries {
         self.duration.record(duration);
     }
 
-    /// Records the end of a call that was never answered, with the final status of its INVITE.
-    pub fn ended_unanswered(&self, status: Option<u16>) {
-        if status.is_some_and(|status| STATUSES_OF_USERS.contains(&status)) {
-            self.unanswered.increment(1);
-        } else {
-            self.failed.increment(1);
-        }
+    /// Records the end of a call that was never answered.
+    pub fn ended_unanswered(&self, blame: Blame) {
+        let outcome = match blame {
+            Blame::Nobody => &self.unanswered,
+            Blame::Application => &self.application_failed,
+            Blame::Caller | Blame::Carrier | Blame::Node => &self.failed,
+        };
+        outcome.increment(1);
     }
 
     /// Adds the post-dial delay of an ended call.

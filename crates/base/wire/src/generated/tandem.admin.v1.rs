@@ -862,6 +862,11 @@ pub struct ExplainResponse {
     /// The reason code of the rejection, or of the end of a recorded call.
     #[prost(string, tag = "13")]
     pub reason: ::prost::alloc::string::String,
+    /// Whose failure the call is, and the reason code of that failure, as in Call.
+    #[prost(string, tag = "40")]
+    pub blame: ::prost::alloc::string::String,
+    #[prost(string, tag = "41")]
+    pub failure: ::prost::alloc::string::String,
     /// Empty for a dry run.
     #[prost(string, tag = "14")]
     pub call_id: ::prost::alloc::string::String,
@@ -2147,6 +2152,9 @@ pub struct CallStatsGroup {
     /// The project of the trunk, rule or agent, or the project that is the group. Empty for other groups.
     #[prost(string, tag = "5")]
     pub project: ::prost::alloc::string::String,
+    /// For a rule: the hosts of its voice URL, bot and routing callback, and its agents, with commas between them.
+    #[prost(string, tag = "6")]
+    pub application: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, PartialEq, ::prost::Message)]
 pub struct CallStatsStep {
@@ -2166,8 +2174,8 @@ pub struct CallStats {
     /// Answer-seizure ratio: answered / attempts, 0 to 1.
     #[prost(double, optional, tag = "3")]
     pub asr: ::core::option::Option<f64>,
-    /// Network effectiveness ratio: like asr, but 480, 486, 487, 600 and 603 count as success too, because they come from a person.
-    /// A caller who waited for an agent in vain is no success.
+    /// Network effectiveness ratio: like asr, but calls that are nobody's failure count as success too, such as a busy callee.
+    /// A call whose application has failed is no success, even if it was answered. It is one for its trunk, which has delivered it.
     #[prost(double, optional, tag = "4")]
     pub ner: ::core::option::Option<f64>,
     /// Average call duration of answered calls.
@@ -2207,6 +2215,15 @@ pub struct CallStats {
     /// How often an agent has talked on through a second or more of its peer's speech.
     #[prost(uint64, tag = "16")]
     pub ignored_interruptions: u64,
+    /// The failed calls by their `blame`, whether answered or not.
+    #[prost(uint64, tag = "17")]
+    pub caller_failures: u64,
+    #[prost(uint64, tag = "18")]
+    pub carrier_failures: u64,
+    #[prost(uint64, tag = "19")]
+    pub application_failures: u64,
+    #[prost(uint64, tag = "20")]
+    pub node_failures: u64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct EraseCallsRequest {
@@ -2672,6 +2689,14 @@ pub struct Call {
     pub final_status: u32,
     #[prost(string, tag = "12")]
     pub reason: ::prost::alloc::string::String,
+    /// Whose failure the call is: "nobody", "caller", "carrier", "application" or "node". Empty while the call is live and
+    /// nothing has failed.
+    #[prost(string, tag = "140")]
+    pub blame: ::prost::alloc::string::String,
+    /// The reason code of that failure: `reason`, or a notice if the call went on after its application had failed. Empty
+    /// without a failure.
+    #[prost(string, tag = "141")]
+    pub failure: ::prost::alloc::string::String,
     /// GetCall and TraceCall give cause, remedy and candidates as Explain does. Lists and webhooks have the general texts
     /// of the reason code, and only the chosen candidates.
     #[prost(string, tag = "13")]

@@ -1282,6 +1282,12 @@ impl serde::Serialize for Call {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Call", len)?;
         if true {
             struct_ser.serialize_field("call_id", &self.call_id)?;
@@ -1326,6 +1332,12 @@ impl serde::Serialize for Call {
         }
         if true {
             struct_ser.serialize_field("reason", &self.reason)?;
+        }
+        if true {
+            struct_ser.serialize_field("blame", &self.blame)?;
+        }
+        if true {
+            struct_ser.serialize_field("failure", &self.failure)?;
         }
         if true {
             struct_ser.serialize_field("cause", &self.cause)?;
@@ -1489,6 +1501,8 @@ impl<'de> serde::Deserialize<'de> for Call {
             "final_status",
             "finalStatus",
             "reason",
+            "blame",
+            "failure",
             "cause",
             "remedy",
             "verdict",
@@ -1585,6 +1599,8 @@ impl<'de> serde::Deserialize<'de> for Call {
             EndedAt,
             FinalStatus,
             Reason,
+            Blame,
+            Failure,
             Cause,
             Remedy,
             Verdict,
@@ -1669,6 +1685,8 @@ impl<'de> serde::Deserialize<'de> for Call {
                             "endedAt" | "ended_at" => Ok(GeneratedField::EndedAt),
                             "finalStatus" | "final_status" => Ok(GeneratedField::FinalStatus),
                             "reason" => Ok(GeneratedField::Reason),
+                            "blame" => Ok(GeneratedField::Blame),
+                            "failure" => Ok(GeneratedField::Failure),
                             "cause" => Ok(GeneratedField::Cause),
                             "remedy" => Ok(GeneratedField::Remedy),
                             "verdict" => Ok(GeneratedField::Verdict),
@@ -1750,6 +1768,8 @@ impl<'de> serde::Deserialize<'de> for Call {
                 let mut ended_at__ = None;
                 let mut final_status__ = None;
                 let mut reason__ = None;
+                let mut blame__ = None;
+                let mut failure__ = None;
                 let mut cause__ = None;
                 let mut remedy__ = None;
                 let mut verdict__ = None;
@@ -1887,6 +1907,18 @@ impl<'de> serde::Deserialize<'de> for Call {
                                 return Err(serde::de::Error::duplicate_field("reason"));
                             }
                             reason__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Blame => {
+                            if blame__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("blame"));
+                            }
+                            blame__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Failure => {
+                            if failure__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("failure"));
+                            }
+                            failure__ = Some(map_.next_value()?);
                         }
                         GeneratedField::Cause => {
                             if cause__.is_some() {
@@ -2208,6 +2240,8 @@ impl<'de> serde::Deserialize<'de> for Call {
                     ended_at: ended_at__.unwrap_or_default(),
                     final_status: final_status__.unwrap_or_default(),
                     reason: reason__.unwrap_or_default(),
+                    blame: blame__.unwrap_or_default(),
+                    failure: failure__.unwrap_or_default(),
                     cause: cause__.unwrap_or_default(),
                     remedy: remedy__.unwrap_or_default(),
                     verdict: verdict__.unwrap_or_default(),
@@ -3147,6 +3181,18 @@ impl serde::Serialize for CallStats {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.CallStats", len)?;
         if true {
             #[allow(clippy::needless_borrow)]
@@ -3204,6 +3250,26 @@ impl serde::Serialize for CallStats {
             #[allow(clippy::needless_borrows_for_generic_args)]
             struct_ser.serialize_field("ignored_interruptions", ToString::to_string(&self.ignored_interruptions).as_str())?;
         }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("caller_failures", ToString::to_string(&self.caller_failures).as_str())?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("carrier_failures", ToString::to_string(&self.carrier_failures).as_str())?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("application_failures", ToString::to_string(&self.application_failures).as_str())?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("node_failures", ToString::to_string(&self.node_failures).as_str())?;
+        }
         struct_ser.end()
     }
 }
@@ -3240,6 +3306,14 @@ impl<'de> serde::Deserialize<'de> for CallStats {
             "agentTalkShare",
             "ignored_interruptions",
             "ignoredInterruptions",
+            "caller_failures",
+            "callerFailures",
+            "carrier_failures",
+            "carrierFailures",
+            "application_failures",
+            "applicationFailures",
+            "node_failures",
+            "nodeFailures",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -3260,6 +3334,10 @@ impl<'de> serde::Deserialize<'de> for CallStats {
             LongestWaitSeconds,
             AgentTalkShare,
             IgnoredInterruptions,
+            CallerFailures,
+            CarrierFailures,
+            ApplicationFailures,
+            NodeFailures,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -3298,6 +3376,10 @@ impl<'de> serde::Deserialize<'de> for CallStats {
                             "longestWaitSeconds" | "longest_wait_seconds" => Ok(GeneratedField::LongestWaitSeconds),
                             "agentTalkShare" | "agent_talk_share" => Ok(GeneratedField::AgentTalkShare),
                             "ignoredInterruptions" | "ignored_interruptions" => Ok(GeneratedField::IgnoredInterruptions),
+                            "callerFailures" | "caller_failures" => Ok(GeneratedField::CallerFailures),
+                            "carrierFailures" | "carrier_failures" => Ok(GeneratedField::CarrierFailures),
+                            "applicationFailures" | "application_failures" => Ok(GeneratedField::ApplicationFailures),
+                            "nodeFailures" | "node_failures" => Ok(GeneratedField::NodeFailures),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -3333,6 +3415,10 @@ impl<'de> serde::Deserialize<'de> for CallStats {
                 let mut longest_wait_seconds__ = None;
                 let mut agent_talk_share__ = None;
                 let mut ignored_interruptions__ = None;
+                let mut caller_failures__ = None;
+                let mut carrier_failures__ = None;
+                let mut application_failures__ = None;
+                let mut node_failures__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Attempts => {
@@ -3463,6 +3549,38 @@ impl<'de> serde::Deserialize<'de> for CallStats {
                                 Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
                             ;
                         }
+                        GeneratedField::CallerFailures => {
+                            if caller_failures__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("callerFailures"));
+                            }
+                            caller_failures__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::CarrierFailures => {
+                            if carrier_failures__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("carrierFailures"));
+                            }
+                            carrier_failures__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::ApplicationFailures => {
+                            if application_failures__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("applicationFailures"));
+                            }
+                            application_failures__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::NodeFailures => {
+                            if node_failures__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("nodeFailures"));
+                            }
+                            node_failures__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -3485,6 +3603,10 @@ impl<'de> serde::Deserialize<'de> for CallStats {
                     longest_wait_seconds: longest_wait_seconds__,
                     agent_talk_share: agent_talk_share__,
                     ignored_interruptions: ignored_interruptions__.unwrap_or_default(),
+                    caller_failures: caller_failures__.unwrap_or_default(),
+                    carrier_failures: carrier_failures__.unwrap_or_default(),
+                    application_failures: application_failures__.unwrap_or_default(),
+                    node_failures: node_failures__.unwrap_or_default(),
                 })
             }
         }
@@ -3514,6 +3636,9 @@ impl serde::Serialize for CallStatsGroup {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.CallStatsGroup", len)?;
         if true {
             struct_ser.serialize_field("key", &self.key)?;
@@ -3527,6 +3652,9 @@ impl serde::Serialize for CallStatsGroup {
         }
         if true {
             struct_ser.serialize_field("project", &self.project)?;
+        }
+        if true {
+            struct_ser.serialize_field("application", &self.application)?;
         }
         struct_ser.end()
     }
@@ -3543,6 +3671,7 @@ impl<'de> serde::Deserialize<'de> for CallStatsGroup {
             "stats",
             "steps",
             "project",
+            "application",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -3552,6 +3681,7 @@ impl<'de> serde::Deserialize<'de> for CallStatsGroup {
             Stats,
             Steps,
             Project,
+            Application,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -3579,6 +3709,7 @@ impl<'de> serde::Deserialize<'de> for CallStatsGroup {
                             "stats" => Ok(GeneratedField::Stats),
                             "steps" => Ok(GeneratedField::Steps),
                             "project" => Ok(GeneratedField::Project),
+                            "application" => Ok(GeneratedField::Application),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -3603,6 +3734,7 @@ impl<'de> serde::Deserialize<'de> for CallStatsGroup {
                 let mut stats__ = None;
                 let mut steps__ = None;
                 let mut project__ = None;
+                let mut application__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Key => {
@@ -3635,6 +3767,12 @@ impl<'de> serde::Deserialize<'de> for CallStatsGroup {
                             }
                             project__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Application => {
+                            if application__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("application"));
+                            }
+                            application__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -3646,6 +3784,7 @@ impl<'de> serde::Deserialize<'de> for CallStatsGroup {
                     stats: stats__,
                     steps: steps__.unwrap_or_default(),
                     project: project__.unwrap_or_default(),
+                    application: application__.unwrap_or_default(),
                 })
             }
         }
@@ -11863,6 +12002,12 @@ impl serde::Serialize for ExplainResponse {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ExplainResponse", len)?;
         if true {
             struct_ser.serialize_field("verdict", &self.verdict)?;
@@ -11904,6 +12049,12 @@ impl serde::Serialize for ExplainResponse {
         }
         if true {
             struct_ser.serialize_field("reason", &self.reason)?;
+        }
+        if true {
+            struct_ser.serialize_field("blame", &self.blame)?;
+        }
+        if true {
+            struct_ser.serialize_field("failure", &self.failure)?;
         }
         if true {
             struct_ser.serialize_field("call_id", &self.call_id)?;
@@ -11950,6 +12101,8 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
             "candidates_left_out",
             "candidatesLeftOut",
             "reason",
+            "blame",
+            "failure",
             "call_id",
             "callId",
             "notices",
@@ -11977,6 +12130,8 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
             Revision,
             CandidatesLeftOut,
             Reason,
+            Blame,
+            Failure,
             CallId,
             Notices,
             Now,
@@ -12019,6 +12174,8 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                             "revision" => Ok(GeneratedField::Revision),
                             "candidatesLeftOut" | "candidates_left_out" => Ok(GeneratedField::CandidatesLeftOut),
                             "reason" => Ok(GeneratedField::Reason),
+                            "blame" => Ok(GeneratedField::Blame),
+                            "failure" => Ok(GeneratedField::Failure),
                             "callId" | "call_id" => Ok(GeneratedField::CallId),
                             "notices" => Ok(GeneratedField::Notices),
                             "now" => Ok(GeneratedField::Now),
@@ -12058,6 +12215,8 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                 let mut revision__ = None;
                 let mut candidates_left_out__ = None;
                 let mut reason__ = None;
+                let mut blame__ = None;
+                let mut failure__ = None;
                 let mut call_id__ = None;
                 let mut notices__ = None;
                 let mut now__ = None;
@@ -12153,6 +12312,18 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                             }
                             reason__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Blame => {
+                            if blame__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("blame"));
+                            }
+                            blame__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Failure => {
+                            if failure__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("failure"));
+                            }
+                            failure__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::CallId => {
                             if call_id__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("callId"));
@@ -12214,6 +12385,8 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                     revision: revision__.unwrap_or_default(),
                     candidates_left_out: candidates_left_out__.unwrap_or_default(),
                     reason: reason__.unwrap_or_default(),
+                    blame: blame__.unwrap_or_default(),
+                    failure: failure__.unwrap_or_default(),
                     call_id: call_id__.unwrap_or_default(),
                     notices: notices__.unwrap_or_default(),
                     now: now__,
