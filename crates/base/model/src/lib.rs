@@ -43,6 +43,7 @@ mod route;
 mod route_set;
 mod rule;
 mod rule_attributes;
+mod rule_destination;
 mod secret;
 mod signing_key;
 mod socket_url;
@@ -124,6 +125,7 @@ pub use rule::{
     AgentSplitTarget, DispatchRule, DispatchRuleSpec, RoomOptions, RuleKind, RuleScope,
 };
 pub use rule_attributes::{RuleAttributes, SealedUrls};
+pub use rule_destination::{DestinationKind, RuleDestination};
 pub use secret::{Pin, PinInput, PinTag, Sealed, SealedPin};
 pub use signing_key::SigningKey;
 pub use socket_url::{InvalidSocketUrl, SocketUrl};

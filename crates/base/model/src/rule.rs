@@ -61,6 +61,21 @@ pub struct DispatchRuleSpec {
 }
 
 impl DispatchRuleSpec {
+    /// Among equally specific rules, the one with the highest priority wins; 0 by default.
+    #[must_use]
+    pub fn priority(&self) -> u16 {
+        self.options.as_ref().map_or(0, |options| options.priority)
+    }
+
+    /// The URL of the routing callback, as the attributes show it.
+    #[must_use]
+    pub fn callback_url(&self) -> Option<&str> {
+        self.attributes
+            .get("tandem.route.url")
+            .map(|url| &**url)
+            .filter(|url| !url.is_empty())
+    }
+
     /// Whether each call requests an agent: a fixed one, or one of several.
     #[must_use]
     pub fn names_agent(&self) -> bool {
@@ -110,6 +125,21 @@ pub enum RuleKind {
     },
 }
 
+impl RuleKind {
+    /// Whether different callers meet in one room.
+    #[must_use]
+    pub fn is_shared(&self) -> bool {
+        matches!(
+            self,
+            Self::Direct { .. }
+                | Self::Callee {
+                    randomize: false,
+                    ..
+                }
+        )
+    }
+}
+
 /// The calls that a rule matches; an empty list matches all.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct RuleScope {
@@ -142,6 +172,37 @@ pub struct AgentSplitTarget {
 }
 
 impl RoomOptions {
+    /// The names of the agents that every call gets.
+    #[must_use]
+    pub fn agent_names(&self) -> Vec<String> {
+        self.config
+            .iter()
+            .flat_map(|config| &config.agents)
+            .map(|agent| agent.agent_name.to_string())
+            .collect()
+    }
+
+    /// Gives every call these agents, and no others. An agent that stays keeps its metadata and its other settings, and so
+    /// does one that replaces the only agent.
+    pub fn set_agents(&mut self, names: &[String]) {
+        self.agent_split = Box::default();
+        if names.is_empty() && self.config.is_none() {
+            return;
+        }
+        let agents = &mut self.config.get_or_insert_default().agents;
+        let former = std::mem::take(agents);
+        let is_replacement = former.len() == 1 && names.len() == 1;
+        agents.extend(names.iter().map(|name| {
+            let kept = former
+                .iter()
+                .find(|agent| is_replacement || *agent.agent_name == **name);
+            AgentDispatch {
+                agent_name: name.as_str().into(),
+                ..kept.cloned().unwrap_or_default()
+            }
+        }));
+    }
+
     /// The agent of [`Self::agent_split`] for a random number. `None` without a split.
     #[must_use]
     pub fn choose_agent(&self, random: u64) -> Option<&AgentDispatch> {
