@@ -2,6 +2,7 @@ use crate::weights::choose_by_weight;
 use crate::{
     AgentDispatch, DispatchRuleId, MediaConfig, MediaEncryption, PhoneNumber, Residency,
     RoomConfig, RoomName, RuleAttributes, RuleDirection, RuleOptions, SealedPin, Stamps, TrunkId,
+    VoicePolicy,
 };
 
 /// Selects the room that a call enters.
@@ -85,6 +86,38 @@ impl DispatchRuleSpec {
             .as_ref()
             .is_some_and(|config| !config.agents.is_empty());
         has_fixed || self.chooses_agent()
+    }
+
+    /// Names all that serves the rule's calls, for metrics and findings: the hosts of its voice URL, bot and routing
+    /// callback, and its agents. Paths are left out, because they may contain tokens. `None` if the rule has none of these.
+    #[must_use]
+    pub fn application_name(&self) -> Option<String> {
+        let routing = self.attributes.routing_policy();
+        let voice = self
+            .attributes
+            .voice_policy()
+            .and_then(VoicePolicy::application_name);
+        let bot = self
+            .attributes
+            .stream()
+            .map(|stream| stream.url.handshake().authority());
+        let callback = routing.and_then(|routing| Some(routing.url.as_ref()?.authority()));
+        let agents = self
+            .room
+            .config
+            .iter()
+            .flat_map(|config| &config.agents)
+            .chain(self.room.agent_split.iter().map(|target| &target.agent))
+            .map(|agent| &*agent.agent_name)
+            .filter(|name| !name.is_empty());
+        let mut names: Vec<&str> = voice
+            .into_iter()
+            .chain(bot)
+            .chain(callback)
+            .chain(agents)
+            .collect();
+        names.dedup();
+        (!names.is_empty()).then(|| names.join(", "))
     }
 
     /// Whether each call gets one of several agents.

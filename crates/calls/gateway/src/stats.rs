@@ -1,7 +1,8 @@
-//! Feeds the metrics by trunk and by agent.
+//! Feeds the metrics by trunk, by agent and by application.
 
 use tandem_call_log::{CallRecord, Direction};
-use tandem_telemetry::instruments::{AgentSeries, TrunkSeries};
+use tandem_model::DispatchRuleId;
+use tandem_telemetry::instruments::{self, AgentSeries, TrunkSeries};
 
 /// Counts an ended call for its agent and its trunk, if it has them. The statistics come from the complete record, so that metrics and
 /// records agree.
@@ -24,6 +25,19 @@ pub(crate) fn count_attempt(record: &CallRecord) {
     if let Some(mos) = record.mos() {
         series.record_mos(mos);
     }
+}
+
+/// Counts an ended call for the application of its rule or request, or else for the agent that has joined it.
+pub(crate) fn count_application(record: &CallRecord, application: Option<&str>) {
+    let Some(application) = application.or(record.details.agent.as_deref()) else {
+        return;
+    };
+    let rule = record
+        .verdict
+        .as_ref()
+        .and_then(|verdict| verdict.rule.as_ref())
+        .map_or("", DispatchRuleId::as_str);
+    instruments::application_call(rule, crate::record::texts::cut(application), record.blame());
 }
 
 fn series_of(record: &CallRecord) -> Option<&'static TrunkSeries> {

@@ -5,11 +5,10 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use tandem_call_log::{CallRecord, PeerKind};
-use tandem_model::{Conversation, CountryCode, DispatchRuleId, ProjectId, ReasonCode, TrunkId};
+use tandem_model::{
+    Blame, Conversation, CountryCode, DispatchRuleId, ProjectId, ReasonCode, TrunkId,
+};
 use tandem_wire::internal as wire;
-
-/// Final statuses that come from a person and not from the network: absent, busy, gave up, or declined (ITU-T E.425).
-const STATUSES_OF_PEOPLE: [u16; 5] = [480, 486, 487, 600, 603];
 
 /// A way to group calls.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -153,10 +152,26 @@ enum Sum {
     AgentTalkMillis,
     IgnoredInterruptions,
     BilledMinutes,
+    CallerFailures,
+    CarrierFailures,
+    ApplicationFailures,
+    NodeFailures,
+}
+
+impl Sum {
+    fn for_failures(blame: Blame) -> Option<Self> {
+        match blame {
+            Blame::Nobody => None,
+            Blame::Caller => Some(Self::CallerFailures),
+            Blame::Carrier => Some(Self::CarrierFailures),
+            Blame::Application => Some(Self::ApplicationFailures),
+            Blame::Node => Some(Self::NodeFailures),
+        }
+    }
 }
 
 /// The names of the columns, in the order of [`Sum`]. Nodes exchange the sums in this order, so add new ones at the end.
-pub(crate) const SUM_COLUMNS: [&str; 21] = [
+pub(crate) const SUM_COLUMNS: [&str; 25] = [
     "attempts",
     "answered",
     "effective",
@@ -178,6 +193,10 @@ pub(crate) const SUM_COLUMNS: [&str; 21] = [
     "agent_talk_ms",
     "ignored_interruptions",
     "billed_minutes",
+    "caller_failures",
+    "carrier_failures",
+    "application_failures",
+    "node_failures",
 ];
 
 /// The sums over some ended calls. They are integers, so that a replaced record can be taken out exactly.
@@ -188,17 +207,10 @@ impl Sums {
     pub(crate) fn of(record: &CallRecord) -> Self {
         let mut sums = Self::default();
         let is_answered = record.times.answered.is_some();
-        let is_personal = record
-            .final_status
-            .is_some_and(|status| STATUSES_OF_PEOPLE.contains(&status));
         sums.set(Sum::Attempts, 1);
         sums.set(Sum::Answered, is_answered.into());
-        let has_agent_failed = record.has_agent_failed();
-        sums.set(
-            Sum::Effective,
-            (is_answered || (is_personal && !has_agent_failed)).into(),
-        );
-        sums.set(Sum::AgentFailures, has_agent_failed.into());
+        sums.set_blame(record.blame(), is_answered);
+        sums.set(Sum::AgentFailures, record.has_agent_failed().into());
         let duration = record.times.duration().unwrap_or_default();
         sums.set(Sum::DurationMillis, duration.as_millis());
         sums.set(Sum::BilledMinutes, duration.as_millis().div_ceil(60_000));
@@ -222,6 +234,27 @@ impl Sums {
             sums.set_conversation(conversation);
         }
         sums
+    }
+
+    fn set_blame(&mut self, blame: Blame, is_answered: bool) {
+        let is_effective = match blame {
+            Blame::Nobody => true,
+            // Menus and bots are answered before they can fail, so the answer proves nothing.
+            Blame::Application => false,
+            Blame::Caller | Blame::Carrier | Blame::Node => is_answered,
+        };
+        self.set(Sum::Effective, is_effective.into());
+        if let Some(failures) = Sum::for_failures(blame) {
+            self.set(failures, 1);
+        }
+    }
+
+    /// The sums as a dimension counts them. A trunk has delivered its call even if the application then fails.
+    pub(crate) fn counted_in(mut self, dimension: Dimension) -> Self {
+        if dimension == Dimension::Trunk {
+            self.0[Sum::Effective as usize] += self.0[Sum::ApplicationFailures as usize];
+        }
+        self
     }
 
     fn set_conversation(&mut self, conversation: &Conversation) {
@@ -297,6 +330,12 @@ impl Sums {
     #[must_use]
     pub fn ner(&self) -> Option<f64> {
         self.mean(Sum::Effective, Sum::Attempts)
+    }
+
+    /// The number of calls that this party has made fail, answered or not.
+    #[must_use]
+    pub fn failures(&self, blame: Blame) -> u64 {
+        Sum::for_failures(blame).map_or(0, |sum| self.get(sum))
     }
 
     /// The sum of the durations.

@@ -67,6 +67,15 @@ impl Grouping {
             Self::Dimension(_) => None,
         }
     }
+
+    /// The present application of a group's rule. `None` for other groups.
+    pub(super) fn application(self, catalog: &Catalog, key: &str) -> Option<String> {
+        if self != Self::Dimension(Dimension::Rule) {
+            return None;
+        }
+        let rule = catalog.dispatch_rule(&DispatchRuleId::try_new(key).ok()?)?;
+        rule.spec.application_name()
+    }
 }
 
 /// `None` if the catalog has no trunk with this id.

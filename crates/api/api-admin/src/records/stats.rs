@@ -14,7 +14,7 @@ use tandem_api_base::{ApiError, Handles, Outcome};
 use tandem_call_store::{CallStore, ClusterStats, Dimension, Period, RecordPeers, Stats};
 use tandem_catalog::Catalog;
 use tandem_control_plane::ControlPlane;
-use tandem_model::{ProjectId, ProjectScope};
+use tandem_model::{Blame, ProjectId, ProjectScope};
 use tandem_outbox::Outboxes;
 use tandem_wire::admin as wire;
 use tandem_wire::internal::{StatsRequest, StatsRow};
@@ -143,9 +143,9 @@ impl StatsService {
             let mut group = group(&id.key, &rows, period);
             if let Some(project) = id.project {
                 group.project = project.to_string();
-                group.name = by
-                    .name(&self.plane.catalog_of(project), &id.key)
-                    .unwrap_or_default();
+                let catalog = self.plane.catalog_of(project);
+                group.name = by.name(&catalog, &id.key).unwrap_or_default();
+                group.application = by.application(&catalog, &id.key).unwrap_or_default();
             }
             groups.push(group);
         }
@@ -210,6 +210,7 @@ fn group(key: &str, rows: &[&StatsRow], period: Period) -> wire::CallStatsGroup 
         key: key.to_owned(),
         name: String::new(),
         project: String::new(),
+        application: String::new(),
         stats: Some(stats_to_wire(&whole)),
         steps: steps.collect(),
     }
@@ -245,6 +246,10 @@ fn stats_to_wire(stats: &Stats) -> wire::CallStats {
         mos: sums.mos(),
         packet_loss: sums.packet_loss(),
         first_word_seconds: sums.first_word_seconds(),
+        caller_failures: sums.failures(Blame::Caller),
+        carrier_failures: sums.failures(Blame::Carrier),
+        application_failures: sums.failures(Blame::Application),
+        node_failures: sums.failures(Blame::Node),
         agent_failures: sums.agent_failures(),
         reply_seconds: sums.reply_seconds(),
         longest_wait_seconds: sums.longest_wait_seconds(),

@@ -54,6 +54,15 @@ pub enum StatusEvent {
 }
 
 impl VoicePolicy {
+    /// The host and port of the URL, or `TwiML` for a document in its place.
+    #[must_use]
+    pub fn application_name(&self) -> Option<&str> {
+        match &self.url {
+            Some(url) => Some(url.endpoint().authority()),
+            None => self.twiml.is_some().then_some("TwiML"),
+        }
+    }
+
     /// Reads the attributes of a rule or a request. `None` if they set no policy. Empty values count as absent.
     ///
     /// # Errors

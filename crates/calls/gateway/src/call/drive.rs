@@ -36,7 +36,7 @@ use crate::command::ReferOutcome;
 use crate::forwarders::media_cookie;
 use crate::record;
 use crate::services::Services;
-use crate::stats::count_attempt;
+use crate::stats::{count_application, count_attempt};
 
 impl LiveCall {
     /// Passes an input to the state machine, and carries out the outputs.
@@ -516,10 +516,12 @@ impl LiveCall {
         let now = self.details.note_end();
         let calls = cx.services.plane.calls();
         let voice_policy = self.profile().voice_policy();
+        let application = self.profile().application_name();
         let complete = |entry: &mut CallRecord| {
             record::ended(entry, self.final_status, reason, report.as_ref());
             self.details.finish(entry, report.as_ref());
             count_attempt(entry);
+            count_application(entry, application.as_deref());
             if let Some(policy) = &voice_policy {
                 let callbacks = &cx.services.callbacks;
                 self.status_callbacks

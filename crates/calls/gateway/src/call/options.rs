@@ -148,6 +148,14 @@ impl<'a> CallProfile<'a> {
         }
     }
 
+    /// The name of the call's application in metrics.
+    pub(super) fn application_name(&self) -> Option<String> {
+        match self.side {
+            Side::Inbound(inbound) => inbound.rule.spec.application_name(),
+            Side::Outbound(_) => self.voice_policy()?.application_name().map(str::to_owned),
+        }
+    }
+
     pub(super) fn machine_policy(&self) -> Option<MachinePolicy> {
         match self.side {
             Side::Inbound(_) => None,

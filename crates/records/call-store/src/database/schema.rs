@@ -11,6 +11,7 @@ const SQLITE: &[&str] = &[
     include_str!("../../migrations/sqlite/4.sql"),
     include_str!("../../migrations/sqlite/5.sql"),
     include_str!("../../migrations/sqlite/6.sql"),
+    include_str!("../../migrations/sqlite/7.sql"),
 ];
 const POSTGRES: &[&str] = &[
     include_str!("../../migrations/postgres/1.sql"),
@@ -20,6 +21,7 @@ const POSTGRES: &[&str] = &[
     include_str!("../../migrations/postgres/5.sql"),
     include_str!("../../migrations/postgres/6.sql"),
     include_str!("../../migrations/postgres/7.sql"),
+    include_str!("../../migrations/postgres/8.sql"),
 ];
 
 /// The key of the advisory lock under which nodes migrate one at a time: "tandem" in ASCII.

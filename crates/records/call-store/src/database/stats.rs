@@ -76,7 +76,7 @@ impl StatsChanges {
                 totals
                     .entry((group, call.origin, minute))
                     .or_default()
-                    .add(sums.values());
+                    .add(sums.counted_in(dimension).values());
             }
         }
         for ((group, origin, minute), sums) in totals {

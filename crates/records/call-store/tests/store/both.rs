@@ -9,8 +9,8 @@ use tandem_call_log::{
 };
 use tandem_call_store::{CallName, RecordingIndex, RecordingSearch, Scope, Search, Table};
 use tandem_model::{
-    CountryCode, PartyNumbers, PhoneNumber, PinInput, PinTag, ProjectId, ProjectScope, ReasonCode,
-    Region, Residency, RoomName,
+    Blame, CountryCode, PartyNumbers, PhoneNumber, PinInput, PinTag, ProjectId, ProjectScope,
+    ReasonCode, Region, Residency, RoomName,
 };
 use tandem_sip_proto::{Flow, Transport};
 use tandem_sip_trace::{MediaFact, TraceEvent};
@@ -44,6 +44,7 @@ with_both_databases!(
     filters,
     pages_across_blocks,
     stats_of_a_trunk,
+    failed_application_spares_its_trunk,
     calls_and_stats_of_all_projects,
     abandoned_call_gets_an_estimated_end,
     outline_gives_way_to_the_open_call,
@@ -375,6 +376,33 @@ async fn pages_across_blocks(node: Node) {
     assert!(listed.iter().map(number_of).eq((0..9_500).rev()));
 }
 
+async fn failed_application_spares_its_trunk(node: Node) {
+    node.end(&CallRecord {
+        reason: Some(ReasonCode::VoiceUrlFailed),
+        ..failed(1, 480)
+    });
+    node.end(&CallRecord {
+        reason: Some(ReasonCode::StreamLost),
+        ..call(2)
+    });
+    node.end(&CallRecord {
+        notices: vec![ReasonCode::RouteUnreachable],
+        ..call(3)
+    });
+    // A worker has come late.
+    node.end(&CallRecord {
+        notices: vec![ReasonCode::NoAgentWorker],
+        ..call(4)
+    });
+
+    for (dimension, key, ner) in [("all", "", 0.25), ("trunk", trunk(1).as_str(), 1.0)] {
+        let stats = node.stats(dimension, key).await;
+        assert_eq!(stats.sums().ner(), Some(ner), "{dimension}");
+        assert_eq!(stats.sums().failures(Blame::Application), 3);
+        assert_eq!(stats.sums().failures(Blame::Carrier), 0);
+    }
+}
+
 async fn stats_of_a_trunk(node: Node) {
     let answered = [full_record(), call(2)];
     for record in &answered {
@@ -385,8 +413,11 @@ async fn stats_of_a_trunk(node: Node) {
             .end(&record.id, record.times.ended.unwrap(), |_| {});
     }
     node.end(&failed(3, 486));
-    node.calls
-        .refuse(failed(4, 503), call(4).times.started, |_| {});
+    let overloaded = CallRecord {
+        reason: Some(ReasonCode::Overloaded),
+        ..failed(4, 503)
+    };
+    node.calls.refuse(overloaded, call(4).times.started, |_| {});
     let stranger = CallRecord {
         verdict: None,
         ..failed(5, 404)
