@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use tandem_call_log::CallRecord;
-use tandem_model::{ReasonCode, Residency};
+use tandem_model::Residency;
 use tandem_sip_trace::{Capture, Captured};
 use tandem_telemetry::instruments;
 use tandem_wire::internal as wire;
@@ -117,7 +117,7 @@ impl Waiting {
         DueTrace {
             trace: wire::StoredTrace {
                 call: Some(codec::record::key(&self.record)),
-                has_failed: has_failed(&self.record),
+                has_failed: self.record.failure().is_some(),
                 compressed: longer.map_or(self.compressed, codec::trace::compress),
             },
             residency: self.record.details.residency,
@@ -128,24 +128,4 @@ impl Waiting {
 /// Includes those that were left out, because a trace at its limit does not grow.
 fn count_entries(trace: &Captured) -> usize {
     trace.entries.len() + trace.left_out as usize
-}
-
-/// Whether the call ended otherwise than by the wish of a party or an application.
-fn has_failed(record: &CallRecord) -> bool {
-    use ReasonCode::{
-        AnsweredElsewhere, CalleeHangup, CallerHangup, Cancelled, OtherPartyHangup, Removed,
-        Replaced, RoomDeleted, Transferred,
-    };
-    let normal = [
-        AnsweredElsewhere,
-        CalleeHangup,
-        CallerHangup,
-        Cancelled,
-        OtherPartyHangup,
-        Removed,
-        Replaced,
-        RoomDeleted,
-        Transferred,
-    ];
-    !record.reason.is_some_and(|reason| normal.contains(&reason))
 }
