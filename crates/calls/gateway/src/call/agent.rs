@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use tandem_call::{ConversationMeter, Input};
 use tandem_call_log::{CallEvent, CallRecord};
-use tandem_model::{AnsweredBy, CallId, ReasonCode, SpeechEvent};
+use tandem_model::{AnsweredBy, CallId, ReasonCode, Speaker, SpeechEvent};
 use tandem_telemetry::instruments::AgentSeries;
 
 use super::details::since_answer;
@@ -24,6 +24,8 @@ pub(super) struct AgentMonitor {
     entered_at: Option<Instant>,
     /// Whether the peer has had somebody to talk to, or a script.
     is_attended: bool,
+    /// Whether the agent has failed during the conversation, and nobody has taken its place.
+    is_agent_lost: bool,
     /// `None` until somebody speaks.
     conversation: Option<Box<Measured>>,
 }
@@ -40,9 +42,16 @@ impl AgentMonitor {
             input,
             Input::Heard | Input::Entered { heard: true } | Input::AnswerRequested
         );
+        self.is_agent_lost &= !matches!(input, Input::Heard | Input::Entered { heard: true });
         if matches!(input, Input::Entered { .. }) {
             self.entered_at.get_or_insert(now);
         }
+    }
+
+    /// Records a fault that the call's room reports.
+    pub(super) fn handle_fault(&mut self, reason: ReasonCode, call: &CallId, services: &Services) {
+        self.is_agent_lost |= self.is_attended && reason == ReasonCode::AgentFailed;
+        services.notice(call, reason);
     }
 
     /// Adds an event to the record of an answered call. Returns whether the call should be saved.
@@ -53,6 +62,9 @@ impl AgentMonitor {
         node: LocalNode<'_>,
         now: Instant,
     ) -> bool {
+        if matches!(event, SpeechEvent::Began { speaker, .. } if speaker != Speaker::Peer) {
+            self.is_agent_lost = false;
+        }
         node.services.plane.calls().update(call.id, |record| {
             let Some(age) = since_answer(record, tandem_telemetry::now()) else {
                 return;
@@ -120,6 +132,9 @@ impl AgentMonitor {
 
     /// Ends the conversation in the call's present room, as at a move or at the call's end.
     pub(super) fn finish(&mut self, call: &CallId, services: &Services, now: Instant) {
+        if std::mem::take(&mut self.is_agent_lost) {
+            services.notice(call, ReasonCode::AgentUnavailable);
+        }
         if let Some(mut measured) = self.conversation.take() {
             services.plane.calls().update(call, |record| {
                 measured

@@ -19,7 +19,7 @@ pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext
         RoomEvent::OtherParty(state) => return follow_other_party(call, state, cx),
         RoomEvent::Speech(event) => return call.handle_speech(event, cx),
         RoomEvent::Recorded => return announce_recording(call, cx),
-        RoomEvent::Fault(reason) => return cx.services.notice(&call.id, reason),
+        RoomEvent::Fault(reason) => return call.agent.handle_fault(reason, &call.id, cx.services),
         RoomEvent::Entered { heard } => {
             call.entered(None);
             cx.ringing.entered(call.slot);
