@@ -252,9 +252,9 @@ fn stats_rows_count_each_call_once() {
     assert_eq!(
         Ran::with("stats --by trunk -o csv", &[stats()]).lines(),
         [
-            "key,name,since,until,attempts,answered,asr,ner,acd_seconds,pdd_seconds,minutes,peak_calls,mos,packet_loss,first_word_seconds,agent_failures,reply_seconds,longest_wait_seconds,agent_talk_share,ignored_interruptions",
-            "ST_1,carrier,2026-03-01T00:00:00Z,2026-03-02T00:00:00Z,1200,900,0.7500,0.9800,124.200,1.234,1863.000,14,4.38,0.0010,0.820,0,,,,0",
-            "ST_2,,2026-03-01T00:00:00Z,2026-03-02T00:00:00Z,50,0,0.0000,0.0000,,,0.000,0,,,,0,,,,0",
+            "key,name,since,until,attempts,answered,asr,ner,acd_seconds,pdd_seconds,minutes,peak_calls,mos,packet_loss,first_word_seconds,agent_failures,reply_seconds,longest_wait_seconds,agent_talk_share,ignored_interruptions,caller_failures,carrier_failures,application_failures,node_failures",
+            "ST_1,carrier,2026-03-01T00:00:00Z,2026-03-02T00:00:00Z,1200,900,0.7500,0.9800,124.200,1.234,1863.000,14,4.38,0.0010,0.820,0,,,,0,0,0,0,0",
+            "ST_2,,2026-03-01T00:00:00Z,2026-03-02T00:00:00Z,50,0,0.0000,0.0000,,,0.000,0,,,,0,,,,0,0,0,0,0",
         ]
     );
 

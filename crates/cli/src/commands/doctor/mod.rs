@@ -1,6 +1,7 @@
 //! `tandem status` shows the problems that a cluster knows of. `tandem doctor` also tries one node from this machine: its
 //! name, its ports, and a call.
 
+mod applications;
 mod dns;
 mod phone;
 mod ports;

@@ -5,9 +5,10 @@ use std::collections::BTreeSet;
 use chrono::TimeDelta;
 use tandem_wire::admin::{
     ClusterMember, ClusterStatusRequest, ClusterStatusResponse, DiagnoseRequest, DiagnoseResponse,
-    FloatingIp, ListTrunkHealthRequest, TrunkHealth,
+    FloatingIp, GetCallStatsResponse, ListTrunkHealthRequest, TrunkHealth,
 };
 
+use super::applications;
 use super::report::Check;
 use crate::client::methods;
 use crate::output::table::plain;
@@ -24,6 +25,8 @@ pub(super) struct State {
     node: DiagnoseResponse,
     cluster: ClusterStatusResponse,
     trunks: Vec<TrunkHealth>,
+    /// The statistics of the latest calls, by rule.
+    recent_calls: GetCallStatsResponse,
     /// The least difference between the clocks of the node and of this machine.
     skew: TimeDelta,
 }
@@ -37,6 +40,11 @@ impl State {
             skew: (time - age::now()).max(before - time),
             node: (*node).clone(),
             cluster: (*client.call(&methods::CLUSTER_STATUS, &ClusterStatusRequest {})?).clone(),
+            recent_calls: (*client.call(
+                &methods::GET_CALL_STATS,
+                &applications::request(time, node.all_projects),
+            )?)
+            .clone(),
             trunks: client
                 .call(
                     &methods::LIST_TRUNK_HEALTH,
@@ -84,6 +92,7 @@ impl State {
             self.findings("keys", "no problem that this role may see"),
             self.findings("trunks", "each inbound trunk has addresses or a password"),
             Check::each("carriers", carriers, "no outbound trunk is failing"),
+            applications::checks(&self.recent_calls),
             self.findings("rules", "their agents, accounts and sounds are there"),
         ]
         .concat()

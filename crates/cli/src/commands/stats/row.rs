@@ -37,6 +37,12 @@ pub(super) const CSV_COLUMNS: &[CsvColumn<Row>] = &[
     ("ignored_interruptions", |row| {
         row.ignored_interruptions.to_string()
     }),
+    ("caller_failures", |row| row.caller_failures.to_string()),
+    ("carrier_failures", |row| row.carrier_failures.to_string()),
+    ("application_failures", |row| {
+        row.application_failures.to_string()
+    }),
+    ("node_failures", |row| row.node_failures.to_string()),
 ];
 
 /// The last column of an export of all projects.
@@ -51,6 +57,8 @@ pub(super) struct Row {
     pub(super) name: String,
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(super) project: String,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub(super) application: String,
     pub(super) since: Option<Timestamp>,
     until: Option<Timestamp>,
     pub(super) attempts: u64,
@@ -70,6 +78,10 @@ pub(super) struct Row {
     pub(super) longest_wait_seconds: Option<f64>,
     pub(super) agent_talk_share: Option<f64>,
     pub(super) ignored_interruptions: u64,
+    caller_failures: u64,
+    carrier_failures: u64,
+    pub(super) application_failures: u64,
+    node_failures: u64,
 }
 
 impl Row {
@@ -122,6 +134,7 @@ impl Row {
             key: group.key.clone(),
             name: group.name.clone(),
             project: group.project.clone(),
+            application: group.application.clone(),
             since: None,
             until: None,
             attempts: stats.attempts,
@@ -140,6 +153,10 @@ impl Row {
             longest_wait_seconds: stats.longest_wait_seconds,
             agent_talk_share: stats.agent_talk_share,
             ignored_interruptions: stats.ignored_interruptions,
+            caller_failures: stats.caller_failures,
+            carrier_failures: stats.carrier_failures,
+            application_failures: stats.application_failures,
+            node_failures: stats.node_failures,
         }
     }
 }

@@ -37,6 +37,12 @@ const CONVERSATION: &[Column<Row>] = &[
     ("TALKED OVER", |row| Cell::text(&row.ignored_interruptions)),
 ];
 
+/// Groups by rule have these too.
+const APPLICATION: &[Column<Row>] = &[
+    ("APP FAILED", |row| Cell::text(&row.application_failures)),
+    ("APPLICATION", |row| Cell::text(&row.application)),
+];
+
 const WIDE: &[Column<Row>] = &[
     ("ANSWERED", |row| Cell::text(&row.answered)),
     ("KEY", |row| Cell::text(&row.key)),
@@ -77,6 +83,9 @@ fn columns(request: &GetCallStatsRequest) -> Vec<Column<Row>> {
     columns.extend(STATS);
     if request.by == "agent" {
         columns.extend(CONVERSATION);
+    }
+    if request.by == "rule" {
+        columns.extend(APPLICATION);
     }
     columns
 }
