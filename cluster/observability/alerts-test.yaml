@@ -132,3 +132,18 @@ tests:
           - {labels: '{alertname="TandemTrunkAnswersDrop",trunk="blocked"}', value: 1}
           - {labels: '{alertname="TandemTrunkRingsLate",trunk="slow"}', value: 1}
           - {labels: '{alertname="TandemTrunkPoorAudio",trunk="lossy"}', value: 1}
+  # An application dies after an hour. Its trunk raises no alert, and neither does an application that rarely fails.
+  - interval: 1m
+    input_series:
+      - {series: 'tandem_call_attempts_total{job="tandem",trunk="good",direction="inbound",outcome="answered"}', values: 0+10x60 600x40}
+      - {series: 'tandem_call_attempts_total{job="tandem",trunk="good",direction="inbound",outcome="application-failed"}', values: 0x60 0+10x40}
+      - {series: 'tandem_application_calls_total{job="tandem",rule="menu",application="ivr.test",outcome="served"}', values: 0+10x60 600x40}
+      - {series: 'tandem_application_calls_total{job="tandem",rule="menu",application="ivr.test",outcome="failed"}', values: 0x60 0+10x40}
+      - {series: 'tandem_application_calls_total{job="tandem",rule="bot",application="bot.test",outcome="served"}', values: 0+99x101}
+      - {series: 'tandem_application_calls_total{job="tandem",rule="bot",application="bot.test",outcome="failed"}', values: 0+1x101}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 59m, exp_samples: []}
+      - expr: count by (alertname, rule, application) (ALERTS{alertstate="firing"})
+        eval_time: 90m
+        exp_samples:
+          - {labels: '{alertname="TandemApplicationFails",rule="menu",application="ivr.test"}', value: 1}

@@ -196,14 +196,14 @@ groups:
       - alert: TandemTrunkAnswersDrop
         expr: |
           sum by (job, trunk, direction) (increase(tandem_call_attempts_total{outcome="answered"}[15m]))
-          / (sum by (job, trunk, direction) (increase(tandem_call_attempts_total[15m])) >= 20)
+          / (sum by (job, trunk, direction) (increase(tandem_call_attempts_total{outcome!="application-failed"}[15m])) >= 20)
           < 0.5 * sum by (job, trunk, direction) (increase(tandem_call_attempts_total{outcome="answered"}[1d]))
-          / sum by (job, trunk, direction) (increase(tandem_call_attempts_total[1d]))
+          / sum by (job, trunk, direction) (increase(tandem_call_attempts_total{outcome!="application-failed"}[1d]))
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: The {{ $labels.direction }} calls of trunk {{ $labels.trunk }} are answered half as often as usual (ASR).
-          description: Check the agents for inbound calls. For outbound calls, ask the provider whether your numbers are blocked.
+          description: Check the phones that inbound calls ring. For outbound calls, ask the provider whether your numbers are blocked.
       - alert: TandemTrunkRingsLate
         expr: |
           histogram_quantile(0.9, sum by (job, trunk, direction, le) (rate(tandem_call_pdd_seconds_bucket[15m]))) > 6
@@ -264,6 +264,15 @@ groups:
         annotations:
           summary: The agent {{ $labels.agent }} falls silent or does not come in more than 5 % of its calls.
           description: "`tandem stats --by agent` counts the failures, and `tandem call show ID` has the notices of a call."
+      - alert: TandemApplicationFails
+        expr: |
+          (sum by (job, rule, application) (increase(tandem_application_calls_total{outcome="failed"}[15m])) >= 3)
+          / sum by (job, rule, application) (increase(tandem_application_calls_total[15m])) > 0.05
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: The application {{ $labels.application }}{{ with $labels.rule }} of rule {{ . }}{{ end }} fails in more than 5 % of its calls.
+          description: "`tandem call list` shows the calls, and `tandem call trace ID` the request that has failed."
       - alert: TandemWebhooksDelayed
         expr: tandem_webhook_delay_seconds > 10
         for: 5m
