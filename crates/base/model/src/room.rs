@@ -27,10 +27,14 @@ pub const ANSWERED_BY_ATTRIBUTE: &str = "sip.answeredBy";
 /// `true` while a call's voice and keys are kept from its room.
 pub const SENSITIVE_INPUT_ATTRIBUTE: &str = "sip.sensitiveInput";
 
+/// The W3C trace context of a participant's call, if its gateway exports spans.
+pub const TRACEPARENT_ATTRIBUTE: &str = "sip.traceparent";
+
 /// The attributes that tie a participant to a call or an account, or that its carrier asserts. No request and no
 /// mapping of header fields sets them.
-pub const RESERVED_ATTRIBUTES: [&str; 20] = [
+pub const RESERVED_ATTRIBUTES: [&str; 21] = [
     "sip.callID",
+    TRACEPARENT_ATTRIBUTE,
     SENSITIVE_INPUT_ATTRIBUTE,
     ANSWERED_BY_ATTRIBUTE,
     crate::ACCEPTED_ATTRIBUTE,

@@ -4,15 +4,18 @@
 //! request ─► request at the leader ─► command ─► log.commit, log.apply
 //! request ─► call.offer ─► call.take at the gateway ─► call
 //! call ─► invite, match, room.join ─► room.participant at the room's node, media, bye
+//! call ─► voice.request, status.callback, routing.callback, bot.connect ─► the application's spans
+//! call ─► ring ─► call of each callee
 //! ```
 //!
 //! Without an exporter all spans are disabled: a function here then costs one atomic load, and formats no attribute.
 //! Attributes are ids, codes and counts, because the collector may belong to somebody else. Never add a phone number, an
-//! identity, a room's name or any text of a peer.
+//! identity, a room's name, a URL or any text of a peer.
 
 use std::collections::HashMap;
 use std::fmt;
 
+use http::{HeaderMap, HeaderValue, StatusCode};
 use opentelemetry::Context;
 use opentelemetry::propagation::{Extractor, TextMapPropagator as _};
 use opentelemetry_sdk::propagation::TraceContextPropagator;
@@ -31,7 +34,13 @@ pub(crate) const TARGET: &str = module_path!();
 /// The value of [`TRACEPARENT`] for a request that is sent from the current span; `None` without an exporter.
 #[must_use]
 pub fn traceparent() -> Option<String> {
-    let span = Span::current();
+    traceparent_of(&Span::current())
+}
+
+/// The value of [`TRACEPARENT`] that makes other spans the children of `span`; `None` without an exporter. Unlike a clone
+/// of the span, it does not delay the span's end.
+#[must_use]
+pub fn traceparent_of(span: &Span) -> Option<String> {
     if span.is_disabled() {
         return None;
     }
@@ -44,6 +53,13 @@ pub fn traceparent() -> Option<String> {
 pub fn add_to(metadata: &mut MetadataMap) {
     if let Some(Ok(parent)) = traceparent().map(|parent| parent.parse()) {
         metadata.insert(TRACEPARENT, parent);
+    }
+}
+
+/// Adds [`traceparent`] to an HTTP request.
+pub fn add_header(headers: &mut HeaderMap) {
+    if let Some(Ok(parent)) = traceparent().map(HeaderValue::try_from) {
+        headers.insert(TRACEPARENT, parent);
     }
 }
 
@@ -131,6 +147,19 @@ pub fn call(requester: &Span, id: impl fmt::Display, direction: &'static str) ->
     span
 }
 
+/// A call that this process has taken over, as a child of its span at the former gateway.
+#[must_use]
+pub fn resumed_call(
+    traceparent: Option<&str>,
+    id: impl fmt::Display,
+    direction: &'static str,
+) -> Span {
+    linked(
+        call(&Span::none(), id, direction),
+        traceparent.unwrap_or_default(),
+    )
+}
+
 /// Records why a call has ended, and the final status of its INVITE. The span is an error, unless this end is
 /// nobody's failure.
 pub fn call_ended(call: &Span, reason: ReasonCode, status: u16) {
@@ -209,6 +238,54 @@ pub fn bye(call: &Span, sender: &'static str) -> Span {
         call,
         || info_span!(parent: call, "bye", bye.sender = sender),
     )
+}
+
+/// The time in which the callees of a call ring. Their calls are its children.
+#[must_use]
+pub fn ring(call: &Span) -> Span {
+    child(call, || info_span!(parent: call, "ring"))
+}
+
+/// A request for TwiML, with its redirections and retries. `call` is the [`traceparent_of`] the call.
+#[must_use]
+pub fn voice_request(call: Option<&str>) -> Span {
+    application_request("voice.request", call)
+}
+
+/// A status callback, with its redirections and retries. It may outlive its call.
+#[must_use]
+pub fn status_callback(call: Option<&str>) -> Span {
+    application_request("status.callback", call)
+}
+
+/// The request to a rule's routing callback.
+#[must_use]
+pub fn routing_callback(call: &Span) -> Span {
+    application_request("routing.callback", traceparent_of(call).as_deref())
+}
+
+/// The WebSocket handshake with a bot. `parent` is the [`traceparent_of`] a call or of an API request.
+#[must_use]
+pub fn bot_connect(parent: Option<&str>) -> Span {
+    application_request("bot.connect", parent)
+}
+
+/// Records the last status of a request to an application. Any but 2xx makes the span an error.
+pub fn responded(request: &Span, status: StatusCode) {
+    request.record("http.response.status_code", i64::from(status.as_u16()));
+    if !status.is_success() {
+        failed(request, "status");
+    }
+}
+
+/// Disabled without a parent, so that a request never begins a trace of its own.
+fn application_request(name: &'static str, parent: Option<&str>) -> Span {
+    let Some(parent) = parent else {
+        return Span::none();
+    };
+    let span = info_span!(parent: None, "application", otel.name = name, otel.kind = "client",
+        http.response.status_code = Empty, error.type = Empty, otel.status_description = Empty);
+    linked(span, parent)
 }
 
 /// Creates a span, unless the parent is disabled: it would have no parent, and begin a trace of its own.

@@ -356,6 +356,7 @@ impl Dispatcher {
         let had_dialled = job.has_dialled();
         job.room.clone_from(&room.info);
         job.room_calls = room.dialled_calls;
+        job.traceparent = room.traceparent(job.participant.as_ref());
         if job.has_dialled() && !had_dialled {
             self.pool.keep(job);
             self.pool.outputs.push_back(Output::Dialled(

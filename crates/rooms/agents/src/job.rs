@@ -43,6 +43,8 @@ pub struct Job {
     pub room: RoomInfo,
     /// The participant that the job is for; `None` for [`JobKind::Room`].
     pub participant: Option<ParticipantInfo>,
+    /// The W3C trace context of the call that the job serves; `None` unless that call is traced.
+    pub traceparent: Option<Box<str>>,
     pub state: JobState,
     /// The worker that was last asked, or has the job.
     pub worker: Option<WorkerId>,
@@ -143,6 +145,7 @@ impl Job {
             dispatch: Arc::clone(wanted.dispatch),
             room: room.info.clone(),
             participant: wanted.participant.cloned(),
+            traceparent: room.traceparent(wanted.participant),
             state: JobState::Pending,
             worker: None,
             identity: None,

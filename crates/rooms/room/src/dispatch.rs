@@ -7,7 +7,8 @@
 use std::sync::Arc;
 
 use tandem_model::{
-    AGENT_DIALLED_ATTRIBUTE, AgentDispatch, CallStatus, DispatchId, JobId, Timestamp,
+    AGENT_DIALLED_ATTRIBUTE, AgentDispatch, CallStatus, DispatchId, JobId, TRACEPARENT_ATTRIBUTE,
+    Timestamp,
 };
 
 use crate::{
@@ -45,6 +46,19 @@ pub struct RoomSnapshot {
     pub departed_agents: Vec<AgentDeparture>,
     /// The outbound calls that have begun in the room, including those that have ended.
     pub dialled_calls: u64,
+}
+
+impl RoomSnapshot {
+    /// The W3C trace context of the call of `participant`, or else that of the room's first call.
+    #[must_use]
+    pub fn traceparent(&self, participant: Option<&ParticipantInfo>) -> Option<Box<str>> {
+        participant
+            .into_iter()
+            .chain(&self.participants)
+            // Other participants choose their own attributes.
+            .filter(|one| one.kind == ParticipantKind::Sip)
+            .find_map(|one| one.attributes.get(TRACEPARENT_ATTRIBUTE).cloned())
+    }
 }
 
 /// Why an agent is no longer in its room.

@@ -12,6 +12,7 @@ use tandem_control_plane::ControlPlane;
 use tandem_model::{Attributes, DispatchId, RoomConfig, RoomName};
 use tandem_rooms::{Cluster, Dispatch};
 use tandem_settings::read_agent;
+use tandem_telemetry::spans::{self, TRACEPARENT};
 use tandem_wire::{admin, livekit as wire};
 
 use crate::agent_list::{self, AgentItem};
@@ -63,6 +64,13 @@ impl DispatchService {
                 .to_room_node(context, (SERVICE, "CreateDispatch"), &request)
                 .await;
         }
+        let mut attributes = request.attributes;
+        // An agent that will dial out has no call yet, so its job continues the trace of this request.
+        if let Some(parent) = spans::traceparent()
+            && !self.has_traced_call(&name)
+        {
+            attributes.entry(TRACEPARENT.to_owned()).or_insert(parent);
+        }
         let dispatch = Dispatch {
             id: DispatchId::from_random(rand::random()),
             agent: read_agent(wire::RoomAgentDispatch {
@@ -70,13 +78,20 @@ impl DispatchService {
                 metadata: request.metadata,
                 restart_policy: request.restart_policy,
                 deployment: request.deployment,
-                attributes: request.attributes,
+                attributes,
             }),
             created_at: now,
         };
         let shown = to_wire::dispatch(&dispatch, &name, Vec::new());
         self.rooms.here().add_dispatch(&name, dispatch)?;
         Ok(shown.into())
+    }
+
+    fn has_traced_call(&self, name: &RoomName) -> bool {
+        self.rooms
+            .here()
+            .snapshot(name)
+            .is_some_and(|room| room.traceparent(None).is_some())
     }
 
     pub(crate) async fn delete_dispatch(

@@ -30,6 +30,8 @@ pub struct StreamRequest {
 pub struct StreamCall {
     /// The `callSid`.
     pub id: CallId,
+    /// The W3C trace context of the call; `None` unless it is traced.
+    pub traceparent: Option<Box<str>>,
     /// The leg that a listening stream taps.
     pub leg: LegId,
     /// The parameter `from_number`.

@@ -15,11 +15,12 @@ use tandem_signing::{Signer, SigningKeys, Unsigned};
 use tandem_stream_proto::Track;
 use tandem_tasks::CancellationToken;
 use tandem_telemetry::instruments::{self, ActiveStream};
+use tandem_telemetry::spans;
 use tandem_twiml::SIGNATURE_HEADER;
 use tokio::sync::oneshot;
 use tokio::time::{sleep, timeout};
-use tracing::debug;
 use tracing::field::{DisplayValue, display};
+use tracing::{Instrument as _, debug};
 
 use crate::config::Context;
 use crate::connect::connect_with;
@@ -39,6 +40,8 @@ pub(crate) struct StreamTask {
     sid: Box<str>,
     request: StreamRequest,
     signer: Signer,
+    /// The trace context of the call, or of the API request that has started the stream of a room.
+    traceparent: Option<Box<str>>,
     pipe: Arc<Pipe>,
     on_event: Arc<dyn Fn(StreamEvent) + Send + Sync>,
     context: Arc<Context>,
@@ -69,10 +72,15 @@ impl StreamTask {
         on_event: Box<dyn Fn(StreamEvent) + Send + Sync>,
         context: Arc<Context>,
     ) -> Self {
+        let traceparent = match &request.call {
+            Some(call) => call.traceparent.clone(),
+            None => spans::traceparent().map(Box::from),
+        };
         Self {
             sid,
             request,
             signer,
+            traceparent,
             pipe,
             on_event: on_event.into(),
             context,
@@ -105,7 +113,7 @@ impl StreamTask {
 
     /// The error is the last event of the stream.
     async fn serve(&mut self) -> Result<Infallible, StreamEvent> {
-        let connection = self.connect().await.map_err(StreamEvent::Failed)?;
+        let connection = self.traced_connect().await.map_err(StreamEvent::Failed)?;
         self.connection = Some(connection);
         self.audio = self.attach().await?;
         (self.on_event)(StreamEvent::Started);
@@ -116,6 +124,14 @@ impl StreamTask {
         Err(end
             .failure()
             .map_or(StreamEvent::Finished, StreamEvent::Failed))
+    }
+
+    async fn traced_connect(&self) -> Result<Connection, ReasonCode> {
+        let span = spans::bot_connect(self.traceparent.as_deref());
+        self.connect()
+            .instrument(span.clone())
+            .await
+            .inspect_err(|reason| spans::failed(&span, reason.code()))
     }
 
     async fn connect(&self) -> Result<Connection, ReasonCode> {
@@ -155,6 +171,7 @@ impl StreamTask {
             SIGNATURE_HEADER,
             HeaderValue::try_from(signature).map_err(|_| ReasonCode::NotSigned)?,
         );
+        spans::add_header(&mut headers);
         Ok(headers)
     }
 

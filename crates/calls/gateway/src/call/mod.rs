@@ -365,6 +365,8 @@ impl<'a> CallContext<'a> {
     /// Adds a call to the table, and runs `begin` on it.
     fn add_call(&mut self, call: NewCall, begin: impl FnOnce(&mut LiveCall, &mut Self)) {
         self.shared.add_call(call.id.project());
+        call.spans
+            .record_context(&call.id, self.services.plane.calls());
         let slot = self.calls.insert(|slot| LiveCall::new(slot, call));
         self.with_call(slot, begin);
     }

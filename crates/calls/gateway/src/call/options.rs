@@ -7,6 +7,7 @@ use tandem_model::{
 };
 use tandem_registrar_io::phones::{DialogRole, DialogState};
 use tandem_sip_proto::Flow;
+use tandem_telemetry::spans;
 use tandem_usage::CallOwner;
 use tracing::Span;
 
@@ -118,6 +119,11 @@ impl<'a> CallProfile<'a> {
             Side::Inbound(inbound) => self.info.is_private || inbound.rule.spec.hide_phone_number,
             Side::Outbound(outbound) => outbound.request().participant.hide_phone_number,
         }
+    }
+
+    /// The W3C trace context for requests to the call's application; `None` without an exporter.
+    pub(super) fn traceparent(&self) -> Option<Box<str>> {
+        spans::traceparent_of(self.span).map(Box::from)
     }
 
     pub(super) fn wait_policy(&self) -> Option<WaitPolicy> {

@@ -1,5 +1,6 @@
 //! The exported spans of a call.
 
+use tandem_call_log::{CallLog, CallRecord};
 use tandem_dispatch::{Decision, Verdict};
 use tandem_model::{CallId, ReasonCode};
 use tandem_rtp_io::LegReport;
@@ -19,7 +20,16 @@ pub(crate) struct CallSpans {
 impl CallSpans {
     /// The spans of a new call. `requester` is the span of the request that caused it, if any.
     pub(super) fn new(id: &CallId, direction: &'static str, requester: &Span) -> Self {
-        let call = spans::call(requester, id, direction);
+        Self::from_call(spans::call(requester, id, direction))
+    }
+
+    /// The spans of a call that comes from another process, in the trace that it had there.
+    pub(super) fn resumed(record: &CallRecord, direction: &'static str) -> Self {
+        let former = record.details.traceparent.as_deref();
+        Self::from_call(spans::resumed_call(former, &record.id, direction))
+    }
+
+    fn from_call(call: Span) -> Self {
         Self {
             invite: spans::invite(&call),
             media: Span::none(),
@@ -39,6 +49,15 @@ impl CallSpans {
     /// The parent of further spans.
     pub(super) fn call(&self) -> &Span {
         &self.call
+    }
+
+    /// Writes the trace context into the call's record, where status callbacks and the call's next gateway find it.
+    pub(super) fn record_context(&self, id: &CallId, calls: &CallLog) {
+        if let Some(parent) = spans::traceparent_of(&self.call) {
+            calls.update(id, |record| {
+                record.details.traceparent = Some(parent.into())
+            });
+        }
     }
 
     pub(super) fn answered(&mut self) {

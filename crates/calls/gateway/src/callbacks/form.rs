@@ -1,6 +1,7 @@
 //! Requests in Twilio's form, with its redirections, retries and cookies.
 
 use std::fmt::Display;
+use std::pin::pin;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -11,9 +12,10 @@ use tandem_http_client::RequestError;
 use tandem_model::{CallId, CallbackUrl, HttpMethod};
 use tandem_signing::{Signer, UnsignedRequest};
 use tandem_tasks::lock;
+use tandem_telemetry::spans;
 use tandem_twiml::{Cookies, MAX_DOCUMENT_LEN, RequestFailure, RetryPolicy, Target, resolve};
 
-use super::{CallbackError, Callbacks};
+use super::{CallbackError, Callbacks, traced};
 
 /// As at Twilio.
 const MAX_REDIRECTIONS: usize = 10;
@@ -25,6 +27,8 @@ pub(crate) type Fields = Vec<(String, String)>;
 #[derive(Clone)]
 pub(crate) struct FormRequest {
     pub(crate) call: CallId,
+    /// The trace context of the call; `None` without an exporter.
+    pub(crate) traceparent: Option<Box<str>>,
     pub(crate) target: Target,
     pub(crate) fields: Fields,
     pub(crate) signer: Signer,
@@ -39,6 +43,12 @@ pub(crate) struct Page {
     pub(crate) response: Response<Bytes>,
 }
 
+impl Page {
+    fn status(&self) -> StatusCode {
+        self.response.status()
+    }
+}
+
 pub(crate) fn field(name: &str, value: impl Display) -> (String, String) {
     (name.to_owned(), value.to_string())
 }
@@ -46,16 +56,17 @@ pub(crate) fn field(name: &str, value: impl Display) -> (String, String) {
 impl FormRequest {
     /// Asks for a document, which a caller waits for.
     pub(crate) async fn fetch(&self, callbacks: &Callbacks) -> Result<Page, CallbackError> {
-        self.send(&RetryPolicy::of_document(&self.target.url), callbacks)
-            .await
+        let policy = RetryPolicy::of_document(&self.target.url);
+        let span = spans::voice_request(self.traceparent.as_deref());
+        traced(span, pin!(self.send(&policy, callbacks)), Page::status).await
     }
 
     /// Sends a status callback until it is accepted, or its retries are used up.
     pub(crate) async fn notify(&self, callbacks: &Callbacks) {
         let url = &self.target.url;
-        let page = self
-            .send(&RetryPolicy::of_status_callback(url), callbacks)
-            .await;
+        let policy = RetryPolicy::of_status_callback(url);
+        let span = spans::status_callback(self.traceparent.as_deref());
+        let page = traced(span, pin!(self.send(&policy, callbacks)), Page::status).await;
         match page.map(|page| page.response.status()) {
             Ok(status) if status.is_success() => {
                 tracing::debug!(call = %self.call, "a status callback is accepted")

@@ -3,18 +3,21 @@
 mod form;
 mod queue;
 
+use std::pin::{Pin, pin};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use http::header::{HeaderValue, USER_AGENT};
 use http::uri::Authority;
-use http::{HeaderMap, Response};
+use http::{HeaderMap, Response, StatusCode};
 use tandem_http_client::{ChosenBy, HttpClient, RequestError};
 use tandem_pools::{Pool, PoolKind};
 use tandem_signing::{SignError, Signer, SigningKeys, UnsignedRequest};
 use tandem_tasks::Spawner;
+use tandem_telemetry::spans;
 use tokio::task::AbortHandle;
+use tracing::{Instrument as _, Span};
 
 pub(crate) use self::form::{Fields, FormRequest, Page, field};
 pub(crate) use self::queue::CallbackQueue;
@@ -96,7 +99,7 @@ impl Callbacks {
     /// Signs and sends a request, once. Never blocks, and works on any thread.
     ///
     /// `timeout` runs from the signature to the end of the response. A response with 2xx has its body, of at most
-    /// `max_body` octets; any other has only its status.
+    /// `max_body` octets; any other has only its status. The request is traced as `span`.
     ///
     /// `on_done` must not block. It runs on the runtime. It may still run just after the request was aborted.
     pub fn send(
@@ -105,13 +108,14 @@ impl Callbacks {
         signer: Signer,
         timeout: Duration,
         max_body: usize,
+        span: Span,
         on_done: impl FnOnce(Result<Response<Bytes>, CallbackError>) + Send + 'static,
     ) -> PendingCallback {
         let callbacks = self.clone();
         self.spawn("callback", async move {
             let exchange =
                 callbacks.exchange(request, HeaderMap::new(), &signer, timeout, max_body);
-            on_done(exchange.await);
+            on_done(traced(span, pin!(exchange), Response::status).await);
         })
     }
 
@@ -141,6 +145,7 @@ impl Callbacks {
             let agent = HeaderValue::from_static(concat!("tandem/", env!("CARGO_PKG_VERSION")));
             request.headers_mut().entry(USER_AGENT).or_insert(agent);
             request.headers_mut().extend(headers);
+            spans::add_header(request.headers_mut());
             Ok(self
                 .0
                 .http
@@ -151,6 +156,25 @@ impl Callbacks {
             .await
             .unwrap_or(Err(CallbackError::Late(timeout)))
     }
+}
+
+/// Runs a request within its span, which the server gets as the parent of its own, and records the outcome. The
+/// request is borrowed, because this future would otherwise hold its large state twice.
+async fn traced<T>(
+    span: Span,
+    request: Pin<&mut impl Future<Output = Result<T, CallbackError>>>,
+    status: fn(&T) -> StatusCode,
+) -> Result<T, CallbackError> {
+    let result = request.instrument(span.clone()).await;
+    match &result {
+        Ok(response) => spans::responded(&span, status(response)),
+        Err(CallbackError::Late(_)) => spans::failed(&span, "timeout"),
+        Err(CallbackError::Request(_)) => spans::failed(&span, "connection"),
+        Err(CallbackError::Busy | CallbackError::InvalidUrl | CallbackError::Unsigned(_)) => {
+            spans::failed(&span, "not-sent")
+        }
+    }
+    result
 }
 
 async fn close_idle_connections(http: Arc<HttpClient>) {

@@ -62,6 +62,7 @@ pub(super) fn request(
     }
     Some(FormRequest {
         call: record.id.clone(),
+        traceparent: record.details.traceparent.clone(),
         target,
         fields,
         signer,
@@ -78,6 +79,7 @@ pub(super) fn detection(
 ) -> Option<FormRequest> {
     Some(FormRequest {
         call: record.id.clone(),
+        traceparent: record.details.traceparent.clone(),
         target: Target {
             url: policy.url.clone()?,
             method: policy.method,

@@ -13,6 +13,7 @@ use tandem_api_base::messages::to_wire::{participant, room};
 use tandem_model::RoomName;
 use tandem_rooms::Dispatch;
 use tandem_settings::write_map;
+use tandem_telemetry::spans::TRACEPARENT;
 use tandem_wire::livekit as wire;
 use tandem_wire::livekit_rtc::server_message::Message;
 use tandem_wire::livekit_rtc::{AvailabilityRequest, AvailabilityResponse, ServerMessage};
@@ -131,6 +132,13 @@ pub(crate) fn job(job: &Job) -> wire::Job {
             .unwrap_or_default(),
     };
     let agent = &job.dispatch.agent;
+    let mut attributes = agent.attributes.clone();
+    if let Some(parent) = &job.traceparent {
+        // A dispatch that belongs to a trace stays in it.
+        attributes
+            .entry(TRACEPARENT.into())
+            .or_insert_with(|| parent.clone());
+    }
     wire::Job {
         id: job.id.to_string(),
         r#type: kind(job.kind).into(),
@@ -141,7 +149,7 @@ pub(crate) fn job(job: &Job) -> wire::Job {
         state: Some(state),
         dispatch_id: job.dispatch.id.to_string(),
         deployment: agent.deployment.to_string(),
-        attributes: write_map(&agent.attributes),
+        attributes: write_map(&attributes),
     }
 }
 

@@ -17,7 +17,6 @@ use tandem_rtp_io::Reservation;
 use tandem_rtp_proto::sdp;
 use tandem_sip_proto::Flow;
 use tandem_telemetry::instruments;
-use tracing::Span;
 
 use super::address_check::AddressCheck;
 use super::audio::PeerMedia;
@@ -318,7 +317,7 @@ fn restore_call(
         Side::Outbound(_) => (Call::Outbound(OutboundCall::resumed(ends_at)), "outbound"),
     };
     NewCall {
-        spans: CallSpans::new(&record.id, direction, &Span::none()),
+        spans: CallSpans::resumed(record, direction),
         id: record.id.clone(),
         state_machine,
         side,

@@ -23,6 +23,7 @@ use tandem_outbound::{
     TransferError, Transferred,
 };
 use tandem_rtp_io::Music;
+use tandem_telemetry::spans;
 use tokio::sync::oneshot;
 
 use self::callees::Callees;
@@ -117,7 +118,8 @@ impl Ringing {
         let sequence = self.sequence;
         let slot = call.slot.number();
         let sender = node.command_sender.clone();
-        let _span = call.span.enter();
+        // The call's own span must not be entered: it would end with the ringing.
+        let _ringing = spans::ring(call.span).entered();
         let handle = node.services.ringer.ring(steps, move |result| {
             RingCommand::Outcome {
                 slot,

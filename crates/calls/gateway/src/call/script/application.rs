@@ -12,6 +12,7 @@ use crate::callbacks::{Callbacks, Fields, FormRequest, field};
 #[derive(Clone)]
 pub(super) struct Application {
     pub(super) call: CallId,
+    pub(super) traceparent: Option<Box<str>>,
     pub(super) signer: Signer,
     pub(super) cookies: Arc<Mutex<Cookies>>,
     pub(super) callbacks: Callbacks,
@@ -24,6 +25,7 @@ impl Application {
         fields.push(field("CallSid", self.call.to_sid()));
         FormRequest {
             call: self.call.clone(),
+            traceparent: self.traceparent.clone(),
             target,
             fields,
             signer: self.signer.clone(),

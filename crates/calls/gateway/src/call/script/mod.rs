@@ -234,6 +234,7 @@ impl CallScript {
             .map(|running| Arc::clone(&running.cookies));
         Application {
             call: call.id.clone(),
+            traceparent: call.traceparent(),
             signer: services
                 .callbacks
                 .keys()

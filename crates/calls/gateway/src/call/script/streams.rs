@@ -63,6 +63,7 @@ pub(super) fn request(
                 Side::Outbound(_) => None,
             },
             id: call.id.clone(),
+            traceparent: call.traceparent(),
             leg,
             from: from.into(),
             to: to.into(),

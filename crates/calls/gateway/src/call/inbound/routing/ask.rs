@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use tandem_model::WebhookUrl;
+use tandem_telemetry::spans;
 
 use super::failure::Failure;
 use crate::call::Inbound;
@@ -36,7 +37,8 @@ pub(super) fn ask(
         let command = GatewayCommand::Routed(slot, Box::new(RouteResponse(result)));
         sender.reply(command);
     };
-    Ok(callbacks.send(request, signer, timeout, MAX_ANSWER_LEN, on_done))
+    let span = spans::routing_callback(call.span);
+    Ok(callbacks.send(request, signer, timeout, MAX_ANSWER_LEN, span, on_done))
 }
 
 /// The contents of the request. The callback learns no more of a hidden caller than the room does.
