@@ -320,7 +320,7 @@ const GROUPS: &[Group] = &[
             Task::script(
                 "long collector",
                 "tests/telemetry/collector",
-                "Spans reach the real OpenTelemetry Collector, which it builds with Go",
+                "Spans of a node and its applications reach the real OpenTelemetry Collector, which it builds with Go",
             ),
             Task::script(
                 "long history",

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::net::SocketAddr;
+use std::process::Command;
 use std::sync::{Arc, Mutex};
 use std::time::Instant;
 
@@ -17,7 +18,7 @@ use opentelemetry_proto::tonic::common::v1::any_value::Value as AnyValue;
 use opentelemetry_proto::tonic::trace::v1::Span;
 use serde_json::json;
 use tandem_rtp_proto::Codec;
-use tandem_test_kit::{Phone, TIMEOUT, require, until};
+use tandem_test_kit::{Bot, Phone, TIMEOUT, require, until};
 use tokio::runtime::Runtime;
 use tonic::transport::server::TcpIncoming;
 use tonic::{Request, Response, Status};
@@ -25,8 +26,10 @@ use tonic::{Request, Response, Status};
 use crate::cluster::{
     Cluster, call_one_room, call_out, create_rule_everywhere, hang_up, placement,
 };
+use crate::failover::expect_copies;
 use crate::outbound::Provider;
-use crate::support::twirp_write;
+use crate::support::{Node, TANDEM, twirp_write};
+use crate::twiml::{Application, rule};
 
 /// A received span and the id of its node.
 type NodeSpan = (String, Span);
@@ -148,6 +151,64 @@ fn node_of<'a>(trace: &'a str, span: &str) -> Option<&'a str> {
     let mut lines = trace.lines().map(str::trim_start);
     let (_, rest) = lines.find_map(|line| line.strip_prefix(span)?.split_once('@'))?;
     rest.split(' ').next()
+}
+
+#[test]
+fn application_stays_in_the_trace_after_a_crash() {
+    let (collector, _runtime, address) = Collector::start();
+    let data = tempfile::tempdir().expect("a folder");
+    let start_node = || {
+        let mut command = Command::new(TANDEM);
+        command.env("OTEL_EXPORTER_OTLP_ENDPOINT", format!("http://{address}"));
+        command.env("OTEL_BSP_SCHEDULE_DELAY", "100");
+        Node::start_by(command, data.path(), &[])
+    };
+    let bot = Bot::start();
+    let verbs = format!(
+        r#"<Connect><Stream url="{}"/></Connect><Redirect>broken</Redirect>"#,
+        bot.url()
+    );
+    let application = Application::start(&[("/voice", &verbs), ("/status", "")]);
+    let node = start_node();
+    let attributes = json!({"tandem.voice.url": application.url("/voice"), "tandem.voice.status_url": application.url("/status")});
+    node.sip_api("CreateSIPDispatchRule", &rule("100", &attributes));
+    let mut phone = Phone::new(node.sip, "+4930111", "100", Codec::Pcmu, 440.0);
+    phone.invite(1, "Diversion: <sip:+4930777@carrier.test>\r\n");
+    phone.answered(1);
+    let first = application.expect("/voice");
+    let trace_id = first["traceparent"].split('-').nth(1).expect("an id");
+    let stream = bot.stream();
+    expect_copies(node.http, "owner", 1);
+
+    drop(node);
+    let _node = start_node();
+    phone.follow_reinvite();
+    let continued = bot.stream();
+    continued.expect("start");
+    continued.close(1000);
+
+    for handshake in [stream.handshake(), continued.handshake()] {
+        let parent = handshake.headers()["traceparent"].to_str().expect("a text");
+        assert!(parent.contains(trace_id), "{parent}");
+    }
+    for path in ["/broken", "/status"] {
+        let form = application.expect(path);
+        assert!(form["traceparent"].contains(trace_id), "{form:?}");
+        assert_eq!(form["ForwardedFrom"], "+4930777");
+    }
+    let lines = [
+        "bot.connect @1\n",
+        "voice.request @1 status\n",
+        "status.callback @1\n",
+    ];
+    for line in lines {
+        collector.expect(|trace| trace.contains(line));
+    }
+    let spans = format!("{:?}", collector.spans());
+    assert!(
+        !spans.contains('+') && !spans.contains("127.0.0.1"),
+        "{spans}"
+    );
 }
 
 #[test]

@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use std::sync::mpsc::{Receiver, sync_channel};
 
 use axum::Router;
-use axum::http::{StatusCode, Uri};
+use axum::http::{HeaderMap, StatusCode, Uri};
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::{Message, Method};
@@ -19,6 +19,7 @@ const RINGBACK_HERTZ: f32 = 425.0;
 /// The requests that a test may leave unread.
 const MAX_REQUESTS: usize = 256;
 
+/// The fields of a request, and its header `traceparent`.
 type Form = BTreeMap<String, String>;
 
 /// A web server with a fixed document for each path, and status 500 for all others.
@@ -36,13 +37,22 @@ impl Application {
             .map(|(path, verbs)| (path.to_string(), format!("<Response>{verbs}</Response>")))
             .collect();
         let (sender, requests) = sync_channel(MAX_REQUESTS);
-        let router = Router::new().fallback(async move |uri: Uri, body: String| {
-            let form = form_urlencoded::parse(body.as_bytes()).into_owned();
-            // The test may have ended.
-            let _ = sender.send((uri.path().to_owned(), form.collect()));
-            let page = pages.get(uri.path()).cloned();
-            page.ok_or(StatusCode::INTERNAL_SERVER_ERROR)
-        });
+        let router =
+            Router::new().fallback(async move |uri: Uri, headers: HeaderMap, body: String| {
+                let mut form: Form = form_urlencoded::parse(body.as_bytes())
+                    .into_owned()
+                    .collect();
+                if let Some(parent) = headers.get("traceparent") {
+                    form.insert(
+                        "traceparent".into(),
+                        parent.to_str().expect("a text").into(),
+                    );
+                }
+                // The test may have ended.
+                let _ = sender.send((uri.path().to_owned(), form));
+                let page = pages.get(uri.path()).cloned();
+                page.ok_or(StatusCode::INTERNAL_SERVER_ERROR)
+            });
         let runtime = Runtime::new().expect("a runtime");
         let listener = runtime.block_on(tokio::net::TcpListener::bind("127.0.0.1:0"));
         let listener = listener.expect("a port");
@@ -184,6 +194,38 @@ fn webhook_has_the_facts_that_the_room_may_see() {
         form.contains("anonymous") && !form.contains("4930222"),
         "{form}"
     );
+}
+
+#[test]
+fn caller_id_reaches_voice_url_and_status_callback() {
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), &[]);
+    let application = Application::start(&[("/voice", "<Reject/>"), ("/status", "")]);
+    let attributes = json!({"tandem.voice.url": application.url("/voice"), "tandem.voice.status_url": application.url("/status")});
+    node.sip_api("CreateSIPDispatchRule", &rule("+14155550100", &attributes));
+    let assertions = "P-Asserted-Identity: Ann <tel:+4930111222;verstat=TN-Validation-Passed>\r\n\
+                      Diversion: <sip:+14155550177@carrier.test>\r\n";
+    let names = [
+        "CallerName",
+        "ForwardedFrom",
+        "FromCountry",
+        "ToCountry",
+        "StirVerstat",
+    ];
+
+    for (privacy, expected) in [
+        ("none", "Ann,+14155550177,DE,US,TN-Validation-Passed"),
+        ("id", "absent,absent,,US,TN-Validation-Passed"),
+    ] {
+        let phone = Phone::new(node.sip, "+4930111222", "+14155550100", Codec::Pcmu, 440.0);
+        phone.invite(1, &format!("{assertions}Privacy: {privacy}\r\n"));
+        for path in ["/voice", "/status"] {
+            let form = application.expect(path);
+            let values = names.map(|name| form.get(name).map_or("absent", String::as_str));
+            assert_eq!(values.join(","), expected, "{path}");
+            assert!(!form.contains_key("traceparent"), "spans are off");
+        }
+    }
 }
 
 #[test]

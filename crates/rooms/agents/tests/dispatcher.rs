@@ -592,3 +592,18 @@ fn far_acceptance_is_void_once_a_bound_call_has_entered() {
     bench.bind_to("eu");
     assert!(!bench.accept("b"));
 }
+
+#[test]
+fn job_continues_the_trace_of_the_first_call() {
+    let mut bench = Bench::new(&["a"]);
+    for (name, kind) in [
+        ("impostor", ParticipantKind::Agent),
+        ("first", ParticipantKind::Sip),
+        ("second", ParticipantKind::Sip),
+    ] {
+        bench.join_with(name, kind, [("sip.traceparent".into(), name.into())].into());
+    }
+    bench.dispatch("helper", 0);
+    let job = bench.dispatcher.job("1").expect("a job");
+    assert_eq!(job.traceparent.as_deref(), Some("first"));
+}

@@ -49,6 +49,8 @@ export interface Call {
   agent_name: string;
   first_word_seconds?: number;
   beep_seconds?: number;
+  caller_name?: string;
+  forwarded_from?: string;
   answered_by: string;
   conversation?: Conversation;
   q850_cause: number;

@@ -32,6 +32,8 @@ function factsOf(call: Call) {
     Peer: `${call.source} ${call.transport}`,
     "From URI": call.from_uri && <PeerText text={call.from_uri} />,
     "Request-URI": call.to_uri && <PeerText text={call.to_uri} />,
+    "Caller's name": call.caller_name && <PeerText text={call.caller_name} />,
+    "Forwarded from": call.forwarded_from && <PeerText text={call.forwarded_from} />,
     Number: call.number_is_hidden && "Hidden",
     Country: call.country,
     Region: call.region,
