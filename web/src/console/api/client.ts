@@ -4,6 +4,7 @@ import {ApiError, twirp, type RequestOptions} from "../../shared/twirp";
 import type {AdminResponses} from "./messages";
 import {currentToken} from "./provider";
 import {EXPIRED, claims, describeRefusal, holder, projectHeaders, reloadHolder, token, tokenProblem} from "./session";
+import {isWrite, warningsOf} from "./warnings";
 
 /** A Date header has whole seconds and takes time to arrive, so smaller differences between clocks are ignored. */
 const CLOCK_TOLERANCE_MS = 5000;
@@ -11,6 +12,8 @@ const CLOCK_TOLERANCE_MS = 5000;
 export const isDisconnected = signal(false);
 /** The latest revision of the catalog that the console knows of. */
 export const revision = signal(0);
+/** The warnings about the user's latest write, from whichever form it came. */
+export const writeWarnings = signal<string[]>([]);
 let clockOffsetMs: number | undefined;
 let writtenRevision: string | undefined;
 
@@ -44,6 +47,7 @@ export async function request<T>(method: string, body: object, options: RequestO
     const offset = Date.parse(response.headers.get("Date") ?? "") - Date.now();
     clockOffsetMs = Math.abs(offset) > CLOCK_TOLERANCE_MS ? offset : 0;
     isDisconnected.value = false;
+    if (isWrite(method, body)) writeWarnings.value = warningsOf(response.message ?? {}, response.headers);
     return response;
   } catch (error) {
     // The user may have signed in again meanwhile.

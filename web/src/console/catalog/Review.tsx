@@ -6,7 +6,7 @@ import type {CatalogObject, WhatIf} from "../api/messages";
 import {useQuery} from "../api/query";
 import {partiesOf} from "../calls/CallTable";
 import {describeRouting} from "../calls/ExplanationView";
-import {Changes} from "../history/Changes";
+import {PlanView} from "../history/Changes";
 import {Loaded, Missing} from "../ui/feedback";
 import {Prose, count, number} from "../ui/format";
 import type {Kind} from "./kinds";
@@ -84,12 +84,7 @@ export function ReviewView({review: {draft, plan, concurrent, affectsInboundCall
           <Prose text={`Saving overwrites the change of ${overwritten}.`} />
         </Alert>
       )}
-      <Changes changes={plan.changes} isPlan />
-      {plan.warnings?.map(({text}) => (
-        <Alert tone="warning">
-          <Prose text={text} />
-        </Alert>
-      ))}
+      <PlanView plan={plan} />
       {affectsInboundCalls && plan.changes.length > 0 && <Replay draft={draft} />}
     </>
   );

@@ -25,8 +25,8 @@ const columns = (inUse: string): Column<VaultNode>[] => [
 ];
 
 async function rotate() {
-  const {key_id, warnings} = await admin("RotateVaultKey", {});
-  toast([`The vault key is now ${key_id}`, ...warnings].join("; "));
+  const {key_id} = await admin("RotateVaultKey", {});
+  toast(`The vault key is now ${key_id}.`);
   pollNow();
 }
 

@@ -1,6 +1,8 @@
 import {Badge, Empty} from "../../shared/components";
-import type {HistoryEntry, ObjectChange} from "../api/messages";
+import type {HistoryEntry, ObjectChange, Plan} from "../api/messages";
+import {warningsOf} from "../api/warnings";
 import {ObjectLink} from "../catalog/ObjectLink";
+import {Warnings} from "../ui/feedback";
 import {count} from "../ui/format";
 
 const ACTIONS = {
@@ -85,5 +87,15 @@ export function Changes({changes, isPlan}: {changes: ObjectChange[]; isPlan?: bo
       ))}
       {more > 0 && <strong>And {count(more, "more object")}.</strong>}
     </div>
+  );
+}
+
+/** The result of a dry run. Warnings come first, because a long plan would push them out of sight. */
+export function PlanView({plan}: {plan: Plan}) {
+  return (
+    <>
+      <Warnings texts={warningsOf(plan)} />
+      <Changes changes={plan.changes} isPlan />
+    </>
   );
 }

@@ -4,7 +4,7 @@ import {admin, noteWrite} from "../api/client";
 import {useAction} from "../api/query";
 import {CommentField, Confirm} from "../ui/dialogs";
 import {Failure, Loaded, toast} from "../ui/feedback";
-import {Changes} from "./Changes";
+import {PlanView} from "./Changes";
 
 /** Shows the plan of a RollbackRequest, and records it only if the catalog has not changed since. */
 export function RollbackDialog({title, request, onClose}: {title: string; request: object; onClose(): void}) {
@@ -35,11 +35,7 @@ export function RollbackDialog({title, request, onClose}: {title: string; reques
       onConfirm={rollBack}
       onClose={onClose}
     >
-      {plan.error ? (
-        <Failure error={plan.error} />
-      ) : (
-        <Loaded query={plan}>{({changes}) => <Changes changes={changes} isPlan />}</Loaded>
-      )}
+      {plan.error ? <Failure error={plan.error} /> : <Loaded query={plan}>{(plan) => <PlanView plan={plan} />}</Loaded>}
       <CommentField />
     </Confirm>
   );

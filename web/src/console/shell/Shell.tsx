@@ -11,7 +11,7 @@ import {holder, may, tokenProblem} from "../api/session";
 import {ClusterAlerts, cluster} from "../cluster/status";
 import {ProjectPicker, RevisionFollower} from "../projects/picker";
 import {Dialog} from "../ui/dialogs";
-import {Failure, Toast} from "../ui/feedback";
+import {Failure, Toast, WriteWarnings, dismissWarnings} from "../ui/feedback";
 import {focusTitle} from "../ui/layout";
 import {link, route} from "./location";
 import {MENU, isInMenu, resolve} from "./pages";
@@ -26,6 +26,10 @@ function access() {
 function Sidebar({current}: {current?: string}) {
   const [isOpen, setOpen] = useState(false);
   const groups = Object.entries(MENU).filter(([, sections]) => sections.some(isInMenu));
+  const leavePage = () => {
+    setOpen(false);
+    dismissWarnings();
+  };
   return (
     <nav class="sidebar" aria-label="Pages">
       <button class="visually-hidden-focusable btn btn-plain" onClick={focusTitle}>
@@ -44,12 +48,7 @@ function Sidebar({current}: {current?: string}) {
           <Fragment key={group}>
             <small class="px-2 pt-4 pb-1">{group}</small>
             {sections.filter(isInMenu).map(({path, title, icon: Icon}) => (
-              <a
-                class="nav-link"
-                href={link(path)}
-                aria-current={path === current && "page"}
-                onClick={() => setOpen(false)}
-              >
+              <a class="nav-link" href={link(path)} aria-current={path === current && "page"} onClick={leavePage}>
                 <Icon size={17} />
                 {title}
               </a>
@@ -127,6 +126,7 @@ export function Shell() {
       <main class="vstack gap-3">
         {isDisconnected.value && <ConnectionAlert />}
         {may.value.readCluster ? <ClusterAlerts /> : may.value.read && <RevisionFollower />}
+        <WriteWarnings />
         <ErrorBoundary key={route.value.path}>{page}</ErrorBoundary>
         <Toast />
       </main>

@@ -1,11 +1,13 @@
 // Progress, failures and confirmations.
 import {signal} from "@preact/signals";
 import type {ComponentChild} from "preact";
-import {Alert, Empty} from "../../shared/components";
+import {useEffect} from "preact/hooks";
+import {Alert, Button, Empty} from "../../shared/components";
 import {ApiError} from "../../shared/twirp";
+import {writeWarnings} from "../api/client";
 import type {Gaps, Problem} from "../api/messages";
 import type {Query} from "../api/query";
-import {Prose, capitalized, count} from "./format";
+import {Prose, count, sentence} from "./format";
 
 const TOAST_MS = 6000;
 const toastText = signal("");
@@ -25,6 +27,43 @@ export function Toast() {
   );
 }
 
+export const dismissWarnings = () => void (writeWarnings.value = []);
+
+/** Unlike a toast, these stay: the user needs time to read them, and must act on them. */
+export function WriteWarnings() {
+  const warnings = writeWarnings.value;
+  useEffect(() => {
+    if (warnings.length > 0) scrollTo({top: 0});
+  }, [warnings]);
+  if (warnings.length === 0) return null;
+  return (
+    <Alert tone="warning" title={`Your last change was saved with ${count(warnings.length, "warning")}`} announce>
+      <div class="actions align-items-end justify-content-between">
+        <div>
+          <Lines texts={warnings} />
+        </div>
+        <Button onClick={dismissWarnings}>Dismiss</Button>
+      </div>
+    </Alert>
+  );
+}
+
+export function Warnings({texts}: {texts: string[]}) {
+  return texts.map((text) => (
+    <Alert tone="warning">
+      <Lines texts={[text]} />
+    </Alert>
+  ));
+}
+
+function Lines({texts}: {texts: string[]}) {
+  return texts.map((text) => (
+    <div class="text-break">
+      <Prose text={sentence(text)} />
+    </div>
+  ));
+}
+
 const metaOf = (error?: Error) => (error instanceof ApiError ? error.meta : {});
 /** The mistakes for which the node refused a draft. */
 export const problemsOf = (error?: Error): Problem[] => JSON.parse(metaOf(error).problems ?? "[]");
@@ -36,11 +75,7 @@ export function Failure({error}: {error?: Error}) {
   const lines = problems.length > 0 ? problems : [error.message, cause, remedy].filter(Boolean);
   return (
     <Alert tone="danger" announce>
-      {lines.map((line) => (
-        <div>
-          <Prose text={capitalized(line)} />
-        </div>
-      ))}
+      <Lines texts={lines} />
     </Alert>
   );
 }
@@ -78,11 +113,7 @@ export function Missing({subject = "calls", gaps}: {subject?: string; gaps?: Gap
       )}
       {problems.length > 0 && (
         <Alert tone="warning" title={`Some stored ${subject} are missing`}>
-          {problems.map((problem) => (
-            <div>
-              <Prose text={capitalized(problem)} />
-            </div>
-          ))}
+          <Lines texts={problems} />
         </Alert>
       )}
     </>

@@ -16,6 +16,8 @@ export const ifSet = (value: number | undefined, format: (value: number) => stri
   value == null ? "" : format(value);
 export const millisecondsOf = (nanoseconds: string) => Number(nanoseconds) / 1e6;
 export const capitalized = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
+/** Capitalizes a text, unless it begins with the name of a setting such as `sip.host`. */
+export const sentence = (text: string) => (/^\w+[._]\w/.test(text) ? text : capitalized(text));
 export const timeOfDay = (at: string | number) => new Date(at).toLocaleTimeString("en-GB");
 export const dateAndTime = (at: string | number) =>
   new Date(at).toLocaleString("en-GB", {dateStyle: "medium", timeStyle: "long"});
