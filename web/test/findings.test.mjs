@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import {test} from "node:test";
-import {findLossyTrunks, findWorseTrunks, isNews, reachabilityOf} from "../src/console/statistics/findings";
+import {findFailing, findLossyTrunks, findWorseTrunks, isNews, reachabilityOf} from "../src/console/statistics/findings";
 
 function trunk(key, calls, changes = {}) {
   const good = {asr: 0.8, ner: 0.98, pdd_seconds: 1.5, mos: 4.35, packet_loss: 0.001};
@@ -83,4 +83,11 @@ test("probes of several gateways", () => {
   assert.equal(reachabilityOf([probe("down"), {...probe(), fault: "no such host"}]), "down");
   assert.equal(reachabilityOf([{...probe("up"), registration: {state: "failed"}}]), "unregistered");
   assert.equal(reachabilityOf([probe("unknown")]), undefined);
+});
+
+test("a dead application is named, and its trunk is not", () => {
+  const dead = trunk("a", 30, {answered: "0", asr: 0, ner: 1, application_failures: "30"});
+  const rare = trunk("b", 30, {application_failures: "1"});
+  assert.deepEqual(named([dead], [trunk("a", 100)]), []);
+  assert.deepEqual(findFailing([dead, rare], "application_failures"), [dead]);
 });

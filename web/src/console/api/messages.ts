@@ -26,6 +26,9 @@ export interface Call {
   ended_at: string;
   final_status: number;
   reason: string;
+  blame: string;
+  failure: string;
+  notices: Explanation["notices"];
   cause: string;
   room_name: string;
   participant_identity: string;
@@ -117,6 +120,7 @@ export interface CallStats {
   mos?: number;
   packet_loss?: number;
   first_word_seconds?: number;
+  application_failures: Uint64;
   agent_failures: Uint64;
   reply_seconds?: number;
   longest_wait_seconds?: number;
@@ -128,6 +132,7 @@ export interface CallStatsGroup {
   project: string;
   key: string;
   name: string;
+  application: string;
   stats: CallStats;
   steps: {start_time: string; stats: CallStats}[];
 }
@@ -199,6 +204,8 @@ export interface Explanation {
   verdict: string;
   status: number;
   reason: string;
+  blame: string;
+  failure: string;
   cause: string;
   remedy: string;
   trunk_id: string;

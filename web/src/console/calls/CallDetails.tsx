@@ -27,6 +27,7 @@ function factsOf(call: Call) {
     Duration: durationOf(call),
     "SIP status": call.final_status,
     Reason: call.reason,
+    Blame: call.failure && `${call.blame} (${call.failure})`,
     "Q.850 cause": call.q850_cause,
     "Peer's reason": call.peer_reason,
     Peer: `${call.source} ${call.transport}`,

@@ -3,6 +3,7 @@ import {Badge} from "../../shared/components";
 import {now} from "../api/client";
 import type {Call} from "../api/messages";
 import {inProject} from "../api/session";
+import {blameTone, hasFailed} from "../blame";
 import {useTrunks, type Trunks} from "../catalog/objects";
 import {regionOf} from "../cluster/status";
 import {showsAllProjects, useProjectNames} from "../projects/scope";
@@ -11,13 +12,12 @@ import {Age, dayAndTime, duration} from "../ui/format";
 import {Table, type Column} from "../ui/layout";
 import {ScoreBadge, isPoor, worseScore} from "./Quality";
 
-const REQUEST_TERMINATED = 487;
 /** Older calls show their date, because "3d ago" does not find a call. */
 const MAX_AGE_MS = 3_600_000;
 
-/** A call that its caller cancelled has not failed. */
-export const hasFailed = (call: Call) =>
-  call.state === "ended" && !call.answered_at && call.final_status !== REQUEST_TERMINATED;
+/** The cause of a call's failure, which need not be that of its end. */
+export const failureCause = ({failure, notices, cause}: Call) =>
+  notices.find(({reason}) => reason === failure)?.cause ?? cause;
 
 const MAX_PARTY_LENGTH = 48;
 
@@ -45,8 +45,10 @@ export function CallState({call}: {call: Call}) {
   if (call.held_by) return <Badge tone="warning">On hold</Badge>;
   if (call.state === "active") return <Badge tone="success">Active</Badge>;
   if (call.state === "ringing") return <Badge tone="primary">Ringing</Badge>;
-  if (hasFailed(call)) return <Badge tone="danger">Failed {call.final_status || ""}</Badge>;
-  return <Badge>{call.answered_at ? "Ended" : "Cancelled"}</Badge>;
+  const status = (!call.answered_at && call.final_status) || "";
+  if (hasFailed(call)) return <Badge tone={blameTone(call)}>Failed {status}</Badge>;
+  if (call.answered_at) return <Badge>Ended</Badge>;
+  return <Badge>{call.reason === "cancelled" ? "Cancelled" : `Unanswered ${status}`}</Badge>;
 }
 
 function callCell(call: Call) {
@@ -58,7 +60,7 @@ function callCell(call: Call) {
       <div>
         <CallLink call={call} />
         <small>
-          {isRecent ? <Age at={call.started_at} /> : dayAndTime(call.started_at)} · {call.reason || call.source}
+          {isRecent ? <Age at={call.started_at} /> : dayAndTime(call.started_at)} · {call.failure || call.reason || call.source}
         </small>
       </div>
     </div>

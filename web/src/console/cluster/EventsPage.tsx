@@ -4,7 +4,8 @@ import {Badge, Card, Empty, Segments, type Tone} from "../../shared/components";
 import {admin} from "../api/client";
 import type {Call, HistoryEntry} from "../api/messages";
 import {useQuery} from "../api/query";
-import {CallLink, hasFailed} from "../calls/CallTable";
+import {blameTone, hasFailed} from "../blame";
+import {CallLink, failureCause} from "../calls/CallTable";
 import {authorOf, summarize} from "../history/Changes";
 import {projectScope} from "../projects/scope";
 import {bindParameter, link} from "../shell/location";
@@ -30,10 +31,9 @@ interface FeedEvent {
 function callEvents(call: Call): FeedEvent[] {
   const event = (at: string, tone: Tone, label: string, detail: string) =>
     at ? [{key: call.call_id + label, at: Date.parse(at), tone, label, detail, subject: <CallLink call={call} />}] : [];
-  if (hasFailed(call)) return event(call.ended_at, "danger", "Call failed", call.cause);
   if (call.state === "ringing") return event(call.started_at, "primary", "Call ringing", call.source);
   return [
-    ...event(call.ended_at, "secondary", "Call ended", call.cause),
+    ...event(call.ended_at, blameTone(call), hasFailed(call) ? "Call failed" : "Call ended", failureCause(call)),
     ...event(call.answered_at, "success", "Call answered", call.room_name && `Room ${call.room_name}`),
   ];
 }

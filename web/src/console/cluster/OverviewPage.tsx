@@ -2,12 +2,13 @@ import {Alert, Card, Empty} from "../../shared/components";
 import {admin} from "../api/client";
 import type {Call, CallStats, HistoryEntry, Member} from "../api/messages";
 import {useQuery} from "../api/query";
-import {may} from "../api/session";
-import {CallTable, hasFailed} from "../calls/CallTable";
+import {inProject, may} from "../api/session";
+import {blameLabel, blameTone, hasFailed} from "../blame";
+import {CallTable, failureCause} from "../calls/CallTable";
 import {useLatestCalls} from "../calls/latest";
 import {PeriodPicker} from "../statistics/period";
 import {PeriodCharts, PeriodStats, useSteps} from "../statistics/PeriodStats";
-import {TroubledAgents} from "../statistics/TroubledAgents";
+import {TroubledApplications} from "../statistics/TroubledApplications";
 import {TroubledTrunks} from "../statistics/TroubledTrunks";
 import {authorOf, summarize} from "../history/Changes";
 import {link} from "../shell/location";
@@ -52,27 +53,31 @@ function Stats({stats}: {stats?: CallStats}) {
   );
 }
 
+/** The search finds calls by their end, so a failure that a call has outlasted leads to that call. */
+const linkToFailure = ({failure, reason, call_id, project}: Call) =>
+  failure === reason ? link("calls", {reason}) : inProject(project, link(`calls/${call_id}`));
+
 function Reasons({failed}: {failed: Call[]}) {
   if (failed.length === 0) return <Empty>No recent call has failed.</Empty>;
-  const groups = [...new Set(failed.map((call) => call.reason))].map((reason) =>
-    failed.filter((call) => call.reason === reason),
+  const groups = [...new Set(failed.map((call) => call.failure))].map((failure) =>
+    failed.filter((call) => call.failure === failure),
   );
   return (
     <>
       {groups
         .sort((one, other) => other.length - one.length)
         .slice(0, SHOWN_REASONS)
-        .map(({0: {reason, cause}, length}) => (
-          <div key={reason}>
+        .map(({0: call, length}) => (
+          <div key={call.failure}>
             <div class="actions justify-content-between">
-              <a class="fw-medium" href={link("calls", {reason})}>
-                {reason || "unknown"}
+              <a class="fw-medium" href={linkToFailure(call)}>
+                {call.failure}
               </a>
               <strong>{length}</strong>
             </div>
-            <Bar share={length / failed.length} tone="danger" />
+            <Bar share={length / failed.length} tone={blameTone(call)} />
             <small>
-              <Prose text={cause} />
+              {blameLabel(call)}: <Prose text={failureCause(call)} />
             </small>
           </div>
         ))}
@@ -149,7 +154,8 @@ export function OverviewPage() {
       )}
       <Missing gaps={stats.data?.problems?.length ? stats.data : query.data} />
       <Stats stats={stats.data?.total?.stats} />
-      <TroubledAgents />
+      <TroubledApplications by="rule" />
+      <TroubledApplications by="agent" />
       <TroubledTrunks latest={query} />
       <PeriodCharts query={stats} />
       <div class="columns">

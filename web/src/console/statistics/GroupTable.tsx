@@ -38,6 +38,7 @@ const STATS_COLUMNS = [
   column("Peak", ({peak_calls}) => peak_calls && number(peak_calls)),
   column("ASR", ({asr}) => ifSet(asr, percent)),
   column("NER", ({ner}) => ifSet(ner, percent)),
+  column("App failed", ({application_failures}) => number(application_failures)),
   column("ACD", ({acd_seconds}) => ifSet(acd_seconds, duration)),
   column("First word", ({first_word_seconds}) => ifSet(first_word_seconds, seconds)),
   column("MOS", ({mos}) => <ScoreBadge mos={mos} />),

@@ -19,7 +19,7 @@ import {
 import {DAY_MS, HOUR_MS, PERIODS, ago, chosenPeriod, type Period} from "./period";
 
 /** The most groups that a node returns. */
-const MAX_GROUPS = 1000;
+export const MAX_GROUPS = 1000;
 /** The time before the period that counts as usual. A week has every weekday. */
 const PAST_MS = 7 * DAY_MS;
 /** An ended call is judged with the live ones for this long, so that its trouble stays until the statistics are loaded again. */

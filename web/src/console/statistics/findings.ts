@@ -1,4 +1,4 @@
-// Decides which trunks and agents need attention. docs/console.md lists the limits for operators.
+// Decides which trunks and applications need attention. docs/console.md lists the limits for operators.
 import type {Call, CallStats, CallStatsGroup, TrunkHealth} from "../api/messages";
 
 /** Fewer calls say more about their callers than about their trunk. */
@@ -12,8 +12,8 @@ const MIN_LOST_PACKETS = 5;
 /** The statistics do not count packets. Nearly all calls have one every 20 ms. */
 const PACKETS_PER_MINUTE = 3000;
 const BAD_LOSS = 0.03;
-/** As in the alert TandemAgentFails. */
-const BAD_AGENT_FAILURE_SHARE = 0.05;
+/** As in the alerts TandemAgentFails and TandemApplicationFails. */
+const BAD_FAILURE_SHARE = 0.05;
 
 export type Measure = "ner" | "asr" | "packet_loss" | "mos" | "pdd_seconds";
 
@@ -26,6 +26,8 @@ interface Check {
   isEvident?(stats: CallStats): boolean;
   /** The measure depends on who is called, so other trunks are no standard. */
   onlyOwnPast?: boolean;
+  /** The share that a trunk would have gained if no application had failed. */
+  excused?(stats: CallStats): number;
   isBad(value: number): boolean;
   isWorse(value: number, usual: number): boolean;
 }
@@ -38,6 +40,7 @@ const CHECKS: Check[] = [
     basis: "attempts",
     minCalls: 10,
     onlyOwnPast: true,
+    excused: ({application_failures, attempts}) => Number(application_failures ?? 0) / Number(attempts),
     isBad: (asr) => asr < 0.1,
     isWorse: (asr, usual) => asr <= usual - 0.25,
   },
@@ -90,8 +93,9 @@ function findingsOf(stats: CallStats, others: CallStatsGroup[], past?: CallStats
     if (value === undefined) return [];
     const calls = Number(stats[check.basis]);
     const usual = standardOf(check, others, past);
-    const isWorse = usual && calls >= MIN_CALLS_TO_COMPARE && check.isWorse(value, usual.value);
-    return check.isBad(value) || isWorse ? [{measure: check.measure, value, calls, usual}] : [];
+    const judged = value + (check.excused?.(stats) ?? 0);
+    const isWorse = usual && calls >= MIN_CALLS_TO_COMPARE && check.isWorse(judged, usual.value);
+    return check.isBad(judged) || isWorse ? [{measure: check.measure, value, calls, usual}] : [];
   });
 }
 
@@ -134,9 +138,9 @@ export function findLossyTrunks(calls: Call[]) {
   return found;
 }
 
-/** The agents that fail too many of their callers. The argument is statistics by agent. */
-export function findFailingAgents(agents: CallStatsGroup[]) {
-  return agents.filter(({stats}) => Number(stats.agent_failures) > BAD_AGENT_FAILURE_SHARE * Number(stats.attempts));
+/** The agents, or the rules whose applications, fail too many of their callers. */
+export function findFailing(groups: CallStatsGroup[], failures: "agent_failures" | "application_failures") {
+  return groups.filter(({stats}) => Number(stats[failures]) > BAD_FAILURE_SHARE * Number(stats.attempts));
 }
 
 export type Reachability = "up" | "partly down" | "down" | "unregistered" | "failing";
