@@ -5,7 +5,7 @@ use std::time::Instant;
 
 use serde_json::json;
 use tandem_rtp_proto::Codec;
-use tandem_test_kit::{Phone, SipSocket, response, until};
+use tandem_test_kit::{Phone, SipSocket, free_port, response, until};
 
 use crate::support::{Node, refusing_callee, send, write_node_config};
 
@@ -208,5 +208,39 @@ fn process_and_release() {
     ] {
         let value = value(&node, series).expect(series);
         assert!(plausible.contains(&value), "{series} {value}");
+    }
+}
+
+#[test]
+fn dead_application_is_named_and_spares_its_trunk() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let node = Node::start(folder.path(), &[]);
+    let host = format!("127.0.0.1:{}", free_port());
+    let trunk = inbound_trunk(&node, "+4930100");
+    let rule = json!({"rule": {"dispatchRuleIndividual": {}}, "attributes": {"tandem.voice.url": format!("http://{host}/voice")}});
+    let created = node.sip_api("CreateSIPDispatchRule", &json!({ "dispatch_rule": rule }));
+    let rule = created["sip_dispatch_rule_id"].as_str().expect("an id");
+    make_refused_call(&node, "+4930100");
+
+    for series in [
+        format!(
+            r#"tandem_application_calls_total{{rule="{rule}",application="{host}",outcome="failed"}}"#
+        ),
+        format!(
+            r#"tandem_call_attempts_total{{trunk="{trunk}",direction="inbound",outcome="application-failed"}}"#
+        ),
+    ] {
+        expect(&node, &series, 1.0);
+    }
+    for (by, application, ner) in [("rule", host.as_str(), 0.0), ("trunk", "", 1.0)] {
+        let group = until("the call is counted", || {
+            let (_, stats) = node.post(
+                "/twirp/tandem.admin.v1.Admin/GetCallStats",
+                &json!({ "by": by }),
+            );
+            stats["groups"].get(0).cloned()
+        });
+        assert_eq!(group["application"], application);
+        assert_eq!(group["stats"]["ner"], ner);
     }
 }

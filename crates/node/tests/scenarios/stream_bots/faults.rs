@@ -23,11 +23,9 @@ fn expect_failure(desk: &Desk, number: &str, reason: &str, call: impl FnOnce() -
     let before = value(&desk.node, &series).unwrap_or(0.0);
     let phone = call();
     phone.answer_ok(&phone.expect("BYE", is_bye));
-    assert_eq!(
-        ended_call(desk.node.http, number)["reason"],
-        reason,
-        "call {number}"
-    );
+    let ended = ended_call(desk.node.http, number);
+    assert_eq!(ended["reason"], reason, "call {number}");
+    assert_eq!(ended["blame"], "application", "call {number}");
     assert_eq!(value(&desk.node, &series), Some(before + 1.0));
 }
 
