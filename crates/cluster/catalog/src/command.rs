@@ -171,6 +171,14 @@ pub struct OutboundTrunkUpdate {
 pub struct DispatchRuleUpdate {
     /// Trunks.
     pub trunk_ids: Option<ListChange<TrunkId>>,
+    /// Called numbers.
+    pub numbers: Option<ListChange<PhoneNumber>>,
+    /// Calling numbers.
+    pub inbound_numbers: Option<ListChange<PhoneNumber>>,
+    /// The names of the agents that every call gets.
+    pub agents: Option<ListChange<String>>,
+    /// Decides between equally specific rules.
+    pub priority: Option<u16>,
     /// Replaces the kind and the PIN together.
     pub rule: Option<(RuleKind, Option<SealedPin>)>,
     /// A label for people.

@@ -23,8 +23,8 @@ pub use error::FieldError;
 pub use media::{read_encryption, read_media};
 pub use route_set::{read_route_set, write_route_set};
 pub use rule::{
-    add_rule_options, pin_of, read_agent, read_room_config, read_rule, read_rule_kind,
-    read_trunk_id, write_rule, write_rule_options,
+    add_rule_options, pin_of, read_agent, read_priority, read_room_config, read_rule,
+    read_rule_kind, read_trunk_id, write_rule, write_rule_options,
 };
 pub use trunk::{
     read_inbound_trunk, read_outbound_trunk, read_ringing_status, read_transport,

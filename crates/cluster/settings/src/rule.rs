@@ -26,6 +26,7 @@ pub fn read_rule(info: wire::SipDispatchRuleInfo) -> Result<DispatchRuleSpec> {
     )?;
     let options = RuleOptions {
         residency: read_residency(&info.regions)?,
+        priority: read_priority("priority", info.priority.unwrap_or_default())?,
         ..RuleOptions::default()
     };
     Ok(DispatchRuleSpec {
@@ -56,7 +57,7 @@ pub fn read_rule(info: wire::SipDispatchRuleInfo) -> Result<DispatchRuleSpec> {
     })
 }
 
-/// The settings of a rule, without its PIN and the recordings of its room.
+/// The settings of a rule, without its PIN and the recordings of its room. The priority is among its options.
 #[must_use]
 pub fn write_rule(spec: &DispatchRuleSpec) -> wire::SipDispatchRuleInfo {
     wire::SipDispatchRuleInfo {
@@ -101,12 +102,11 @@ pub fn add_rule_options(spec: &mut DispatchRuleSpec, message: admin::RuleOptions
         };
         spec.kind = RuleKind::Random { room_prefix };
     }
-    let priority = u16::try_from(message.priority).map_err(|_| {
-        FieldError::new(
-            "options.priority",
-            format!("{} is too high: write 0 to {}", message.priority, u16::MAX),
-        )
-    })?;
+    let priority = match message.priority {
+        // The rule's own message may have set one.
+        0 => spec.priority(),
+        priority => read_priority("options.priority", priority)?,
+    };
     let options = RuleOptions {
         direction: if message.outbound {
             RuleDirection::Outbound
@@ -136,6 +136,19 @@ pub fn add_rule_options(spec: &mut DispatchRuleSpec, message: admin::RuleOptions
     };
     spec.options = options.boxed();
     Ok(())
+}
+
+/// Reads the priority of a rule from this field.
+///
+/// # Errors
+/// It is above 65,535.
+pub fn read_priority(field: &str, priority: u32) -> Result<u16> {
+    u16::try_from(priority).map_err(|_| {
+        FieldError::new(
+            field,
+            format!("{priority} is too high: write 0 to {}", u16::MAX),
+        )
+    })
 }
 
 /// The options of a rule; `None` if none is set.

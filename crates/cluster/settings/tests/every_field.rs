@@ -120,7 +120,13 @@ fn outbound_trunk() {
 #[test]
 fn rule() {
     let mut info: livekit::SipDispatchRuleInfo = full("livekit.SIPDispatchRuleInfo");
-    assert_eq!(write_rule(&read_rule(info.clone()).expect("valid")), info);
+    let spec = read_rule(info.clone()).expect("valid");
+    // The log has the priority among the options, where release 0.2.0 reads it.
+    assert_eq!(
+        write_rule_options(&spec).map(|options| options.priority),
+        info.priority.take()
+    );
+    assert_eq!(write_rule(&spec), info);
 
     let individual = livekit::sip_dispatch_rule::Rule::DispatchRuleIndividual(
         livekit::SipDispatchRuleIndividual::default(),

@@ -86,6 +86,14 @@ impl Writer<'_> {
         info
     }
 
+    /// A rule for LiveKit's service, whose responses have no message for the options.
+    pub fn rule_with_priority(&self, rule: &DispatchRule) -> wire::SipDispatchRuleInfo {
+        wire::SipDispatchRuleInfo {
+            priority: Some(u32::from(rule.spec.priority())).filter(|priority| *priority > 0),
+            ..self.dispatch_rule(rule)
+        }
+    }
+
     /// An account, with its password if that may be shown.
     pub fn account(&self, account: &Account) -> SipAccountInfo {
         SipAccountInfo {

@@ -20,7 +20,7 @@ use tandem_catalog::{
 };
 use tandem_control_plane::{ControlPlane, Receipt, Vault};
 use tandem_model::{DispatchRule, DispatchRuleId, PhoneNumber, Region, RuleDirection, TrunkId};
-use tandem_settings::{OwnFields as _, read_residency};
+use tandem_settings::{OwnFields as _, read_priority, read_residency};
 use tandem_wire::livekit as wire;
 
 use list::{is_after_cursor, matches_ids, numbers_overlap};
@@ -82,7 +82,7 @@ impl SipService {
         let stored = id.and_then(|id| self.plane.catalog().dispatch_rule(id).cloned());
         let rule = recorded_or_stored(receipt, Event::dispatch_rule, stored).ok_or_else(no_rule)?;
         Ok(Answer {
-            message: self.secrets.writer().dispatch_rule(&rule),
+            message: self.secrets.writer().rule_with_priority(&rule),
             warnings: self.warnings.warn_about(&rule),
             revision: Some(receipt.revision),
         })
@@ -372,6 +372,10 @@ impl SipService {
                 // As for trunks: a replace keeps the options that the request does not name.
                 let named = DispatchRuleUpdate {
                     regions: named_regions(&rule.regions)?,
+                    priority: rule
+                        .priority
+                        .map(|priority| read_priority("replace.priority", priority))
+                        .transpose()?,
                     ..DispatchRuleUpdate::default()
                 };
                 let spec = Box::new(self.secrets.reader().dispatch_rule(rule)?);
@@ -409,7 +413,7 @@ impl SipService {
                         .any(|id| matches_ids(&request.trunk_ids, id.as_str())))
         });
         let items = listed
-            .map(|rule| self.secrets.writer_for(context).dispatch_rule(rule))
+            .map(|rule| self.secrets.writer_for(context).rule_with_priority(rule))
             .collect();
         let message = wire::ListSipDispatchRuleResponse { items };
         Ok(Answer::at(catalog.revision(), message))
@@ -429,7 +433,7 @@ impl SipService {
             .execute(context, Command::DeleteDispatchRule(id))
             .await?;
         let message = match former {
-            Some(former) => self.secrets.writer().dispatch_rule(&former),
+            Some(former) => self.secrets.writer().rule_with_priority(&former),
             // Already deleted: the request is a repeat.
             None => wire::SipDispatchRuleInfo {
                 sip_dispatch_rule_id: request.sip_dispatch_rule_id,

@@ -62,6 +62,9 @@ pub(super) fn update(
     now: Timestamp,
 ) -> Result<Vec<Event>, Refusal> {
     check_list("update.trunk_ids", update.trunk_ids.as_ref())?;
+    check_list("update.numbers", update.numbers.as_ref())?;
+    check_list("update.inbound_numbers", update.inbound_numbers.as_ref())?;
+    check_list("update.agents", update.agents.as_ref())?;
     check_list("update.regions", update.regions.as_ref())?;
     check_media("update.media", update.media.as_ref())?;
     let stored = stored_inbound(catalog, id)?;
@@ -156,6 +159,16 @@ fn keep_seal(pin: &mut Option<SealedPin>, stored: Option<&SealedPin>) {
 fn updated(stored: &DispatchRuleSpec, update: &DispatchRuleUpdate) -> DispatchRuleSpec {
     let mut spec = stored.clone();
     change_list(&mut spec.scope.trunk_ids, update.trunk_ids.as_ref());
+    change_list(&mut spec.scope.numbers, update.numbers.as_ref());
+    change_list(
+        &mut spec.scope.inbound_numbers,
+        update.inbound_numbers.as_ref(),
+    );
+    if update.agents.is_some() {
+        let mut names = spec.room.agent_names();
+        change_list(&mut names, update.agents.as_ref());
+        spec.room.set_agents(&names);
+    }
     if let Some((kind, pin)) = &update.rule {
         spec.kind.clone_from(kind);
         spec.pin.clone_from(pin);
@@ -174,9 +187,10 @@ fn updated(stored: &DispatchRuleSpec, update: &DispatchRuleUpdate) -> DispatchRu
         spec.media.clone_from(&update.media);
     }
     sync_encryption(&mut spec.media, &mut spec.media_encryption);
-    if update.regions.is_some() {
+    if update.regions.is_some() || update.priority.is_some() {
         let mut options = spec.options.take().unwrap_or_default();
         change_regions(&mut options.residency, update.regions.as_ref());
+        set(&mut options.priority, update.priority.as_ref());
         spec.options = options.boxed();
     }
     spec

@@ -14,7 +14,7 @@ use tandem_model::{
 use tandem_rooms::{Permissions, Publishing, TrackSource};
 use tandem_settings::{
     FieldError, OwnFields as _, parse_or_none, pin_of, read_address, read_encryption,
-    read_inbound_trunk, read_map, read_media, read_outbound_trunk, read_region,
+    read_inbound_trunk, read_map, read_media, read_outbound_trunk, read_priority, read_region,
     read_ringing_status, read_room_config, read_rule, read_rule_kind, read_transport,
     read_trunk_id,
 };
@@ -49,18 +49,12 @@ impl Reader<'_> {
                 .regions
                 .map(|change| list(&change, read_region))
                 .transpose()?,
-            numbers: update
-                .numbers
-                .map(|change| list(&change, |text| Ok(PhoneNumber::new(text))))
-                .transpose()?,
+            numbers: number_list(update.numbers.as_ref())?,
             allowed_addresses: update
                 .allowed_addresses
                 .map(|change| list(&change, read_address))
                 .transpose()?,
-            allowed_numbers: update
-                .allowed_numbers
-                .map(|change| list(&change, |text| Ok(PhoneNumber::new(text))))
-                .transpose()?,
+            allowed_numbers: number_list(update.allowed_numbers.as_ref())?,
             auth_username: update.auth_username.map(Into::into),
             auth_password: update.auth_password.map(|password| self.secret(&password)),
             auth_realm: update.auth_realm.map(Into::into),
@@ -97,10 +91,7 @@ impl Reader<'_> {
         Ok(OutboundTrunkUpdate {
             address: update.address.map(Into::into),
             transport: update.transport.map(read_transport),
-            numbers: update
-                .numbers
-                .map(|change| list(&change, |text| Ok(PhoneNumber::new(text))))
-                .transpose()?,
+            numbers: number_list(update.numbers.as_ref())?,
             auth_username: update.auth_username.map(Into::into),
             auth_password: update.auth_password.map(|password| self.secret(&password)),
             name: update.name.map(Into::into),
@@ -142,6 +133,16 @@ impl Reader<'_> {
             trunk_ids: update
                 .trunk_ids
                 .map(|change| list(&change, read_trunk_id))
+                .transpose()?,
+            numbers: number_list(update.numbers.as_ref())?,
+            inbound_numbers: number_list(update.inbound_numbers.as_ref())?,
+            agents: update
+                .agents
+                .map(|change| list(&change, |name| Ok(name.to_owned())))
+                .transpose()?,
+            priority: update
+                .priority
+                .map(|priority| read_priority("update.priority", priority))
                 .transpose()?,
             rule: update.rule.map(|rule| self.rule(rule)).transpose()?,
             name: update.name.map(Into::into),
@@ -244,4 +245,12 @@ pub fn two_rooms(
         return Err(ApiError::invalid(text).with("field", "destination_room"));
     }
     Ok((room, destination))
+}
+
+fn number_list(
+    change: Option<&wire::ListUpdate>,
+) -> Result<Option<ListChange<PhoneNumber>>, FieldError> {
+    change
+        .map(|change| list(change, |text| Ok(PhoneNumber::new(text))))
+        .transpose()
 }
