@@ -68,6 +68,16 @@ impl DispatchRuleSpec {
         self.options.as_ref().map_or(0, |options| options.priority)
     }
 
+    /// Whether the rule matches only some callers or source addresses.
+    #[must_use]
+    pub fn selects_callers(&self) -> bool {
+        !self.scope.inbound_numbers.is_empty()
+            || self
+                .options
+                .as_deref()
+                .is_some_and(RuleOptions::is_restricted)
+    }
+
     /// The URL of the routing callback, as the attributes show it.
     #[must_use]
     pub fn callback_url(&self) -> Option<&str> {

@@ -143,6 +143,25 @@ fn half(tag: PinTag) -> NonZeroU64 {
     NonZeroU64::new(u64::from_le_bytes([a, b, c, d, e, f, g, h])).unwrap_or(NonZeroU64::MIN)
 }
 
+/// The order in which the matcher tries two rules that both match a call; the lesser one wins. Rules that name a trunk come
+/// first, and the rest is the order of their candidates.
+#[must_use]
+pub fn precedence(one: &DispatchRule, other: &DispatchRule) -> Ordering {
+    let key = |rule: &DispatchRule| {
+        let scope = &rule.spec.scope;
+        let wildcards =
+            u8::from(scope.numbers.is_empty()) + u8::from(scope.inbound_numbers.is_empty());
+        (
+            scope.trunk_ids.is_empty(),
+            wildcards,
+            rule.spec.pin.is_none(),
+        )
+    };
+    key(one)
+        .cmp(&key(other))
+        .then_with(|| rank(one).cmp(&rank(other)))
+}
+
 /// The last criteria of the order, where the smallest value wins: higher priority, then kind, room name or prefix, and
 /// id.
 fn rank(rule: &DispatchRule) -> (Reverse<u16>, u8, &str, &str) {
@@ -152,12 +171,7 @@ fn rank(rule: &DispatchRule) -> (Reverse<u16>, u8, &str, &str) {
         RuleKind::Callee { room_prefix, .. } => (2, &**room_prefix),
         RuleKind::Random { room_prefix } => (3, &**room_prefix),
     };
-    let priority = rule
-        .spec
-        .options
-        .as_ref()
-        .map_or(0, |options| options.priority);
-    (Reverse(priority), kind, room, rule.id.as_str())
+    (Reverse(rule.spec.priority()), kind, room, rule.id.as_str())
 }
 
 /// Compares candidates by [`Candidate::order`], for sorted sets.

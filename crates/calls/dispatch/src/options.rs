@@ -40,7 +40,8 @@ pub(crate) fn rule_rejection(rule: &DispatchRule, caller: Caller<'_>) -> Option<
 }
 
 /// Whether a rule can take calls and belongs in the index. Rules for outbound calls and idle rules cannot.
-pub(crate) fn takes_calls(rule: &DispatchRule) -> bool {
+#[must_use]
+pub fn takes_calls(rule: &DispatchRule) -> bool {
     let options = rule.spec.options.as_deref();
     options.is_none_or(|options| options.direction == RuleDirection::Inbound && !options.is_idle)
 }

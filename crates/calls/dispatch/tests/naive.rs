@@ -4,6 +4,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use tandem_catalog::{Actor, Catalog, Command, Facts, decide};
+use tandem_dispatch::directory::NumberDirectory;
 use tandem_dispatch::{Attempt, CallsWithoutTrunk, Matcher, PinInput, Refusal, Routing, Verdict};
 use tandem_model::{
     AllowedAddress, CallerPattern, DispatchRule, DispatchRuleSpec, EventId, InboundTrunk,
@@ -389,6 +390,42 @@ fn check_explanation(routing: &Routing, attempt: &Attempt<'_>) {
     assert_eq!(explanation.remedy.is_empty(), routed.status() == 200);
 }
 
+/// The first rule in the directory that fits a call is the one that the matcher chooses.
+fn check_directory(routing: &Routing, attempt: &Attempt<'_>) {
+    let routed = routing.route(attempt, |_| true);
+    let Some(trunk) = routed.trunk() else {
+        return;
+    };
+    let directory = NumberDirectory::new(routing);
+    let number = normalize(attempt.called);
+    if has(&trunk.spec.numbers, attempt.called) {
+        assert!(
+            directory.trunk_ids(&number).contains(trunk.id.as_str()),
+            "{attempt:?}"
+        );
+    }
+    let entry = directory.entry(trunk.id.as_str(), &number);
+    let listed = entry.rules.into_iter().find(|rule| {
+        let callers = &rule.spec.scope.inbound_numbers;
+        let tag = rule.spec.pin.as_ref().map(|pin| pin.tag);
+        let fits_pin = match routed.pin {
+            PinInput::NotAsked => true,
+            PinInput::Skipped => tag.is_none(),
+            PinInput::Entered(entered) => tag == Some(entered),
+        };
+        // A caller who was not asked for a PIN passes the rules whose PINs only other callers can dial.
+        let is_passed = tag.is_some()
+            && routed
+                .rule()
+                .is_some_and(|chosen| chosen.spec.pin.is_none());
+        fits_pin
+            && !is_passed
+            && (callers.is_empty() || has(callers, attempt.caller))
+            && rejection(rule, attempt).is_none()
+    });
+    assert_eq!(listed, routed.rule(), "{attempt:?}");
+}
+
 #[test]
 fn index_agrees_with_linear_matcher() {
     let mut calls = 0;
@@ -473,6 +510,7 @@ fn index_agrees_with_linear_matcher() {
                 );
                 if index == 0 {
                     check_explanation(&routing, &attempt);
+                    check_directory(&routing, &attempt);
                 }
                 *kinds.entry(expected.code()).or_default() += 1;
                 calls += 1;
