@@ -45,7 +45,7 @@ pub fn url(config: &Config) -> Option<String> {
     Some(format!("https://{host}:{port}"))
 }
 
-/// Returns the region, countries, gateway role, call limit and floating addresses that the node announces to the others.
+/// Returns the region, countries, gateway role, call limit and addresses that the node announces to the others.
 #[must_use]
 pub fn facts(config: &Config) -> NodeInfo {
     let node = &config.node;
@@ -57,5 +57,22 @@ pub fn facts(config: &Config) -> NodeInfo {
         floating_ips: config.sip.floating_ips.clone(),
         // With port 0 in the configuration, they are known only when the listeners are bound.
         sip_addresses: Vec::new(),
+        sip_host: config
+            .public
+            .domain
+            .clone()
+            .or_else(|| config.sip.advertised_host.clone())
+            .unwrap_or_default(),
+        rtp_ip: config.rtp.advertised_ip,
+        rtp_ports: rtp_ports(config),
+    }
+}
+
+fn rtp_ports(config: &Config) -> String {
+    let ports = &config.rtp.ports;
+    let range = format!("{}-{}", ports.first, ports.last);
+    match config.rtp.shared_port {
+        Some(port) => format!("{range}, {port}-{}", port.saturating_add(1)),
+        None => range,
     }
 }

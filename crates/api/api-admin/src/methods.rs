@@ -12,6 +12,7 @@ use crate::CallStreams;
 use crate::apply::DraftService;
 use crate::call_moves::CallMoveService;
 use crate::calls::CallLogService;
+use crate::carrier::CarrierService;
 use crate::cluster::{AuthorityService, ClusterService};
 use crate::diagnosis::{DiagnosisService, NodeDiagnosis};
 use crate::explain::ExplainService;
@@ -21,6 +22,7 @@ use crate::history::HistoryService;
 use crate::join_tokens::JoinTokenService;
 use crate::keys::{KeyList, KeyService};
 use crate::media_streams::MediaStreamService;
+use crate::numbers::NumberService;
 use crate::records::stores::{Erase, RecentCalls};
 use crate::records::{ErasureService, StatsService};
 use crate::regions::RegionService;
@@ -34,6 +36,7 @@ use crate::webhooks::WebhookService;
 pub struct AdminMethods {
     call_moves: CallMoveService,
     calls: CallLogService,
+    carrier: CarrierService,
     drafts: DraftService,
     erasure: ErasureService,
     explain: ExplainService,
@@ -42,6 +45,7 @@ pub struct AdminMethods {
     key_list: KeyList,
     keys: KeyService,
     media_streams: MediaStreamService,
+    numbers: NumberService,
     projects: ProjectService,
     regions: RegionService,
     route_sets: RouteSetService,
@@ -78,6 +82,7 @@ impl AdminMethods {
         Self {
             call_moves: CallMoveService::new(handles, calls.clone()),
             calls,
+            carrier: CarrierService::new(handles),
             drafts: DraftService::new(handles),
             erasure: ErasureService::new(handles, records, stores),
             explain,
@@ -86,6 +91,7 @@ impl AdminMethods {
             key_list: KeyList::new(handles),
             keys: KeyService::new(handles),
             media_streams: MediaStreamService::new(handles),
+            numbers: NumberService::new(handles),
             projects: ProjectService::new(handles, store.clone()),
             regions: RegionService::new(handles),
             route_sets: RouteSetService::new(handles),
@@ -130,6 +136,8 @@ method_table! {
             { call_id: |request| Some(request.peek::<wire::RemoveStreamRequest>()?.call_id) };
         "Apply" => drafts.apply, Leader MayChangeCatalog { time_limit: Bulk };
         "Export" => export.export, AnyNode Reads;
+        "ListNumbers" => numbers.list_numbers, AnyNode Reads;
+        "GetCarrierSettings" => carrier.get_carrier_settings, AnyNode Reads;
         "CreateRouteSet" => route_sets.create_route_set, Leader ChangesCatalog;
         "UpdateRouteSet" => route_sets.update_route_set, Leader ChangesCatalog;
         "GetRouteSet" => route_sets.get_route_set, AnyNode Reads;

@@ -94,6 +94,13 @@ impl<K: Serialize + DeserializeOwned> Paging<K> {
         self.after.as_ref()
     }
 
+    /// Shortens the page, for a list whose items take long to make.
+    #[must_use]
+    pub fn at_most(mut self, size: usize) -> Self {
+        self.size = self.size.min(size);
+        self
+    }
+
     /// The most items of the page.
     pub fn size(&self) -> usize {
         self.size

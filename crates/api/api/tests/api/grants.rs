@@ -61,6 +61,8 @@ const ROWS: &[(Needs, &[&str])] = &[
             "GetSIPAccount",
             "ListSIPAccount",
             "ListSIPServer",
+            "ListNumbers",
+            "GetCarrierSettings",
             "ListSIPPresence",
             "GetRouteSet",
             "ListRouteSets",

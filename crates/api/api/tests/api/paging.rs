@@ -56,8 +56,16 @@ async fn pages_add_up_to_the_whole_list() {
         let account = json!({"user": user, "password": "a long password", "limits": limits});
         admin(&servers, "CreateSIPAccount", &json!({ "account": account })).await;
     }
+    // A page also ends between two trunks of one number.
+    for caller in ["+4940111", "+4940222"] {
+        let trunk = json!({"numbers": ["+4930222", "+49305*"], "allowed_numbers": [caller]});
+        servers
+            .sip("CreateSIPInboundTrunk", &json!({ "trunk": trunk }))
+            .await;
+    }
     for method in [
         "ListCountryRoutes",
+        "ListNumbers",
         "ListRouteSets",
         "ListSIPAccount",
         "ListSIPPresence",

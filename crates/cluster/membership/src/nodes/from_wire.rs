@@ -66,6 +66,9 @@ fn heartbeat(heartbeat: &wire::HeartbeatReply) -> Option<Heartbeat> {
         is_gateway: heartbeat.is_gateway,
         most_calls: heartbeat.most_calls,
         floating_ips: ips(&heartbeat.floating_ips),
+        sip_host: heartbeat.sip_host.clone(),
+        rtp_ip: heartbeat.rtp_ip.parse().ok(),
+        rtp_ports: heartbeat.rtp_ports.clone(),
         sip_addresses: heartbeat
             .sip_addresses
             .iter()

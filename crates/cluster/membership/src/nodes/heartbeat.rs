@@ -35,6 +35,12 @@ pub struct NodeInfo {
     /// Includes the floating addresses, whether or not the node has them now. Empty until the node has bound its ports,
     /// and for a node of release 0.2.0.
     pub sip_addresses: Vec<SipAddress>,
+    /// The host name under which carriers reach the node; empty without one.
+    pub sip_host: String,
+    /// The address in SDP, if it has a setting of its own.
+    pub rtp_ip: Option<IpAddr>,
+    /// The UDP ports of RTP, as people write them: `10000-20000`. Empty for a node of release 0.2.0.
+    pub rtp_ports: String,
 }
 
 /// An address at which peers reach a SIP listener. Behind a NAT or a TLS terminator it differs from the socket's own.

@@ -1,0 +1,191 @@
+//! The method `ListNumbers`: where the calls to each number of a project go.
+
+use tandem_api_base::auth::Grant;
+use tandem_api_base::blocking::on_blocking_thread;
+use tandem_api_base::context::Context;
+use tandem_api_base::paging::{PageSize, Paging};
+use tandem_api_base::{Answer, Handles, Outcome};
+use tandem_catalog::Catalog;
+use tandem_control_plane::ControlPlane;
+use tandem_dispatch::BuiltInRule;
+use tandem_dispatch::directory::{NumberDirectory, NumberEntry};
+use tandem_model::{
+    AllowedAddress, CallerPattern, DestinationKind, DispatchRule, DispatchRuleSpec, NumberBlock,
+    PhoneNumber, RuleDestination, TrunkId, normalize,
+};
+use tandem_wire::admin as wire;
+
+const PAGE_SIZE: PageSize = PageSize {
+    default: 1_000,
+    max: 10_000,
+};
+/// About the most rules that are sorted for one page. A conference bridge has thousands for each of its numbers.
+const MAX_SORTED_RULES: usize = 200_000;
+/// The most rules of one item.
+const MAX_SHOWN_RULES: usize = 20;
+/// The most characters of a target. A TwiML document would be repeated for each number.
+const MAX_TARGET_LEN: usize = 200;
+/// The most callers or addresses that a condition names.
+const MAX_SHOWN_VALUES: usize = 3;
+
+/// Lists the numbers of one project.
+#[derive(Clone)]
+pub(crate) struct NumberService {
+    plane: ControlPlane,
+}
+
+impl NumberService {
+    pub(crate) fn new(handles: &Handles) -> Self {
+        Self {
+            plane: handles.plane.clone(),
+        }
+    }
+
+    pub(crate) async fn list_numbers(
+        &self,
+        context: &Context,
+        request: wire::ListNumbersRequest,
+    ) -> Outcome<wire::ListNumbersResponse> {
+        context.caller.check(Grant::SipRead)?;
+        let paging = Paging::read(context, PAGE_SIZE.of(request.limit), &request.page_token)?;
+        on_blocking_thread(self, move |this| this.page(&request, paging)).await
+    }
+
+    /// The key of an item is its number and the id of its trunk.
+    fn page(
+        &self,
+        request: &wire::ListNumbersRequest,
+        paging: Paging<[String; 2]>,
+    ) -> Answer<wire::ListNumbersResponse> {
+        let routing = self.plane.routing();
+        let catalog = routing.catalog();
+        let directory = NumberDirectory::new(&routing);
+        let paging = paging.at_most(MAX_SORTED_RULES / directory.general_rule_count().max(1));
+        let search = normalize(&request.search);
+        let items = directory
+            .numbers()
+            .filter(|number| {
+                paging
+                    .after()
+                    .is_none_or(|[last, _]| *number >= last.as_str())
+            })
+            .filter(|number| is_found(number, &search))
+            .flat_map(|number| {
+                directory
+                    .trunk_ids(number)
+                    .into_iter()
+                    .map(move |trunk| (number, trunk))
+            })
+            .filter(|(_, trunk)| request.trunk_id.is_empty() || *trunk == request.trunk_id)
+            .map(|(number, trunk)| {
+                let key = [number.to_owned(), trunk.to_owned()];
+                (key, item(number, directory.entry(trunk, number), catalog))
+            })
+            .filter(|(key, _)| paging.is_ahead(key));
+        let page = paging.take(items);
+        let message = wire::ListNumbersResponse {
+            items: page.items,
+            next_page_token: page.next_token,
+        };
+        Answer::at(catalog.revision(), message)
+    }
+}
+
+fn is_found(number: &str, search: &str) -> bool {
+    number.contains(search.trim_start_matches('+'))
+        || NumberBlock::of(&PhoneNumber::new(number)).is_some_and(|block| block.contains(search))
+}
+
+fn item(number: &str, entry: NumberEntry<'_>, catalog: &Catalog) -> wire::NumberRouting {
+    let trunk = TrunkId::try_new(entry.trunk_id)
+        .ok()
+        .and_then(|id| catalog.inbound_trunk(&id));
+    let owner = catalog.projects().of_number(number);
+    let mut item = wire::NumberRouting {
+        number: shown(number).to_owned(),
+        trunk_id: entry.trunk_id.to_owned(),
+        trunk_name: trunk
+            .map(|trunk| trunk.spec.name.to_string())
+            .unwrap_or_default(),
+        is_in_other_project: owner.is_some_and(|owner| owner != catalog.project_id()),
+        ..wire::NumberRouting::default()
+    };
+    if item.is_in_other_project {
+        return item;
+    }
+    let mut rules = entry.rules;
+    if rules.len() > MAX_SHOWN_RULES {
+        // The last rule stays, because it takes the ordinary calls.
+        let omitted = rules.drain(MAX_SHOWN_RULES - 1..rules.len() - 1).count();
+        item.omitted_rules = u32::try_from(omitted).unwrap_or(u32::MAX);
+    }
+    item.rules = rules
+        .into_iter()
+        .map(|rule| number_rule(rule, number, catalog))
+        .collect();
+    item.reason = entry
+        .refusal
+        .map(|refusal| refusal.reason().code().to_owned())
+        .unwrap_or_default();
+    item
+}
+
+/// Normalising puts `+` before an extension too, where nobody would recognise it.
+fn shown(number: &str) -> &str {
+    number
+        .strip_prefix('+')
+        .filter(|digits| {
+            digits.bytes().all(|octet| octet.is_ascii_digit())
+                && PhoneNumber::new(digits).is_extension()
+        })
+        .unwrap_or(number)
+}
+
+fn number_rule(rule: &DispatchRule, number: &str, catalog: &Catalog) -> wire::NumberRule {
+    let account =
+        BuiltInRule::of(rule.id.as_str()).and_then(|_| catalog.accounts().by_number(number));
+    let destination = match account {
+        Some(account) => RuleDestination::new(DestinationKind::Phone, &*account.spec.user),
+        None => RuleDestination::from_rule(&rule.spec),
+    };
+    wire::NumberRule {
+        rule_id: rule.id.to_string(),
+        rule_name: rule.spec.name.to_string(),
+        destination: Some(wire::RuleDestination {
+            kind: destination.kind().name().to_owned(),
+            target: destination.target().chars().take(MAX_TARGET_LEN).collect(),
+            callback_url: rule.spec.callback_url().unwrap_or_default().to_owned(),
+        }),
+        condition: condition(&rule.spec),
+    }
+}
+
+fn condition(rule: &DispatchRuleSpec) -> String {
+    let mut parts = Vec::from_iter(origins(&rule.scope.inbound_numbers, PhoneNumber::as_str));
+    if let Some(options) = &rule.options {
+        parts.extend(origins(&options.allowed_callers, CallerPattern::as_str));
+        parts.extend(origins(&options.allowed_addresses, AllowedAddress::as_str));
+    }
+    if rule.pin.is_some() {
+        parts.push("with PIN".to_owned());
+    }
+    parts.join("; ")
+}
+
+/// Such as "from A, B, C and 7 more"; `None` for an empty list.
+fn origins<T>(values: &[T], text: fn(&T) -> &str) -> Option<String> {
+    let first = values
+        .iter()
+        .take(MAX_SHOWN_VALUES)
+        .map(text)
+        .collect::<Vec<_>>()
+        .join(", ");
+    match values.len() {
+        0 => None,
+        1..=MAX_SHOWN_VALUES => Some(format!("from {first}")),
+        count => Some(format!(
+            "from {first} and {} more",
+            count - MAX_SHOWN_VALUES
+        )),
+    }
+}
