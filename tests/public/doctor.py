@@ -59,7 +59,7 @@ def doctor_on_clock_disk_and_routing():
     with simulated_internet() as internet:
         node = found_cluster(internet, Pebble(internet))
         trunk = add_route(node, "support", [])
-        node.run("rule", "create", "--trunks", "missing", "--direct", "echo")
+        node.run("rule", "create", "--trunks", "ST_missing", "--direct", "echo")
         subprocess.run(["mount", "--no-mtab", "-o", "remount,size=200m", node.disk], check=True)
         until("the node sees its small disk", lambda: int(node.members()[1]["load"]["disk_free_bytes"]) <= 200 << 20)
         register_worker(node, "sales", node.key)

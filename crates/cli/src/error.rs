@@ -59,7 +59,7 @@ impl CliError {
 
     /// An object that a list lacks, reported like a node's own `not_found`. The command `list` shows those that exist.
     pub(crate) fn not_found(message: String, list: &str) -> Self {
-        let remedy = format!("look up the name or id with `tandem {list}`");
+        let remedy = format!("look up the name or id with `{list}`");
         Self::Client(ClientError::Refused {
             code: "not_found".to_owned(),
             message,

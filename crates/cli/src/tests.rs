@@ -20,7 +20,7 @@ use crate::{AdminCommand, CliError, Exit, RecordingCommand, TelephonyCommand};
 
 /// The commands of this crate, joined as `node` joins them.
 #[derive(Debug, Parser)]
-enum Cli {
+pub(crate) enum Cli {
     #[command(flatten)]
     Telephony(TelephonyCommand),
     #[command(subcommand)]

@@ -186,17 +186,24 @@ fn remedy_for_code(code: &str, command: &str) -> Option<String> {
         "not_found" => {
             let words: Vec<_> = command.split(' ').skip(1).collect();
             let list = match words[..] {
-                ["trunk", kind @ ("in" | "out"), ..] => format!("trunk {kind} list"),
-                ["call", "create"] => "trunk out list".to_owned(),
-                ["participant", ..] => "participant list ROOM".to_owned(),
-                ["webhook", ..] => "webhook receivers".to_owned(),
-                ["cluster", ..] => "cluster status".to_owned(),
-                ["region", "explain"] => "history get".to_owned(),
-                ["region", ..] => "region route list".to_owned(),
-                [noun @ ("rule" | "call" | "room" | "recording"), ..] => format!("{noun} list"),
+                ["trunk", "in", ..] => "tandem trunk in list",
+                ["trunk", ..] | ["call", "create"] => "tandem trunk out list",
+                ["participant", "list"] | ["room", ..] => "tandem room list",
+                ["participant", ..] => "tandem participant list ROOM",
+                ["webhook", ..] => "tandem webhook receivers",
+                ["cluster", "token", ..] => "tandem cluster token list",
+                ["cluster", ..] => "tandem cluster status",
+                ["region", "explain"] => "tandem history get",
+                ["region", ..] => "tandem region route list",
+                ["route-set", ..] => "tandem route-set list",
+                ["rule", ..] => "tandem rule list",
+                ["call", ..] => "tandem call list",
+                ["recording", ..] => "tandem recording list",
+                ["key", ..] => "tandem key list",
+                ["project", ..] => "tandem project list",
                 _ => return None,
             };
-            return Some(format!("look up the name or id with `tandem {list}`"));
+            return Some(format!("look up the name or id with `{list}`"));
         }
         // Tokens carry `nbf` and `exp`, so a wrong clock also makes them invalid.
         "unauthenticated" => {

@@ -11,7 +11,7 @@ use tandem_wire::admin::{
 use crate::CliError;
 use crate::args::{Common, WriteArgs};
 use crate::client::{Client, methods};
-use crate::names::Named;
+use crate::names::{NameOrId, Named};
 use crate::output::table::{Cell, Column, record, rows};
 use crate::output::{show, show_item};
 use crate::view::View;
@@ -65,10 +65,10 @@ pub struct PlacementArgs {
     pub country: String,
     /// The call's trunk, inbound or outbound
     #[arg(long, value_name = "NAME|ID", default_value = "")]
-    pub trunk: String,
+    pub trunk: NameOrId,
     /// The rule that takes an inbound call
     #[arg(long, value_name = "NAME|ID", default_value = "")]
-    pub rule: String,
+    pub rule: NameOrId,
     /// Agent of the call; by default the first one of the rule, or any
     #[arg(long, value_name = "NAME", default_value = "")]
     pub agent: String,
@@ -176,7 +176,7 @@ fn explain(args: &PlacementArgs, out: &mut dyn Write) -> Result<(), CliError> {
         country: args.country.clone(),
         region: args.region.clone(),
         call_id: args.call.clone(),
-        trunk_id: Named::TRUNK.id(&args.common.connection, &args.trunk)?,
+        trunk_id: Named::CARRIER.id(&args.common.connection, &args.trunk)?,
         rule_id: Named::RULE.id(&args.common.connection, &args.rule)?,
         agent_name: args.agent.clone(),
     };

@@ -178,7 +178,7 @@ pub(super) fn get(view: &View, name: &str) -> Result<Received<Room>, CliError> {
         .into_items()
         .into_iter()
         .next()
-        .ok_or_else(|| CliError::not_found(format!("no room {name:?} is open"), "room list"))
+        .ok_or_else(|| CliError::not_found(format!("no room {name:?} is open"), "tandem room list"))
 }
 
 fn show_room(output: &Output, room: &Received<Room>, out: &mut dyn Write) -> Result<(), CliError> {

@@ -13,7 +13,7 @@ use super::resource::{Resource, ResourceCommand};
 use crate::CliError;
 use crate::client::methods;
 use crate::input::{agents, list, map, pair};
-use crate::names::Named;
+use crate::names::{NameOrId, Named};
 use crate::output::table::{Cell, Column};
 use crate::view::View;
 
@@ -58,7 +58,7 @@ pub(crate) type RuleCommand = ResourceCommand<RuleOptions, RuleFilter>;
 pub struct RuleFilter {
     /// Only rules for one of these trunks
     #[arg(long = "trunk", value_name = "NAME|ID", value_delimiter = ',')]
-    trunk_ids: Vec<String>,
+    trunk_ids: Vec<NameOrId>,
 }
 
 /// Fields of a rule.

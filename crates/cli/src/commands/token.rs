@@ -12,6 +12,7 @@ use crate::age::{from_unix_seconds, parse_duration};
 use crate::args::Common;
 use crate::client::token::sign_claims;
 use crate::input::{agents, pair};
+use crate::names::{NameOrId, Named};
 use crate::output::show;
 
 /// Commands for access tokens.
@@ -78,9 +79,14 @@ struct Grants {
     /// Place and transfer calls
     #[arg(long)]
     sip_call: bool,
-    /// Limit --sip-call to the trunks with these ids. Names do not work, because a token is signed without a node
-    #[arg(long, value_name = "IDS", value_delimiter = ',', requires = "sip_call")]
-    sip_trunks: Option<Vec<String>>,
+    /// Limit --sip-call to these trunks. Only names need a running node
+    #[arg(
+        long,
+        value_name = "NAMES|IDS",
+        value_delimiter = ',',
+        requires = "sip_call"
+    )]
+    sip_trunks: Option<Vec<NameOrId>>,
     /// Limit --sip-call to these countries and prefixes, such as DE,+1415
     #[arg(long, value_name = "LIST", value_delimiter = ',', requires = "sip_call", value_parser = destination)]
     sip_destinations: Option<Vec<String>>,
@@ -116,6 +122,12 @@ impl CreateArgs {
                 remedy,
             ));
         }
+        let id = |name| Named::ALLOWED_TRUNK.id_or_warn(&self.common.connection, name);
+        let trunks = grants
+            .sip_trunks
+            .as_ref()
+            .map(|names| names.iter().map(id).collect::<Result<Vec<_>, _>>())
+            .transpose()?;
         let mut claims = json!({
             "sub": self.identity, "name": self.name, "metadata": self.metadata,
             "attributes": self.attribute.iter().cloned().collect::<Value>(),
@@ -126,7 +138,7 @@ impl CreateArgs {
             },
             "sip": {
                 "read": grants.sip_read, "admin": grants.sip_admin, "call": grants.sip_call,
-                "trunks": grants.sip_trunks, "destinations": grants.sip_destinations,
+                "trunks": trunks, "destinations": grants.sip_destinations,
             },
         });
         remove_unset(&mut claims);

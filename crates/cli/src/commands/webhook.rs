@@ -12,9 +12,11 @@ use tandem_wire::document::Section;
 
 use crate::CliError;
 use crate::args::{Common, WriteArgs};
-use crate::client::{Client, Received, field, methods, to_json};
+use crate::client::{Client, Connection, Received, field, methods, to_json};
+use crate::names::{NameOrId, Named};
 use crate::output::show;
 use crate::output::table::{Cell, Column, record};
+use crate::style::Style;
 use crate::view::View;
 
 const COLUMNS: &[Column<WebhookEvent>] = &[
@@ -85,8 +87,9 @@ pub enum WebhookCommand {
     },
     /// Delete a receiver of call events
     Delete {
-        /// Id of the receiver
-        id: String,
+        /// Id or URL of the receiver
+        #[arg(value_name = "RECEIVER")]
+        id: NameOrId,
         #[command(flatten)]
         write: WriteArgs,
     },
@@ -109,21 +112,23 @@ pub struct Filter {
     /// Only events of the call with this id
     #[arg(long)]
     call: Option<String>,
-    /// Only events for this receiver, as the list names it
+    /// Only events for this receiver, as the list names it or by its URL
     #[arg(long)]
-    receiver: Option<String>,
+    receiver: Option<NameOrId>,
 }
 
 impl Filter {
-    fn to_wire(&self) -> WebhookEventFilter {
+    fn to_wire(&self, connection: &Connection) -> Result<WebhookEventFilter, CliError> {
         let state = self.state.as_deref().or(self.failed.then_some("failed"));
-        WebhookEventFilter {
+        Ok(WebhookEventFilter {
             id: self.id.clone().unwrap_or_default(),
             state: state.unwrap_or_default().to_owned(),
             room_name: self.room.clone().unwrap_or_default(),
             call_id: self.call.clone().unwrap_or_default(),
-            receiver: self.receiver.clone().unwrap_or_default(),
-        }
+            // The receivers in the nodes' configuration are in no list.
+            receiver: Named::WEBHOOK
+                .id_or_text(connection, &self.receiver.clone().unwrap_or_default())?,
+        })
     }
 }
 
@@ -135,7 +140,7 @@ pub(crate) fn run(command: &WebhookCommand, out: &mut dyn Write) -> Result<(), C
             view,
         } => {
             let request = ListWebhookEventsRequest {
-                filter: Some(filter.to_wire()),
+                filter: Some(filter.to_wire(&view.common.connection)?),
                 limit: *limit,
                 ..ListWebhookEventsRequest::default()
             };
@@ -159,6 +164,7 @@ pub(crate) fn run(command: &WebhookCommand, out: &mut dyn Write) -> Result<(), C
             write,
         } => create(receiver, events, write, out),
         WebhookCommand::Delete { id, write } => {
+            let id = Named::WEBHOOK.id(&write.common.connection, id)?;
             let request = DeleteWebhookRequest { id: id.clone() };
             write.client()?.call(&methods::DELETE_WEBHOOK, &request)?;
             // The response is empty, so the request tells a program which receiver is gone.
@@ -195,6 +201,9 @@ fn create(
         ..ApplyRequest::default()
     };
     let response = write.client()?.call(&methods::APPLY, &request)?;
+    for warning in &response.warnings {
+        Style::Warn.report("warning", &warning.text);
+    }
     show(&write.common.output, response.json(), out, |_| {
         format!("saved {id}\n")
     })
@@ -225,7 +234,7 @@ fn show_event(id: &str, common: &Common, out: &mut dyn Write) -> Result<(), CliE
     if list.events.is_empty() {
         return Err(CliError::not_found(
             format!("event {id:?} is unknown"),
-            "webhook list",
+            "tandem webhook list",
         ));
     }
     let events = field!(list.events).into_items();
@@ -235,14 +244,14 @@ fn show_event(id: &str, common: &Common, out: &mut dyn Write) -> Result<(), CliE
 
 fn resend(filter: &Filter, common: &Common, out: &mut dyn Write) -> Result<(), CliError> {
     let request = ResendWebhookEventsRequest {
-        filter: Some(filter.to_wire()),
+        filter: Some(filter.to_wire(&common.connection)?),
     };
     let response =
         Client::new(&common.connection)?.call(&methods::RESEND_WEBHOOK_EVENTS, &request)?;
     if let Some(id) = filter.id.as_ref().filter(|_| response.queued == 0) {
         return Err(CliError::not_found(
             format!("event {id:?} is unknown or still pending"),
-            "webhook list",
+            "tandem webhook list",
         ));
     }
     show(&common.output, response.json(), out, |_| {

@@ -6,6 +6,7 @@ mod import;
 mod names;
 mod route_sets;
 mod safeguards;
+mod warnings;
 
 use std::fs;
 use std::io::Read as _;

@@ -9,7 +9,7 @@ use tandem_model::IdSuffix;
 use crate::CliError;
 use crate::client::Connection;
 use crate::input::{Fields, from_options, list, map, pair};
-use crate::names::replace_outbound_target;
+use crate::names::identify_fields;
 
 /// Fields of an account. An empty value removes a setting.
 #[derive(Debug, Args, Serialize)]
@@ -90,9 +90,7 @@ impl AccountOptions {
         connection: &Connection,
     ) -> Result<Fields, CliError> {
         let mut fields = from_options(self, "tandem.admin.v1.SIPAccountInfo")?;
-        if let Some(field) = fields.get_mut("outbound_trunk_id") {
-            replace_outbound_target(connection, field)?;
-        }
+        identify_fields(connection, &mut fields, |_| false)?;
         fields.extend(user.map(|user| ("user".to_owned(), user.into())));
         if self.password.as_deref() == Some("-") {
             let line = io::stdin().lines().next().transpose()?;

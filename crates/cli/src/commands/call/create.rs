@@ -9,7 +9,7 @@ use crate::CliError;
 use crate::args::Common;
 use crate::client::{Client, methods};
 use crate::input::{Fields, from_file, from_options, json_object, map, pair, read, switch};
-use crate::names::replace_outbound_target;
+use crate::names::identify_fields;
 use crate::output::created::created;
 use crate::output::show;
 use crate::progress::Progress;
@@ -86,9 +86,7 @@ pub(super) fn run(args: &CreateArgs, out: &mut dyn Write) -> Result<(), CliError
         .map(|file| from_file(read(file)?, REQUEST));
     let mut request = file.transpose()?.unwrap_or_default();
     request.extend(from_options(&args.options, REQUEST)?);
-    if let Some(field) = request.get_mut("sip_trunk_id") {
-        replace_outbound_target(&args.common.connection, field)?;
-    }
+    identify_fields(&args.common.connection, &mut request, |_| false)?;
     let client = Client::new(&args.common.connection)?;
     let call = Progress::during("calling", || {
         client.call_with_json(&methods::CREATE_SIP_PARTICIPANT, &request.into())

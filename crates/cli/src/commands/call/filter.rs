@@ -7,7 +7,7 @@ use tandem_wire::admin::ListCallsRequest;
 use crate::CliError;
 use crate::age::{parse_time, to_timestamp};
 use crate::client::Connection;
-use crate::names::Named;
+use crate::names::{NameOrId, Named};
 
 /// A call must meet all of these.
 #[derive(Debug, Args)]
@@ -39,10 +39,10 @@ pub(super) struct Filter {
     direction: Option<String>,
     /// Only calls of this trunk
     #[arg(long, value_name = "NAME|ID")]
-    trunk: Option<String>,
+    trunk: Option<NameOrId>,
     /// Only calls of this dispatch rule
     #[arg(long, value_name = "NAME|ID")]
-    rule: Option<String>,
+    rule: Option<NameOrId>,
     /// Only calls in this room
     #[arg(long)]
     room: Option<String>,
@@ -79,8 +79,16 @@ impl Filter {
             sip_call_id: text(&self.sip_call_id),
             which: text(&self.which),
             direction: text(&self.direction),
-            trunk_id: Named::TRUNK.id_in_records(connection, &text(&self.trunk))?,
-            rule_id: Named::RULE.id_in_records(connection, &text(&self.rule))?,
+            trunk_id: Named::trunk_in_direction(self.direction.as_deref()).id_in_records(
+                connection,
+                self.trunk.as_ref(),
+                self.all_projects,
+            )?,
+            rule_id: Named::RULE.id_in_records(
+                connection,
+                self.rule.as_ref(),
+                self.all_projects,
+            )?,
             room_name: text(&self.room),
             agent_name: text(&self.agent),
             final_status: self.status.unwrap_or_default(),

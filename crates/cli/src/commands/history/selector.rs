@@ -1,10 +1,9 @@
 //! The arguments that select objects by kind and id.
 
 use clap::Args;
-use tandem_wire::admin::ListHistoryRequest;
 
 use crate::CliError;
-use crate::client::{Client, ClientError, Connection, methods};
+use crate::client::Connection;
 use crate::names::Named;
 
 /// The words for kinds of objects, with their names in the API.
@@ -77,51 +76,9 @@ fn identify(connection: &Connection, kind: &str, text: &str) -> Result<String, C
         "route_set" => Named::ROUTE_SET,
         "dispatch_rule" => Named::RULE,
         "account" => Named::ACCOUNT,
-        "" => return identify_any(connection, text),
+        "webhook" => Named::WEBHOOK,
+        "" => Named::OBJECT,
         _ => return Ok(text.to_owned()),
     };
-    if named.is_id(text) || has_been_id(connection, kind, text)? {
-        return Ok(text.to_owned());
-    }
-    named.id(connection, text)
-}
-
-/// Like [`identify`], among trunks, route sets, rules and accounts.
-fn identify_any(connection: &Connection, text: &str) -> Result<String, CliError> {
-    let kinds = [Named::TRUNK, Named::RULE, Named::ACCOUNT];
-    if text.is_empty()
-        || kinds.iter().any(|named| named.is_id(text))
-        || Named::ROUTE_SET.is_id(text)
-        || has_been_id(connection, "", text)?
-    {
-        return Ok(text.to_owned());
-    }
-    let mut ids = vec![Named::ROUTE_SET.id(connection, text)?];
-    for named in kinds {
-        ids.push(named.id(connection, text)?);
-    }
-    ids.retain(|id| id != text);
-    if ids.len() > 1 {
-        let cause = format!("objects of several kinds have the name {text:?}");
-        return Err(CliError::new(
-            cause,
-            "write trunk, route-set, rule or account before the name",
-        ));
-    }
-    Ok(ids.pop().unwrap_or_else(|| text.to_owned()))
-}
-
-fn has_been_id(connection: &Connection, kind: &str, text: &str) -> Result<bool, CliError> {
-    // The id of a deleted object comes first, or its rollback would change a live object with that name.
-    let request = ListHistoryRequest {
-        kind: kind.to_owned(),
-        id: text.to_owned(),
-        limit: 1,
-        ..ListHistoryRequest::default()
-    };
-    match Client::new(connection)?.call(&methods::LIST_HISTORY, &request) {
-        Ok(_) => Ok(true),
-        Err(ClientError::Refused { code, .. }) if code == "not_found" => Ok(false),
-        Err(error) => Err(error.into()),
-    }
+    named.id_in_history(connection, kind, text)
 }

@@ -11,6 +11,7 @@ use tandem_wire::admin::{ListKeysRequest, RevokeKeyRequest};
 use crate::CliError;
 use crate::args::WriteArgs;
 use crate::client::methods;
+use crate::names::{NameOrId, Named};
 use crate::output::show;
 use crate::output::table::rows;
 use crate::style::Style;
@@ -61,8 +62,8 @@ pub struct ListArgs {
 /// Arguments of `key update`.
 #[derive(Debug, Args)]
 pub struct UpdateArgs {
-    /// The key, as in `tandem key list`
-    id: String,
+    /// The key or its description, as in `tandem key list`
+    id: NameOrId,
     /// The most that its tokens can grant
     #[arg(long, value_parser = ROLES)]
     role: Option<String>,
@@ -75,8 +76,8 @@ pub struct UpdateArgs {
 /// Arguments of `key revoke`.
 #[derive(Debug, Args)]
 pub struct RevokeArgs {
-    /// The key, as in `tandem key list`
-    id: String,
+    /// The key or its description, as in `tandem key list`
+    id: NameOrId,
     /// Also end the calls that it has placed, and stop its recordings
     #[arg(long)]
     end_calls: bool,
@@ -89,12 +90,14 @@ pub(crate) fn run(command: KeyCommand, out: &mut dyn Write) -> Result<(), CliErr
         KeyCommand::Create(args) => create(*args, out),
         KeyCommand::List(args) => list(&args, out),
         KeyCommand::Update(args) => update(*args, out),
-        KeyCommand::Revoke(args) => revoke(args, out),
+        KeyCommand::Revoke(args) => revoke(&args, out),
     }
 }
 
 fn create(args: CreateArgs, out: &mut dyn Write) -> Result<(), CliError> {
-    let request = args.settings.into_creation(args.role, args.twilio);
+    let request =
+        args.settings
+            .into_creation(args.role, args.twilio, &args.write.common.connection)?;
     let created = args.write.client()?.call(&methods::CREATE_KEY, &request)?;
     let output = &args.write.common.output;
     // The text has nothing but these lines, so that a shell can read it.
@@ -129,16 +132,19 @@ fn list(args: &ListArgs, out: &mut dyn Write) -> Result<(), CliError> {
 }
 
 fn update(args: UpdateArgs, out: &mut dyn Write) -> Result<(), CliError> {
-    let request = args.settings.into_update(args.id, args.role);
+    let connection = &args.write.common.connection;
+    let id = Named::KEY.id_or_text(connection, &args.id)?;
+    let request = args.settings.into_update(id, args.role, connection)?;
     let key = args.write.client()?.call(&methods::UPDATE_KEY, &request)?;
     show(&args.write.common.output, key.json(), out, |_| {
         rows(SETTINGS, std::slice::from_ref(&*key))
     })
 }
 
-fn revoke(args: RevokeArgs, out: &mut dyn Write) -> Result<(), CliError> {
+fn revoke(args: &RevokeArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let request = RevokeKeyRequest {
-        id: args.id,
+        // The list lacks revoked keys, whose calls may still have to end.
+        id: Named::KEY.id_or_text(&args.write.common.connection, &args.id)?,
         end_calls: args.end_calls,
     };
     let key = args.write.client()?.call(&methods::REVOKE_KEY, &request)?;

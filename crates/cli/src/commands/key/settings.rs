@@ -7,7 +7,10 @@ use tandem_wire::admin::{
 };
 use tandem_wire::well_known::Timestamp;
 
+use crate::CliError;
 use crate::age::{now, parse_duration, to_timestamp};
+use crate::client::Connection;
+use crate::names::{NameOrId, Named};
 
 const LIMITS: &str = "Limits (0 or \"\" for none)";
 
@@ -26,9 +29,9 @@ pub(super) struct Settings {
     /// Countries and prefixes that it may call, such as DE,+1415
     #[arg(long, value_name = "LIST", value_delimiter = ',', help_heading = LIMITS)]
     allowed_destinations: Option<Vec<String>>,
-    /// Ids of the trunks that its calls may use; accounts allows registered phones
-    #[arg(long, value_name = "IDS", value_delimiter = ',', help_heading = LIMITS)]
-    allowed_trunks: Option<Vec<String>>,
+    /// Trunks and route sets that its calls may use; accounts allows registered phones
+    #[arg(long, value_name = "NAMES|IDS", value_delimiter = ',', help_heading = LIMITS)]
+    allowed_trunks: Option<Vec<NameOrId>>,
     /// Reject its changes and backups, whatever its role
     #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true", help_heading = LIMITS)]
     deny_changes: Option<bool>,
@@ -62,14 +65,20 @@ enum Expiry {
 }
 
 impl Settings {
-    pub(super) fn into_creation(self, role: String, twilio_form: bool) -> CreateKeyRequest {
+    pub(super) fn into_creation(
+        self,
+        role: String,
+        twilio_form: bool,
+        connection: &Connection,
+    ) -> Result<CreateKeyRequest, CliError> {
+        let allowed_trunks = self.trunk_ids(connection)?;
         let limits = KeyLimits {
             allowed_destinations: self
                 .allowed_destinations
                 .map(list)
                 .unwrap_or_default()
                 .values,
-            allowed_trunks: self.allowed_trunks.map(list).unwrap_or_default().values,
+            allowed_trunks: allowed_trunks.unwrap_or_default().values,
             deny_changes: self.deny_changes.unwrap_or_default(),
             own_calls_only: self.own_calls_only.unwrap_or_default(),
             calls_per_day: self.calls_per_day.unwrap_or_default(),
@@ -79,20 +88,26 @@ impl Settings {
             requests_per_second: self.requests_per_second.unwrap_or_default(),
             connections: self.connections.unwrap_or_default(),
         };
-        CreateKeyRequest {
+        Ok(CreateKeyRequest {
             description: self.description.unwrap_or_default(),
             role,
             limits: Some(limits),
             expires_at: self.expires.and_then(Expiry::timestamp),
             signs: self.sign.unwrap_or_default(),
             twilio_form,
-        }
+        })
     }
 
-    pub(super) fn into_update(self, id: String, role: Option<String>) -> UpdateKeyRequest {
+    pub(super) fn into_update(
+        self,
+        id: String,
+        role: Option<String>,
+        connection: &Connection,
+    ) -> Result<UpdateKeyRequest, CliError> {
+        let allowed_trunks = self.trunk_ids(connection)?;
         let limits = KeyLimitsUpdate {
             allowed_destinations: self.allowed_destinations.map(list),
-            allowed_trunks: self.allowed_trunks.map(list),
+            allowed_trunks,
             deny_changes: self.deny_changes,
             own_calls_only: self.own_calls_only,
             calls_per_day: self.calls_per_day,
@@ -102,7 +117,7 @@ impl Settings {
             requests_per_second: self.requests_per_second,
             connections: self.connections,
         };
-        UpdateKeyRequest {
+        Ok(UpdateKeyRequest {
             id,
             description: self.description,
             role,
@@ -110,7 +125,14 @@ impl Settings {
             expires_at: self.expires.and_then(Expiry::timestamp),
             never_expires: self.expires == Some(Expiry::Never),
             signs: self.sign,
-        }
+        })
+    }
+
+    fn trunk_ids(&self, connection: &Connection) -> Result<Option<KeyLimitList>, CliError> {
+        self.allowed_trunks
+            .as_ref()
+            .map(|names| Named::ALLOWED_TRUNK.ids(connection, names).map(list))
+            .transpose()
     }
 }
 

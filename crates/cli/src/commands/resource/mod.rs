@@ -14,22 +14,13 @@ use self::request::GROUPS;
 use super::history::get::object_at;
 use crate::CliError;
 use crate::args::WriteArgs;
-use crate::client::{Client, Connection};
-use crate::names::Named;
+use crate::client::Client;
+use crate::input::into_fields;
+use crate::names::{NameOrId, Named, has_reference, identify_fields};
 use crate::output::created::created;
 use crate::output::table::record;
 use crate::output::{show, show_item};
-use crate::style::Style;
 use crate::view::View;
-
-/// The lists of trunks in the requests for a rule, as JSON pointers.
-const TRUNK_LISTS: [&str; 5] = [
-    "/dispatch_rule/trunk_ids",
-    "/replace/trunk_ids",
-    "/update/trunk_ids/set",
-    "/update/trunk_ids/add",
-    "/update/trunk_ids/remove",
-];
 
 /// A kind of object in LiveKit's SIP service.
 pub(crate) struct Resource {
@@ -68,7 +59,7 @@ pub enum ResourceCommand<Options: Args, Filter: Args> {
     List {
         /// Only those with these names or ids
         #[arg(long, value_name = "NAME|ID", value_delimiter = ',')]
-        id: Vec<String>,
+        id: Vec<NameOrId>,
         #[command(flatten)]
         filter: Filter,
         #[command(flatten)]
@@ -79,7 +70,7 @@ pub enum ResourceCommand<Options: Args, Filter: Args> {
     Get {
         /// The name or id
         #[arg(value_name = "NAME|ID")]
-        id: String,
+        id: NameOrId,
         /// The state at this revision, time or age
         #[arg(long, value_name = "REVISION|TIME", conflicts_with = "watch")]
         at: Option<String>,
@@ -99,7 +90,7 @@ pub enum ResourceCommand<Options: Args, Filter: Args> {
     Delete {
         /// The names or ids
         #[arg(value_name = "NAME|ID", required = true)]
-        ids: Vec<String>,
+        ids: Vec<NameOrId>,
         #[command(flatten)]
         write: WriteArgs,
     },
@@ -146,8 +137,10 @@ impl Resource {
                 write,
             } => {
                 let mut request = self.update_request(&target, &options)?;
-                if let Some(field) = request.get_mut(self.id_key) {
-                    self.named.replace(&write.common.connection, field)?;
+                if let Some(Value::String(id)) = request.get_mut(self.id_key) {
+                    *id = self
+                        .named
+                        .id(&write.common.connection, &id.clone().into())?;
                 }
                 ("Update", self.with_stored_groups(request, &write)?, write)
             }
@@ -165,7 +158,7 @@ impl Resource {
             }
             ResourceCommand::Delete { ids, write } => return self.delete(&ids, &write, out),
         };
-        identify_trunks(&write.common.connection, &mut request)?;
+        self.identify_trunks(&mut request, &write)?;
         let object = write.client()?.call_untyped(&self.method(verb), &request)?;
         show(&write.common.output, &object, out, |object| match verb {
             "Create" => created(object, self.id_key),
@@ -187,6 +180,26 @@ impl Resource {
         Ok(request)
     }
 
+    /// Replaces the names of the trunks that the object refers to by their ids.
+    fn identify_trunks(&self, request: &mut Value, write: &WriteArgs) -> Result<(), CliError> {
+        let client = write.client()?;
+        let id = request[self.id_key].as_str().map(str::to_owned);
+        let is_stored = |text: &str| {
+            id.as_ref()
+                .and_then(|id| self.get(&client, id).ok())
+                .is_some_and(|stored| has_reference(into_fields(stored), text))
+        };
+        for part in [self.wrapper, "replace", "update"] {
+            if let Some(Value::Object(fields)) = request.get_mut(part) {
+                // A trunk's own id has the key by which a call refers to a trunk.
+                let own_id = fields.remove_entry(self.id_key);
+                identify_fields(&write.common.connection, fields, is_stored)?;
+                fields.extend(own_id);
+            }
+        }
+        Ok(())
+    }
+
     fn method(&self, verb: &str) -> String {
         format!("livekit.SIP/{verb}{}", self.stem)
     }
@@ -202,14 +215,14 @@ impl Resource {
         found.cloned().ok_or_else(|| {
             CliError::not_found(
                 format!("no {} has the id or name {id}", self.noun),
-                &format!("{} list", self.command),
+                &format!("tandem {} list", self.command),
             )
         })
     }
 
     fn delete(
         &self,
-        ids: &[String],
+        ids: &[NameOrId],
         write: &WriteArgs,
         out: &mut dyn Write,
     ) -> Result<(), CliError> {
@@ -223,25 +236,4 @@ impl Resource {
             })
         })
     }
-}
-
-/// Replaces the names of a rule's trunks by their ids.
-fn identify_trunks(connection: &Connection, request: &mut Value) -> Result<(), CliError> {
-    for pointer in TRUNK_LISTS {
-        let trunks = request.pointer_mut(pointer).and_then(Value::as_array_mut);
-        for trunk in trunks.into_iter().flatten() {
-            let text = trunk.as_str().unwrap_or_default();
-            match Named::INBOUND_TRUNK.find(connection, text)? {
-                Some(id) => *trunk = id.into(),
-                // The API stores any id, as LiveKit's does, so a mistyped name would go unnoticed.
-                None => Style::Warn.report(
-                    "warning",
-                    format!(
-                        "no inbound trunk has the id or name {text:?}: see `tandem trunk in list`"
-                    ),
-                ),
-            }
-        }
-    }
-    Ok(())
 }

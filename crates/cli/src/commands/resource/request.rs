@@ -84,9 +84,18 @@ impl Resource {
     /// Tells an id from a file name. The prefix alone cannot: a file may be named after its object, as in `ST_x.yaml`,
     /// and an id from `tandem apply` needs no prefix.
     fn is_id(&self, argument: &str) -> bool {
-        let is_plain = argument != "-" && !argument.contains(['.', '/', '{']);
-        is_plain
-            && (argument.starts_with(self.id_prefix) || !std::path::Path::new(argument).exists())
+        let path = std::path::Path::new(argument);
+        // A name may have dots, as in `sip.example.com`.
+        let is_document = path.extension().is_some_and(|extension| {
+            ["yaml", "yml", "json"]
+                .iter()
+                .any(|known| extension == *known)
+        });
+        let is_generated = argument.starts_with(self.id_prefix) && path.extension().is_none();
+        argument != "-"
+            && !argument.contains(['/', '{'])
+            && !is_document
+            && (is_generated || !path.is_file())
     }
 
     fn update_from_file(&self, mut file: Document, is_patch: bool) -> Result<Value, CliError> {

@@ -16,7 +16,7 @@ use self::tables::{SETS, SETS_WIDE, describe, describe_choices};
 use crate::CliError;
 use crate::args::WriteArgs;
 use crate::client::methods;
-use crate::names::Named;
+use crate::names::{NameOrId, Named};
 use crate::output::created::created;
 use crate::output::{show, show_item};
 use crate::view::View;
@@ -40,7 +40,7 @@ pub enum RouteSetCommand {
     #[command(alias = "show")]
     Get {
         /// Its name or id
-        set: String,
+        set: NameOrId,
         #[command(flatten)]
         view: View,
     },
@@ -50,14 +50,14 @@ pub enum RouteSetCommand {
     Delete {
         /// Their names or ids
         #[arg(value_name = "SET", required = true)]
-        sets: Vec<String>,
+        sets: Vec<NameOrId>,
         #[command(flatten)]
         write: WriteArgs,
     },
     /// Show the trunks that a call to a number would try, without placing it
     Explain {
         /// Its name or id
-        set: String,
+        set: NameOrId,
         /// The called number
         #[arg(long, value_name = "NUMBER")]
         to: String,
@@ -70,7 +70,7 @@ pub enum RouteSetCommand {
 #[derive(Debug, Args)]
 pub struct UpdateArgs {
     /// Its name or id
-    set: String,
+    set: NameOrId,
     /// Another name
     #[arg(long)]
     name: Option<String>,
@@ -123,7 +123,7 @@ fn create(
     })
 }
 
-fn get(name: &str, view: &View, out: &mut dyn Write) -> Result<(), CliError> {
+fn get(name: &NameOrId, view: &View, out: &mut dyn Write) -> Result<(), CliError> {
     let route_set_id = Named::ROUTE_SET.id(&view.common.connection, name)?;
     let request = GetRouteSetRequest { route_set_id };
     view.show(&methods::GET_ROUTE_SET, &request, out, |_, set| {
@@ -156,19 +156,20 @@ fn update(args: &UpdateArgs, out: &mut dyn Write) -> Result<(), CliError> {
     })
 }
 
-fn delete(names: &[String], write: &WriteArgs, out: &mut dyn Write) -> Result<(), CliError> {
+fn delete(names: &[NameOrId], write: &WriteArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let client = write.client()?;
-    names.iter().try_for_each(|name| {
-        let route_set_id = Named::ROUTE_SET.id(&write.common.connection, name)?;
+    // All names are looked up first, so that a wrong one deletes nothing.
+    let ids = Named::ROUTE_SET.ids(&write.common.connection, names)?;
+    ids.into_iter().try_for_each(|route_set_id| {
         let request = DeleteRouteSetRequest { route_set_id };
         let set = client.call(&methods::DELETE_ROUTE_SET, &request)?;
         show_item(&write.common.output, set.json(), out, |_| {
-            format!("deleted {name}\n")
+            format!("deleted {}\n", request.route_set_id)
         })
     })
 }
 
-fn explain(name: &str, to: &str, view: &View, out: &mut dyn Write) -> Result<(), CliError> {
+fn explain(name: &NameOrId, to: &str, view: &View, out: &mut dyn Write) -> Result<(), CliError> {
     let request = ExplainRouteSetRequest {
         route_set_id: Named::ROUTE_SET.id(&view.common.connection, name)?,
         to: to.to_owned(),

@@ -9,7 +9,7 @@ use tandem_wire::well_known;
 use crate::CliError;
 use crate::age::parse_duration;
 use crate::client::Connection;
-use crate::names::outbound_target;
+use crate::names::Named;
 
 /// Options of `route-set create` and `route-set update`.
 #[derive(Debug, Args)]
@@ -101,7 +101,7 @@ impl TargetOption {
     /// A copy with the trunk's id in place of its name.
     pub(super) fn resolved(&self, connection: &Connection) -> Result<Self, CliError> {
         Ok(Self {
-            trunk: outbound_target(connection, &self.trunk)?,
+            trunk: Named::OUTBOUND_TARGET.id(connection, &self.trunk.clone().into())?,
             ..self.clone()
         })
     }

@@ -14,7 +14,7 @@ use crate::CliError;
 use crate::age::{parse_duration, parse_time, to_timestamp};
 use crate::client::{methods, to_json};
 use crate::gaps::Gaps;
-use crate::names::Named;
+use crate::names::{NameOrId, Named};
 use crate::output::rows::{self, RowFormat, RowWriter};
 use crate::style::Style;
 use crate::view::View;
@@ -38,7 +38,7 @@ pub struct StatsArgs {
     step: Option<u32>,
     /// Only calls of this trunk
     #[arg(long, value_name = "NAME|ID")]
-    trunk: Option<String>,
+    trunk: Option<NameOrId>,
     /// Only calls in this direction
     #[arg(long, value_parser = ["inbound", "outbound"])]
     direction: Option<String>,
@@ -68,13 +68,16 @@ pub(crate) fn run(args: &StatsArgs, out: &mut dyn Write) -> Result<(), CliError>
 }
 
 fn request(args: &StatsArgs) -> Result<GetCallStatsRequest, CliError> {
-    let trunk = args.trunk.as_deref().unwrap_or_default();
     Ok(GetCallStatsRequest {
         by: args.by.clone().unwrap_or_default(),
         since: args.since.map(to_timestamp),
         until: args.until.map(to_timestamp),
         step_seconds: args.step.unwrap_or_default(),
-        trunk_id: Named::TRUNK.id_in_records(&args.view.common.connection, trunk)?,
+        trunk_id: Named::trunk_in_direction(args.direction.as_deref()).id_in_records(
+            &args.view.common.connection,
+            args.trunk.as_ref(),
+            args.all_projects,
+        )?,
         direction: args.direction.clone().unwrap_or_default(),
         limit: args.limit,
         all_projects: args.all_projects,

@@ -7,7 +7,7 @@ use tandem_wire::admin::{ExplainInviteRequest, ExplainInviteResponse};
 use crate::CliError;
 use crate::args::Common;
 use crate::client::{Client, methods};
-use crate::names::outbound_target;
+use crate::names::{NameOrId, Named};
 use crate::output::show;
 use crate::output::table::plain;
 
@@ -16,7 +16,7 @@ use crate::output::table::plain;
 pub struct InviteArgs {
     /// Name or id of an outbound trunk, or of a route set for its preferred trunk
     #[arg(value_name = "NAME|ID")]
-    trunk: String,
+    trunk: NameOrId,
     /// Called number
     #[arg(long, value_name = "NUMBER")]
     to: String,
@@ -36,7 +36,7 @@ pub struct InviteArgs {
 pub(super) fn run(args: &InviteArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let connection = &args.common.connection;
     let request = ExplainInviteRequest {
-        trunk_id: outbound_target(connection, &args.trunk)?,
+        trunk_id: Named::OUTBOUND_TARGET.id(connection, &args.trunk)?,
         to: args.to.clone(),
         from: args.from.clone().unwrap_or_default(),
         is_withheld: args.withheld,

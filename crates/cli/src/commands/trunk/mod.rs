@@ -19,7 +19,7 @@ use crate::CliError;
 use crate::client::{Received, field, methods};
 use crate::commands::resource::{Resource, ResourceCommand};
 use crate::input::{Fields, json_object, list};
-use crate::names::Named;
+use crate::names::{NameOrId, Named};
 use crate::output::table::{Cell, Column};
 use crate::view::View;
 
@@ -110,7 +110,7 @@ pub enum TrunkCommand {
     Health {
         /// Only trunks with these names or ids
         #[arg(value_name = "NAME|ID")]
-        ids: Vec<String>,
+        ids: Vec<NameOrId>,
         #[command(flatten)]
         view: View,
     },

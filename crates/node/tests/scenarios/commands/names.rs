@@ -4,7 +4,7 @@ use serde_json::json;
 
 use super::{User, text};
 
-fn errors(user: &User, line: &str) -> String {
+pub(super) fn errors(user: &User, line: &str) -> String {
     let output = user.command(line).output().expect("it runs");
     String::from_utf8_lossy(&output.stderr).into_owned()
 }
@@ -52,6 +52,39 @@ fn commands_take_names() {
 }
 
 #[test]
+fn keys_tokens_and_attributes_take_names() {
+    let user = User::new();
+    let trunk =
+        user.run_json("trunk out create --name sip.example --numbers +4930222 --address 192.0.2.1");
+    let id = text(&trunk, "sip_trunk_id");
+    user.write(
+        "in.json",
+        &json!({"numbers": ["+4930222"], "refer_trunk_id": "sip.example"}),
+    );
+
+    for line in [
+        "key create --role application --description dialer --allowed-trunks sip.example",
+        "key update dialer --allowed-trunks accounts,sip.example",
+        "token create --sip-call --sip-trunks sip.example",
+        "trunk in create in.json",
+        "trunk out update sip.example --metadata new",
+        "rule create --individual call --attribute tandem.route.forward=number:+4930333 --attribute tandem.route.trunk=sip.example",
+    ] {
+        assert!(user.run_json(line).to_string().contains(id), "{line}");
+    }
+    for line in [
+        "key update dialer --allowed-trunks",
+        "call list --trunk",
+        "stats --trunk",
+    ] {
+        let error = errors(&user, &format!("{line} sip.exmaple"));
+        assert!(error.contains("did you mean \"sip.example\"?"), "{error}");
+    }
+    user.run("webhook create https://app.example/hook");
+    user.run("webhook delete https://app.example/hook");
+}
+
+#[test]
 fn id_wins_over_name() {
     let user = User::new();
     let objects = json!({"inbound_trunks": [
@@ -66,4 +99,7 @@ fn id_wins_over_name() {
 
     assert_eq!(user.run_json("trunk in get old")["sip_trunk_id"], "main");
     assert_eq!(user.run_json("trunk in get other")["name"], "main");
+
+    user.run("trunk in delete other");
+    assert_eq!(errors(&user, "call list --trunk other --json"), "");
 }
