@@ -8,7 +8,9 @@ use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use tandem_api_base::ApiError;
-use tandem_model::{MachineDetection, MachinePolicy, PhoneNumber, StatusEvent, StreamSides};
+use tandem_model::{
+    MachineDetection, MachinePolicy, PhoneNumber, StatusEvent, StreamSides, attribute,
+};
 use tandem_settings::write_duration;
 use tandem_twiml::{
     Document, RecordingEvent, RecordingSource, RecordingSpec, StatusCallback, Target, Verb,
@@ -233,28 +235,38 @@ fn voice_attributes(form: &mut Form) -> Result<BTreeMap<String, String>, ApiErro
                 &[vec![start], instructions.into_document().verbs].concat(),
             ));
         }
-        Instructions::Url(target) => add_target("url", "method", target),
+        Instructions::Url(target) => {
+            add_target(attribute::VOICE_URL, attribute::VOICE_METHOD, target)
+        }
         Instructions::Twiml { text, .. } => twiml = Some(text),
     }
     if let Some(target) =
         form.take_target("FallbackUrl", "FallbackMethod", TwilioCode::InvalidUrl)?
     {
-        add_target("fallback_url", "fallback_method", target);
+        add_target(
+            attribute::VOICE_FALLBACK_URL,
+            attribute::VOICE_FALLBACK_METHOD,
+            target,
+        );
     }
     if let Some(target) = form.take_target(
         "StatusCallback",
         "StatusCallbackMethod",
         TwilioCode::InvalidStatusCallback,
     )? {
-        add_target("status_url", "status_method", target);
+        add_target(
+            attribute::VOICE_STATUS_URL,
+            attribute::VOICE_STATUS_METHOD,
+            target,
+        );
         let events = form.take_events("StatusCallbackEvent", |name| StatusEvent::parse(name).ok());
         let names = Vec::from_iter(events.into_iter().map(StatusEvent::as_str));
-        values.push(("status_events", names.join(" ")));
+        values.push((attribute::VOICE_STATUS_EVENTS, names.join(" ")));
     }
-    values.extend(twiml.map(|text| ("twiml", text)));
+    values.extend(twiml.map(|text| (attribute::VOICE_TWIML, text)));
     let attributes = values
         .into_iter()
-        .map(|(key, value)| (format!("tandem.voice.{key}"), value));
+        .map(|(name, value)| (name.to_owned(), value));
     Ok(attributes.collect())
 }
 

@@ -15,7 +15,7 @@ use tandem_api_base::secrets::Secrets;
 use tandem_api_base::{ApiError, Code, Handles};
 use tandem_catalog::{Catalog, Command};
 use tandem_control_plane::ControlPlane;
-use tandem_model::{DispatchRule, PhoneNumber};
+use tandem_model::{DispatchRule, PhoneNumber, attribute};
 use tandem_wire::livekit as wire;
 
 use crate::form::Form;
@@ -27,20 +27,20 @@ const URL_FIELDS: [[&str; 4]; 3] = [
     [
         "VoiceUrl",
         "VoiceMethod",
-        "tandem.voice.url",
-        "tandem.voice.method",
+        attribute::VOICE_URL,
+        attribute::VOICE_METHOD,
     ],
     [
         "VoiceFallbackUrl",
         "VoiceFallbackMethod",
-        "tandem.voice.fallback_url",
-        "tandem.voice.fallback_method",
+        attribute::VOICE_FALLBACK_URL,
+        attribute::VOICE_FALLBACK_METHOD,
     ],
     [
         "StatusCallback",
         "StatusCallbackMethod",
-        "tandem.voice.status_url",
-        "tandem.voice.status_method",
+        attribute::VOICE_STATUS_URL,
+        attribute::VOICE_STATUS_METHOD,
     ],
 ];
 
@@ -166,7 +166,7 @@ impl Numbers {
     ) -> Result<(), ApiError> {
         attributes.retain(|_, value| !value.is_empty());
         // A rule without an application would take the number's calls from a more general rule.
-        if !attributes.contains_key("tandem.voice.url") {
+        if !attributes.contains_key(attribute::VOICE_URL) {
             return Ok(());
         }
         let individual = wire::SipDispatchRuleIndividual {
@@ -221,12 +221,8 @@ impl Number<'_> {
     }
 
     fn to_resource(&self, context: &Context) -> NumberResource {
-        let attribute = |key: &str| {
-            let value = self
-                .rule?
-                .spec
-                .attributes
-                .get(&*format!("tandem.voice.{key}"));
+        let value = |name: &str| {
+            let value = self.rule?.spec.attributes.get(name);
             value.map(ToString::to_string)
         };
         let sid = self.sid();
@@ -237,10 +233,10 @@ impl Number<'_> {
             account_sid: account.to_owned(),
             phone_number: self.number.as_str().to_owned(),
             friendly_name: self.friendly_name().to_owned(),
-            voice_url: attribute("url").unwrap_or_default(),
-            voice_method: attribute("method").unwrap_or_else(|| "POST".to_owned()),
-            voice_fallback_url: attribute("fallback_url").unwrap_or_default(),
-            status_callback: attribute("status_url").unwrap_or_default(),
+            voice_url: value(attribute::VOICE_URL).unwrap_or_default(),
+            voice_method: value(attribute::VOICE_METHOD).unwrap_or_else(|| "POST".to_owned()),
+            voice_fallback_url: value(attribute::VOICE_FALLBACK_URL).unwrap_or_default(),
+            status_callback: value(attribute::VOICE_STATUS_URL).unwrap_or_default(),
             capabilities: json!({"voice": true, "sms": false, "mms": false, "fax": false}),
         }
     }

@@ -1,5 +1,7 @@
+use crate::attribute;
+
 /// An attribute with a statement of the carrier about an inbound call. Applications rely on these, so only the gateway sets
-/// them: all are among the [`RESERVED_ATTRIBUTES`](crate::RESERVED_ATTRIBUTES).
+/// them: all are [reserved](attribute::is_reserved).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum AssertedAttribute {
     /// The caller's number in P-Asserted-Identity (RFC 3325).
@@ -22,11 +24,11 @@ impl AssertedAttribute {
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
-            Self::Number => "sip.assertedNumber",
-            Self::Name => "sip.assertedName",
-            Self::ForwardedFrom => "sip.forwardedFrom",
-            Self::ForwardReason => "sip.forwardReason",
-            Self::Verstat => "sip.verstat",
+            Self::Number => attribute::ASSERTED_NUMBER,
+            Self::Name => attribute::ASSERTED_NAME,
+            Self::ForwardedFrom => attribute::FORWARDED_FROM,
+            Self::ForwardReason => attribute::FORWARD_REASON,
+            Self::Verstat => attribute::VERSTAT,
         }
     }
 }

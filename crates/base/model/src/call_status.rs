@@ -1,18 +1,11 @@
-use crate::{Attributes, Hold};
-
-/// Set to `true` by the gateway while a peer only sends audio and has never accepted any, as a pager does. This is no hold:
-/// the room hears the peer.
-pub const SEND_ONLY_ATTRIBUTE: &str = "sip.sendOnly";
-
-/// The sample rate of the call's codec in Hz, such as `8000` for G.711. The gateway sets it once the codec is known.
-pub const SAMPLE_RATE_ATTRIBUTE: &str = "sip.sampleRate";
+use crate::{Attributes, Hold, attribute};
 
 /// Whether the audio of its room reaches the phone with these attributes now.
 #[must_use]
 pub fn is_listening(phone: &Attributes) -> bool {
     CallStatus::of(phone) == Some(CallStatus::Active)
         && Hold::of(phone).is_none()
-        && !phone.contains_key(SEND_ONLY_ATTRIBUTE)
+        && !phone.contains_key(attribute::SEND_ONLY)
 }
 
 /// The values of the attribute `sip.callStatus`.
@@ -34,7 +27,7 @@ impl CallStatus {
     /// The status in a participant's attributes; `None` if it is missing or unknown.
     #[must_use]
     pub fn of(attributes: &Attributes) -> Option<Self> {
-        let text = &**attributes.get("sip.callStatus")?;
+        let text = &**attributes.get(attribute::CALL_STATUS)?;
         let all = [
             Self::Dialing,
             Self::Ringing,

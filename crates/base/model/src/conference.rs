@@ -3,16 +3,10 @@
 //! A gateway gives its call a [`ConferenceRole`], and the room writes a [`ConferenceStatus`] to every call that has one. As
 //! attributes, both reach other nodes and outlive a failure without a mechanism of their own.
 
-use crate::Attributes;
+use crate::{Attributes, attribute};
 
 /// The beginning of the name of a conference's room.
 pub const CONFERENCE_ROOM_PREFIX: &str = "conference-";
-/// The attribute of a call's [`ConferenceRole`].
-pub const CONFERENCE_ATTRIBUTE: &str = "sip.conference";
-/// The attribute with the [`ConferenceState`] and the duties of a call, the size of its conference, and the first call.
-pub const CONFERENCE_STATUS_ATTRIBUTE: &str = "sip.conferenceStatus";
-/// The attribute with the latest [`ConferenceEvent`]s.
-pub const CONFERENCE_EVENTS_ATTRIBUTE: &str = "sip.conferenceEvents";
 
 /// The events that a call keeps. Its gateway may learn of several at once.
 const MAX_EVENTS: usize = 16;
@@ -98,7 +92,7 @@ impl ConferenceRole {
     /// `None` outside a conference.
     #[must_use]
     pub fn of(attributes: &Attributes) -> Option<Self> {
-        let mut words = attributes.get(CONFERENCE_ATTRIBUTE)?.split(' ');
+        let mut words = attributes.get(attribute::CONFERENCE)?.split(' ');
         let max_participants = words.next()?.parse().ok()?;
         let has = |flag| words.clone().any(|word| word == flag);
         Some(Self {
@@ -113,7 +107,7 @@ impl ConferenceRole {
         })
     }
 
-    /// The value of [`CONFERENCE_ATTRIBUTE`], such as `250 starts ends`.
+    /// The value of [`attribute::CONFERENCE`], such as `250 starts ends`.
     #[must_use]
     pub fn to_attribute(self) -> String {
         let flags = flags(&[
@@ -146,8 +140,8 @@ impl ConferenceStatus {
     /// `None` until the room has admitted the call to its conference.
     #[must_use]
     pub fn of(attributes: &Attributes) -> Option<Self> {
-        let mut words = attributes.get(CONFERENCE_STATUS_ATTRIBUTE)?.split(' ');
-        let events = attributes.get(CONFERENCE_EVENTS_ATTRIBUTE);
+        let mut words = attributes.get(attribute::CONFERENCE_STATUS)?.split(' ');
+        let events = attributes.get(attribute::CONFERENCE_EVENTS);
         let events = events.into_iter().flat_map(|events| events.split(' '));
         Some(Self {
             state: ConferenceState::parse(words.next()?)?,
@@ -170,8 +164,8 @@ impl ConferenceStatus {
         let status = format!("{state} {} {}{duties}", self.size, self.first_call);
         let events = Vec::from_iter(self.events.iter().map(ConferenceEvent::to_text));
         [
-            (CONFERENCE_STATUS_ATTRIBUTE, status),
-            (CONFERENCE_EVENTS_ATTRIBUTE, events.join(" ")),
+            (attribute::CONFERENCE_STATUS, status),
+            (attribute::CONFERENCE_EVENTS, events.join(" ")),
         ]
     }
 

@@ -1,4 +1,4 @@
-use crate::{Attributes, WaitPolicy};
+use crate::{Attributes, WaitPolicy, attribute};
 
 /// The side that has put a call on hold. The attributes of the call's participant have this state, so that it reaches
 /// other nodes and survives a failover.
@@ -11,11 +11,6 @@ pub enum Hold {
 }
 
 impl Hold {
-    /// Set to `true` by the gateway while the peer holds the call.
-    pub const PEER_ATTRIBUTE: &'static str = "sip.hold";
-    /// Set by an application: `true` or the name of a sound puts the call on hold, `false` or no value takes it back.
-    pub const APPLICATION_ATTRIBUTE: &'static str = "tandem.hold";
-
     /// The hold in a participant's attributes. If both sides hold the call, this is the application's, which is stricter.
     #[must_use]
     pub fn of(attributes: &Attributes) -> Option<Self> {
@@ -23,14 +18,14 @@ impl Hold {
             return Some(Self::ByApplication);
         }
         attributes
-            .contains_key(Self::PEER_ATTRIBUTE)
+            .contains_key(attribute::PEER_HOLD)
             .then_some(Self::ByPeer)
     }
 
     /// The name of the sound that the peer hears; `None` unless an application holds the call.
     #[must_use]
     pub fn music(attributes: &Attributes) -> Option<&str> {
-        match &**attributes.get(Self::APPLICATION_ATTRIBUTE)? {
+        match &**attributes.get(attribute::HOLD)? {
             // Python's `str` writes booleans with a capital.
             "" | "false" | "False" => None,
             "true" | "True" => Some(WaitPolicy::BUILT_IN_SOUND),

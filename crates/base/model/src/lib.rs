@@ -7,6 +7,7 @@ mod account;
 mod address;
 mod api_key;
 mod asserted;
+pub mod attribute;
 mod blame;
 mod call_sid;
 mod call_status;
@@ -59,13 +60,13 @@ pub use account::{Account, AccountOptions, AccountSpec};
 pub use address::{AllowedAddress, InvalidAddress};
 pub use api_key::{ApiKey, ApiKeySpec, KeyLimits, KeyState};
 pub use asserted::AssertedAttribute;
+pub use attribute::InvalidAttribute;
 pub use blame::Blame;
-pub use call_status::{CallStatus, SAMPLE_RATE_ATTRIBUTE, SEND_ONLY_ATTRIBUTE, is_listening};
+pub use call_status::{CallStatus, is_listening};
 pub use callback_url::CallbackUrl;
 pub use conference::{
-    CONFERENCE_ATTRIBUTE, CONFERENCE_EVENTS_ATTRIBUTE, CONFERENCE_ROOM_PREFIX,
-    CONFERENCE_STATUS_ATTRIBUTE, ConferenceEvent, ConferenceEventKind, ConferenceRole,
-    ConferenceState, ConferenceStatus,
+    CONFERENCE_ROOM_PREFIX, ConferenceEvent, ConferenceEventKind, ConferenceRole, ConferenceState,
+    ConferenceStatus,
 };
 pub use conversation::{Conversation, Speaker, SpeechEvent, Utterance, VoiceRole};
 pub use dialtone::Dialtone;
@@ -87,15 +88,14 @@ pub use numbering::{
 pub use options::{
     RuleDirection, RuleOptions, TrunkOptions, TrunkOptionsUpdate, international_prefix,
 };
-pub use other_party::{ACCEPTED_ATTRIBUTE, EARLY_MEDIA_ATTRIBUTE, OtherParty};
+pub use other_party::OtherParty;
 pub use parties::{MIN_SEARCHED_LEN, PartyNumbers};
 pub use pattern::{CallerPattern, InvalidPattern, matches_pattern};
 pub use place::{CountryCode, InvalidPlace, Region};
 pub use policy::{
-    ACCOUNTS_TRUNK, AgentPolicy, AnsweredBy, BranchRole, Fallback, HttpMethod, InvalidAttribute,
-    MachineDetection, MachinePolicy, RingPolicy, RingStrategy, RoutingPolicy, StatusEvent,
-    StreamFormat, StreamSides, StreamSpec, VoicePolicy, WaitPolicy, WeightedAgent,
-    is_private_attribute,
+    ACCOUNTS_TRUNK, AgentPolicy, AnsweredBy, BranchRole, Fallback, HttpMethod, MachineDetection,
+    MachinePolicy, RingPolicy, RingStrategy, RoutingPolicy, StatusEvent, StreamFormat, StreamSides,
+    StreamSpec, VoicePolicy, WaitPolicy, WeightedAgent, attribute_errors,
 };
 pub use policy_test::{Expectation, PolicyTest};
 pub use profile::{
@@ -111,12 +111,7 @@ pub use registration::Registration;
 pub use residency::Residency;
 pub use revision::{Revision, Stamps, Timestamp};
 pub use role::{PERSON_PREFIX, Role, UnknownRole};
-pub use room::{
-    AGENT_DIALLED_ATTRIBUTE, ANNOUNCEMENT_ATTRIBUTE, ANSWERED_BY_ATTRIBUTE, AgentDispatch,
-    BRIDGE_ATTRIBUTE, BRIDGE_WAIT_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, InvalidRoomName,
-    OUTLASTS_BRIDGE_ATTRIBUTE, RECORDING_ATTRIBUTE, REFERRER_ATTRIBUTE, RESERVED_ATTRIBUTES,
-    RoomConfig, RoomName, SENSITIVE_INPUT_ATTRIBUTE, TRACEPARENT_ATTRIBUTE,
-};
+pub use room::{AgentDispatch, InvalidRoomName, RoomConfig, RoomName};
 pub use route::{CountryRoute, CountryRouteSpec, Destination, RoutePolicy};
 pub use route_set::{
     FailoverPolicy, InvalidFailoverStatus, PrefixRoute, RouteSet, RouteSetSpec, RouteTarget,

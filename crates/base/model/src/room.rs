@@ -1,65 +1,7 @@
 use std::borrow::Cow;
 use std::fmt;
 
-use crate::{AssertedAttribute, ProjectId};
-use crate::{Attributes, Sealed};
-
-/// The attribute of a caller that requests a recording of the call, with the value `true`.
-pub const RECORDING_ATTRIBUTE: &str = "sip.recording";
-/// The participant attribute of calls that end together. Calls with the same value form a *bridge*: when all but one
-/// have left it, the last one is hung up.
-pub const BRIDGE_ATTRIBUTE: &str = "sip.bridgeID";
-/// The `sip.callID` of the other party of a bridge. A call with this attribute ends if its room lacks that party for too long.
-pub const BRIDGED_CALL_ATTRIBUTE: &str = "sip.bridgedCallID";
-/// For how many seconds a call has waited for the other party of its bridge. Saved with the call, so that the wait does
-/// not begin again in each new room.
-pub const BRIDGE_WAIT_ATTRIBUTE: &str = "sip.bridgeWaitSeconds";
-/// The attribute of a call that stays in its room when it is the last one of its bridge, because its TwiML goes on.
-pub const OUTLASTS_BRIDGE_ATTRIBUTE: &str = "sip.outlastsBridge";
-
-/// The participant attribute of a transfer target in a bridge: the `sip.callID` of the referrer. The two calls count as
-/// one party of the bridge.
-pub const REFERRER_ATTRIBUTE: &str = "sip.referrerCallID";
-
-/// The result of a callee's machine detection.
-pub const ANSWERED_BY_ATTRIBUTE: &str = "sip.answeredBy";
-
-/// `true` while a call's voice and keys are kept from its room.
-pub const SENSITIVE_INPUT_ATTRIBUTE: &str = "sip.sensitiveInput";
-
-/// The W3C trace context of a participant's call, if its gateway exports spans.
-pub const TRACEPARENT_ATTRIBUTE: &str = "sip.traceparent";
-
-/// The attributes that tie a participant to a call or an account, or that its carrier asserts. No request and no
-/// mapping of header fields sets them.
-pub const RESERVED_ATTRIBUTES: [&str; 21] = [
-    "sip.callID",
-    TRACEPARENT_ATTRIBUTE,
-    SENSITIVE_INPUT_ATTRIBUTE,
-    ANSWERED_BY_ATTRIBUTE,
-    crate::ACCEPTED_ATTRIBUTE,
-    crate::CONFERENCE_ATTRIBUTE,
-    crate::CONFERENCE_STATUS_ATTRIBUTE,
-    crate::CONFERENCE_EVENTS_ATTRIBUTE,
-    crate::EARLY_MEDIA_ATTRIBUTE,
-    BRIDGE_ATTRIBUTE,
-    BRIDGED_CALL_ATTRIBUTE,
-    BRIDGE_WAIT_ATTRIBUTE,
-    OUTLASTS_BRIDGE_ATTRIBUTE,
-    REFERRER_ATTRIBUTE,
-    "sip.accountID",
-    "sip.accountUser",
-    AssertedAttribute::Number.name(),
-    AssertedAttribute::Name.name(),
-    AssertedAttribute::ForwardedFrom.name(),
-    AssertedAttribute::ForwardReason.name(),
-    AssertedAttribute::Verstat.name(),
-];
-/// Set by the gateway while a caller may still hear the announcement of a recording. Greetings wait for its end.
-pub const ANNOUNCEMENT_ATTRIBUTE: &str = "sip.announcementPending";
-/// Set by the room on its phones once an agent has placed a call. It is saved with each call, so that a call which opens its
-/// room again after a restart does not request that agent a second time.
-pub const AGENT_DIALLED_ATTRIBUTE: &str = "sip.agentDialled";
+use crate::{Attributes, ProjectId, Sealed};
 
 /// The name of a room: 1 to 256 bytes of text.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -2,7 +2,7 @@ use crate::weights::choose_by_weight;
 use crate::{
     AgentDispatch, DispatchRuleId, MediaConfig, MediaEncryption, PhoneNumber, Residency,
     RoomConfig, RoomName, RuleAttributes, RuleDirection, RuleOptions, SealedPin, Stamps, TrunkId,
-    VoicePolicy,
+    VoicePolicy, attribute,
 };
 
 /// Selects the room that a call enters.
@@ -82,7 +82,7 @@ impl DispatchRuleSpec {
     #[must_use]
     pub fn callback_url(&self) -> Option<&str> {
         self.attributes
-            .get("tandem.route.url")
+            .get(attribute::ROUTE_URL)
             .map(|url| &**url)
             .filter(|url| !url.is_empty())
     }

@@ -3,10 +3,7 @@
 
 use std::fmt;
 
-use crate::{Attributes, DispatchRuleSpec, Fallback, RuleKind};
-
-const RING_PREFIX: &str = "tandem.ring.";
-const STREAM_PREFIX: &str = "tandem.stream.";
+use crate::{Attributes, DispatchRuleSpec, Fallback, RuleKind, attribute};
 
 /// Whom the callers of a rule reach, unless its routing callback decides otherwise.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -71,16 +68,16 @@ impl RuleDestination {
     pub fn from_rule(rule: &DispatchRuleSpec) -> Self {
         let attributes = &rule.attributes;
         let named = |kind, name| Some(Self::new(kind, value(attributes, name)?));
-        named(DestinationKind::Rejection, "tandem.route.refuse")
+        named(DestinationKind::Rejection, attribute::ROUTE_REFUSE)
             .or_else(|| {
-                named(DestinationKind::Bot, "tandem.stream.url")
+                named(DestinationKind::Bot, attribute::STREAM_URL)
                     .filter(|_| !only_listens(attributes))
             })
-            .or_else(|| named(DestinationKind::Twiml, "tandem.voice.url"))
-            .or_else(|| named(DestinationKind::Twiml, "tandem.voice.twiml"))
-            .or_else(|| named(DestinationKind::Phone, "tandem.ring.accounts"))
+            .or_else(|| named(DestinationKind::Twiml, attribute::VOICE_URL))
+            .or_else(|| named(DestinationKind::Twiml, attribute::VOICE_TWIML))
+            .or_else(|| named(DestinationKind::Phone, attribute::RING_ACCOUNTS))
             .or_else(|| Self::from_forwarding(rule))
-            .or_else(|| named(DestinationKind::Agent, "tandem.route.agents"))
+            .or_else(|| named(DestinationKind::Agent, attribute::ROUTE_AGENTS))
             .or_else(|| Self::from_agents(rule))
             .unwrap_or_else(|| Self::new(DestinationKind::Room, room_pattern(&rule.kind)))
     }
@@ -138,12 +135,12 @@ impl RuleDestination {
         let target = self.target.clone();
         match self.kind {
             DestinationKind::Agent | DestinationKind::Room => None,
-            DestinationKind::Bot => Some(("tandem.stream.url", target)),
-            DestinationKind::Twiml if self.is_document() => Some(("tandem.voice.twiml", target)),
-            DestinationKind::Twiml => Some(("tandem.voice.url", target)),
-            DestinationKind::Phone => Some(("tandem.ring.accounts", target)),
-            DestinationKind::Number => Some(("tandem.route.forward", format!("number:{target}"))),
-            DestinationKind::Rejection => Some(("tandem.route.refuse", target)),
+            DestinationKind::Bot => Some((attribute::STREAM_URL, target)),
+            DestinationKind::Twiml if self.is_document() => Some((attribute::VOICE_TWIML, target)),
+            DestinationKind::Twiml => Some((attribute::VOICE_URL, target)),
+            DestinationKind::Phone => Some((attribute::RING_ACCOUNTS, target)),
+            DestinationKind::Number => Some((attribute::ROUTE_FORWARD, format!("number:{target}"))),
+            DestinationKind::Rejection => Some((attribute::ROUTE_REFUSE, target)),
         }
     }
 
@@ -151,25 +148,25 @@ impl RuleDestination {
     fn removes(&self, name: &str, former: &Attributes) -> bool {
         let kind = self.kind;
         match name {
-            "tandem.route.agents"
-            | "tandem.route.forward"
-            | "tandem.route.refuse"
-            | "tandem.voice.twiml"
-            | "tandem.voice.url" => true,
-            "tandem.voice.method" => kind != DestinationKind::Twiml || self.is_document(),
-            "tandem.voice.fallback_url" | "tandem.voice.fallback_method" | "tandem.voice.trunk" => {
-                kind != DestinationKind::Twiml
-            }
+            attribute::ROUTE_AGENTS
+            | attribute::ROUTE_FORWARD
+            | attribute::ROUTE_REFUSE
+            | attribute::VOICE_TWIML
+            | attribute::VOICE_URL => true,
+            attribute::VOICE_METHOD => kind != DestinationKind::Twiml || self.is_document(),
+            attribute::VOICE_FALLBACK_URL
+            | attribute::VOICE_FALLBACK_METHOD
+            | attribute::VOICE_TRUNK => kind != DestinationKind::Twiml,
             // A routing callback forwards its calls over this trunk too.
-            "tandem.route.trunk" => {
-                kind != DestinationKind::Number && value(former, "tandem.route.url").is_none()
+            attribute::ROUTE_TRUNK => {
+                kind != DestinationKind::Number && value(former, attribute::ROUTE_URL).is_none()
             }
             // A rule has one stream, so a listener only has to make way for a bot.
-            _ if name.starts_with(STREAM_PREFIX) && only_listens(former) => {
+            _ if name.starts_with(attribute::STREAM_PREFIX) && only_listens(former) => {
                 kind == DestinationKind::Bot
             }
-            _ if name.starts_with(STREAM_PREFIX) => kind != DestinationKind::Bot,
-            _ => name.starts_with(RING_PREFIX) && kind != DestinationKind::Phone,
+            _ if name.starts_with(attribute::STREAM_PREFIX) => kind != DestinationKind::Bot,
+            _ => name.starts_with(attribute::RING_PREFIX) && kind != DestinationKind::Phone,
         }
     }
 
@@ -193,7 +190,7 @@ fn value<'a>(attributes: &'a Attributes, name: &str) -> Option<&'a str> {
 }
 
 fn only_listens(attributes: &Attributes) -> bool {
-    value(attributes, "tandem.stream.listen").is_some()
+    value(attributes, attribute::STREAM_LISTEN).is_some()
 }
 
 fn room_pattern(kind: &RuleKind) -> String {

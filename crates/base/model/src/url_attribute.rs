@@ -1,7 +1,7 @@
 //! The attributes of a rule that have URLs. A *token* is a part of a URL that may be a credential: a value in the query, or a
 //! path segment that looks random. A stored rule has `***` in its place, and the whole value sealed beside it.
 
-use crate::{CallbackUrl, SocketUrl};
+use crate::{CallbackUrl, SocketUrl, attribute};
 
 /// An attribute whose value is a URL, or contains some.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -38,13 +38,13 @@ impl UrlAttribute {
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
-            Self::Route => "tandem.route.url",
-            Self::Stream => "tandem.stream.url",
-            Self::StreamStatus => "tandem.stream.status_url",
-            Self::Voice => "tandem.voice.url",
-            Self::VoiceFallback => "tandem.voice.fallback_url",
-            Self::VoiceStatus => "tandem.voice.status_url",
-            Self::Twiml => "tandem.voice.twiml",
+            Self::Route => attribute::ROUTE_URL,
+            Self::Stream => attribute::STREAM_URL,
+            Self::StreamStatus => attribute::STREAM_STATUS_URL,
+            Self::Voice => attribute::VOICE_URL,
+            Self::VoiceFallback => attribute::VOICE_FALLBACK_URL,
+            Self::VoiceStatus => attribute::VOICE_STATUS_URL,
+            Self::Twiml => attribute::VOICE_TWIML,
         }
     }
 

@@ -3,7 +3,7 @@
 
 use tandem_model::{
     Account, Attributes, CallId, DispatchRule, IdSuffix, InboundTrunk, InvalidRoomName,
-    MediaConfig, RECORDING_ATTRIBUTE, RoomName, RuleKind, is_private_attribute,
+    MediaConfig, RoomName, RuleKind, attribute,
 };
 
 use crate::{Attempt, PseudonymKey};
@@ -54,8 +54,11 @@ impl Entry {
 #[must_use]
 pub fn account_attributes(account: &Account) -> Attributes {
     let mut attributes = account.spec.options().attributes.clone();
-    attributes.insert("sip.accountID".into(), account.id.as_str().into());
-    attributes.insert("sip.accountUser".into(), account.spec.user.as_str().into());
+    attributes.insert(attribute::ACCOUNT_ID.into(), account.id.as_str().into());
+    attributes.insert(
+        attribute::ACCOUNT_USER.into(),
+        account.spec.user.as_str().into(),
+    );
     attributes
 }
 
@@ -90,13 +93,16 @@ pub fn entry(
         attempt.caller
     };
     let mut attributes = spec.attributes.to_map();
-    attributes.retain(|name, _| !is_private_attribute(name));
+    attributes.retain(|name, _| !attribute::is_private(name));
     let mut set = |name: &str, value: &str| {
         attributes.insert(name.into(), value.into());
     };
-    set("sip.callID", call_id.as_str());
-    set("sip.trunkID", trunk.map_or("", |trunk| trunk.id.as_str()));
-    set("sip.ruleID", rule.id.as_str());
+    set(attribute::CALL_ID, call_id.as_str());
+    set(
+        attribute::TRUNK_ID,
+        trunk.map_or("", |trunk| trunk.id.as_str()),
+    );
+    set(attribute::RULE_ID, rule.id.as_str());
     let trunk_options = trunk.and_then(|trunk| trunk.spec.options.as_ref());
     if spec
         .options
@@ -104,12 +110,12 @@ pub fn entry(
         .is_some_and(|options| options.recording)
         || trunk_options.is_some_and(|options| options.recording)
     {
-        set(RECORDING_ATTRIBUTE, "true");
+        set(attribute::RECORDING, "true");
     }
     if !is_hidden {
-        set("sip.phoneNumber", attempt.caller);
-        set("sip.hostname", caller_host);
-        set("sip.trunkPhoneNumber", attempt.called);
+        set(attribute::PHONE_NUMBER, attempt.caller);
+        set(attribute::HOSTNAME, caller_host);
+        set(attribute::TRUNK_PHONE_NUMBER, attempt.called);
     }
     Ok(Entry {
         room,

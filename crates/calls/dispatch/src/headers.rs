@@ -2,24 +2,24 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use tandem_model::{
-    Attributes, DispatchRule, HeaderRules, InboundTrunk, IncludeHeaders, RESERVED_ATTRIBUTES,
+    Attributes, DispatchRule, HeaderRules, InboundTrunk, IncludeHeaders, attribute,
 };
 
 /// Headers of providers that always become attributes. All begin with `X-`.
 const WELL_KNOWN: [(&str, &str); 10] = [
-    ("X-Twilio-AccountSid", "sip.twilio.accountSid"),
-    ("X-Twilio-CallSid", "sip.twilio.callSid"),
-    ("X-call_leg_id", "sip.telnyx.callLegID"),
-    ("X-call_session_id", "sip.telnyx.callSessionID"),
-    ("X-Amzn-ConnectContactId", "sip.amazon.contactId"),
+    ("X-Twilio-AccountSid", attribute::TWILIO_ACCOUNT_SID),
+    ("X-Twilio-CallSid", attribute::TWILIO_CALL_SID),
+    ("X-call_leg_id", attribute::TELNYX_CALL_LEG_ID),
+    ("X-call_session_id", attribute::TELNYX_CALL_SESSION_ID),
+    ("X-Amzn-ConnectContactId", attribute::AMAZON_CONTACT_ID),
     (
         "X-Amzn-ConnectInitialContactId",
-        "sip.amazon.initialContactId",
+        attribute::AMAZON_INITIAL_CONTACT_ID,
     ),
-    ("X-Amzn-SourceAccount", "sip.amazon.sourceAccount"),
-    ("X-Amzn-SourceArn", "sip.amazon.sourceArn"),
-    ("X-Amzn-TargetArn", "sip.amazon.targetArn"),
-    ("X-Lk-Test-Id", "lktest.id"),
+    ("X-Amzn-SourceAccount", attribute::AMAZON_SOURCE_ACCOUNT),
+    ("X-Amzn-SourceArn", attribute::AMAZON_SOURCE_ARN),
+    ("X-Amzn-TargetArn", attribute::AMAZON_TARGET_ARN),
+    ("X-Lk-Test-Id", attribute::LKTEST_ID),
 ];
 
 /// A digest lets its reader guess the password offline, so these never become attributes.
@@ -47,7 +47,7 @@ where
         IncludeHeaders::All => true,
     };
     for (name, value) in fields().filter(|(name, _)| is_included(name)) {
-        let name = format!("sip.h.{}", text(name).to_ascii_lowercase());
+        let name = format!("{}{}", attribute::HEADER, text(name).to_ascii_lowercase());
         if included.len() < MAX_ATTRIBUTES || included.contains_key(&name) {
             included.entry(name).or_default().push(value);
         }
@@ -61,7 +61,7 @@ where
         .flat_map(|rules| &rules.to_attributes)
         .map(|(header, name)| (&**header, &**name));
     // The peer chooses the values of header fields, and must not tie its participant to another call or account.
-    let custom = custom.filter(|(_, name)| !RESERVED_ATTRIBUTES.contains(name));
+    let custom = custom.filter(|(_, name)| !attribute::is_reserved(name));
     // All well-known fields begin with `X-`, so one pass over the fields can save ten.
     let well_known = if fields().any(|(name, _)| is_extension(name)) {
         &WELL_KNOWN[..]
@@ -153,7 +153,8 @@ mod tests {
 
     #[test]
     fn no_field_becomes_a_reserved_attribute() {
-        for name in RESERVED_ATTRIBUTES {
+        let names = attribute::ALL.iter().map(attribute::Definition::name);
+        for name in names.filter(|name| attribute::is_reserved(name)) {
             let rules = HeaderRules {
                 to_attributes: [("X-Id".into(), name.into())].into(),
                 ..HeaderRules::default()

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use tandem_control_plane::ControlPlane;
-use tandem_model::{Account, AccountId, BRIDGE_ATTRIBUTE, Evidence, Residency};
+use tandem_model::{Account, AccountId, Evidence, Residency, attribute};
 use tandem_outbound::{OutboundRequest, SensitiveInputs};
 use tandem_sip_proto::Message;
 
@@ -70,7 +70,7 @@ impl CallInfo {
             bridge: request
                 .participant
                 .attributes
-                .get(BRIDGE_ATTRIBUTE)
+                .get(attribute::BRIDGE_ID)
                 .cloned(),
             ..Self::default()
         }

@@ -4,6 +4,7 @@ use std::io::Write;
 
 use clap::{Args, Subcommand};
 use serde_json::Value;
+use tandem_model::attribute;
 use tandem_wire::livekit::{
     ListParticipantsRequest, MoveParticipantRequest, MuteRoomTrackRequest, ParticipantInfo,
     RoomParticipantIdentity, TrackInfo, TrackType, UpdateParticipantRequest,
@@ -30,7 +31,7 @@ const COLUMNS: &[Column<Received<ParticipantInfo>>] = &[
     }),
     ("TRACKS", |info| Cell::text(&track_labels(info))),
     ("CALL", |info| {
-        Cell::text(&info.attributes.get("sip.callID"))
+        Cell::text(&info.attributes.get(attribute::CALL_ID))
     }),
     ("JOINED", |info| {
         Cell::time(&from_unix_seconds(info.joined_at))

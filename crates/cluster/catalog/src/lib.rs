@@ -57,7 +57,7 @@ pub use draft::Draft;
 pub use event::{Envelope, Event, ProjectEvent};
 pub use list_change::ListChange;
 pub use log_usage::{DailyWrites, LogUsage};
-pub use object::{Object, ObjectId, TRUNK_ATTRIBUTES};
+pub use object::{Object, ObjectId};
 pub use plan::{Plan, Problem, plan};
 pub use project_command::{ProjectCommand, ProjectUpdate};
 pub use refusal::Refusal;

@@ -7,15 +7,8 @@ use std::sync::Arc;
 use tandem_model::{
     Account, AccountId, CountryRoute, Destination, DispatchRule, DispatchRuleId, InboundTrunk,
     OutboundTrunk, RouteSet, Stamps, Timestamp, TrunkId, TrunkOptions, Webhook, WebhookId,
+    attribute,
 };
-
-/// The attributes of a rule that name an outbound trunk or a route set.
-pub const TRUNK_ATTRIBUTES: [&str; 4] = [
-    "tandem.ring.trunk",
-    "tandem.route.trunk",
-    "tandem.voice.trunk",
-    "tandem.wait.trunk",
-];
 
 /// An object of the catalog, of any kind. Clones share the settings.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -112,10 +105,13 @@ impl Object {
         let id = match self {
             Self::RouteSet(set) => return set.spec.target_ids().map(TrunkId::as_str).collect(),
             Self::DispatchRule(rule) => {
-                let ids = TRUNK_ATTRIBUTES
+                return rule
+                    .spec
+                    .attributes
                     .iter()
-                    .filter_map(|key| rule.spec.attributes.get(*key));
-                return ids.map(|id| &**id).collect();
+                    .filter(|(name, _)| attribute::names_trunk(name))
+                    .map(|(_, id)| &**id)
+                    .collect();
             }
             Self::InboundTrunk(trunk) => refer_trunk(trunk.spec.options.as_deref()),
             Self::OutboundTrunk(trunk) => refer_trunk(trunk.spec.options.as_deref()),

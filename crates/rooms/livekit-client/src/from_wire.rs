@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use prost::Message as _;
 use tandem_agents::ListedDispatch;
-use tandem_model::{AgentDispatch, Attributes, DispatchId, ParticipantSid, Timestamp};
+use tandem_model::{AgentDispatch, Attributes, DispatchId, ParticipantSid, Timestamp, attribute};
 use tandem_rooms::{ClientFeatures, ParticipantInfo, ParticipantKind, Permissions, RemovalReason};
 use tandem_wire::livekit::participant_info::Kind;
 use tandem_wire::livekit::{self as wire, DisconnectReason as Reason};
@@ -75,7 +75,7 @@ fn is_failure(reason: Reason) -> bool {
 /// The name under which an agent's worker has registered; `None` for other participants.
 pub(crate) fn agent_name(info: &wire::ParticipantInfo) -> Option<&str> {
     // The server sets the first attribute, and the agent's SDK the second.
-    let name = ["lk.agent_name", "lk.agent.name"]
+    let name = [attribute::AGENT_NAME, attribute::AGENT_NAME_DOTTED]
         .iter()
         .find_map(|name| info.attributes.get(*name));
     (info.kind() == Kind::Agent).then(|| name.map_or("", String::as_str))

@@ -9,8 +9,7 @@
 use std::collections::BTreeMap;
 
 use tandem_model::{
-    ACCEPTED_ATTRIBUTE, Attributes, BRIDGE_ATTRIBUTE, CallStatus, EARLY_MEDIA_ATTRIBUTE, Hold,
-    OtherParty, ParticipantSid, VoiceRole, WaitPolicy,
+    Attributes, CallStatus, Hold, OtherParty, ParticipantSid, VoiceRole, WaitPolicy, attribute,
 };
 use tandem_rtp_io::{Media, MixId, TrackInput, TrackPacket};
 use tandem_wire::livekit as wire;
@@ -106,14 +105,14 @@ impl Roster {
         let attributes = from_wire::attributes(info.attributes.clone());
         let is_active = CallStatus::of(&attributes) == Some(CallStatus::Active);
         let bridge = attributes
-            .get(BRIDGE_ATTRIBUTE)
+            .get(attribute::BRIDGE_ID)
             .filter(|_| info.kind() == Kind::Sip);
         let is_call = info.kind() == Kind::Sip;
         let member = Member {
             is_holding: is_call && Hold::of(&attributes) == Some(Hold::ByPeer),
-            is_accepted: is_call && attributes.contains_key(ACCEPTED_ATTRIBUTE),
+            is_accepted: is_call && attributes.contains_key(attribute::ACCEPTED),
             early_media_for: attributes
-                .get(EARLY_MEDIA_ATTRIBUTE)
+                .get(attribute::EARLY_MEDIA_FOR)
                 .filter(|_| is_call)
                 .cloned(),
             bridge: bridge

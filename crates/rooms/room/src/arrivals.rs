@@ -6,7 +6,7 @@
 
 use std::time::{Duration, Instant};
 
-use tandem_model::{Attributes, ParticipantSid};
+use tandem_model::{Attributes, ParticipantSid, attribute};
 
 use crate::{ParticipantInfo, ParticipantKind};
 
@@ -49,10 +49,12 @@ impl Arrivals {
         kind: ParticipantKind,
         attributes: &Attributes,
     ) -> Option<&ParticipantInfo> {
-        let call = attributes.get("sip.callID");
+        let call = attributes.get(attribute::CALL_ID);
         self.expected()
             .filter(|one| *one.identity == *identity && one.kind == kind)
-            .find(|one| kind != ParticipantKind::Sip || one.attributes.get("sip.callID") == call)
+            .find(|one| {
+                kind != ParticipantKind::Sip || one.attributes.get(attribute::CALL_ID) == call
+            })
     }
 
     /// Notes that a participant has joined. Returns its former state if it was expected.

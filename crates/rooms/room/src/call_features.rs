@@ -1,9 +1,6 @@
 //! The features of a call that a room asks about after every change.
 
-use tandem_model::{
-    ACCEPTED_ATTRIBUTE, Attributes, BRIDGE_ATTRIBUTE, CONFERENCE_ATTRIBUTE, ConferenceRole,
-    EARLY_MEDIA_ATTRIBUTE, Hold, RECORDING_ATTRIBUTE,
-};
+use tandem_model::{Attributes, ConferenceRole, Hold, attribute};
 
 /// Read from a participant's attributes whenever these change. Most calls have none of the features, and each change of a
 /// room would otherwise search the attributes of all participants many times.
@@ -22,14 +19,12 @@ impl CallFeatures {
         let mut features = Self::default();
         for (name, value) in attributes {
             match &**name {
-                Hold::PEER_ATTRIBUTE | Hold::APPLICATION_ATTRIBUTE => {
-                    features.hold = Hold::of(attributes)
-                }
-                BRIDGE_ATTRIBUTE => features.bridge = Some(value.clone()),
-                EARLY_MEDIA_ATTRIBUTE => features.early_media_for = Some(value.clone()),
-                CONFERENCE_ATTRIBUTE => features.conference_role = ConferenceRole::of(attributes),
-                ACCEPTED_ATTRIBUTE => features.is_accepted = true,
-                RECORDING_ATTRIBUTE => features.requests_recording = &**value == "true",
+                attribute::PEER_HOLD | attribute::HOLD => features.hold = Hold::of(attributes),
+                attribute::BRIDGE_ID => features.bridge = Some(value.clone()),
+                attribute::EARLY_MEDIA_FOR => features.early_media_for = Some(value.clone()),
+                attribute::CONFERENCE => features.conference_role = ConferenceRole::of(attributes),
+                attribute::ACCEPTED => features.is_accepted = true,
+                attribute::RECORDING => features.requests_recording = &**value == "true",
                 _ => {}
             }
         }

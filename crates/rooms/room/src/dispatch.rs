@@ -6,10 +6,7 @@
 
 use std::sync::Arc;
 
-use tandem_model::{
-    AGENT_DIALLED_ATTRIBUTE, AgentDispatch, CallStatus, DispatchId, JobId, TRACEPARENT_ATTRIBUTE,
-    Timestamp,
-};
+use tandem_model::{AgentDispatch, CallStatus, DispatchId, JobId, Timestamp, attribute};
 
 use crate::{
     Departure, JobProgress, JobRecord, ParticipantInfo, ParticipantKind, Profile, RoomInfo,
@@ -57,7 +54,7 @@ impl RoomSnapshot {
             .chain(&self.participants)
             // Other participants choose their own attributes.
             .filter(|one| one.kind == ParticipantKind::Sip)
-            .find_map(|one| one.attributes.get(TRACEPARENT_ATTRIBUTE).cloned())
+            .find_map(|one| one.attributes.get(attribute::TRACEPARENT).cloned())
     }
 }
 
@@ -235,7 +232,7 @@ impl Dispatches {
         }
     }
 
-    /// Notes a participant that is about to join. If an agent has dialled, this also adds `AGENT_DIALLED_ATTRIBUTE` to
+    /// Notes a participant that is about to join. If an agent has dialled, this also adds `attribute::AGENT_DIALLED` to
     /// the profile of a phone.
     pub(crate) fn note_join(&mut self, profile: &mut Profile) {
         self.departures
@@ -250,7 +247,7 @@ impl Dispatches {
         if !self.dialling_dispatches.is_empty() {
             profile
                 .attributes
-                .insert(AGENT_DIALLED_ATTRIBUTE.into(), "true".into());
+                .insert(attribute::AGENT_DIALLED.into(), "true".into());
         }
     }
 

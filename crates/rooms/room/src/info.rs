@@ -1,4 +1,6 @@
-use tandem_model::{Attributes, CallStatus, ParticipantSid, RoomName, RoomSid, Timestamp};
+use tandem_model::{
+    Attributes, CallStatus, ParticipantSid, RoomName, RoomSid, Timestamp, attribute,
+};
 
 use crate::{ClientFeatures, ParticipantKind, Permissions, TrackInfo};
 
@@ -55,7 +57,7 @@ impl ParticipantInfo {
     pub fn is_replaced_by(&self, call: &str) -> bool {
         let is_same_call = self
             .attributes
-            .get("sip.callID")
+            .get(attribute::CALL_ID)
             .is_some_and(|id| **id == *call);
         let is_leaving = CallStatus::of(&self.attributes) == Some(CallStatus::Hangup);
         self.kind != ParticipantKind::Sip || !(is_same_call || is_leaving)

@@ -8,9 +8,8 @@
 use std::time::{Duration, Instant};
 
 use tandem_model::{
-    BRIDGE_WAIT_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, CallStatus, ConferenceRole, ConferenceState,
-    ConferenceStatus, Hold, OUTLASTS_BRIDGE_ATTRIBUTE, OtherParty, ParticipantSid,
-    REFERRER_ATTRIBUTE, TrackId, VoiceRole, is_listening,
+    CallStatus, ConferenceRole, ConferenceState, ConferenceStatus, Hold, OtherParty,
+    ParticipantSid, TrackId, VoiceRole, attribute, is_listening,
 };
 
 use crate::call_features::CallFeatures;
@@ -174,12 +173,12 @@ impl Participant {
 
     /// The `sip.callID` of the other party of this call's bridge.
     pub(crate) fn bridged_call(&self) -> Option<&str> {
-        self.attribute(BRIDGED_CALL_ATTRIBUTE)
+        self.attribute(attribute::BRIDGED_CALL_ID)
     }
 
     /// `None` unless this is a call.
     pub(crate) fn call_id(&self) -> Option<&str> {
-        self.attribute("sip.callID")
+        self.attribute(attribute::CALL_ID)
             .filter(|_| self.profile.kind == ParticipantKind::Sip)
     }
 
@@ -220,16 +219,16 @@ impl Participant {
 
     /// Whether the call stays in the room when it is the last one of its bridge.
     pub(crate) fn outlasts_bridge(&self) -> bool {
-        self.attribute(OUTLASTS_BRIDGE_ATTRIBUTE).is_some()
+        self.attribute(attribute::OUTLASTS_BRIDGE).is_some()
     }
 
     /// The id of the call that has transferred its other party to this one.
     pub(crate) fn referrer(&self) -> Option<&str> {
-        self.attribute(REFERRER_ATTRIBUTE)
+        self.attribute(attribute::REFERRER_CALL_ID)
     }
 
     pub(crate) fn is_referred_by(&self, other: &Self) -> bool {
-        self.referrer().is_some() && self.referrer() == other.attribute("sip.callID")
+        self.referrer().is_some() && self.referrer() == other.attribute(attribute::CALL_ID)
     }
 
     /// Whether this participant gives the others something to hear, so that a ringing call is answered. Another phone
@@ -247,7 +246,7 @@ impl Participant {
         if self.is_stream() {
             return Some(&self.profile.name);
         }
-        let name = self.profile.attributes.get("lk.agent_name");
+        let name = self.profile.attributes.get(attribute::AGENT_NAME);
         Some(name.map_or("", |name| name))
     }
 
@@ -339,9 +338,9 @@ impl Participant {
         earlier.saturating_add(now - since)
     }
 
-    /// How long the call has waited for its other party, as last written to `BRIDGE_WAIT_ATTRIBUTE`.
+    /// How long the call has waited for its other party, as last written to `attribute::BRIDGE_WAIT_SECONDS`.
     pub(crate) fn saved_wait(&self) -> Duration {
-        let seconds = self.attribute(BRIDGE_WAIT_ATTRIBUTE);
+        let seconds = self.attribute(attribute::BRIDGE_WAIT_SECONDS);
         let seconds = seconds.and_then(|seconds| seconds.parse().ok());
         Duration::from_secs(seconds.unwrap_or_default())
     }

@@ -2,7 +2,7 @@
 //!
 //! A G.711 caller hears nothing above 4 kHz. An agent that knows this encodes less, and the node decodes less.
 
-use tandem_model::{AgentPolicy, SAMPLE_RATE_ATTRIBUTE};
+use tandem_model::{AgentPolicy, attribute};
 
 use crate::ParticipantKind;
 use crate::participant::Participant;
@@ -37,7 +37,7 @@ impl PlaybackRate {
             return Self::Full;
         }
         // An API client may have written any text there.
-        let hertz = profile.attributes.get(SAMPLE_RATE_ATTRIBUTE);
+        let hertz = profile.attributes.get(attribute::SAMPLE_RATE);
         match hertz.map(|hertz| hertz.parse()) {
             Some(Ok(hertz @ 8_000..FULL_BAND)) => Self::Limited(hertz),
             Some(_) | None => Self::Full,

@@ -1,6 +1,6 @@
 //! The description of a participant, as its adapter gives it to the room.
 
-use tandem_model::{Attributes, CONFERENCE_ATTRIBUTE, ParticipantSid, Timestamp, WaitPolicy};
+use tandem_model::{Attributes, ParticipantSid, Timestamp, WaitPolicy, attribute};
 
 use crate::TrackSource;
 
@@ -29,7 +29,7 @@ impl Profile {
     pub(crate) fn has_wait_policy(&self) -> bool {
         // The calls of a conference hear each other, which waiting callers do not.
         self.kind == ParticipantKind::Sip
-            && !self.attributes.contains_key(CONFERENCE_ATTRIBUTE)
+            && !self.attributes.contains_key(attribute::CONFERENCE)
             && matches!(WaitPolicy::of(&self.attributes), Ok(Some(_)))
     }
 }

@@ -15,6 +15,7 @@ use std::time::Instant;
 
 use tandem_model::{
     Attributes, CallId, InvalidId, ParticipantSid, ReasonCode, Residency, Timestamp, TrackId,
+    attribute,
 };
 use tandem_room::{
     ClientFeatures, Departure, Halt, JoinError, Notification, Output, ParticipantInfo,
@@ -26,7 +27,6 @@ use tracing::debug;
 use tracing::field::{DisplayValue, display};
 
 use crate::instance::Instance;
-use crate::join::CALL_ID;
 use crate::metadata_budget::MetadataCharge;
 use crate::recorders::{RecorderSink, Recorders};
 use crate::recordings::Recordings;
@@ -190,7 +190,7 @@ impl HostedRoom {
         let Some(other) = self.state.participant(&join.identity) else {
             return false;
         };
-        let call = join.attributes.get(CALL_ID).map_or("", |id| id);
+        let call = join.attributes.get(attribute::CALL_ID).map_or("", |id| id);
         let has_same_origin = matches!(&join.replaces, Replaces::SameOrigin(origin) if self.origin_by_caller.get(&other.sid) == Some(origin));
         other.is_replaced_by(call) && !has_same_origin
     }
@@ -373,7 +373,7 @@ impl HostedRoom {
         if participant.kind != ParticipantKind::Sip || self.state.is_client(&participant.sid) {
             return None;
         }
-        let id = participant.attributes.get(CALL_ID)?;
+        let id = participant.attributes.get(attribute::CALL_ID)?;
         let gateway = self.entry_node_by_participant.get(&participant.sid);
         Some(ChangedCall {
             id: CallId::try_new(&**id)
@@ -750,5 +750,7 @@ fn caller_track(participant: &ParticipantSid, identity: &str) -> Result<TrackInf
 /// The field `call` of a log line, which leads from the story of a call to its room. Only for phones: other participants
 /// choose their own attributes, and those must not be logged.
 fn call_of(attributes: &Attributes) -> Option<DisplayValue<&str>> {
-    attributes.get(CALL_ID).map(|call| display(&**call))
+    attributes
+        .get(attribute::CALL_ID)
+        .map(|call| display(&**call))
 }

@@ -3,19 +3,13 @@
 use std::sync::Arc;
 
 use tandem_model::{
-    Attributes, ParticipantSid, Residency, RoomConfig, RoomName, RoomSid, Timestamp,
+    Attributes, ParticipantSid, Residency, RoomConfig, RoomName, RoomSid, Timestamp, attribute,
 };
 use tandem_room::{ClientFeatures, ParticipantKind, Permissions, Restrictions, SavedRoom};
 use tandem_rtc_io::PeerId;
 use tandem_rtp_io::LegId;
 
 use crate::{Checkpoint, ParticipantSink};
-
-/// The attribute that identifies a call at all its gateways.
-pub(crate) const CALL_ID: &str = "sip.callID";
-
-/// Marks a stream that only listens. It is hidden and has no track, so that it answers no call and attends to no waiting caller.
-pub const LISTENER_ATTRIBUTE: &str = "stream.listens";
 
 /// A request to join a room.
 #[derive(Clone)]
@@ -55,15 +49,16 @@ impl Join {
     pub(crate) fn is_emergency_call(&self) -> bool {
         self.kind == ParticipantKind::Sip
             && self.leg.is_some()
-            && self.attributes.contains_key("sip.accountID")
+            && self.attributes.contains_key(attribute::ACCOUNT_ID)
             && self
                 .attributes
-                .get("sip.ruleID")
+                .get(attribute::RULE_ID)
                 .is_some_and(|rule| &**rule == "built-in:emergency")
     }
 
     pub(crate) fn is_listening_stream(&self) -> bool {
-        self.kind == ParticipantKind::Stream && self.attributes.contains_key(LISTENER_ATTRIBUTE)
+        self.kind == ParticipantKind::Stream
+            && self.attributes.contains_key(attribute::STREAM_LISTENS)
     }
 }
 

@@ -31,7 +31,7 @@ pub use cluster::{
     RoomNodeState, Service, decode_restrictions, decode_room, encode_restrictions, encode_room,
 };
 pub use entry_node::{EntryNode, Sharing};
-pub use join::{Client, Join, Joined, LISTENER_ATTRIBUTE, ParticipantHandle, Replaces};
+pub use join::{Client, Join, Joined, ParticipantHandle, Replaces};
 pub use observer::RoomObserver;
 pub use recorders::{RecorderSink, VoiceSource};
 pub use recordings::RecordingRequest;

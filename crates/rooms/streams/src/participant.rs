@@ -5,11 +5,10 @@
 
 use std::sync::Arc;
 
-use tandem_model::{Attributes, ReasonCode, Residency, StreamFormat};
+use tandem_model::{Attributes, ReasonCode, Residency, StreamFormat, attribute};
 use tandem_rooms::{
-    Checkpoint, Cluster, Entering, Join, LISTENER_ATTRIBUTE, NotEntered, ParticipantHandle,
-    ParticipantKind, ParticipantSink, RelayedAudio, RemoteParticipant, Replaces, RoomEvent,
-    RoomUpdate,
+    Checkpoint, Cluster, Entering, Join, NotEntered, ParticipantHandle, ParticipantKind,
+    ParticipantSink, RelayedAudio, RemoteParticipant, Replaces, RoomEvent, RoomUpdate,
 };
 use tandem_rtp_io::{StreamAudio, StreamLeg};
 use tandem_stream_proto::Track;
@@ -228,12 +227,12 @@ pub(crate) fn stream_audio(format: StreamFormat) -> StreamAudio {
 /// The URL and the parameters are not shown, because they may have tokens.
 fn attributes(sid: &str, request: &StreamRequest) -> Attributes {
     let mut attributes = Attributes::new();
-    attributes.insert("stream.sid".into(), sid.into());
+    attributes.insert(attribute::STREAM_SID.into(), sid.into());
     if let Some(call) = &request.call {
-        attributes.insert("stream.callID".into(), call.id.as_str().into());
+        attributes.insert(attribute::STREAM_CALL_ID.into(), call.id.as_str().into());
     }
     if request.spec.listen.is_some() {
-        attributes.insert(LISTENER_ATTRIBUTE.into(), "true".into());
+        attributes.insert(attribute::STREAM_LISTENS.into(), "true".into());
     }
     attributes
 }

@@ -10,7 +10,7 @@ use tandem_api_base::forward::other_nodes::unknown_call;
 use tandem_api_base::rooms::room_unreachable;
 use tandem_api_base::{ApiError, Code, Handles};
 use tandem_control_plane::ControlPlane;
-use tandem_model::{CallId, RoomName, StreamSpec};
+use tandem_model::{CallId, RoomName, StreamSpec, attribute};
 use tandem_outbound::{LocalGateway, ScriptRefusal, ScriptRequest};
 use tandem_rooms::{Cluster, ParticipantKind};
 use tandem_twiml::{ScriptChange, ScriptError};
@@ -100,7 +100,7 @@ impl CallScripts {
         let callers = participants
             .iter()
             .filter(|participant| participant.kind == ParticipantKind::Sip);
-        let ids = callers.filter_map(|caller| caller.attributes.get("sip.callID"));
+        let ids = callers.filter_map(|caller| caller.attributes.get(attribute::CALL_ID));
         Ok(ids.map(ToString::to_string).collect())
     }
 

@@ -12,11 +12,9 @@ use std::collections::hash_map::Entry;
 
 use tandem_api_base::commands::targets;
 use tandem_api_base::{ApiError, Handles};
-use tandem_catalog::{
-    Catalog, Draft, Object, ObjectId, Plan, Problem, Refusal, TRUNK_ATTRIBUTES, plan,
-};
+use tandem_catalog::{Catalog, Draft, Object, ObjectId, Plan, Problem, Refusal, plan};
 use tandem_control_plane::{ControlPlane, Vault};
-use tandem_model::{ACCOUNTS_TRUNK, AccountId, DispatchRuleId, ProjectId, TrunkId};
+use tandem_model::{ACCOUNTS_TRUNK, AccountId, DispatchRuleId, ProjectId, TrunkId, attribute};
 use tandem_sip_proto::RefusedNetworks;
 use tandem_telemetry::now;
 use tandem_wire::admin as wire;
@@ -318,7 +316,7 @@ fn references(object: &mut wire::Object) -> Vec<(Section, String, &mut String)> 
             let ids = ids.filter(|(_, id)| *id != ACCOUNTS_TRUNK);
             found.extend(ids.map(|(index, id)| (section, child("trunk_ids", index), id)));
             for (key, id) in &mut rule.attributes {
-                if TRUNK_ATTRIBUTES.contains(&key.as_str()) && !id.is_empty() {
+                if attribute::names_trunk(key) && !id.is_empty() {
                     found.push((OUTBOUND_TARGETS, child("attributes", key), id));
                 }
             }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use tandem_model::{Attributes, RESERVED_ATTRIBUTES};
+use tandem_model::{Attributes, attribute};
 use tandem_rooms::ParticipantKind;
 
 use crate::ApiError;
@@ -13,8 +13,6 @@ pub const MAX_NAME_LEN: usize = 256;
 const MAX_METADATA_LEN: usize = 512 << 10;
 /// The most bytes of all attributes of a participant.
 const MAX_ATTRIBUTES_LEN: usize = 64 << 10;
-/// Applications believe these attributes, because only the gateway sets them.
-const PHONE_PREFIXES: [&str; 2] = ["sip.", "lk.sip."];
 
 /// Checks the attributes that a client of this kind sets on itself. The error is a text for the client.
 pub fn check_own_attributes(
@@ -22,8 +20,7 @@ pub fn check_own_attributes(
     changes: &BTreeMap<String, String>,
     current: &Attributes,
 ) -> Result<(), String> {
-    let is_of_phone = |name: &&str| PHONE_PREFIXES.iter().any(|prefix| name.starts_with(prefix));
-    match changed(changes, current).find(is_of_phone) {
+    match changed(changes, current).find(|name| attribute::describes_phone(name)) {
         Some(name) if kind != ParticipantKind::Sip => Err(format!(
             "permissions denied: the attribute {name:.64?} needs a token of the kind \"sip\": choose a name without \"sip.\""
         )),
@@ -37,8 +34,7 @@ pub fn check_call_attributes(
     changes: &BTreeMap<String, String>,
     current: &Attributes,
 ) -> Result<(), ApiError> {
-    let Some(name) = changed(changes, current).find(|name| RESERVED_ATTRIBUTES.contains(name))
-    else {
+    let Some(name) = changed(changes, current).find(|name| attribute::is_reserved(name)) else {
         return Ok(());
     };
     let text = format!("{field} changes {name:?}, which only the server sets: leave it out");

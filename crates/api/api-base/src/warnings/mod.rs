@@ -20,8 +20,8 @@ use tandem_catalog::{Catalog, Event, Object, ProjectEvent};
 use tandem_http_client::Networks;
 use tandem_membership::nodes::Nodes;
 use tandem_model::{
-    AgentDispatch, DispatchRule, Fallback, Project, ProjectId, ProjectState, RECORDING_ATTRIBUTE,
-    Region, TrunkId, UrlAttribute, WaitPolicy,
+    AgentDispatch, DispatchRule, Fallback, Project, ProjectId, ProjectState, Region, TrunkId,
+    UrlAttribute, WaitPolicy, attribute,
 };
 
 pub use self::pending::PendingWarnings;
@@ -285,7 +285,7 @@ impl Warnings {
                 let name = quoted(name);
                 format!("the sound {name} is unknown: add it to [sounds] of every gateway")
             });
-        let is_recorded = rule.spec.attributes.contains_key(RECORDING_ATTRIBUTE)
+        let is_recorded = rule.spec.attributes.contains_key(attribute::RECORDING)
             || rule
                 .spec
                 .options

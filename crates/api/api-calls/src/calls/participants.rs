@@ -3,7 +3,7 @@
 use tandem_api_base::ApiError;
 use tandem_call_log::CallState;
 use tandem_control_plane::ControlPlane;
-use tandem_model::{CallId, RoomName};
+use tandem_model::{CallId, RoomName, attribute};
 use tandem_rooms::{ParticipantInfo, ParticipantKind};
 
 use super::sip_failure::PREFIX;
@@ -27,7 +27,7 @@ pub(crate) fn call_of(
     // Only the gateway's attribute counts: an API client can set `sip.callID` on any other participant.
     let id = participant
         .attributes
-        .get("sip.callID")
+        .get(attribute::CALL_ID)
         .filter(|_| participant.kind == ParticipantKind::Sip);
     // A client can give itself this kind and this attribute.
     let id = id

@@ -6,7 +6,7 @@
 
 use chrono::DateTime;
 use tandem_api_base::ApiError;
-use tandem_model::{SocketUrl, TrackId};
+use tandem_model::{SocketUrl, TrackId, attribute};
 use tandem_recorder::{Bucket, Format, Labels, Layout, Request, SampleRate};
 use tandem_rooms::{ParticipantInfo, ParticipantKind, RoomInfo, Subject};
 use tandem_wire::livekit as wire;
@@ -55,11 +55,11 @@ impl Plan {
     pub(super) fn about(mut self, participant: &ParticipantInfo) -> Self {
         let call = participant
             .attributes
-            .get("sip.callID")
+            .get(attribute::CALL_ID)
             .filter(|_| participant.kind == ParticipantKind::Sip);
         self.request.labels.identity = participant.identity.to_string();
         self.request.labels.call = call.map(ToString::to_string).unwrap_or_default();
-        let number = call.and(participant.attributes.get("sip.phoneNumber"));
+        let number = call.and(participant.attributes.get(attribute::PHONE_NUMBER));
         self.request.labels.number = number.map(ToString::to_string).unwrap_or_default();
         self
     }

@@ -11,8 +11,8 @@ use tandem_api_base::{ApiError, Code};
 use tandem_catalog::Catalog;
 use tandem_dispatch::{Attempt, PinInput, has_unique_room, room_name};
 use tandem_model::{
-    DispatchRule, DispatchRuleId, IdSuffix, OutboundTrunk, PhoneNumber, RECORDING_ATTRIBUTE,
-    RoomName, RuleDirection,
+    DispatchRule, DispatchRuleId, IdSuffix, OutboundTrunk, PhoneNumber, RoomName, RuleDirection,
+    attribute,
 };
 use tandem_rooms::Cluster;
 use tandem_wire::livekit as wire;
@@ -333,7 +333,7 @@ fn apply_rule(request: &mut wire::CreateSipParticipantRequest, rule: &DispatchRu
     request.hide_phone_number = rule.spec.hide_phone_number;
     request.krisp_enabled = rule.spec.krisp_enabled;
     let id = rule.id.as_str().to_owned();
-    request.participant_attributes = [("sip.ruleID".to_owned(), id)].into();
+    request.participant_attributes = [(attribute::RULE_ID.to_owned(), id)].into();
     if options.recording {
         record(request);
     }
@@ -359,7 +359,7 @@ fn apply_own_settings(
 
 fn record(request: &mut wire::CreateSipParticipantRequest) {
     let attributes = &mut request.participant_attributes;
-    attributes.insert(RECORDING_ATTRIBUTE.to_owned(), "true".to_owned());
+    attributes.insert(attribute::RECORDING.to_owned(), "true".to_owned());
 }
 
 fn included(include: IncludeHeaders) -> i32 {

@@ -1,7 +1,5 @@
 use super::{InvalidAttribute, read_policy};
-use crate::Attributes;
-
-const PREFIX: &str = "tandem.agent.";
+use crate::{Attributes, attribute};
 
 /// The audio that a call asks of the agent in its room. A rule or a request sets it by the attributes `tandem.agent.*`.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
@@ -16,15 +14,15 @@ impl AgentPolicy {
     /// # Errors
     /// [`InvalidAttribute`] for the first wrong attribute.
     pub fn of(attributes: &Attributes) -> Result<Option<Self>, InvalidAttribute> {
-        read_policy(PREFIX, attributes, Self::set)
+        read_policy(attribute::AGENT_PREFIX, attributes, Self::set)
     }
 
-    fn set(&mut self, key: &str, value: &str, _: &Attributes) -> Result<(), String> {
-        self.is_full_band = match (key, value) {
-            ("bandwidth", "caller") => false,
-            ("bandwidth", "full") => true,
-            ("bandwidth", _) => return Err("write caller or full".into()),
-            _ => return Err(format!("the name is unknown: write {PREFIX}bandwidth")),
+    fn set(&mut self, name: &str, value: &str, _: &Attributes) -> Result<(), String> {
+        self.is_full_band = match (name, value) {
+            (attribute::AGENT_BANDWIDTH, "caller") => false,
+            (attribute::AGENT_BANDWIDTH, "full") => true,
+            (attribute::AGENT_BANDWIDTH, _) => return Err("write caller or full".into()),
+            _ => return Err(attribute::unknown_name(name)),
         };
         Ok(())
     }

@@ -2,7 +2,7 @@ use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use super::{HttpMethod, InvalidAttribute, callback_url, millis, read_policy, required};
-use crate::{Attributes, CallbackUrl};
+use crate::{Attributes, CallbackUrl, attribute};
 
 /// The detection of answering machines for one outbound call. Its request sets it by the attributes `tandem.machine.*`.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
@@ -52,15 +52,12 @@ pub enum AnsweredBy {
 }
 
 impl MachinePolicy {
-    /// The beginning of the attributes' names.
-    pub const PREFIX: &'static str = "tandem.machine.";
-
     /// Reads the attributes of a request. `None` if they set no policy. Empty values count as absent.
     ///
     /// # Errors
     /// [`InvalidAttribute`] for the first wrong attribute.
     pub fn of(attributes: &Attributes) -> Result<Option<Self>, InvalidAttribute> {
-        read_policy(Self::PREFIX, attributes, Self::set)
+        read_policy(attribute::MACHINE_PREFIX, attributes, Self::set)
     }
 
     /// The attributes that [`Self::of`] reads.
@@ -73,69 +70,79 @@ impl MachinePolicy {
             "start"
         };
         let mut values = vec![
-            ("detection", mode.to_owned()),
-            ("timeout", time(detection.timeout)),
-            ("speech_threshold", time(detection.speech_threshold)),
-            ("speech_end_threshold", time(detection.speech_end_threshold)),
-            ("silence_timeout", time(detection.silence_timeout)),
-            ("delay_script", self.delays_script.to_string()),
+            (attribute::MACHINE_DETECTION, mode.to_owned()),
+            (attribute::MACHINE_TIMEOUT, time(detection.timeout)),
+            (
+                attribute::MACHINE_SPEECH_THRESHOLD,
+                time(detection.speech_threshold),
+            ),
+            (
+                attribute::MACHINE_SPEECH_END_THRESHOLD,
+                time(detection.speech_end_threshold),
+            ),
+            (
+                attribute::MACHINE_SILENCE_TIMEOUT,
+                time(detection.silence_timeout),
+            ),
+            (
+                attribute::MACHINE_DELAY_SCRIPT,
+                self.delays_script.to_string(),
+            ),
         ];
         if let Some(url) = &self.url {
-            values.push(("url", url.to_string()));
-            values.push(("method", self.method.as_str().to_owned()));
+            values.push((attribute::MACHINE_URL, url.to_string()));
+            values.push((attribute::MACHINE_METHOD, self.method.as_str().to_owned()));
         }
         values
             .into_iter()
-            .map(|(key, value)| (format!("{}{key}", Self::PREFIX), value))
+            .map(|(name, value)| (name.to_owned(), value))
     }
 
-    fn set(&mut self, key: &str, value: &str, attributes: &Attributes) -> Result<(), String> {
+    fn set(&mut self, name: &str, value: &str, attributes: &Attributes) -> Result<(), String> {
         let detection = &mut self.detection;
-        match key {
-            "detection" if value == "start" => {}
-            "detection" if value == "message_end" => detection.awaits_message_end = true,
-            "detection" => return Err("write start or message_end".into()),
-            "timeout" => detection.timeout = millis(value, MachineDetection::TIMEOUTS_MS)?,
-            "speech_threshold" => {
+        match name {
+            attribute::MACHINE_DETECTION if value == "start" => {}
+            attribute::MACHINE_DETECTION if value == "message_end" => {
+                detection.awaits_message_end = true
+            }
+            attribute::MACHINE_DETECTION => return Err("write start or message_end".into()),
+            attribute::MACHINE_TIMEOUT => {
+                detection.timeout = millis(value, attribute::DETECTION_TIMEOUTS_MS)?
+            }
+            attribute::MACHINE_SPEECH_THRESHOLD => {
                 detection.speech_threshold = millis(value, MachineDetection::SPEECH_THRESHOLDS_MS)?
             }
-            "speech_end_threshold" => {
+            attribute::MACHINE_SPEECH_END_THRESHOLD => {
                 detection.speech_end_threshold =
                     millis(value, MachineDetection::SPEECH_END_THRESHOLDS_MS)?
             }
-            "silence_timeout" => {
+            attribute::MACHINE_SILENCE_TIMEOUT => {
                 detection.silence_timeout = millis(value, MachineDetection::SILENCE_TIMEOUTS_MS)?
             }
-            "delay_script" => {
+            attribute::MACHINE_DELAY_SCRIPT => {
                 self.delays_script = value.parse().map_err(|_| "write true or false")?
             }
-            "url" => self.url = Some(callback_url(value)?),
-            "method" => {
-                required(Self::PREFIX, "url", attributes)?;
+            attribute::MACHINE_URL => self.url = Some(callback_url(value)?),
+            attribute::MACHINE_METHOD => {
+                required(attribute::MACHINE_URL, attributes)?;
                 self.method = HttpMethod::parse(value)?;
             }
-            _ => {
-                return Err(format!(
-                    "after {:?} write detection, timeout, speech_threshold, speech_end_threshold, silence_timeout, delay_script, url or method",
-                    Self::PREFIX
-                ));
-            }
+            _ => return Err(attribute::unknown_name(name)),
         }
-        required(Self::PREFIX, "detection", attributes).map(drop)
+        required(attribute::MACHINE_DETECTION, attributes).map(drop)
     }
 }
 
 impl MachineDetection {
     /// The range of [`Self::timeout`] in seconds.
-    pub const TIMEOUTS_S: RangeInclusive<u64> = 1..=120;
-    const TIMEOUTS_MS: RangeInclusive<u64> =
-        *Self::TIMEOUTS_S.start() * 1_000..=*Self::TIMEOUTS_S.end() * 1_000;
+    pub const TIMEOUTS_S: RangeInclusive<u64> = *attribute::DETECTION_TIMEOUTS_MS.start() / 1_000
+        ..=*attribute::DETECTION_TIMEOUTS_MS.end() / 1_000;
     /// The range of [`Self::speech_threshold`].
-    pub const SPEECH_THRESHOLDS_MS: RangeInclusive<u64> = 1_000..=6_000;
+    pub const SPEECH_THRESHOLDS_MS: RangeInclusive<u64> = attribute::SPEECH_THRESHOLDS_MS;
     /// The range of [`Self::speech_end_threshold`].
-    pub const SPEECH_END_THRESHOLDS_MS: RangeInclusive<u64> = 500..=5_000;
+    pub const SPEECH_END_THRESHOLDS_MS: RangeInclusive<u64> = attribute::SPEECH_END_THRESHOLDS_MS;
     /// The range of [`Self::silence_timeout`].
-    pub const SILENCE_TIMEOUTS_MS: RangeInclusive<u64> = 2_000..=10_000;
+    pub const SILENCE_TIMEOUTS_MS: RangeInclusive<u64> = attribute::SILENCE_TIMEOUTS_MS;
 
     /// The defaults for Twilio's `Enable` or `DetectMessageEnd`, in any case.
     #[must_use]

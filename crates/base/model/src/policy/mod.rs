@@ -1,8 +1,7 @@
 //! The policies that a rule sets by its attributes, and the syntax that they share.
 //!
-//! A *policy* is a group of settings that is written as attributes with one prefix, such as `tandem.wait.timeout`. The
-//! *key* of an attribute is its name without that prefix. Parsers return their error as a *remedy*: a text that tells
-//! the user what to write.
+//! A *policy* is a group of settings that is written as attributes with one prefix, such as `tandem.wait.timeout`.
+//! Parsers return their error as a *remedy*: a text that tells the user what to write.
 
 mod agent;
 mod machine;
@@ -12,9 +11,6 @@ mod stream;
 mod voice;
 mod wait;
 
-use std::ops::RangeInclusive;
-use std::time::Duration;
-
 pub use agent::AgentPolicy;
 pub use machine::{AnsweredBy, MachineDetection, MachinePolicy};
 pub use ring::{ACCOUNTS_TRUNK, BranchRole, RingPolicy, RingStrategy};
@@ -23,10 +19,8 @@ pub use stream::{StreamFormat, StreamSides, StreamSpec};
 pub use voice::{HttpMethod, StatusEvent, VoicePolicy};
 pub use wait::WaitPolicy;
 
+use crate::attribute::{self, InvalidAttribute, Place, millis, timeout};
 use crate::{Attributes, CallbackUrl, PhoneNumber, RoomName, TrunkId, WebhookUrl};
-
-/// The timeouts that a rule may set, in seconds. No call lasts longer than a day.
-const TIMEOUTS_S: RangeInclusive<u64> = 1..=86_400;
 
 /// The second choice for a caller that has waited too long.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -41,38 +35,31 @@ pub enum Fallback {
     Room(RoomName),
 }
 
-/// An attribute of a policy, such as `tandem.wait.timeout`, is unknown, malformed, or lacks another one.
-#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
-#[error("attribute {name} is {value:?}: {remedy}")]
-pub struct InvalidAttribute {
-    name: Box<str>,
-    value: Box<str>,
-    remedy: String,
-}
-
-impl InvalidAttribute {
-    /// The text without the value, which may have a token.
-    #[must_use]
-    pub fn without_value(&self) -> String {
-        format!("attribute {} is wrong: {}", self.name, self.remedy)
-    }
-}
-
-/// Whether an attribute of a rule or a request is kept from the participant. These attributes have URLs, which often
-/// contain tokens, and all guests of a room read the attributes of its participants.
-#[must_use]
-pub fn is_private_attribute(name: &str) -> bool {
-    [
-        stream::PREFIX,
-        voice::PREFIX,
-        RoutingPolicy::PREFIX,
-        MachinePolicy::PREFIX,
+/// The errors in all attributes of a rule, an account or an outbound call: those that the table finds, and then the first
+/// one of each policy, such as a malformed URL or a fallback without its trunk.
+pub fn attribute_errors(
+    place: Place,
+    attributes: &Attributes,
+) -> impl Iterator<Item = InvalidAttribute> {
+    let of_policies = [
+        AgentPolicy::of(attributes).err(),
+        WaitPolicy::of(attributes).err(),
+        RingPolicy::of(attributes).err(),
+        RoutingPolicy::of(attributes).err(),
+        StreamSpec::of(attributes).err(),
+        VoicePolicy::of(attributes).err(),
+        MachinePolicy::of(attributes).err(),
     ]
-    .iter()
-    .any(|prefix| name.starts_with(prefix))
+    .into_iter()
+    .flatten()
+    .filter(move |error| !error.is_found_by_table(place));
+    attributes
+        .iter()
+        .filter_map(move |(name, value)| attribute::check(place, name, value).err())
+        .chain(of_policies)
 }
 
-/// Passes each attribute with this prefix to `set`, by key and value. `None` if there is none.
+/// Passes each attribute with this prefix to `set`, by name and value. `None` if there is none.
 fn read_policy<Policy: Default>(
     prefix: &str,
     attributes: &Attributes,
@@ -80,23 +67,17 @@ fn read_policy<Policy: Default>(
 ) -> Result<Option<Policy>, InvalidAttribute> {
     let mut policy = None;
     for (name, value) in attributes {
-        if let Some(key) = name.strip_prefix(prefix).filter(|_| !value.is_empty()) {
-            set(policy.get_or_insert_default(), key, value, attributes).map_err(|remedy| {
-                InvalidAttribute {
-                    name: name.clone(),
-                    value: value.clone(),
-                    remedy,
-                }
-            })?;
+        if name.starts_with(prefix) && !value.is_empty() {
+            set(policy.get_or_insert_default(), name, value, attributes)
+                .map_err(|remedy| InvalidAttribute::new(name, value, remedy))?;
         }
     }
     Ok(policy)
 }
 
-/// The value of the attribute with this prefix and key. Fails if it is absent or empty.
-fn required<'a>(prefix: &str, key: &str, attributes: &'a Attributes) -> Result<&'a str, String> {
-    let name = format!("{prefix}{key}");
-    match attributes.get(name.as_str()) {
+/// The value of an attribute. Fails if it is absent or empty.
+fn required<'a>(name: &str, attributes: &'a Attributes) -> Result<&'a str, String> {
+    match attributes.get(name) {
         Some(value) if !value.is_empty() => Ok(value),
         Some(_) | None => Err(format!("set {name}, too")),
     }
@@ -110,37 +91,11 @@ fn callback_url(text: &str) -> Result<CallbackUrl, String> {
     CallbackUrl::try_new(text).map_err(|fault| format!("the URL {fault}"))
 }
 
-/// Reads a short time, whose range is in milliseconds.
-fn millis(text: &str, range: RangeInclusive<u64>) -> Result<Duration, String> {
-    let millis = [("ms", 1), ("s", 1_000)]
-        .into_iter()
-        .find_map(|(unit, factor)| {
-            let count: u64 = text.strip_suffix(unit)?.parse().ok()?;
-            count.checked_mul(factor)
-        });
-    let [least, most] = [range.start(), range.end()].map(|millis| Duration::from_millis(*millis));
-    millis
-        .filter(|millis| range.contains(millis))
-        .map(Duration::from_millis)
-        .ok_or_else(|| format!("write a time from {least:?} to {most:?}, in whole ms or s"))
-}
-
-fn timeout(text: &str) -> Result<Duration, String> {
-    let seconds = [('s', 1), ('m', 60), ('h', 3_600)]
-        .into_iter()
-        .find_map(|(unit, factor)| {
-            text.strip_suffix(unit)?
-                .parse::<u64>()
-                .ok()?
-                .checked_mul(factor)
-        });
-    seconds
-        .filter(|seconds| TIMEOUTS_S.contains(seconds))
-        .map(Duration::from_secs)
-        .ok_or_else(|| "write a time from 1s to 24h, such as 30s or 5m".to_owned())
-}
-
-fn fallback(prefix: &str, text: &str, attributes: &Attributes) -> Result<Fallback, String> {
+fn fallback(
+    trunk_attribute: &str,
+    text: &str,
+    attributes: &Attributes,
+) -> Result<Fallback, String> {
     let parts = text
         .split_once(':')
         .map(|(kind, target)| (kind, target.trim()));
@@ -153,8 +108,8 @@ fn fallback(prefix: &str, text: &str, attributes: &Attributes) -> Result<Fallbac
         Some(("number", number)) => {
             let number = PhoneNumber::new(number);
             number.check().map_err(|fault| fault.to_string())?;
-            let trunk = TrunkId::try_new(required(prefix, "trunk", attributes)?)
-                .map_err(|fault| format!("{prefix}trunk: {fault}"))?;
+            let trunk = TrunkId::try_new(required(trunk_attribute, attributes)?)
+                .map_err(|fault| format!("{trunk_attribute}: {fault}"))?;
             Ok(Fallback::Number(number, trunk))
         }
         Some(_) | None => {

@@ -1,9 +1,7 @@
 use std::time::Duration;
 
 use super::{Fallback, InvalidAttribute, fallback, read_policy, required, timeout};
-use crate::Attributes;
-
-pub(super) const PREFIX: &str = "tandem.ring.";
+use crate::{Attributes, attribute};
 
 /// Stands for all accounts where LiveKit's API expects the id of a trunk.
 pub const ACCOUNTS_TRUNK: &str = "accounts";
@@ -56,23 +54,23 @@ impl RingPolicy {
     /// # Errors
     /// [`InvalidAttribute`] for the first wrong attribute.
     pub fn of(attributes: &Attributes) -> Result<Option<Self>, InvalidAttribute> {
-        read_policy(PREFIX, attributes, Self::set)
+        read_policy(attribute::RING_PREFIX, attributes, Self::set)
     }
 
-    fn set(&mut self, key: &str, value: &str, attributes: &Attributes) -> Result<(), String> {
-        match key {
-            "accounts" => self.accounts = accounts(value)?,
-            "strategy" => self.strategy = strategy(value)?,
-            "timeout" => self.timeout = Some(timeout(value)?),
-            "fallback" => self.fallback = Some(fallback(PREFIX, value, attributes)?),
-            "trunk" => return required(PREFIX, "fallback", attributes).map(|_| ()),
-            _ => {
-                return Err(format!(
-                    "after {PREFIX:?} write accounts, strategy, timeout, fallback or trunk"
-                ));
+    fn set(&mut self, name: &str, value: &str, attributes: &Attributes) -> Result<(), String> {
+        match name {
+            attribute::RING_ACCOUNTS => self.accounts = accounts(value)?,
+            attribute::RING_STRATEGY => self.strategy = strategy(value)?,
+            attribute::RING_TIMEOUT => self.timeout = Some(timeout(value)?),
+            attribute::RING_FALLBACK => {
+                self.fallback = Some(fallback(attribute::RING_TRUNK, value, attributes)?)
             }
+            attribute::RING_TRUNK => {
+                return required(attribute::RING_FALLBACK, attributes).map(|_| ());
+            }
+            _ => return Err(attribute::unknown_name(name)),
         }
-        required(PREFIX, "accounts", attributes).map(|_| ())
+        required(attribute::RING_ACCOUNTS, attributes).map(|_| ())
     }
 }
 
@@ -107,7 +105,7 @@ mod tests {
     #[test]
     fn errors_name_the_remedy() {
         for (key, value, remedy) in [
-            ("acounts", "ann", "accounts, strategy"),
+            ("acounts", "ann", "mean tandem.ring.accounts?"),
             ("accounts", " , ", "1 to 32 users"),
             ("accounts", &*"ann,".repeat(33), "1 to 32 users"),
             ("strategy", "random", "in-order"),
@@ -115,7 +113,7 @@ mod tests {
             ("fallback", "number:1", "set tandem.ring.trunk"),
         ] {
             let attributes =
-                Attributes::from_iter([(format!("{PREFIX}{key}").into(), value.into())]);
+                Attributes::from_iter([(format!("tandem.ring.{key}").into(), value.into())]);
             let text = RingPolicy::of(&attributes).expect_err(remedy).to_string();
             assert!(text.contains(remedy), "{text}");
         }

@@ -1,14 +1,11 @@
-use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use super::{
     Fallback, InvalidAttribute, RingPolicy, fallback, http_url, millis, read_policy, required,
 };
 use crate::weights::choose_by_weight;
-use crate::{Attributes, TrunkId, WebhookUrl};
+use crate::{Attributes, TrunkId, WebhookUrl, attribute};
 
-/// The time that a callback may get, in milliseconds. The caller hears nothing meanwhile.
-const TIMEOUTS_MS: RangeInclusive<u64> = 100..=10_000;
 /// The most agents that share the calls of one rule.
 const MAX_AGENTS: usize = 32;
 /// Responses that are invalid without a further header field, such as a challenge (RFC 3261 §21.4, RFC 4028 §6).
@@ -43,8 +40,6 @@ pub struct WeightedAgent {
 }
 
 impl RoutingPolicy {
-    /// The beginning of the attributes' names.
-    pub const PREFIX: &'static str = "tandem.route.";
     /// Enough for a TLS handshake and a query to another continent.
     pub const DEFAULT_TIMEOUT: Duration = Duration::from_secs(2);
 
@@ -53,7 +48,7 @@ impl RoutingPolicy {
     /// # Errors
     /// [`InvalidAttribute`] for the first wrong attribute.
     pub fn of(attributes: &Attributes) -> Result<Option<Self>, InvalidAttribute> {
-        read_policy(Self::PREFIX, attributes, Self::set)
+        read_policy(attribute::ROUTE_PREFIX, attributes, Self::set)
     }
 
     /// Checks the status of a refusal.
@@ -91,42 +86,37 @@ impl RoutingPolicy {
         })
     }
 
-    fn set(&mut self, key: &str, value: &str, attributes: &Attributes) -> Result<(), String> {
-        match key {
-            "url" => self.url = Some(http_url(value)?),
-            "timeout" => {
-                required(Self::PREFIX, "url", attributes)?;
-                self.timeout = Some(millis(value, TIMEOUTS_MS)?);
+    fn set(&mut self, name: &str, value: &str, attributes: &Attributes) -> Result<(), String> {
+        match name {
+            attribute::ROUTE_URL => self.url = Some(http_url(value)?),
+            attribute::ROUTE_TIMEOUT => {
+                required(attribute::ROUTE_URL, attributes)?;
+                self.timeout = Some(millis(value, attribute::ROUTE_TIMEOUTS_MS)?);
             }
-            "trunk" => {
+            attribute::ROUTE_TRUNK => {
                 let trunk = TrunkId::try_new(value).map_err(|fault| fault.to_string())?;
                 self.trunk = Some(trunk);
             }
-            "refuse" => {
-                excluded(Self::PREFIX, "agents", attributes)?;
-                excluded(Self::PREFIX, "forward", attributes)?;
+            attribute::ROUTE_REFUSE => {
+                excluded(attribute::ROUTE_AGENTS, attributes)?;
+                excluded(attribute::ROUTE_FORWARD, attributes)?;
                 self.refuse = Some(Self::refusal_status(value)?);
             }
-            "forward" => {
-                excluded(super::ring::PREFIX, "accounts", attributes)?;
+            attribute::ROUTE_FORWARD => {
+                excluded(attribute::RING_ACCOUNTS, attributes)?;
                 self.forward = Some(forward(value, attributes)?);
             }
-            "agents" => self.agents = agents(value)?,
-            _ => {
-                return Err(format!(
-                    "after {:?} write url, timeout, trunk, refuse, forward or agents",
-                    Self::PREFIX
-                ));
-            }
+            attribute::ROUTE_AGENTS => self.agents = agents(value)?,
+            _ => return Err(attribute::unknown_name(name)),
         }
         Ok(())
     }
 }
 
-/// Fails if the attribute with this prefix and key is set.
-fn excluded(prefix: &str, key: &str, attributes: &Attributes) -> Result<(), String> {
-    match required(prefix, key, attributes) {
-        Ok(_) => Err(format!("set either this or {prefix}{key}")),
+/// Fails if the attribute is set.
+fn excluded(name: &str, attributes: &Attributes) -> Result<(), String> {
+    match required(name, attributes) {
+        Ok(_) => Err(format!("set either this or {name}")),
         Err(_) => Ok(()),
     }
 }
@@ -134,7 +124,7 @@ fn excluded(prefix: &str, key: &str, attributes: &Attributes) -> Result<(), Stri
 fn forward(text: &str, attributes: &Attributes) -> Result<Fallback, String> {
     match text.split_once(':') {
         Some(("account" | "number", target)) if !target.trim().is_empty() => {
-            fallback(RoutingPolicy::PREFIX, text, attributes)
+            fallback(attribute::ROUTE_TRUNK, text, attributes)
         }
         Some(_) | None => Err("write account:USER or number:NUMBER".to_owned()),
     }
@@ -187,7 +177,7 @@ mod tests {
     fn errors_name_the_remedy() {
         let forward = ("route.forward", "account:ann");
         for (pairs, remedy) in [
-            (&[("route.uri", "a")][..], "url, timeout"),
+            (&[("route.uri", "a")][..], "mean tandem.route.url?"),
             (&[("route.timeout", "1s")], "set tandem.route.url"),
             (&[URL, ("route.timeout", "11s")], "100ms to 10s"),
             (&[URL, ("route.timeout", "99ms")], "100ms to 10s"),

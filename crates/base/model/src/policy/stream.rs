@@ -1,9 +1,8 @@
 use std::collections::BTreeMap;
 
 use super::{InvalidAttribute, http_url, read_policy, required};
-use crate::{Attributes, SocketUrl, WebhookUrl};
+use crate::{Attributes, SocketUrl, WebhookUrl, attribute};
 
-pub(super) const PREFIX: &str = "tandem.stream.";
 /// The rate of the format `pcm` if none is named, as in jambonz.
 const DEFAULT_RATE: u32 = 8_000;
 
@@ -83,7 +82,7 @@ impl StreamSpec {
     /// # Errors
     /// [`InvalidAttribute`] for the first wrong attribute.
     pub fn of(attributes: &Attributes) -> Result<Option<Self>, InvalidAttribute> {
-        Ok(read_policy(PREFIX, attributes, Draft::set)?.and_then(Draft::finish))
+        Ok(read_policy(attribute::STREAM_PREFIX, attributes, Draft::set)?.and_then(Draft::finish))
     }
 
     /// Checks the name of a stream.
@@ -145,34 +144,32 @@ impl StreamSides {
 }
 
 impl Draft {
-    fn set(&mut self, key: &str, value: &str, attributes: &Attributes) -> Result<(), String> {
-        match key {
-            "url" => {
+    fn set(&mut self, name: &str, value: &str, attributes: &Attributes) -> Result<(), String> {
+        match name {
+            attribute::STREAM_URL => {
                 let url = SocketUrl::try_new(value).map_err(|fault| format!("the URL {fault}"))?;
                 self.url = Some(url);
             }
-            "name" => {
+            attribute::STREAM_NAME => {
                 StreamSpec::check_name(value)?;
                 self.name = value.into();
             }
-            "format" => self.format = StreamFormat::parse(value, "")?,
+            attribute::STREAM_FORMAT => self.format = StreamFormat::parse(value, "")?,
             // Attributes are sorted, so this follows `format`.
-            "sample_rate" => {
-                let format = required(PREFIX, "format", attributes).unwrap_or_default();
+            attribute::STREAM_SAMPLE_RATE => {
+                let format = required(attribute::STREAM_FORMAT, attributes).unwrap_or_default();
                 self.format = StreamFormat::parse(format, value)?;
             }
-            "listen" => self.listen = Some(StreamSides::parse(value)?),
-            "status_url" => self.status_url = Some(http_url(value)?),
+            attribute::STREAM_LISTEN => self.listen = Some(StreamSides::parse(value)?),
+            attribute::STREAM_STATUS_URL => self.status_url = Some(http_url(value)?),
             _ => {
-                let name = key.strip_prefix("parameter.").ok_or_else(|| {
-                    format!(
-                        "after {PREFIX:?} write url, format, sample_rate, listen, name, status_url or parameter.NAME"
-                    )
-                })?;
-                self.parameters.insert(name.into(), value.into());
+                let parameter = name
+                    .strip_prefix(attribute::STREAM_PARAMETER)
+                    .ok_or_else(|| attribute::unknown_name(name))?;
+                self.parameters.insert(parameter.into(), value.into());
             }
         }
-        required(PREFIX, "url", attributes).map(|_| ())
+        required(attribute::STREAM_URL, attributes).map(|_| ())
     }
 
     fn finish(self) -> Option<StreamSpec> {
@@ -197,7 +194,7 @@ mod tests {
     fn read(pairs: &[(&str, &str)]) -> Result<Option<StreamSpec>, InvalidAttribute> {
         let attributes = pairs
             .iter()
-            .map(|(key, value)| (format!("{PREFIX}{key}").into(), (*value).into()));
+            .map(|(key, value)| (format!("tandem.stream.{key}").into(), (*value).into()));
         StreamSpec::of(&attributes.collect())
     }
 

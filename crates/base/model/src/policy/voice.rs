@@ -1,7 +1,5 @@
 use super::{InvalidAttribute, callback_url, read_policy, required};
-use crate::{Attributes, CallId, CallbackUrl, TrunkId};
-
-pub(super) const PREFIX: &str = "tandem.voice.";
+use crate::{Attributes, CallId, CallbackUrl, TrunkId, attribute};
 
 /// The application that controls a call by TwiML, and the server that is told the call's status.
 ///
@@ -68,42 +66,42 @@ impl VoicePolicy {
     /// # Errors
     /// [`InvalidAttribute`] for the first wrong attribute.
     pub fn of(attributes: &Attributes) -> Result<Option<Self>, InvalidAttribute> {
-        read_policy(PREFIX, attributes, Self::set)
+        read_policy(attribute::VOICE_PREFIX, attributes, Self::set)
     }
 
-    fn set(&mut self, key: &str, value: &str, attributes: &Attributes) -> Result<(), String> {
-        match key {
-            "url" => self.url = Some(callback_url(value)?),
-            "method" => {
-                required(PREFIX, "url", attributes)?;
+    fn set(&mut self, name: &str, value: &str, attributes: &Attributes) -> Result<(), String> {
+        match name {
+            attribute::VOICE_URL => self.url = Some(callback_url(value)?),
+            attribute::VOICE_METHOD => {
+                required(attribute::VOICE_URL, attributes)?;
                 self.method = HttpMethod::parse(value)?;
             }
-            "twiml" if required(PREFIX, "url", attributes).is_ok() => {
-                return Err(format!("set either this or {PREFIX}url"));
+            attribute::VOICE_TWIML if required(attribute::VOICE_URL, attributes).is_ok() => {
+                return Err(format!("set either this or {}", attribute::VOICE_URL));
             }
-            "twiml" => self.twiml = Some(value.into()),
-            "fallback_url" => self.fallback_url = Some(callback_url(value)?),
-            "fallback_method" => {
-                required(PREFIX, "fallback_url", attributes)?;
+            attribute::VOICE_TWIML => self.twiml = Some(value.into()),
+            attribute::VOICE_FALLBACK_URL => self.fallback_url = Some(callback_url(value)?),
+            attribute::VOICE_FALLBACK_METHOD => {
+                required(attribute::VOICE_FALLBACK_URL, attributes)?;
                 self.fallback_method = HttpMethod::parse(value)?;
             }
-            "parent" => self.parent = Some(CallId::try_new(value).map_err(|e| e.to_string())?),
-            "trunk" => self.trunk = Some(TrunkId::try_new(value).map_err(|e| e.to_string())?),
-            "status_url" => self.status_url = Some(callback_url(value)?),
-            "status_method" => {
-                required(PREFIX, "status_url", attributes)?;
+            attribute::VOICE_PARENT => {
+                self.parent = Some(CallId::try_new(value).map_err(|e| e.to_string())?)
+            }
+            attribute::VOICE_TRUNK => {
+                self.trunk = Some(TrunkId::try_new(value).map_err(|e| e.to_string())?)
+            }
+            attribute::VOICE_STATUS_URL => self.status_url = Some(callback_url(value)?),
+            attribute::VOICE_STATUS_METHOD => {
+                required(attribute::VOICE_STATUS_URL, attributes)?;
                 self.status_method = HttpMethod::parse(value)?;
             }
-            "status_events" => {
-                required(PREFIX, "status_url", attributes)?;
+            attribute::VOICE_STATUS_EVENTS => {
+                required(attribute::VOICE_STATUS_URL, attributes)?;
                 let names = value.split([',', ' ']).filter(|name| !name.is_empty());
                 self.status_events = names.map(StatusEvent::parse).collect::<Result<_, _>>()?;
             }
-            _ => {
-                return Err(format!(
-                    "after {PREFIX:?} write url, method, twiml, fallback_url, fallback_method, trunk, status_url, status_method or status_events"
-                ));
-            }
+            _ => return Err(attribute::unknown_name(name)),
         }
         Ok(())
     }
@@ -176,11 +174,11 @@ mod tests {
             (&[url, ("method", "PUT")], "GET or POST"),
             (&[url, ("twiml", "<Response/>")], "either"),
             (&[status, ("status_events", "ringing,busy")], "completed"),
-            (&[("uri", "a")], "url, method"),
+            (&[("uri", "a")], "mean tandem.voice.url?"),
         ] {
             let attributes = pairs
                 .iter()
-                .map(|(key, value)| (format!("{PREFIX}{key}").into(), (*value).into()));
+                .map(|(key, value)| (format!("tandem.voice.{key}").into(), (*value).into()));
             let fault = VoicePolicy::of(&attributes.collect()).expect_err(remedy);
             assert!(fault.to_string().contains(remedy), "{fault}");
         }

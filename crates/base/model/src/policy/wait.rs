@@ -1,9 +1,7 @@
 use std::time::Duration;
 
 use super::{Fallback, InvalidAttribute, fallback, read_policy, required, timeout};
-use crate::Attributes;
-
-const PREFIX: &str = "tandem.wait.";
+use crate::{Attributes, attribute};
 
 /// The treatment of a caller until an agent or a person is in its room.
 ///
@@ -33,7 +31,7 @@ impl WaitPolicy {
     /// # Errors
     /// [`InvalidAttribute`] for the first wrong attribute.
     pub fn of(attributes: &Attributes) -> Result<Option<Self>, InvalidAttribute> {
-        read_policy(PREFIX, attributes, Self::set)
+        read_policy(attribute::WAIT_PREFIX, attributes, Self::set)
     }
 
     /// The names of the sounds that the configuration of a gateway must have.
@@ -46,31 +44,31 @@ impl WaitPolicy {
         names.filter(|name| *name != Self::BUILT_IN_SOUND && !name.starts_with(Self::TEXT_PREFIX))
     }
 
-    fn set(&mut self, key: &str, value: &str, attributes: &Attributes) -> Result<(), String> {
-        match key {
-            "announcement" => self.announcement = Some(value.into()),
-            "music" if value.starts_with(Self::TEXT_PREFIX) => {
+    fn set(&mut self, name: &str, value: &str, attributes: &Attributes) -> Result<(), String> {
+        match name {
+            attribute::WAIT_ANNOUNCEMENT => self.announcement = Some(value.into()),
+            attribute::WAIT_MUSIC if value.starts_with(Self::TEXT_PREFIX) => {
                 return Err(format!(
-                    "write the name of a sound, and the text in {PREFIX}announcement"
+                    "write the name of a sound, and the text in {}",
+                    attribute::WAIT_ANNOUNCEMENT
                 ));
             }
-            "music" => self.music = Some(value.into()),
-            "timeout" => self.timeout = Some(timeout(value)?),
-            "fallback" => {
-                required(PREFIX, "timeout", attributes)
-                    .or_else(|error| required(PREFIX, "silence", attributes).or(Err(error)))?;
-                self.fallback = Some(fallback(PREFIX, value, attributes)?);
+            attribute::WAIT_MUSIC => self.music = Some(value.into()),
+            attribute::WAIT_TIMEOUT => self.timeout = Some(timeout(value)?),
+            attribute::WAIT_FALLBACK => {
+                required(attribute::WAIT_TIMEOUT, attributes).or_else(|error| {
+                    required(attribute::WAIT_SILENCE, attributes).or(Err(error))
+                })?;
+                self.fallback = Some(fallback(attribute::WAIT_TRUNK, value, attributes)?);
             }
-            "silence" => {
-                required(PREFIX, "fallback", attributes)?;
+            attribute::WAIT_SILENCE => {
+                required(attribute::WAIT_FALLBACK, attributes)?;
                 self.silence = Some(timeout(value)?);
             }
-            "trunk" => return required(PREFIX, "fallback", attributes).map(|_| ()),
-            _ => {
-                return Err(format!(
-                    "after {PREFIX:?} write announcement, music, timeout, silence, fallback or trunk"
-                ));
+            attribute::WAIT_TRUNK => {
+                return required(attribute::WAIT_FALLBACK, attributes).map(|_| ());
             }
+            _ => return Err(attribute::unknown_name(name)),
         }
         Ok(())
     }
@@ -83,7 +81,7 @@ mod tests {
     fn read(pairs: &[(&str, &str)]) -> Result<Option<WaitPolicy>, InvalidAttribute> {
         let attributes = pairs
             .iter()
-            .map(|(key, value)| (format!("{PREFIX}{key}").into(), (*value).into()));
+            .map(|(key, value)| (format!("tandem.wait.{key}").into(), (*value).into()));
         WaitPolicy::of(&attributes.collect())
     }
 
@@ -121,7 +119,7 @@ mod tests {
     #[test]
     fn errors_name_the_remedy() {
         for (pairs, remedy) in [
-            (&[("musik", "default")][..], "announcement, music"),
+            (&[("musik", "default")][..], "mean tandem.wait.music?"),
             (&[("timeout", "30")], "such as 30s"),
             (&[("timeout", "0s")], "from 1s"),
             (&[("timeout", "9999999999999999999h")], "to 24h"),

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use tandem_call_log::CallEvent;
-use tandem_model::CallId;
+use tandem_model::{CallId, attribute};
 
 use super::Side;
 use super::details::since_answer;
@@ -12,8 +12,6 @@ use super::options::CallProfile;
 use super::room::RoomParticipant;
 use crate::services::Services;
 
-/// `true` from the end of the beep on.
-const ATTRIBUTE: &str = "sip.beep";
 /// The time after the answer in which a beep counts. A greeting with the carrier's instructions may take a minute.
 const WINDOW: Duration = Duration::from_secs(90);
 
@@ -36,7 +34,7 @@ pub(super) fn listen(call: CallProfile<'_>, media: &CallMedia, services: &Servic
 /// Shows a beep as an attribute, in the record and by webhook.
 pub(super) fn report(call: &CallId, participant: &mut RoomParticipant, services: &Services) {
     tracing::debug!(%call, "an answering machine has beeped");
-    participant.set_attributes(&[(ATTRIBUTE, "true")], services);
+    participant.set_attributes(&[(attribute::BEEP, "true")], services);
     let calls = services.plane.calls();
     calls.update(call, |record| {
         record.details.beep = since_answer(record, tandem_telemetry::now());

@@ -12,10 +12,7 @@ use std::time::Instant;
 
 use tandem_call::{CallStatus, Input, Output};
 use tandem_call_log::{CallEvent, CallRecord, CallState};
-use tandem_model::{
-    ANNOUNCEMENT_ATTRIBUTE, DtmfMethod, ProjectId, ReasonCode, SAMPLE_RATE_ATTRIBUTE, SpeechEvent,
-    StatusEvent,
-};
+use tandem_model::{DtmfMethod, ProjectId, ReasonCode, SpeechEvent, StatusEvent, attribute};
 use tandem_registrar_io::phones::DialogState;
 use tandem_rtp_io::{LegReport, Media};
 use tandem_rtp_proto::sdp::AudioStream;
@@ -79,7 +76,7 @@ impl LiveCall {
         }
         if self.announcement.handle_timeout(cx.now) {
             self.participant
-                .set_attributes(&[(ANNOUNCEMENT_ATTRIBUTE, "")], cx.services);
+                .set_attributes(&[(attribute::ANNOUNCEMENT_PENDING, "")], cx.services);
         }
         if self.agent.handle_timeout(&self.id, cx.services, cx.now)
             && self
@@ -344,7 +341,7 @@ impl LiveCall {
             self.follow_hold(cx);
         }
         self.participant
-            .set_attributes(&[("sip.callStatus", status.as_str())], cx.services);
+            .set_attributes(&[(attribute::CALL_STATUS, status.as_str())], cx.services);
         if status == CallStatus::Ringing {
             cx.services.plane.calls().tell(&self.id, CallEvent::Rings);
         }
@@ -393,7 +390,7 @@ impl LiveCall {
         let rate = stream.codec.sample_rate();
         if self.media.stream().map(|old| old.codec.sample_rate()) != Some(rate) {
             self.participant
-                .set_attributes(&[(SAMPLE_RATE_ATTRIBUTE, &rate.to_string())], services);
+                .set_attributes(&[(attribute::SAMPLE_RATE, &rate.to_string())], services);
         }
         // A route set may have changed the trunk since the leg was opened.
         self.media.set_dtmf_method(self.profile().dtmf_method());

@@ -6,7 +6,7 @@
 
 use tandem_audio::Sound;
 use tandem_call_log::CallEvent;
-use tandem_model::{Attributes, CallId, Hold, ReasonCode, SEND_ONLY_ATTRIBUTE, WaitPolicy};
+use tandem_model::{Attributes, CallId, Hold, ReasonCode, WaitPolicy, attribute};
 use tandem_rtp_io::Music;
 use tandem_rtp_proto::sdp::Direction;
 
@@ -17,7 +17,7 @@ use crate::services::Services;
 use crate::slot::Slot;
 
 /// The owner of the default project's spoken announcements in the pools of prompts.
-const ANNOUNCEMENTS: &str = "tandem.wait.announcement";
+const ANNOUNCEMENTS: &str = attribute::WAIT_ANNOUNCEMENT;
 
 /// The hold state of one call.
 #[derive(Default)]
@@ -57,9 +57,9 @@ enum Peer {
 
 impl Peer {
     fn of(attributes: &Attributes) -> Self {
-        if attributes.contains_key(Hold::PEER_ATTRIBUTE) {
+        if attributes.contains_key(attribute::PEER_HOLD) {
             Self::Holding
-        } else if attributes.contains_key(SEND_ONLY_ATTRIBUTE) {
+        } else if attributes.contains_key(attribute::SEND_ONLY) {
             Self::SendOnly
         } else {
             Self::Listening
@@ -82,8 +82,8 @@ impl Peer {
     fn attribute(self) -> Option<&'static str> {
         match self {
             Self::Unanswered | Self::Listening => None,
-            Self::SendOnly => Some(SEND_ONLY_ATTRIBUTE),
-            Self::Holding => Some(Hold::PEER_ATTRIBUTE),
+            Self::SendOnly => Some(attribute::SEND_ONLY),
+            Self::Holding => Some(attribute::PEER_HOLD),
         }
     }
 }

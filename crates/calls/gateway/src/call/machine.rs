@@ -3,7 +3,7 @@
 //! The result is only reported. Whether to hang up is the application's decision.
 
 use tandem_call_log::CallEvent;
-use tandem_model::{ANSWERED_BY_ATTRIBUTE, AnsweredBy};
+use tandem_model::{AnsweredBy, attribute};
 
 use super::LiveCall;
 use super::details::since_answer;
@@ -48,7 +48,7 @@ pub(super) fn report(call: &mut LiveCall, result: AnsweredBy, services: &Service
     };
     tracing::debug!(call = %call.id, ?result, "it is decided who has answered");
     call.participant
-        .set_attributes(&[(ANSWERED_BY_ATTRIBUTE, result.as_str())], services);
+        .set_attributes(&[(attribute::ANSWERED_BY, result.as_str())], services);
     let calls = services.plane.calls();
     calls.update(&call.id, |record| record.details.answered_by = Some(result));
     calls.tell(&call.id, CallEvent::AnsweredBy);

@@ -2,7 +2,7 @@
 //!
 //! The *regions* of a call are those that its data must not leave. A recorder outside them does not get the call.
 
-use tandem_model::{RECORDING_ATTRIBUTE, ReasonCode};
+use tandem_model::{ReasonCode, attribute};
 use tandem_rtp_io::LegId;
 
 use super::Side;
@@ -64,7 +64,7 @@ fn is_requested(call: CallProfile<'_>, node: LocalNode<'_>) -> bool {
     let room = rule.and_then(|rule| rule.spec.room.config.as_ref());
     options.is_some_and(|options| options.recording)
         || attributes
-            .get(RECORDING_ATTRIBUTE)
+            .get(attribute::RECORDING)
             .is_some_and(|value| &**value == "true")
         || room.is_some_and(|room| room.egress.is_some())
         || call.options().is_some_and(|options| options.recording)

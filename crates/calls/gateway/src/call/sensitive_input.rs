@@ -4,7 +4,7 @@
 //! or later listener can undo it. The inputs are in the `CallInfo`, and a leg that is opened after a take-over follows them
 //! before its first packet.
 
-use tandem_model::SENSITIVE_INPUT_ATTRIBUTE;
+use tandem_model::attribute;
 use tandem_outbound::{SensitiveInputChange, SensitiveInputError, SensitiveInputOutcome};
 
 use super::{CallContext, LiveCall};
@@ -42,7 +42,7 @@ pub(super) fn change(
     }
     let shown = if is_active { "true" } else { "" };
     call.participant
-        .set_attributes(&[(SENSITIVE_INPUT_ATTRIBUTE, shown)], cx.services);
+        .set_attributes(&[(attribute::SENSITIVE_INPUT, shown)], cx.services);
     call.drive(cx);
     Ok(call.info.sensitive_inputs.clone())
 }

@@ -2,10 +2,7 @@
 //! channel for the reply to their *requester*, the task that waits for the outcome.
 
 use tandem_call_log::DialAttempt;
-use tandem_model::{
-    Attributes, BRIDGE_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, CallId, ParticipantSid, ReasonCode,
-    RoomName,
-};
+use tandem_model::{Attributes, CallId, ParticipantSid, ReasonCode, RoomName, attribute};
 use tandem_outbound::pacing::Permit;
 use tandem_outbound::{
     CallFailed, MoveError, MoveRequest, NotTaken, OutboundRequest, OwnAddresses, ScriptOutcome,
@@ -199,8 +196,8 @@ impl RoomBridge {
 
     /// `None` unless a participant with these attributes has had another party in its room.
     pub(crate) fn of(room: &RoomName, attributes: &Attributes, call: &CallId) -> Option<Self> {
-        attributes.get(BRIDGED_CALL_ATTRIBUTE)?;
-        let id = attributes.get(BRIDGE_ATTRIBUTE)?;
+        attributes.get(attribute::BRIDGED_CALL_ID)?;
+        let id = attributes.get(attribute::BRIDGE_ID)?;
         Some(Self::new(room.clone(), id.clone(), call.clone()))
     }
 

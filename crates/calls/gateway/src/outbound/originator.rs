@@ -11,7 +11,9 @@ use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use tandem_call_log::{CallRecord, DialAttempt};
 use tandem_control_plane::ControlPlane;
-use tandem_model::{BranchRole, CallId, ParticipantSid, ProjectId, ReasonCode, RoomName};
+use tandem_model::{
+    BranchRole, CallId, ParticipantSid, ProjectId, ReasonCode, RoomName, attribute,
+};
 use tandem_outbound::{
     Begun, CallChange, CallFailed, Dial, GatewayBusy, MoveError, MoveRequest, NotTaken, Originate,
     OutboundRequest, PlacedCall, SaveOutcome, ScriptOutcome, ScriptRefusal, ScriptRequest,
@@ -255,7 +257,7 @@ impl Originator {
         let mut attributes = participants
             .into_iter()
             .map(|participant| participant.attributes);
-        attributes.find_map(|mut one| one.remove("sip.callIDFull"))
+        attributes.find_map(|mut one| one.remove(attribute::CALL_ID_FULL))
     }
 
     /// Answers a repeated request whose call has outlived the memory of its idempotency key. A second call with the same

@@ -1,8 +1,6 @@
 //! Chooses the attributes of a participant that its call's record keeps.
 
-use tandem_model::{
-    ANNOUNCEMENT_ATTRIBUTE, Attributes, Hold, SAMPLE_RATE_ATTRIBUTE, SEND_ONLY_ATTRIBUTE,
-};
+use tandem_model::{Attributes, attribute};
 
 /// The most attributes in a record.
 const MAX_ATTRIBUTES: usize = 64;
@@ -11,25 +9,29 @@ const MAX_ATTRIBUTES_LEN: usize = 8_000;
 
 /// Attributes that repeat a field of the record, or that only mean something while the call is live.
 const REPEATED: [&str; 15] = [
-    "sip.accountID",
-    "sip.callID",
-    "sip.callIDFull",
-    "sip.callStatus",
-    "sip.callTag",
-    "sip.hostname",
-    "sip.phoneNumber",
-    "sip.ruleID",
-    "sip.trunkID",
-    "sip.trunkPhoneNumber",
-    ANNOUNCEMENT_ATTRIBUTE,
-    SAMPLE_RATE_ATTRIBUTE,
-    SEND_ONLY_ATTRIBUTE,
-    Hold::PEER_ATTRIBUTE,
-    Hold::APPLICATION_ATTRIBUTE,
+    attribute::ACCOUNT_ID,
+    attribute::CALL_ID,
+    attribute::CALL_ID_FULL,
+    attribute::CALL_STATUS,
+    attribute::CALL_TAG,
+    attribute::HOSTNAME,
+    attribute::PHONE_NUMBER,
+    attribute::RULE_ID,
+    attribute::TRUNK_ID,
+    attribute::TRUNK_PHONE_NUMBER,
+    attribute::ANNOUNCEMENT_PENDING,
+    attribute::SAMPLE_RATE,
+    attribute::SEND_ONLY,
+    attribute::PEER_HOLD,
+    attribute::HOLD,
 ];
 /// Prefixes of attributes that are left out too: the times of a call, which the record has, and settings that its rule
 /// has.
-const REPEATED_PREFIXES: [&str; 3] = ["lk.sip.", "tandem.ring.", "tandem.wait."];
+const REPEATED_PREFIXES: [&str; 3] = [
+    attribute::LK_SIP_PREFIX,
+    attribute::RING_PREFIX,
+    attribute::WAIT_PREFIX,
+];
 
 /// Parts of names that announce a secret. Records are kept for years, and more people read them than are in a room.
 const SECRET_WORDS: [&str; 10] = [

@@ -6,11 +6,11 @@
 
 use serde_json::{Map, Value};
 use tandem_call::MAX_PIN_DIGITS;
-use tandem_model::{AgentDispatch, Attributes, Pin, RECORDING_ATTRIBUTE, RoomName, RoutingPolicy};
+use tandem_model::attribute::{self, Place};
+use tandem_model::{AgentDispatch, Attributes, Pin, RoomName, RoutingPolicy};
 
 /// The most octets of an answer. It is kept small, because it is saved in each copy of its call for failover.
 pub(crate) const MAX_ANSWER_LEN: usize = 32 << 10;
-pub(super) const FORWARD: &str = "tandem.route.forward";
 
 /// The changes that a callback makes to the rule, for one call. The default changes nothing.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
@@ -67,8 +67,8 @@ impl Answer {
             "metadata" => self.metadata = Some(text(name, value)?.into()),
             "attributes" => self.set_attributes(value)?,
             "stream" => self.set_stream(value)?,
-            "voice_url" => self.insert("tandem.voice.url", text(name, value)?),
-            "forward" => self.insert(FORWARD, text(name, value)?),
+            "voice_url" => self.insert(attribute::VOICE_URL, text(name, value)?),
+            "forward" => self.insert(attribute::ROUTE_FORWARD, text(name, value)?),
             _ => {
                 let known = "write room_name, pin, agent, stream, voice_url, metadata, attributes, forward or refuse";
                 return Err(wrong(name, known));
@@ -79,11 +79,10 @@ impl Answer {
 
     fn set_attributes(&mut self, attributes: &Value) -> Result<(), BadAnswer> {
         for (name, value) in fields("attributes", attributes)? {
-            let field = format!("attributes.{name}");
-            if is_reserved(name) {
-                return Err(wrong(&field, "a callback cannot set it: remove it"));
-            }
-            self.insert(name, text(&field, value)?);
+            let value = text(&format!("attributes.{name}"), value)?;
+            attribute::check(Place::Callback, name, value)
+                .map_err(|error| BadAnswer(error.without_value()))?;
+            self.insert(name, value);
         }
         Ok(())
     }
@@ -94,7 +93,7 @@ impl Answer {
             return Err(wrong("stream", "write an object with a url"));
         }
         for (key, value) in fields("stream", stream)? {
-            let attribute = format!("tandem.stream.{key}");
+            let attribute = [attribute::STREAM_PREFIX, key].concat();
             match key {
                 "parameters" => self.set_parameters(value)?,
                 "sample_rate" if value.is_u64() => self.insert(&attribute, &value.to_string()),
@@ -107,7 +106,7 @@ impl Answer {
     fn set_parameters(&mut self, parameters: &Value) -> Result<(), BadAnswer> {
         for (name, value) in fields("stream.parameters", parameters)? {
             let value = text(&format!("stream.parameters.{name}"), value)?;
-            self.insert(&format!("tandem.stream.parameter.{name}"), value);
+            self.insert(&[attribute::STREAM_PARAMETER, name].concat(), value);
         }
         Ok(())
     }
@@ -115,13 +114,6 @@ impl Answer {
     fn insert(&mut self, name: &str, value: &str) {
         self.attributes.insert(name.into(), value.into());
     }
-}
-
-/// Whether an attribute states a fact of the call, or would let the callback choose a trunk and so its limits.
-fn is_reserved(name: &str) -> bool {
-    let is_fact = name.starts_with("sip.") || name.starts_with("lk.sip.");
-    let is_trunk = name.starts_with("tandem.") && name.ends_with(".trunk");
-    (is_fact && name != RECORDING_ATTRIBUTE) || is_trunk || name.starts_with(RoutingPolicy::PREFIX)
 }
 
 fn pin(text: &str) -> Result<Option<Pin>, BadAnswer> {

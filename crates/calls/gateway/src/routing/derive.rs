@@ -10,22 +10,10 @@ use ring::digest::{SHA256, digest};
 use tandem_catalog::Catalog;
 use tandem_dispatch::route_sets::first_trunk;
 use tandem_model::{
-    AgentDispatch, Attributes, CallId, DispatchRule, Fallback, RuleAttributes, RuleKind,
+    AgentDispatch, Attributes, CallId, DispatchRule, Fallback, RuleAttributes, RuleKind, attribute,
 };
 
-use super::answer::{Answer, BadAnswer, FORWARD, wrong};
-
-const AGENTS: &str = "tandem.route.agents";
-const REFUSE: &str = "tandem.route.refuse";
-const RING_ACCOUNTS: &str = "tandem.ring.accounts";
-const ROUTE_TRUNK: &str = "tandem.route.trunk";
-const STREAM: &str = "tandem.stream.";
-const STREAM_URL: &str = "tandem.stream.url";
-const STREAM_LISTEN: &str = "tandem.stream.listen";
-const VOICE_URL: &str = "tandem.voice.url";
-const VOICE_TWIML: &str = "tandem.voice.twiml";
-const VOICE_TRUNK: &str = "tandem.voice.trunk";
-const VOICE_METHOD: &str = "tandem.voice.method";
+use super::answer::{Answer, BadAnswer, wrong};
 
 /// The rule with the changes of an answer.
 pub(crate) fn with_answer(
@@ -70,7 +58,7 @@ pub(crate) fn check_target(
 ) -> Result<(), BadAnswer> {
     let policy = rule.spec.attributes.routing_policy();
     let target = policy.and_then(|policy| policy.forward.as_ref());
-    match target.filter(|_| has(&answer.attributes, FORWARD)) {
+    match target.filter(|_| has(&answer.attributes, attribute::ROUTE_FORWARD)) {
         Some(Fallback::Account(name)) if catalog.accounts().named(name).is_none() => {
             Err(wrong("forward", "write an account that exists"))
         }
@@ -121,13 +109,16 @@ fn random_of(call: &CallId) -> u64 {
 
 fn attributes(of_rule: &Attributes, answer: &Answer) -> RuleAttributes {
     let mut attributes = of_rule.clone();
-    attributes.remove(REFUSE);
+    attributes.remove(attribute::ROUTE_REFUSE);
     // The parameters of the rule's stream may have tokens for another server.
-    if answer.attributes.contains_key(STREAM_URL) {
-        attributes.retain(|name, _| !name.starts_with(STREAM));
+    if answer.attributes.contains_key(attribute::STREAM_URL) {
+        attributes.retain(|name, _| !name.starts_with(attribute::STREAM_PREFIX));
     }
     if names_party(answer) {
-        remove_parties(&mut attributes, has(&answer.attributes, RING_ACCOUNTS));
+        remove_parties(
+            &mut attributes,
+            has(&answer.attributes, attribute::RING_ACCOUNTS),
+        );
     }
     for (name, value) in &answer.attributes {
         if value.is_empty() {
@@ -143,24 +134,25 @@ fn attributes(of_rule: &Attributes, answer: &Answer) -> RuleAttributes {
 /// Makes the numbers that a callback has chosen leave only over `tandem.route.trunk`. The rule has its other trunks for
 /// its own numbers.
 fn replace_trunks(attributes: &mut Attributes, answer: &Answer) {
-    for (name, value) in &answer.attributes {
-        let Some(policy) = name
-            .strip_suffix(".fallback")
-            .filter(|policy| policy.starts_with("tandem."))
-        else {
+    for (fallback, trunk) in [
+        (attribute::RING_FALLBACK, attribute::RING_TRUNK),
+        (attribute::WAIT_FALLBACK, attribute::WAIT_TRUNK),
+    ] {
+        let Some(value) = answer.attributes.get(fallback) else {
             continue;
         };
-        let trunk: Box<str> = format!("{policy}.trunk").into();
-        attributes.remove(&trunk);
+        attributes.remove(trunk);
         if value.starts_with("number:")
-            && let Some(allowed) = attributes.get(ROUTE_TRUNK).cloned()
+            && let Some(allowed) = attributes.get(attribute::ROUTE_TRUNK).cloned()
         {
-            attributes.insert(trunk, allowed);
+            attributes.insert(trunk.into(), allowed);
         }
     }
     // Without this attribute, `<Dial>` uses the trunk of the callback.
-    if has(&answer.attributes, VOICE_URL) || has(&answer.attributes, VOICE_TWIML) {
-        attributes.remove(VOICE_TRUNK);
+    if has(&answer.attributes, attribute::VOICE_URL)
+        || has(&answer.attributes, attribute::VOICE_TWIML)
+    {
+        attributes.remove(attribute::VOICE_TRUNK);
     }
 }
 
@@ -168,19 +160,32 @@ fn replace_trunks(attributes: &mut Attributes, answer: &Answer) {
 /// party that the rule names is then removed, or both would talk to the caller.
 fn names_party(answer: &Answer) -> bool {
     let attributes = &answer.attributes;
-    let talks = has(attributes, STREAM_URL) && !has(attributes, STREAM_LISTEN);
-    let others = [FORWARD, RING_ACCOUNTS, VOICE_URL, VOICE_TWIML];
+    let talks =
+        has(attributes, attribute::STREAM_URL) && !has(attributes, attribute::STREAM_LISTEN);
+    let others = [
+        attribute::ROUTE_FORWARD,
+        attribute::RING_ACCOUNTS,
+        attribute::VOICE_URL,
+        attribute::VOICE_TWIML,
+    ];
     answer.agent.is_some() || talks || others.iter().any(|name| has(attributes, name))
 }
 
 /// Removes the rule's own choice of whom the caller talks to. A stream that only listens stays. So do the settings
 /// `tandem.ring.*`, if the answer rings accounts.
 fn remove_parties(attributes: &mut Attributes, rings_accounts: bool) {
-    let talks = !has(attributes, STREAM_LISTEN);
+    let talks = !has(attributes, attribute::STREAM_LISTEN);
     attributes.retain(|name, _| {
-        let is_party = [AGENTS, FORWARD, VOICE_URL, VOICE_METHOD, VOICE_TWIML].contains(&&**name)
-            || (talks && name.starts_with(STREAM))
-            || (!rings_accounts && name.starts_with("tandem.ring."));
+        let is_party = [
+            attribute::ROUTE_AGENTS,
+            attribute::ROUTE_FORWARD,
+            attribute::VOICE_URL,
+            attribute::VOICE_METHOD,
+            attribute::VOICE_TWIML,
+        ]
+        .contains(&&**name)
+            || (talks && name.starts_with(attribute::STREAM_PREFIX))
+            || (!rings_accounts && name.starts_with(attribute::RING_PREFIX));
         !is_party
     });
 }

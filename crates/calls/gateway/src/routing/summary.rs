@@ -1,9 +1,9 @@
 //! The answer of a routing callback as the call's record keeps it: without its PIN, and without anything that may be a
 //! token.
 
-use tandem_model::{SocketUrl, WebhookUrl, is_private_attribute};
+use tandem_model::{SocketUrl, WebhookUrl, attribute};
 
-use super::answer::{Answer, FORWARD};
+use super::answer::Answer;
 use crate::record::attributes::is_secret;
 use crate::record::texts::cut;
 
@@ -30,7 +30,7 @@ pub(crate) fn of(answer: &Answer) -> Vec<(Box<str>, Box<str>)> {
         .filter_map(|(name, value)| Some((name.to_owned(), value?)));
     let mut attributes: Vec<_> = answer.attributes.iter().collect();
     // Settings come first, so that the limit only takes the application's own attributes.
-    attributes.sort_by_key(|(name, _)| !name.starts_with("tandem."));
+    attributes.sort_by_key(|(name, _)| !name.starts_with(attribute::TANDEM_PREFIX));
     let attributes = attributes
         .into_iter()
         .map(|(name, value)| (field_name(name), shown_value(name, value)));
@@ -42,17 +42,18 @@ pub(crate) fn of(answer: &Answer) -> Vec<(Box<str>, Box<str>)> {
 }
 
 fn field_name(attribute: &str) -> String {
-    match (attribute, attribute.strip_prefix("tandem.stream.")) {
-        (FORWARD, _) => "forward".to_owned(),
-        ("tandem.voice.url", _) => "voice_url".to_owned(),
+    match (attribute, attribute.strip_prefix(attribute::STREAM_PREFIX)) {
+        (attribute::ROUTE_FORWARD, _) => "forward".to_owned(),
+        (attribute::VOICE_URL, _) => "voice_url".to_owned(),
         (_, Some(key)) => format!("stream.{key}"),
         (_, None) => format!("attributes.{attribute}"),
     }
 }
 
 fn shown_value(attribute: &str, value: &str) -> String {
-    let is_free_text = attribute.contains(".parameter.") || attribute.ends_with(".twiml");
-    if is_secret(attribute) || (is_private_attribute(attribute) && is_free_text) {
+    let is_free_text =
+        attribute.starts_with(attribute::STREAM_PARAMETER) || attribute == attribute::VOICE_TWIML;
+    if is_secret(attribute) || is_free_text {
         return HIDDEN.to_owned();
     }
     if let Ok(url) = SocketUrl::try_new(value) {

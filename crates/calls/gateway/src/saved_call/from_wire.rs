@@ -15,8 +15,8 @@ use tandem_call_log::{
 use tandem_dispatch::{Entry, PinInput};
 use tandem_failover_io::PeerAudio;
 use tandem_model::{
-    AccountId, BRIDGE_ATTRIBUTE, CallId, DispatchRuleId, PhoneNumber, PinTag, ReasonCode,
-    Residency, Revision, RoomName, Timestamp, TrunkId,
+    AccountId, CallId, DispatchRuleId, PhoneNumber, PinTag, ReasonCode, Residency, Revision,
+    RoomName, Timestamp, TrunkId, attribute,
 };
 use tandem_outbound::OutboundRequest;
 use tandem_registrar::SavedPhone;
@@ -83,7 +83,7 @@ pub(crate) fn call(id: &CallId, state: Bytes) -> Option<SavedCall> {
             account: None,
             bridge: entry
                 .as_ref()
-                .and_then(|entry| entry.attributes.get(BRIDGE_ATTRIBUTE).cloned()),
+                .and_then(|entry| entry.attributes.get(attribute::BRIDGE_ID).cloned()),
             hops_left: None,
         },
         dialog,

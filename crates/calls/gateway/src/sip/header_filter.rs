@@ -1,7 +1,7 @@
 //! Keeps secrets and hidden numbers out of the header fields that applications see, as attributes or by RPC.
 
 use tandem_dispatch::{HiddenParty, header_attributes};
-use tandem_model::{AssertedAttribute, Attributes, CallId, HeaderRules};
+use tandem_model::{AssertedAttribute, Attributes, CallId, HeaderRules, attribute};
 use tandem_sip_proto::Message;
 
 use super::dialog_tags::DialogTags;
@@ -50,7 +50,10 @@ impl<'a> HeaderFilter<'a> {
 
     /// The attributes with the Call-ID and the peer's tag. Some peers build these from the number.
     pub(crate) fn dialog_attributes(&self, sip_call_id: &[u8], remote_tag: &[u8]) -> Attributes {
-        let names = [("sip.callIDFull", sip_call_id), ("sip.callTag", remote_tag)];
+        let names = [
+            (attribute::CALL_ID_FULL, sip_call_id),
+            (attribute::CALL_TAG, remote_tag),
+        ];
         let shown = |(name, value): (&str, &[u8])| {
             let value = self.shown("", &String::from_utf8_lossy(value))?;
             (!value.is_empty()).then(|| (name.into(), value.into()))
@@ -66,7 +69,7 @@ impl<'a> HeaderFilter<'a> {
 
     /// Whether an attribute that was made from a header field shows a hidden number.
     pub(crate) fn hides_attribute(&self, name: &str, value: &str) -> bool {
-        let field = name.strip_prefix("sip.h.").unwrap_or_default();
+        let field = name.strip_prefix(attribute::HEADER).unwrap_or_default();
         let is_personal = AssertedAttribute::PERSONAL
             .iter()
             .any(|one| one.name() == name);

@@ -5,7 +5,7 @@ use std::time::Duration;
 use tandem_catalog::Catalog;
 use tandem_dispatch::Entry;
 use tandem_dispatch::parties::{OutboundCall, Parties, with_plus_for_twilio};
-use tandem_model::{CallId, RECORDING_ATTRIBUTE, is_private_attribute};
+use tandem_model::{CallId, attribute};
 use tandem_outbound::OutboundRequest;
 use tandem_sip_proto::session_timer::{MIN_SE_S, Refresher, SessionExpires};
 use tandem_sip_proto::{HostName, Invitation};
@@ -103,29 +103,29 @@ pub(crate) fn entry(request: &OutboundRequest, call: &CallId) -> Entry {
     let participant = &request.participant;
     let dial = &request.dial;
     let mut attributes = participant.attributes.clone();
-    attributes.retain(|name, _| !is_private_attribute(name));
+    attributes.retain(|name, _| !attribute::is_private(name));
     let mut set = |name: &str, value: &str| {
         attributes.insert(name.into(), value.into());
     };
-    set("sip.callID", call.as_str());
+    set(attribute::CALL_ID, call.as_str());
     set(
-        "sip.trunkID",
+        attribute::TRUNK_ID,
         dial.trunk_id.as_ref().map_or("", |id| id.as_str()),
     );
-    set("sip.callStatus", "dialing");
+    set(attribute::CALL_STATUS, "dialing");
     if dial
         .trunk
         .options
         .as_ref()
         .is_some_and(|options| options.recording)
     {
-        set(RECORDING_ATTRIBUTE, "true");
+        set(attribute::RECORDING, "true");
     }
     if !participant.hide_phone_number {
-        set("sip.phoneNumber", dial.number.as_str());
-        set("sip.hostname", &dial.trunk.address);
+        set(attribute::PHONE_NUMBER, dial.number.as_str());
+        set(attribute::HOSTNAME, &dial.trunk.address);
         set(
-            "sip.trunkPhoneNumber",
+            attribute::TRUNK_PHONE_NUMBER,
             &with_plus_for_twilio(&dial.from_number, &dial.trunk),
         );
     }

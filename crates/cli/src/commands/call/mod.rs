@@ -18,7 +18,7 @@ use std::io::Write;
 use clap::builder::NonEmptyStringValueParser;
 use clap::{Args, Subcommand};
 use serde_json::json;
-use tandem_model::{CallId, Hold, WaitPolicy};
+use tandem_model::{CallId, WaitPolicy, attribute};
 use tandem_wire::admin::{GetCallRequest, HangUpCallRequest};
 use tandem_wire::livekit::UpdateParticipantRequest;
 
@@ -174,7 +174,7 @@ fn set_hold(
         room: call.room_name.clone(),
         identity: call.participant_identity.clone(),
         attributes: [(
-            Hold::APPLICATION_ATTRIBUTE.to_owned(),
+            attribute::HOLD.to_owned(),
             music.unwrap_or_default().to_owned(),
         )]
         .into(),

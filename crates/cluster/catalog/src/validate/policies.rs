@@ -5,7 +5,7 @@
 //! numbers.
 
 use tandem_model::{
-    DispatchRuleSpec, Fallback, MachinePolicy, RuleAttributes, RuleDirection, TrunkId, UrlAttribute,
+    DispatchRuleSpec, Fallback, RuleAttributes, RuleDirection, TrunkId, UrlAttribute, attribute,
 };
 use tandem_twiml::check_inline;
 
@@ -52,7 +52,7 @@ pub(crate) fn check_syntax(attributes: &RuleAttributes) -> Result<(), Refusal> {
     }
     if let Some(name) = attributes
         .keys()
-        .find(|name| name.starts_with(MachinePolicy::PREFIX))
+        .find(|name| name.starts_with(attribute::MACHINE_PREFIX))
     {
         let text = format!(
             "attribute {name} is set, but only the request for an outbound call detects machines: remove it"

@@ -7,13 +7,13 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use tandem_agents::{Action, JobError, ListedDispatch, Supervisor};
-use tandem_model::{AgentDispatch, DispatchId, RoomName};
+use tandem_model::{AgentDispatch, DispatchId, RoomName, attribute};
 use tandem_rooms::{ParticipantSink, RoomEvent};
 use tandem_telemetry::instruments;
 use tandem_wire::livekit as wire;
 use tokio::task::JoinSet;
 
-use super::{Caller, RULE_ID};
+use super::Caller;
 use crate::connection::Connection;
 use crate::error::{ServerError, none_if_not_found};
 use crate::shared::Shared;
@@ -123,7 +123,7 @@ impl Agents {
 /// `None` if supervision is off, and for outbound calls: an agent that has placed one would place it again.
 fn supervisor(caller: &Caller) -> Option<Supervisor> {
     let timeout = caller.shared.config.agent_timeout?;
-    let is_inbound = caller.join.attributes.contains_key(RULE_ID);
+    let is_inbound = caller.join.attributes.contains_key(attribute::RULE_ID);
     is_inbound.then(|| Supervisor::new(caller.agents(), timeout, Instant::now()))
 }
 

@@ -16,7 +16,7 @@ use bytes::Bytes;
 use futures::FutureExt as _;
 use serde_json::Value;
 use tandem_model::{
-    AgentDispatch, Attributes, BRIDGE_ATTRIBUTE, Hold, OtherParty, ParticipantSid, is_listening,
+    AgentDispatch, Attributes, Hold, OtherParty, ParticipantSid, attribute, is_listening,
 };
 use tandem_rooms::{Change, Departure, Join, ParticipantLink, RoomEvent};
 use tandem_rtp_io::{Codec, MixId, TrackPacket, TrackSink};
@@ -36,8 +36,6 @@ use crate::{from_wire, to_wire};
 const AUDIO_BOUND: usize = 25;
 /// Keys and answers to RPCs that may wait for a connection.
 const PACKET_BOUND: usize = 64;
-/// The attribute with the dispatch rule of an inbound call.
-pub(crate) const RULE_ID: &str = "sip.ruleID";
 
 /// One call in one room. Keeps the state that outlasts a session with the server.
 pub(crate) struct Caller {
@@ -185,7 +183,7 @@ impl Caller {
         let rule = self
             .join
             .attributes
-            .get(RULE_ID)
+            .get(attribute::RULE_ID)
             .and_then(|id| (self.shared.config.rule_settings)(id));
         to_wire::claims(
             &self.join,
@@ -231,7 +229,7 @@ impl Caller {
 
     /// The bridge of a call that ends together with another one.
     pub(crate) fn bridge(&self) -> Option<Box<str>> {
-        self.link.attributes().get(BRIDGE_ATTRIBUTE).cloned()
+        self.link.attributes().get(attribute::BRIDGE_ID).cloned()
     }
 
     /// The agents of the rule, or of its fallback.
@@ -329,6 +327,9 @@ impl Caller {
     }
 
     pub(crate) fn call_id(&self) -> &str {
-        self.join.attributes.get("sip.callID").map_or("", |id| id)
+        self.join
+            .attributes
+            .get(attribute::CALL_ID)
+            .map_or("", |id| id)
     }
 }

@@ -1,16 +1,16 @@
 //! Calls that end together.
 //!
-//! Calls with the same value of [`BRIDGE_ATTRIBUTE`] form a *bridge*. It has two *parties*, such as a caller and its
+//! Calls with the same value of [`attribute::BRIDGE_ID`] form a *bridge*. It has two *parties*, such as a caller and its
 //! callee. During a transfer, the referrer and its transfer target count as one party.
 //!
 //! When a call ends, its gateway takes it out of the bridge, and the room then removes the other party. If that gateway
-//! has failed, this may never happen. So each call also names its other party in `BRIDGED_CALL_ATTRIBUTE`, which is
+//! has failed, this may never happen. So each call also names its other party in `attribute::BRIDGED_CALL_ID`, which is
 //! saved with the call and survives a take-over or a change of room. A bridge is *broken* while the room lacks that
 //! party, and ends after `BRIDGE_TIMEOUT`.
 
 use std::time::{Duration, Instant};
 
-use tandem_model::{BRIDGE_ATTRIBUTE, BRIDGE_WAIT_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE};
+use tandem_model::attribute;
 
 use super::Room;
 use crate::participant::Participant;
@@ -19,7 +19,7 @@ use crate::{Notification, RemovalReason};
 /// How long a call waits for the other party of its bridge, in all of its rooms together. The gateway that takes that party over
 /// may wait 30 s for a phone to reconnect, and enters the room only then.
 pub const BRIDGE_TIMEOUT: Duration = Duration::from_secs(35);
-/// How often the wait is written to [`BRIDGE_WAIT_ATTRIBUTE`]. An ordinary take-over is faster.
+/// How often the wait is written to [`attribute::BRIDGE_WAIT_SECONDS`]. An ordinary take-over is faster.
 const WAIT_STEP: Duration = Duration::from_secs(2);
 /// How many ended calls a room remembers for their other parties.
 const MAX_ENDED_CALLS: usize = 16;
@@ -37,7 +37,7 @@ impl Room {
         // Its former gateway may not have left yet.
         let ended = self.members_of(bridge).find(is_ended);
         if let Some(ended) = ended.map(|one| one.sid().clone()) {
-            let _ = self.set_attributes(&ended, &[(BRIDGE_ATTRIBUTE, "")]);
+            let _ = self.set_attributes(&ended, &[(attribute::BRIDGE_ID, "")]);
         } else {
             self.end_bridge_if_alone(Some(bridge));
         }
@@ -68,7 +68,7 @@ impl Room {
                 overdue.extend(participant.bridge().map(str::to_owned));
             } else if waited >= participant.saved_wait() + WAIT_STEP {
                 let seconds = waited.as_secs().to_string();
-                self.save_attributes(index, &[(BRIDGE_WAIT_ATTRIBUTE, &seconds)]);
+                self.save_attributes(index, &[(attribute::BRIDGE_WAIT_SECONDS, &seconds)]);
             }
         }
         for bridge in overdue {
@@ -92,7 +92,7 @@ impl Room {
             && !participants.any(|one| one.call_id() == Some(call))
     }
 
-    /// Makes a call that has joined a bridge and its other party name each other in `BRIDGED_CALL_ATTRIBUTE`.
+    /// Makes a call that has joined a bridge and its other party name each other in `attribute::BRIDGED_CALL_ID`.
     pub(super) fn pair(&mut self, index: usize) {
         for other in self.other_parties(index) {
             for (one, partner) in [(index, other), (other, index)] {
@@ -138,7 +138,10 @@ impl Room {
         participant.forget_alone();
         let has_waited = !participant.saved_wait().is_zero();
         if has_waited || participant.bridged_call().unwrap_or_default() != call {
-            let changes = [(BRIDGED_CALL_ATTRIBUTE, call), (BRIDGE_WAIT_ATTRIBUTE, "")];
+            let changes = [
+                (attribute::BRIDGED_CALL_ID, call),
+                (attribute::BRIDGE_WAIT_SECONDS, ""),
+            ];
             self.save_attributes(index, &changes);
         }
     }

@@ -6,7 +6,7 @@
 //! A ringing call is answered when it is *heard*, that is, when the room has something for it to hear. A caller with a
 //! wait policy needs an *attendant* instead: an agent or a person who publishes audio.
 
-use tandem_model::{ANNOUNCEMENT_ATTRIBUTE, ParticipantSid};
+use tandem_model::{ParticipantSid, attribute};
 
 use super::Room;
 use crate::participant::Participant;
@@ -63,7 +63,7 @@ impl Room {
         if listener
             .profile()
             .attributes
-            .contains_key(ANNOUNCEMENT_ATTRIBUTE)
+            .contains_key(attribute::ANNOUNCEMENT_PENDING)
             && self.expects_recorder()
         {
             return false;

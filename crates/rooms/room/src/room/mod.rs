@@ -20,8 +20,8 @@ use std::collections::{BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
 
 use tandem_model::{
-    AGENT_DIALLED_ATTRIBUTE, Attributes, BRIDGE_WAIT_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, DispatchId,
-    EARLY_MEDIA_ATTRIBUTE, ParticipantSid, RoomConfig, RoomName, RoomSid, Sealed, Timestamp,
+    Attributes, DispatchId, ParticipantSid, RoomConfig, RoomName, RoomSid, Sealed, Timestamp,
+    attribute,
 };
 
 pub use bridges::BRIDGE_TIMEOUT;
@@ -306,11 +306,13 @@ impl Room {
         let left = bridge.filter(|_| has_other_bridge);
         if left.is_some() {
             participant.forget_alone();
-            participant
-                .merge_attributes(&[(BRIDGED_CALL_ATTRIBUTE, ""), (BRIDGE_WAIT_ATTRIBUTE, "")]);
+            participant.merge_attributes(&[
+                (attribute::BRIDGED_CALL_ID, ""),
+                (attribute::BRIDGE_WAIT_SECONDS, ""),
+            ]);
         }
         // A callee that has rung in the room joins its bridge with the answer. Its caller may have hung up by then.
-        let has_answered = changes.contains(&(EARLY_MEDIA_ATTRIBUTE, ""));
+        let has_answered = changes.contains(&(attribute::EARLY_MEDIA_FOR, ""));
         let joined = participant
             .bridge()
             .filter(|_| has_answered)
@@ -325,7 +327,7 @@ impl Room {
         self.announce_change(index);
         if has_other_bridge {
             self.pair(index);
-        } else if changes.contains(&(BRIDGED_CALL_ATTRIBUTE, "")) {
+        } else if changes.contains(&(attribute::BRIDGED_CALL_ID, "")) {
             self.unpair(index);
         }
         self.end_bridge_if_alone(left.or(joined).as_deref());
@@ -631,7 +633,7 @@ impl Room {
     }
 
     /// Notes that the agent of a dispatch has placed a call. [`Self::config`] then leaves it out, because on the room's
-    /// next node it would dial again. Returns the phones, which now have [`AGENT_DIALLED_ATTRIBUTE`].
+    /// next node it would dial again. Returns the phones, which now have [`attribute::AGENT_DIALLED`].
     pub fn mark_dialled(&mut self, id: &DispatchId) -> Vec<ParticipantSid> {
         self.dispatches.mark_dialled(id);
 
@@ -641,7 +643,7 @@ impl Room {
             .map(|profile| profile.sid.clone())
             .collect();
         for phone in &phones {
-            self.set_attributes(phone, &[(AGENT_DIALLED_ATTRIBUTE, "true")])
+            self.set_attributes(phone, &[(attribute::AGENT_DIALLED, "true")])
                 .expect("the phone is in the room");
         }
         phones

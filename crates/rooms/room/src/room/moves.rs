@@ -9,7 +9,7 @@
 
 use std::time::Instant;
 
-use tandem_model::{Attributes, BRIDGE_ATTRIBUTE, JobId, ParticipantSid, Residency};
+use tandem_model::{Attributes, JobId, ParticipantSid, Residency, attribute};
 
 use super::Room;
 use crate::participant::Participant;
@@ -191,7 +191,7 @@ impl Room {
         for missing in self.arrivals.take_overdue(now) {
             self.report_missing(&missing, Departure::Lost);
             if missing.kind == ParticipantKind::Sip {
-                let bridge = missing.attributes.get(BRIDGE_ATTRIBUTE);
+                let bridge = missing.attributes.get(attribute::BRIDGE_ID);
                 self.end_bridge_if_alone(bridge.map(|id| &**id));
             }
         }

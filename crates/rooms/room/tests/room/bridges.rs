@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use tandem_model::{BRIDGE_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, REFERRER_ATTRIBUTE, RoomConfig};
+use tandem_model::{RoomConfig, attribute};
 use tandem_room::{BRIDGE_TIMEOUT, Departure, Profile};
 
 use crate::support::{Observed, audio, phone, sid};
@@ -10,7 +10,7 @@ use crate::support::{Observed, audio, phone, sid};
 const SECOND: Duration = Duration::from_secs(1);
 
 fn leg(id: usize, call: &str) -> Profile {
-    let attributes = [("sip.callID", call), (BRIDGE_ATTRIBUTE, "b")];
+    let attributes = [("sip.callID", call), (attribute::BRIDGE_ID, "b")];
     Profile {
         attributes: attributes
             .map(|(name, value)| (name.into(), value.into()))
@@ -66,7 +66,7 @@ fn other_party_that_returns_restarts_the_timeout() {
 fn resumed_call_misses_its_other_party_in_a_new_room() {
     let attributes = conversation().room.attributes(&sid(1)).cloned();
     let attributes = attributes.expect("a participant");
-    assert_eq!(&*attributes[BRIDGED_CALL_ATTRIBUTE], "callee");
+    assert_eq!(&*attributes[attribute::BRIDGED_CALL_ID], "callee");
     let mut room = room_with([Profile {
         attributes,
         ..phone(1)
@@ -103,7 +103,7 @@ fn call_that_never_had_another_party_stays() {
 #[test]
 fn call_stays_after_its_other_party_has_moved_on_purpose() {
     let mut room = conversation();
-    room.change(|room| room.set_attributes(&sid(2), &[(BRIDGED_CALL_ATTRIBUTE, "")]))
+    room.change(|room| room.set_attributes(&sid(2), &[(attribute::BRIDGED_CALL_ID, "")]))
         .expect("known");
     room.leave(&sid(2));
     room.wait(BRIDGE_TIMEOUT);
@@ -129,7 +129,7 @@ fn bridge_is_left_again_after_a_failed_transfer_target() {
     let mut target = leg(2, "target");
     target
         .attributes
-        .insert(REFERRER_ATTRIBUTE.into(), "referrer".into());
+        .insert(attribute::REFERRER_CALL_ID.into(), "referrer".into());
     let mut room = room_with([leg(1, "caller"), target]);
     let now = room.now;
     assert!(!room.change(|room| room.leave_bridge("b", "referrer", now)));
@@ -139,7 +139,7 @@ fn bridge_is_left_again_after_a_failed_transfer_target() {
 }
 
 fn hang_up_callee(room: &mut Observed) {
-    room.change(|room| room.set_attributes(&sid(2), &[(BRIDGE_ATTRIBUTE, "")]))
+    room.change(|room| room.set_attributes(&sid(2), &[(attribute::BRIDGE_ID, "")]))
         .expect("known");
     room.leave(&sid(2));
 }
@@ -168,7 +168,7 @@ fn call_that_outlasts_its_bridge_is_told_until_it_leaves_that() {
     hang_up_callee(&mut room);
     room.wait(SECOND);
     assert!(has_caller(&room) && room.room.has_broken_bridge());
-    room.change(|room| room.set_attributes(&sid(1), &[(BRIDGE_ATTRIBUTE, "")]))
+    room.change(|room| room.set_attributes(&sid(1), &[(attribute::BRIDGE_ID, "")]))
         .expect("known");
     assert!(!room.room.has_broken_bridge());
 }

@@ -1,6 +1,6 @@
 //! Conferences of TwiML.
 
-use tandem_model::{CONFERENCE_ATTRIBUTE, ConferenceState, ConferenceStatus, RoomConfig};
+use tandem_model::{ConferenceState, ConferenceStatus, RoomConfig, attribute};
 use tandem_room::Profile;
 
 use crate::support::{Observed, audio, phone, sid};
@@ -10,7 +10,7 @@ fn conference(roles: &[&str]) -> Observed {
     let mut room = Observed::new("r", &RoomConfig::default());
     for (id, role) in (1..).zip(roles) {
         let call = id.to_string();
-        let attributes = [("sip.callID", &*call), (CONFERENCE_ATTRIBUTE, role)];
+        let attributes = [("sip.callID", &*call), (attribute::CONFERENCE, role)];
         let profile = Profile {
             attributes: attributes
                 .map(|(name, value)| (name.into(), value.into()))

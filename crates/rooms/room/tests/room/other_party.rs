@@ -1,8 +1,6 @@
 //! The state of the other calls, as each call is told it.
 
-use tandem_model::{
-    BRIDGE_ATTRIBUTE, EARLY_MEDIA_ATTRIBUTE, Hold, OtherParty, ParticipantSid, RoomConfig,
-};
+use tandem_model::{OtherParty, ParticipantSid, RoomConfig, attribute};
 use tandem_room::Notification;
 
 use crate::support::{Observed, audio, phone, sid, web};
@@ -33,7 +31,7 @@ fn told(room: &mut Observed) -> Vec<(ParticipantSid, OtherParty)> {
 #[test]
 fn hold_counts_while_nobody_else_is_audible() {
     let mut room = two_phones();
-    set(&mut room, 2, Hold::PEER_ATTRIBUTE, "true");
+    set(&mut room, 2, attribute::PEER_HOLD, "true");
     assert_eq!(told(&mut room), [(sid(1), OtherParty::Holding)]);
     room.join(web(3), vec![audio(3)]).expect("joined");
     assert_eq!(told(&mut room), [(sid(1), OtherParty::Normal)]);
@@ -47,11 +45,11 @@ fn hold_counts_while_nobody_else_is_audible() {
 fn only_the_callee_of_a_bridge_starts_early_media() {
     let mut room = two_phones();
     room.join(web(3), vec![]).expect("joined");
-    set(&mut room, 1, BRIDGE_ATTRIBUTE, "b");
-    set(&mut room, 3, EARLY_MEDIA_ATTRIBUTE, "b");
-    set(&mut room, 2, EARLY_MEDIA_ATTRIBUTE, "another");
+    set(&mut room, 1, attribute::BRIDGE_ID, "b");
+    set(&mut room, 3, attribute::EARLY_MEDIA_FOR, "b");
+    set(&mut room, 2, attribute::EARLY_MEDIA_FOR, "another");
     assert_eq!(told(&mut room), []);
-    set(&mut room, 2, EARLY_MEDIA_ATTRIBUTE, "b");
+    set(&mut room, 2, attribute::EARLY_MEDIA_FOR, "b");
     assert_eq!(told(&mut room), [(sid(1), OtherParty::EarlyMedia)]);
 }
 
@@ -62,9 +60,12 @@ fn callee_that_answers_after_its_caller_has_left_is_removed() {
         if has_left {
             room.leave(&sid(1));
         } else {
-            set(&mut room, 1, BRIDGE_ATTRIBUTE, "b");
+            set(&mut room, 1, attribute::BRIDGE_ID, "b");
         }
-        let answer = [(EARLY_MEDIA_ATTRIBUTE, ""), (BRIDGE_ATTRIBUTE, "b")];
+        let answer = [
+            (attribute::EARLY_MEDIA_FOR, ""),
+            (attribute::BRIDGE_ID, "b"),
+        ];
         room.change(|room| room.set_attributes(&sid(2), &answer))
             .expect("known");
         let mut notifications = room.notifications().into_iter();

@@ -14,7 +14,7 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use arc_swap::ArcSwapOption;
-use tandem_model::{OtherParty, ParticipantSid, ReasonCode, Residency};
+use tandem_model::{OtherParty, ParticipantSid, ReasonCode, Residency, attribute};
 use tandem_rtp_io::RELAY_TIMEOUT;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::room_notice::Notice;
@@ -32,7 +32,6 @@ use super::{
     RemoteParticipant, from_wire, speech, to_wire,
 };
 use crate::hosted_room::Gathering;
-use crate::join::CALL_ID;
 use crate::{
     Checkpoint, Data, Departure, Join, Key, NotEntered, ParticipantHandle, RoomEvent, RoomUpdate,
     Rooms, SavedParticipant, SavedRoom, Sharing,
@@ -331,7 +330,7 @@ impl JoinTask {
     fn call(&self) -> Option<DisplayValue<&str>> {
         self.join
             .attributes
-            .get(CALL_ID)
+            .get(attribute::CALL_ID)
             .map(|call| display(&**call))
     }
 

@@ -13,7 +13,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
-use tandem_model::{BRIDGE_ATTRIBUTE, OtherParty, ReasonCode, RoomName, SpeechEvent, Timestamp};
+use tandem_model::{OtherParty, ReasonCode, RoomName, SpeechEvent, Timestamp, attribute};
 use tandem_rtp_io::{LegId, MediaEvent, MediaEvents, NoSession, RelayKeys, RelaySession};
 use tandem_tasks::lock;
 use tandem_wire::internal as wire;
@@ -24,7 +24,6 @@ use tonic::Status;
 use tracing::{Instrument as _, Span};
 
 use super::{LocalNode, from_wire, speech, to_wire};
-use crate::join::CALL_ID;
 use crate::{
     Checkpoint, Data, Departure, Join, JoinError, ParticipantHandle, ParticipantKind,
     ParticipantSink, RemovalReason, Replaces, RoomEvent, RoomUpdate, Rooms, RpcRequest,
@@ -136,7 +135,7 @@ impl Resumable {
 
     fn find(&self, join: &Join) -> Option<mpsc::Sender<Entry>> {
         let targets = self.locked();
-        let target = targets.get(join.attributes.get(CALL_ID)?)?;
+        let target = targets.get(join.attributes.get(attribute::CALL_ID)?)?;
         (target.room == join.room && target.identity == join.identity)
             .then(|| target.entries.clone())
     }
@@ -203,7 +202,7 @@ impl RelayedParticipant {
         // A stream ends with its node, and must not take the place of its call in `resumable`.
         let call = join
             .attributes
-            .get(CALL_ID)
+            .get(attribute::CALL_ID)
             .filter(|_| join.kind == ParticipantKind::Sip)
             .cloned();
         let (entries, resumes) = mpsc::channel(RESUME_BOUND);
@@ -317,7 +316,7 @@ impl RelayedParticipant {
         let is_in_bridge = || {
             self.rooms
                 .attributes(&self.handle)
-                .is_some_and(|attributes| attributes.contains_key(BRIDGE_ATTRIBUTE))
+                .is_some_and(|attributes| attributes.contains_key(attribute::BRIDGE_ID))
         };
         if silence >= GATEWAY_TIMEOUT && is_in_bridge() {
             GATEWAY_TIMEOUT + RECONNECTION_TIMEOUT

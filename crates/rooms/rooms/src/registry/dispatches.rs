@@ -4,8 +4,7 @@
 //! a worker for each dispatch.
 
 use tandem_model::{
-    AGENT_DIALLED_ATTRIBUTE, AgentDispatch, Attributes, DispatchId, ReasonCode, RoomConfig,
-    RoomName, Timestamp,
+    AgentDispatch, Attributes, DispatchId, ReasonCode, RoomConfig, RoomName, Timestamp, attribute,
 };
 use tandem_room::{Dispatch, Room, RoomSnapshot, TooManyDispatches};
 
@@ -103,7 +102,7 @@ pub(super) fn add_configured(
 ) {
     // A call with this attribute opens its room again after a restart, and an agent has dialled in that room before.
     // The room gets no automatic dispatch, because that agent may be one without a name, and would dial again.
-    let has_dialled = first_participant.contains_key(AGENT_DIALLED_ATTRIBUTE);
+    let has_dialled = first_participant.contains_key(attribute::AGENT_DIALLED);
     let is_automatic =
         config.agents.is_empty() && !has_dialled && room.name().as_str() != Room::ECHO;
     let agents = config

@@ -163,7 +163,7 @@ fn continued_call_whose_agent_has_dialled_gets_no_automatic_agent() {
     let mut continued = caller("continued", "a", 1, &notes);
     continued
         .attributes
-        .insert(tandem_model::AGENT_DIALLED_ATTRIBUTE.into(), "true".into());
+        .insert(tandem_model::attribute::AGENT_DIALLED.into(), "true".into());
     rooms.join(continued).expect("joined");
     rooms.join(caller("new", "b", 2, &notes)).expect("joined");
 

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use tandem_model::{BRIDGE_ATTRIBUTE, RoomName, Timestamp};
+use tandem_model::{RoomName, Timestamp, attribute};
 use tandem_rooms::{RemovalReason, RoomEvent};
 use tandem_rtp_proto::Codec;
 use tandem_test_kit::wait_until;
@@ -82,7 +82,8 @@ fn callee_that_hangs_up_at_once_ends_its_bridge() {
     let name = room_owned_by(&nodes[0], "bridged");
     let caller = ToneParticipant::call_with(&nodes[0], Codec::Pcmu, 440.0, |leg, sink| {
         let mut join = join(&name, "caller", Some(leg), sink);
-        join.attributes.insert(BRIDGE_ATTRIBUTE.into(), "b".into());
+        join.attributes
+            .insert(attribute::BRIDGE_ID.into(), "b".into());
         join
     });
     let caller = caller.joined();
@@ -94,8 +95,8 @@ fn callee_that_hangs_up_at_once_ends_its_bridge() {
 
     // The first change keeps the task busy, so that the others still wait when the call ends.
     participant.set_attributes(&[("sip.callStatus", "active")]);
-    participant.set_attributes(&[(BRIDGE_ATTRIBUTE, "b")]);
-    participant.set_attributes(&[(BRIDGE_ATTRIBUTE, "")]);
+    participant.set_attributes(&[(attribute::BRIDGE_ID, "b")]);
+    participant.set_attributes(&[(attribute::BRIDGE_ID, "")]);
     drop(callee);
 
     wait_until("the caller is hung up", || {
@@ -115,7 +116,8 @@ fn lost_call_ends_its_bridge_after_the_wait_for_its_phone() {
                 let mut join = join(&name, &hertz.to_string(), Some(leg), sink);
                 join.attributes
                     .insert("sip.callID".into(), join.identity.clone());
-                join.attributes.insert(BRIDGE_ATTRIBUTE.into(), "b".into());
+                join.attributes
+                    .insert(attribute::BRIDGE_ID.into(), "b".into());
                 join
             });
             phone.joined()

@@ -10,7 +10,7 @@ use serde::Serialize;
 use tandem_agents::{Job, JobKind, JobState};
 use tandem_api_base::messages::from_wire::permissions;
 use tandem_api_base::messages::to_wire::{participant, room};
-use tandem_model::RoomName;
+use tandem_model::{RoomName, attribute};
 use tandem_rooms::Dispatch;
 use tandem_settings::write_map;
 use tandem_telemetry::spans::TRACEPARENT;
@@ -72,7 +72,7 @@ pub(super) fn claims<'a>(
     let allowed = worker.request.allowed_permissions.as_ref().map(permissions);
     let mut attributes = response.participant_attributes;
     attributes.insert(
-        "lk.agent_name".to_owned(),
+        attribute::AGENT_NAME.to_owned(),
         worker.request.agent_name.clone(),
     );
     AgentClaims {

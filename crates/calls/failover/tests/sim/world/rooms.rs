@@ -5,8 +5,7 @@ use std::time::Duration;
 
 use tandem_failover::Process;
 use tandem_model::{
-    BRIDGE_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, CallId, ParticipantSid, ReasonCode, RoomConfig,
-    RoomName, RoomSid, Timestamp,
+    CallId, ParticipantSid, ReasonCode, RoomConfig, RoomName, RoomSid, Timestamp, attribute,
 };
 use tandem_room::{
     ClientFeatures, Departure, Notification, Output, ParticipantKind, Permissions, Profile,
@@ -98,7 +97,7 @@ impl World {
                 // The room may have removed the call itself.
                 let _ = instance
                     .room
-                    .set_attributes(&sid, &[(BRIDGE_ATTRIBUTE, "")]);
+                    .set_attributes(&sid, &[(attribute::BRIDGE_ID, "")]);
             }
             instance.room.leave(&sid, Departure::Rejoining, self.now);
         }
@@ -125,8 +124,8 @@ impl World {
 fn profile(sid: &ParticipantSid, call: &CallId, bridge: &CallId) -> Profile {
     let attributes = [
         ("sip.callID", call.as_str()),
-        (BRIDGE_ATTRIBUTE, bridge.as_str()),
-        (BRIDGED_CALL_ATTRIBUTE, "other"),
+        (attribute::BRIDGE_ID, bridge.as_str()),
+        (attribute::BRIDGED_CALL_ID, "other"),
     ];
     Profile {
         sid: sid.clone(),

@@ -28,6 +28,7 @@ use tandem_dispatch::{
 };
 use tandem_model::{
     CallId, DispatchRule, InboundTrunk, ProjectId, ReasonCode, Residency, RoutingPolicy, TrunkId,
+    attribute,
 };
 use tandem_registrar_io::phones::DialogState;
 use tandem_sip_proto::{Dialog, Flow, Message, Reliable, Reply, ServerTx, is_emergency_urn};
@@ -366,7 +367,7 @@ impl Intake<'_> {
         let sip_call_id = self.invite.call_id().unwrap_or_default();
         let tag = self.invite.from().ok().and_then(|from| from.tag());
         attributes.extend(filter.dialog_attributes(sip_call_id, tag.unwrap_or_default()));
-        attributes.push(headers::time_attribute("lk.sip.inviteTime"));
+        attributes.push(headers::time_attribute(attribute::INVITE_TIME));
         attributes
     }
 

@@ -8,7 +8,7 @@ pub(crate) mod routing;
 use tandem_call::{Input, PinCheck};
 use tandem_call_log::VerdictRecord;
 use tandem_dispatch::{PinInput, Verdict};
-use tandem_model::ReasonCode;
+use tandem_model::{ReasonCode, attribute};
 use tandem_sip_proto::{ALLOW, Reply, Transport};
 use tandem_telemetry::spans;
 
@@ -191,7 +191,7 @@ impl LiveCall {
                 from_headers.retain(|(name, value)| !filter.hides_attribute(name, value));
                 self.info
                     .from_headers
-                    .push(headers::time_attribute("lk.sip.pinEnteredTime"));
+                    .push(headers::time_attribute(attribute::PIN_ENTERED_TIME));
                 PinCheck::Opens
             }
             (Verdict::Refuse(_) | Verdict::Challenge, _) | (_, Side::Outbound(_)) => {

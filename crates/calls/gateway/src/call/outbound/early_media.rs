@@ -4,7 +4,7 @@
 //! and joins the caller's bridge only with its answer. A *bridge* is a set of calls in one room that end together: when
 //! all but one have left it, the room hangs up the last.
 
-use tandem_model::{BRIDGE_ATTRIBUTE, Dialtone, EARLY_MEDIA_ATTRIBUTE};
+use tandem_model::{Dialtone, attribute};
 
 use crate::call::{LiveCall, Side};
 use crate::services::Services;
@@ -13,7 +13,7 @@ use crate::services::Services;
 pub(in crate::call) fn begin(call: &mut LiveCall, services: &Services) {
     if let Some(bridge) = future_bridge(call) {
         call.participant
-            .set_attributes(&[(EARLY_MEDIA_ATTRIBUTE, &bridge)], services);
+            .set_attributes(&[(attribute::EARLY_MEDIA_FOR, &bridge)], services);
     }
 }
 
@@ -51,7 +51,10 @@ pub(in crate::call) fn handle_arrival(call: &mut LiveCall, services: &Services) 
 /// Puts a callee that has answered into the bridge of its caller.
 pub(in crate::call) fn end(call: &mut LiveCall, services: &Services) {
     if let Some(bridge) = future_bridge(call) {
-        let changes = [(EARLY_MEDIA_ATTRIBUTE, ""), (BRIDGE_ATTRIBUTE, &bridge)];
+        let changes = [
+            (attribute::EARLY_MEDIA_FOR, ""),
+            (attribute::BRIDGE_ID, &bridge),
+        ];
         call.participant.set_attributes(&changes, services);
     }
 }

@@ -18,7 +18,7 @@ use std::net::IpAddr;
 use std::time::Instant;
 
 use tandem_dispatch::Entry;
-use tandem_model::{BRIDGE_ATTRIBUTE, CallId, REFERRER_ATTRIBUTE, ReasonCode};
+use tandem_model::{CallId, ReasonCode, attribute};
 use tandem_outbound::{CallFailed, OutboundRequest};
 use tandem_rooms::Join;
 use tandem_rtp_proto::sdp::Session as Description;
@@ -98,7 +98,7 @@ impl Outbound {
     /// Whether this is the target of a transfer in a bridge.
     pub(super) fn is_referred(&self) -> bool {
         let attributes = &self.request.participant.attributes;
-        attributes.contains_key(REFERRER_ATTRIBUTE)
+        attributes.contains_key(attribute::REFERRER_CALL_ID)
     }
 
     /// The state of an answered call that another process has placed.
@@ -202,7 +202,7 @@ impl Outbound {
         // Calls in a bridge end together, so a callee that fails there would end its caller before the caller has
         // learnt the reason.
         if self.request.rings_in_room() {
-            entry.attributes.remove(BRIDGE_ATTRIBUTE);
+            entry.attributes.remove(attribute::BRIDGE_ID);
         }
         entry
     }

@@ -6,7 +6,7 @@
 
 use tandem_call::Input;
 use tandem_dispatch::AttemptOutcome;
-use tandem_model::{Attributes, RECORDING_ATTRIBUTE, ReasonCode};
+use tandem_model::{Attributes, ReasonCode, attribute};
 use tandem_outbound::OutboundRequest;
 use tandem_sip_proto::{Flow, ForkingUac, Uac};
 use tandem_telemetry::instruments::{self, TrunkSeries};
@@ -206,8 +206,8 @@ fn changed_attributes<'a>(before: &Attributes, after: &'a Attributes) -> Vec<(&'
         .iter()
         .filter(|(name, value)| before.get(*name) != Some(*value));
     let mut changes: Vec<_> = changed.map(|(name, value)| (&**name, &**value)).collect();
-    if before.contains_key(RECORDING_ATTRIBUTE) && !after.contains_key(RECORDING_ATTRIBUTE) {
-        changes.push((RECORDING_ATTRIBUTE, ""));
+    if before.contains_key(attribute::RECORDING) && !after.contains_key(attribute::RECORDING) {
+        changes.push((attribute::RECORDING, ""));
     }
     changes
 }

@@ -6,7 +6,7 @@
 use std::time::Instant;
 
 use tandem_call::Input;
-use tandem_model::{Attributes, MediaEncryption, ReasonCode, StatusEvent};
+use tandem_model::{Attributes, MediaEncryption, ReasonCode, StatusEvent, attribute};
 use tandem_outbound::CallFailed;
 use tandem_rtp_proto::sdp::NotAgreed;
 use tandem_sip_proto::{
@@ -202,7 +202,7 @@ fn apply_answer(
     let filter = call.profile().header_filter(services);
     let mut made = filter.attributes(&message, call.profile().header_rules());
     made.extend(filter.dialog_attributes(call.side.sip_call_id(), dialog.remote_tag()));
-    made.extend([headers::time_attribute("lk.sip.answerTime")]);
+    made.extend([headers::time_attribute(attribute::ANSWER_TIME)]);
     call.session = SessionRefresh::of_answer(&message, now);
     call.peer.set_flow(flow);
     call.media.trust_peer(flow, services);

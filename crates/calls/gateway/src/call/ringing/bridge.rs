@@ -1,12 +1,12 @@
 //! Lets two calls end together.
 //!
 //! A *bridge* is a set of calls in one room that end together: when all but one have left it, the room hangs up the
-//! last. A call is in the bridge that the attribute [`BRIDGE_ATTRIBUTE`] of its participant names. Its *other party* is
+//! last. A call is in the bridge that the attribute [`attribute::BRIDGE_ID`] of its participant names. Its *other party* is
 //! the other call there.
 
 use std::time::Duration;
 
-use tandem_model::{BRIDGE_ATTRIBUTE, BRIDGED_CALL_ATTRIBUTE, CallId};
+use tandem_model::{CallId, attribute};
 
 use crate::call::CallContext;
 use crate::call::room::RoomParticipant;
@@ -38,8 +38,8 @@ pub(crate) fn leave_from_outside(bridge: RoomBridge, cx: &CallContext<'_>) {
 /// before the two meet.
 pub(super) fn attributes_of_callee(bridge: &str, caller: &CallId) -> [(Box<str>, Box<str>); 2] {
     [
-        (BRIDGE_ATTRIBUTE.into(), bridge.into()),
-        (BRIDGED_CALL_ATTRIBUTE.into(), caller.as_str().into()),
+        (attribute::BRIDGE_ID.into(), bridge.into()),
+        (attribute::BRIDGED_CALL_ID.into(), caller.as_str().into()),
     ]
 }
 
@@ -50,7 +50,7 @@ pub(crate) fn join(
     info: &mut CallInfo,
     services: &Services,
 ) {
-    participant.set_attributes(&[(BRIDGE_ATTRIBUTE, bridge)], services);
+    participant.set_attributes(&[(attribute::BRIDGE_ID, bridge)], services);
     info.bridge = Some(bridge.into());
 }
 
@@ -65,7 +65,7 @@ pub(super) fn leave(
     if is_referring {
         participant.part(info, services);
     } else if info.bridge.is_some() {
-        participant.set_attributes(&[(BRIDGE_ATTRIBUTE, "")], services);
+        participant.set_attributes(&[(attribute::BRIDGE_ID, "")], services);
     }
     info.bridge = None;
 }

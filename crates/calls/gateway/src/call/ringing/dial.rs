@@ -5,7 +5,7 @@
 //! because its TwiML goes on.
 
 use tandem_call::Input;
-use tandem_model::{Dialtone, OUTLASTS_BRIDGE_ATTRIBUTE, ReasonCode};
+use tandem_model::{Dialtone, ReasonCode, attribute};
 use tandem_outbound::{Branch, PlaceError, RingStep};
 use tandem_rtp_io::Toward;
 use tandem_twiml::{Dial, Document, ScriptError, Verb};
@@ -34,7 +34,7 @@ pub(in crate::call) fn begin(
     // Each callee has a bridge of its own, so that the late end of a former one does not concern this one.
     let id = format!("{}_{:08x}", call.id, rand::random::<u32>());
     call.participant
-        .set_attributes(&[(OUTLASTS_BRIDGE_ATTRIBUTE, "true")], cx.services);
+        .set_attributes(&[(attribute::OUTLASTS_BRIDGE, "true")], cx.services);
     bridge::join(&id, &mut call.participant, &mut call.info, cx.services);
     let owner = call.script.owner(call.profile());
     let requests = Callees::of(call.profile(), cx.node())
@@ -115,7 +115,7 @@ pub(in crate::call) fn leave(call: &mut LiveCall, cx: &mut CallContext<'_>) -> I
     set_ringback(call, false, cx);
     bridge::leave(&mut call.participant, &mut call.info, false, cx.services);
     call.participant
-        .set_attributes(&[(OUTLASTS_BRIDGE_ATTRIBUTE, "")], cx.services);
+        .set_attributes(&[(attribute::OUTLASTS_BRIDGE, "")], cx.services);
     Input::SuspendWait(false)
 }
 

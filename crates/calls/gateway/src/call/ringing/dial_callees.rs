@@ -1,8 +1,8 @@
 //! Builds the outbound calls of a TwiML `<Dial>`.
 
 use tandem_model::{
-    ACCEPTED_ATTRIBUTE, Attributes, ForwardingReason, MachinePolicy, PhoneNumber, RoutingPolicy,
-    StatusEvent, TrunkId,
+    Attributes, ForwardingReason, MachinePolicy, PhoneNumber, RoutingPolicy, StatusEvent, TrunkId,
+    attribute,
 };
 use tandem_outbound::{Dial, OutboundRequest};
 use tandem_twiml::{self as twiml, Address, Callee};
@@ -29,7 +29,7 @@ impl Callees<'_> {
             let machine = callee.machine.iter().flat_map(MachinePolicy::to_attributes);
             attributes.extend(machine.map(|(name, value)| (name.into(), value.into())));
             if dial.is_screened() && callee.screening.is_none() {
-                attributes.insert(ACCEPTED_ATTRIBUTE.into(), "true".into());
+                attributes.insert(attribute::ACCEPTED.into(), "true".into());
             }
             Some(request)
         });
@@ -40,21 +40,24 @@ impl Callees<'_> {
     fn voice_attributes(&self, callee: &Callee) -> Attributes {
         let mut values = Vec::new();
         if let Some(target) = &callee.screening {
-            values.push(("url", target.url.to_string()));
-            values.push(("method", target.method.as_str().to_owned()));
+            values.push((attribute::VOICE_URL, target.url.to_string()));
+            values.push((attribute::VOICE_METHOD, target.method.as_str().to_owned()));
         }
         if let Some(status) = &callee.status {
             let events = Vec::from_iter(status.events.iter().copied().map(StatusEvent::as_str));
-            values.push(("status_url", status.target.url.to_string()));
-            values.push(("status_method", status.target.method.as_str().to_owned()));
-            values.push(("status_events", events.join(" ")));
+            values.push((attribute::VOICE_STATUS_URL, status.target.url.to_string()));
+            values.push((
+                attribute::VOICE_STATUS_METHOD,
+                status.target.method.as_str().to_owned(),
+            ));
+            values.push((attribute::VOICE_STATUS_EVENTS, events.join(" ")));
         }
         if !values.is_empty() {
-            values.push(("parent", self.call.id.to_string()));
+            values.push((attribute::VOICE_PARENT, self.call.id.to_string()));
         }
         values
             .into_iter()
-            .map(|(key, value)| (format!("tandem.voice.{key}").into(), value.into()))
+            .map(|(name, value)| (name.into(), value.into()))
             .collect()
     }
 

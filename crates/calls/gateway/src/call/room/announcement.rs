@@ -6,14 +6,14 @@
 use std::time::{Duration, Instant};
 
 use tandem_audio::Sound;
-use tandem_model::{ANNOUNCEMENT_ATTRIBUTE, Attributes};
+use tandem_model::{Attributes, attribute};
 
 /// How long after the answer a recorder may take to join. If none comes, the greeting must not wait for ever.
 const RECORDER_TIMEOUT: Duration = Duration::from_secs(2);
 /// The time after the announcement's last sample is due. A busy media thread plays it later.
 const PLAYOUT_MARGIN: Duration = Duration::from_millis(200);
 
-/// Decides how long a participant has [`ANNOUNCEMENT_ATTRIBUTE`].
+/// Decides how long a participant has [`attribute::ANNOUNCEMENT_PENDING`].
 #[derive(Clone, Copy, Default)]
 pub(crate) enum Announcement {
     #[default]
@@ -26,9 +26,9 @@ impl Announcement {
     /// Marks the attributes of a call that enters its room. A resumed call has its former ones.
     pub(super) fn new(attributes: &mut Attributes, is_expected: bool) -> Self {
         if is_expected {
-            attributes.insert(ANNOUNCEMENT_ATTRIBUTE.into(), "true".into());
+            attributes.insert(attribute::ANNOUNCEMENT_PENDING.into(), "true".into());
         }
-        if attributes.contains_key(ANNOUNCEMENT_ATTRIBUTE) {
+        if attributes.contains_key(attribute::ANNOUNCEMENT_PENDING) {
             Self::AwaitsAnswer
         } else {
             Self::Over

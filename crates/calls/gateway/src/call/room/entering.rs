@@ -5,9 +5,7 @@
 
 use tandem_call::{Call, Input};
 use tandem_dispatch::{Entry, has_unique_room};
-use tandem_model::{
-    ParticipantSid, ReasonCode, RoomSid, SAMPLE_RATE_ATTRIBUTE, TRACEPARENT_ATTRIBUTE,
-};
+use tandem_model::{ParticipantSid, ReasonCode, RoomSid, attribute};
 use tandem_rooms::{Cluster, Entering, Join, NotEntered, ParticipantKind, RelayedAudio, Replaces};
 use tandem_telemetry::spans;
 
@@ -103,12 +101,12 @@ impl LiveCall {
             let rate = stream.codec.sample_rate().to_string();
             entry
                 .attributes
-                .insert(SAMPLE_RATE_ATTRIBUTE.into(), rate.into());
+                .insert(attribute::SAMPLE_RATE.into(), rate.into());
         }
         if let Some(parent) = spans::traceparent_of(self.spans.call()) {
             entry
                 .attributes
-                .insert(TRACEPARENT_ATTRIBUTE.into(), parent.into());
+                .insert(attribute::TRACEPARENT.into(), parent.into());
         }
         // Rules and callbacks give bare names.
         entry.room = entry.room.in_project(self.id.project());

@@ -4,7 +4,7 @@
 
 use tandem_call::CallStatus;
 use tandem_dispatch::{Entry, PinInput, entry, has_unique_room};
-use tandem_model::{AGENT_DIALLED_ATTRIBUTE, Attributes, RoomConfig};
+use tandem_model::{Attributes, RoomConfig, attribute};
 use tandem_rooms::Replaces;
 
 use super::suffix::local_room_suffix;
@@ -26,7 +26,7 @@ pub(super) fn new_entry(call: CallProfile<'_>, node: LocalNode<'_>) -> Option<En
     };
     entry
         .attributes
-        .insert("sip.callStatus".into(), status.as_str().into());
+        .insert(attribute::CALL_STATUS.into(), status.as_str().into());
     Some(entry)
 }
 
@@ -65,7 +65,7 @@ pub(super) fn room_config(
     };
     let mut config = inbound.rule.spec.room.config.clone()?;
     // An agent has placed a call from this room before a restart. Requested again, it would place a second one.
-    if attributes.contains_key(AGENT_DIALLED_ATTRIBUTE) {
+    if attributes.contains_key(attribute::AGENT_DIALLED) {
         config.agents.clear();
     }
     Some(config)

@@ -9,7 +9,7 @@ pub(super) mod move_room;
 pub(super) mod rpc;
 mod suffix;
 
-use tandem_model::{Attributes, BRIDGED_CALL_ATTRIBUTE, CallId, ParticipantSid, ReasonCode};
+use tandem_model::{Attributes, CallId, ParticipantSid, ReasonCode, attribute};
 use tandem_rooms::{
     Data, Departure, Key, ParticipantHandle, RelayedAudio, RemoteParticipant, SavedParticipant,
 };
@@ -108,7 +108,7 @@ impl RoomParticipant {
     /// bridge otherwise end together.
     pub(super) fn part(&mut self, info: &CallInfo, services: &Services) {
         if info.bridge.is_some() {
-            self.set_attributes(&[(BRIDGED_CALL_ATTRIBUTE, "")], services);
+            self.set_attributes(&[(attribute::BRIDGED_CALL_ID, "")], services);
         }
     }
 
@@ -172,9 +172,9 @@ impl RoomParticipant {
         let status = Some(final_status).filter(|status| *status != 0);
         let code = status.map(|status| status.to_string()).unwrap_or_default();
         let outcome = [
-            ("sip.statusCode", &*code),
-            ("sip.status", status.map_or("", reason_phrase)),
-            ("sip.endReason", reason.code()),
+            (attribute::STATUS_CODE, &*code),
+            (attribute::STATUS_PHRASE, status.map_or("", reason_phrase)),
+            (attribute::END_REASON, reason.code()),
         ];
         // After a take-over, the participant belongs to the call at the other node.
         if reason != ReasonCode::TakenOver {

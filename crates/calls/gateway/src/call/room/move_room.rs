@@ -2,10 +2,7 @@
 
 use std::time::Instant;
 
-use tandem_model::{
-    BRIDGED_CALL_ATTRIBUTE, CONFERENCE_ATTRIBUTE, CONFERENCE_EVENTS_ATTRIBUTE,
-    CONFERENCE_STATUS_ATTRIBUTE, ConferenceRole, RoomName,
-};
+use tandem_model::{ConferenceRole, RoomName, attribute};
 use tandem_outbound::{MoveError, MoveRequest};
 use tandem_rooms::{Entering, Join, JoinError, ParticipantKind, Replaces, RoomEvent};
 
@@ -123,14 +120,14 @@ fn change_room(
         RoomParticipant::Removed(_) => return Err(MoveError::CallGone),
     };
     for name in [
-        BRIDGED_CALL_ATTRIBUTE,
-        CONFERENCE_ATTRIBUTE,
-        CONFERENCE_STATUS_ATTRIBUTE,
-        CONFERENCE_EVENTS_ATTRIBUTE,
+        attribute::BRIDGED_CALL_ID,
+        attribute::CONFERENCE,
+        attribute::CONFERENCE_STATUS,
+        attribute::CONFERENCE_EVENTS,
     ] {
         attributes.remove(name);
     }
-    attributes.extend(role.map(|role| (CONFERENCE_ATTRIBUTE.into(), role.to_attribute().into())));
+    attributes.extend(role.map(|role| (attribute::CONFERENCE.into(), role.to_attribute().into())));
     // The new room announces its own recording.
     let is_announced = cx.config.recording_announcement.is_some();
     let announcement = Announcement::new(&mut attributes, is_announced);

@@ -1,7 +1,7 @@
 //! Carries out the actions of a script.
 
 use tandem_call::Input;
-use tandem_model::{ACCEPTED_ATTRIBUTE, ReasonCode, StreamSpec};
+use tandem_model::{ReasonCode, StreamSpec, attribute};
 use tandem_telemetry::instruments;
 use tandem_twiml::{
     Action, Prompt, RecordingScope, RecordingSpec, Skipped, StreamEnd, StreamId, Target, Trigger,
@@ -197,7 +197,7 @@ fn screen(call: &mut LiveCall, is_screened: bool, cx: &CallContext<'_>) {
     call.hold.set_screened(is_screened);
     if !is_screened {
         call.participant
-            .set_attributes(&[(ACCEPTED_ATTRIBUTE, "true")], cx.services);
+            .set_attributes(&[(attribute::ACCEPTED, "true")], cx.services);
     }
 }
 

@@ -10,7 +10,7 @@
 use std::collections::HashMap;
 use std::time::Duration;
 
-use tandem_model::{CallId, REFERRER_ATTRIBUTE, ReasonCode};
+use tandem_model::{CallId, ReasonCode, attribute};
 use tandem_outbound::{OutboundRequest, RingStep};
 use tandem_sip_proto::ReferRequest;
 
@@ -67,7 +67,7 @@ impl PendingTransfers {
             request.limits.transfers = transfers(call) + 1;
             if call.info.bridge.is_some() {
                 let attributes = &mut request.participant.attributes;
-                attributes.insert(REFERRER_ATTRIBUTE.into(), call.id.as_str().into());
+                attributes.insert(attribute::REFERRER_CALL_ID.into(), call.id.as_str().into());
             }
         }
         let party = call.info.bridge.clone().map(|id| TransferredParty {

@@ -12,9 +12,7 @@ use tandem_call::{Input, Referral, ReferralStep};
 use tandem_call_log::TransferStep;
 use tandem_catalog::Catalog;
 use tandem_dispatch::route_sets::first_trunk;
-use tandem_model::{
-    BRIDGE_ATTRIBUTE, BranchRole, CallId, CallOrigin, PhoneNumber, ReasonCode, TrunkId,
-};
+use tandem_model::{BranchRole, CallId, CallOrigin, PhoneNumber, ReasonCode, TrunkId, attribute};
 use tandem_outbound::{Dial, NamedTrunk, OutboundRequest, OwnAddresses};
 use tandem_sip_io::{LookupError, Resolver};
 use tandem_sip_proto::locate::Destination;
@@ -248,7 +246,7 @@ pub(super) fn referred_request(
         .info
         .bridge
         .clone()
-        .map(|bridge| (BRIDGE_ATTRIBUTE.into(), bridge));
+        .map(|bridge| (attribute::BRIDGE_ID.into(), bridge));
     request.participant.attributes.extend(bridge);
     let request = OutboundRequest { owner, ..request };
     // Refused here and not when the call begins, so that the referrer learns the reason.

@@ -8,7 +8,7 @@
 use std::net::SocketAddr;
 
 use tandem_call::{Input, NotReplaced, ReplacesTarget};
-use tandem_model::ReasonCode;
+use tandem_model::{ReasonCode, attribute};
 use tandem_rtp_proto::sdp::{AudioStream, Session as Description};
 use tandem_sip_proto::{ALLOW, Dialog, DialogClient, Message, Replaces, Reply};
 
@@ -336,7 +336,7 @@ fn peer_changed(call: &mut LiveCall, stream: Option<AudioStream>, services: &Ser
     let filter = call.profile().header_filter(services);
     let shown = filter.dialog_attributes(call.side.sip_call_id(), &remote_tag.unwrap_or_default());
     // An empty value removes that of the former peer.
-    let known = ["sip.callIDFull", "sip.callTag"]
+    let known = [attribute::CALL_ID_FULL, attribute::CALL_TAG]
         .map(|name| (name, shown.get(name).map_or("", |value| &**value)));
     call.participant.set_attributes(&known, services);
     match stream {
