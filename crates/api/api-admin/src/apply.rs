@@ -5,6 +5,7 @@
 //! is submitted to the log. The response lists the changes field by field.
 
 use std::collections::HashSet;
+use std::iter::repeat;
 use std::sync::Arc;
 
 use tandem_api_base::auth::Grant;
@@ -12,7 +13,7 @@ use tandem_api_base::blocking::on_blocking_thread;
 use tandem_api_base::commands::Commands;
 use tandem_api_base::context::Context;
 use tandem_api_base::signer::SigningKeyGenerator;
-use tandem_api_base::warnings::RuleWarnings;
+use tandem_api_base::warnings::Warnings;
 use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
 use tandem_catalog::{Catalog, Command, Draft, Event, Object, Refusal, check_expected};
 use tandem_control_plane::{ControlPlane, Vault};
@@ -34,7 +35,7 @@ const MAX_WARNINGS: usize = 20;
 pub(crate) struct DraftService {
     plane: ControlPlane,
     commands: Commands,
-    warnings: RuleWarnings,
+    warnings: Warnings,
     signing_keys: SigningKeyGenerator,
     planner: DraftPlanner,
 }
@@ -65,10 +66,24 @@ impl DraftService {
         let base = Arc::clone(&catalog);
         let message = request.draft.unwrap_or_default();
         // Planned here to report all problems at once. The log decides the draft again, against its pending changes.
-        let planned = on_blocking_thread(self, move |this| this.planner.plan_draft(&base, message));
-        let (mut draft, plan) = planned.await??;
+        let planned = on_blocking_thread(self, move |this| {
+            this.planner
+                .plan_draft(&base, message)
+                .map(|(draft, plan)| {
+                    let warnings = this.draft_warnings(&draft, &plan.catalog);
+                    (draft, plan, warnings)
+                })
+        });
+        let (mut draft, plan, warnings) = planned.await??;
         let drafted = draft.put.len();
-        let warnings = self.draft_warnings(&draft, &plan.catalog);
+        // A rule that is not in the draft has no position there, so its warning is a header. Pruning leaves no such rule.
+        if draft.delete.is_empty() {
+            context.warnings.add(&self.warnings.about_dependents(
+                &plan.events,
+                &catalog,
+                &plan.catalog,
+            ));
+        }
         let tests = request
             .required_tests
             .map(|file| policy_tests(self.plane.vault(), file.tests))
@@ -95,7 +110,10 @@ impl DraftService {
                 // One envelope for both, so that the new objects must pass the new tests, and not the old ones.
                 command = Command::All(vec![command, Command::SetPolicyTests(tests)]);
             }
-            let receipt = self.commands.execute(&context, command).await?;
+            let receipt = self
+                .commands
+                .execute_without_warnings(&context, command)
+                .await?;
             (receipt.revision, receipt.envelope.events.clone())
         };
         let unchanged = drafted.saturating_sub(events.iter().filter_map(Event::object).count());
@@ -126,22 +144,18 @@ impl DraftService {
         check_expected(catalog, context.expected_revision.filter(|_| !is_repeat))
     }
 
-    /// Each warning once, for the first rule that has it.
+    /// Each warning once, for the first object that has it.
     fn draft_warnings(&self, draft: &Draft, after: &Catalog) -> Vec<wire::Problem> {
         let mut seen = HashSet::new();
-        let mut warnings = Vec::new();
-        for (index, object) in draft.put.iter().enumerate() {
-            if let Object::DispatchRule(rule) = object {
-                let texts = self
-                    .warnings
-                    .rule_warnings(rule, after.accounts())
-                    .into_iter();
-                let new =
-                    texts.filter(|text| seen.len() < MAX_WARNINGS && seen.insert(text.clone()));
-                warnings.extend(new.map(|text| problem(index, &ApiError::invalid(text))));
-            }
-        }
-        warnings
+        draft
+            .put
+            .iter()
+            .enumerate()
+            .flat_map(|(index, object)| repeat(index).zip(self.warnings.about(object, after)))
+            .filter(|(_, text)| seen.insert(text.clone()))
+            .take(MAX_WARNINGS)
+            .map(|(index, text)| problem(index, &ApiError::invalid(text)))
+            .collect()
     }
 }
 

@@ -14,6 +14,7 @@ use tandem_settings::read_room_name;
 use crate::ApiError;
 use crate::auth::Caller;
 use crate::missing_nodes::MissingNodes;
+use crate::warnings::PendingWarnings;
 
 /// The part of a client's timeout that is reserved for sending the response.
 const RESPONSE_RESERVE: Duration = Duration::from_millis(500);
@@ -62,6 +63,8 @@ pub struct Context {
     pub is_decided: Arc<AtomicBool>,
     /// The nodes whose part of the answer is missing.
     pub missing_nodes: MissingNodes,
+    /// The warnings about the request's writes, which the dispatcher adds to the response.
+    pub warnings: PendingWarnings,
     /// The most bytes of the items in a page; `None` if the client's protocol has no limit.
     pub max_page_len: Option<usize>,
 }
@@ -170,6 +173,7 @@ impl Context {
             is_trial: false,
             is_decided: Arc::default(),
             missing_nodes: MissingNodes::default(),
+            warnings: PendingWarnings::default(),
             max_page_len: None,
         })
     }

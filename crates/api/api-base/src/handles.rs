@@ -24,7 +24,7 @@ use crate::key_lookup::KeyLookup;
 use crate::keys::{KeyLeases, KeyRing, KeyUses, LimitsByKey};
 use crate::secrets::Secrets;
 use crate::signer::SigningKeyGenerator;
-use crate::warnings::{KnownWorkers, RuleWarnings};
+use crate::warnings::{KnownWorkers, Warnings};
 
 /// The handles that several services share. A service clones those that it needs when it is built, and keeps no others.
 #[derive(Clone)]
@@ -59,8 +59,8 @@ pub struct Handles {
     pub forwarder: Forwarder,
     /// Conversions of objects with secrets.
     pub secrets: Secrets,
-    /// Warnings about rules.
-    pub warnings: RuleWarnings,
+    /// Warnings about settings that cannot work yet.
+    pub warnings: Warnings,
     /// The agent workers of all nodes; `None` if an external server has the rooms.
     pub workers: Option<Arc<dyn KnownWorkers>>,
     /// Checks of the buckets that requests name.
@@ -92,7 +92,6 @@ impl Handles {
         Self {
             commands: self.commands.with_plane(plane.clone()),
             secrets: self.secrets.of_project(project),
-            warnings: self.warnings.with_plane(plane.clone()),
             signing_keys: SigningKeyGenerator::default(),
             plane,
             ..self.clone()

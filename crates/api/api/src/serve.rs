@@ -23,7 +23,7 @@ use tandem_api_base::listen::http::serve_http;
 use tandem_api_base::methods::dispatcher::{Dispatcher, Tables};
 use tandem_api_base::secrets::Secrets;
 use tandem_api_base::signer::SigningKeyGenerator;
-use tandem_api_base::warnings::{KnownWorkers, RuleWarnings};
+use tandem_api_base::warnings::{KnownWorkers, Warnings};
 use tandem_api_calls::records::Records;
 use tandem_api_calls::{CallFinder, CallRecordings, EgressService};
 use tandem_api_livekit::LiveKitMethods;
@@ -328,16 +328,23 @@ fn handles(
         .refused
         .clone()
         .with_own_ports(own_addresses.map(OwnPort::not_sip));
+    let warnings = Warnings::new(
+        Arc::clone(&backends.membership.nodes),
+        workers.clone(),
+        config.sounds.clone(),
+        config.recordings.recorder.networks.clone(),
+    );
     Handles {
         commands: Commands::new(
             plane.clone(),
             key_limits.clone(),
             refused.clone(),
             endpoints.clone(),
+            warnings.clone(),
             options.wait_timeout,
         ),
         secrets: Secrets::new(plane.vault().clone(), config.reveal_secrets),
-        warnings: RuleWarnings::new(plane.clone(), workers.clone(), config.sounds.clone()),
+        warnings,
         workers,
         streams: config.streams.clone(),
         signing_keys: SigningKeyGenerator::default(),

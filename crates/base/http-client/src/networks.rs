@@ -93,6 +93,16 @@ impl Networks {
         }
     }
 
+    /// The host of a URL that deserves a warning, found without the DNS: a [forbidden](Self::forbids_literal) one, or a
+    /// name that only inner networks have while none of them is allowed.
+    #[must_use]
+    pub fn forbidden_host(&self, url: &str) -> Option<String> {
+        let host = host(url)?;
+        let is_inner = matches!(&host, Host::Domain(name) if is_inner_name(name));
+        (self.forbids_literal(url) || (is_inner && self.allowed.is_empty()))
+            .then(|| host.to_string())
+    }
+
     /// Like [`Self::forbids_literal`], but also asks the DNS. A name without an answer passes, because it may have one later.
     pub async fn forbids(&self, url: &str) -> bool {
         if self.forbids_literal(url) {
@@ -111,6 +121,13 @@ impl Networks {
 /// The parser also knows the unusual spellings of IPv4 addresses, such as `0x7f.1`.
 fn host(url: &str) -> Option<Host> {
     Some(Url::parse(url).ok()?.host()?.to_owned())
+}
+
+/// The names of containers, of Kubernetes services, of multicast DNS (RFC 6762), and those that ICANN keeps for private use.
+fn is_inner_name(name: &str) -> bool {
+    name.trim_end_matches('.')
+        .rsplit_once('.')
+        .is_none_or(|(_, top)| ["svc", "local", "internal"].contains(&top))
 }
 
 /// RFC 6761 §6.3.

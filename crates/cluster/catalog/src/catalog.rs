@@ -154,6 +154,12 @@ impl Catalog {
         self.country_routes.get(&destination)
     }
 
+    /// Whether an own inbound trunk lists a number, or one with the same hash. It does not read the trunk's list.
+    #[must_use]
+    pub fn may_list_number(&self, trunk: &TrunkId, number: &PhoneNumber) -> bool {
+        self.inbound_numbers.is_candidate(trunk, number)
+    }
+
     /// The inbound trunks that name a number, by ascending id, and then such lent ones.
     pub fn inbound_trunks_of_number<'a>(
         &'a self,

@@ -26,6 +26,11 @@ impl<I: Ord + Clone> NumberIndex<I> {
         }
     }
 
+    /// Whether an object is among the [candidates](Self::candidates) of a number.
+    pub(crate) fn is_candidate(&self, id: &I, number: &PhoneNumber) -> bool {
+        self.entries.contains(&(hash(number), Some(id.clone())))
+    }
+
     /// The objects that may have this number, by ascending id.
     pub(crate) fn candidates(&self, number: &PhoneNumber) -> impl Iterator<Item = &I> {
         let hash = hash(number);

@@ -101,7 +101,8 @@ impl Object {
     }
 
     /// The ids of the outbound trunks and route sets over which the object's calls leave.
-    pub(crate) fn outbound_references(&self) -> Vec<&str> {
+    #[must_use]
+    pub fn outbound_references(&self) -> Vec<&str> {
         let id = match self {
             Self::RouteSet(set) => return set.spec.target_ids().map(TrunkId::as_str).collect(),
             Self::DispatchRule(rule) => {

@@ -13,7 +13,6 @@ use tandem_api_base::commands::{Commands, recorded_or_stored};
 use tandem_api_base::context::Context;
 use tandem_api_base::messages::from_wire::account::wrong;
 use tandem_api_base::secrets::Secrets;
-use tandem_api_base::warnings::about_former_account;
 use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
 use tandem_catalog::{Command, Event, texts};
 use tandem_control_plane::ControlPlane;
@@ -183,17 +182,11 @@ impl AccountService {
     ) -> Outcome<wire::SipAccountInfo> {
         let receipt = self.commands.execute(context, command).await?;
         let account =
-            recorded_or_stored(&receipt, Event::account, stored.clone()).ok_or_else(no_account)?;
-        let mut answer = Answer::at(
+            recorded_or_stored(&receipt, Event::account, stored).ok_or_else(no_account)?;
+        Ok(Answer::at(
             receipt.revision,
             self.secrets.writer_for(context).account(&account),
-        );
-        // Rules name accounts by id, user or number, so a change or a deletion can leave a rule without its account.
-        if let Some(former) = stored {
-            let search = move |this: &Self| about_former_account(&former, &this.plane.catalog());
-            answer.warnings = on_blocking_thread(self, search).await?;
-        }
-        Ok(answer)
+        ))
     }
 }
 

@@ -2,14 +2,15 @@
 
 mod destinations;
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
 use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
 use tandem_api_base::messages::to_wire::timestamp;
-use tandem_api_base::warnings::{KnownWorkers, RuleWarnings};
+use tandem_api_base::warnings::{KnownWorkers, Warnings, project_option};
 use tandem_api_base::{Answer, Handles, Outcome};
-use tandem_catalog::Catalog;
+use tandem_catalog::{Catalog, Object};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{ApiKeyId, InboundTrunkSpec, ProjectId, Role};
 use tandem_sip_proto::RefusedNetworks;
@@ -41,7 +42,7 @@ impl NodeDiagnosis {
 pub(crate) struct DiagnosisService {
     plane: ControlPlane,
     node: NodeDiagnosis,
-    rules: RuleWarnings,
+    warnings: Warnings,
     networks: RefusedNetworks,
     workers: Option<Arc<dyn KnownWorkers>>,
 }
@@ -51,7 +52,7 @@ impl DiagnosisService {
         Self {
             plane: handles.plane.clone(),
             node,
-            rules: handles.warnings.clone(),
+            warnings: handles.warnings.clone(),
             networks: handles.refused.clone(),
             workers: handles.workers.clone(),
         }
@@ -91,12 +92,15 @@ impl DiagnosisService {
         Ok(Answer::at(catalog.revision(), response))
     }
 
-    /// The findings about the trunks and rules of one project.
+    /// The findings about the settings of one project.
     fn findings_in(&self, catalog: &Catalog) -> Vec<Finding> {
+        let of_project = catalog
+            .project()
+            .and_then(|project| self.warnings.about_project(project));
         findings("trunks", open_trunks(catalog))
             .chain(findings("trunks", missing_caller_id(catalog).into_iter()))
-            .chain(findings("rules", self.broken_rules(catalog)))
-            .chain(findings("rules", rules_without_trunk(catalog)))
+            .chain(findings("settings", of_project.into_iter()))
+            .chain(self.broken_objects(catalog))
             .collect()
     }
 
@@ -129,16 +133,28 @@ impl DiagnosisService {
         all
     }
 
-    fn broken_rules(&self, catalog: &Catalog) -> impl Iterator<Item = String> {
-        let rules = self
-            .rules
-            .with_plane(self.plane.of_project(catalog.project_id()));
-        catalog.dispatch_rules().flat_map(move |rule| {
-            rules
-                .rule_warnings(rule, catalog.accounts())
-                .into_iter()
-                .map(move |warning| format!("rule {}: {warning}", rule.id))
-        })
+    fn broken_objects(&self, catalog: &Catalog) -> Vec<Finding> {
+        let mut by_subject = BTreeMap::<&str, Vec<String>>::new();
+        for object in catalog.objects() {
+            let (subject, noun) = match object {
+                Object::InboundTrunk(_) | Object::OutboundTrunk(_) => ("trunks", "trunk"),
+                Object::RouteSet(_) => ("trunks", "route set"),
+                Object::DispatchRule(_) => ("rules", "rule"),
+                Object::CountryRoute(_) => ("settings", "route"),
+                Object::Webhook(_) => ("settings", "webhook"),
+                Object::Account(_) => ("settings", "account"),
+            };
+            let texts = by_subject.entry(subject).or_default();
+            if texts.len() < MAX_FINDINGS {
+                for problem in self.warnings.problems(&object, catalog) {
+                    texts.push(format!("{noun} {}: {problem}", object.id().as_str()));
+                }
+            }
+        }
+        by_subject
+            .into_iter()
+            .flat_map(|(subject, texts)| findings(subject, texts.into_iter()))
+            .collect()
     }
 
     /// The keys that can change the routing, although their secret is at an application.
@@ -187,14 +203,6 @@ fn project_prefix(root: &Catalog, id: ProjectId) -> String {
     }
 }
 
-/// The option with which a command acts in a project, after a space; empty for the default one.
-fn project_option(id: ProjectId) -> String {
-    if id.is_default() {
-        return String::new();
-    }
-    format!(" --project {id}")
-}
-
 /// Calls over a lent trunk must show a reserved number.
 fn missing_caller_id(catalog: &Catalog) -> Option<String> {
     let project = catalog
@@ -216,28 +224,6 @@ fn open_trunks(catalog: &Catalog) -> impl Iterator<Item = String> {
             project_option(catalog.project_id())
         )
     })
-}
-
-/// The rules that name only trunks that do not exist. The API stores any id, as LiveKit's does.
-fn rules_without_trunk(catalog: &Catalog) -> impl Iterator<Item = String> {
-    catalog
-        .dispatch_rules()
-        .filter(move |rule| {
-            let trunks = &rule.spec.scope.trunk_ids;
-            // An outbound rule of VideoSDK's API names outbound trunks.
-            !trunks.is_empty()
-                && trunks.iter().all(|id| {
-                    catalog.inbound_trunk(id).is_none() && catalog.outbound_trunk(id).is_none()
-                })
-        })
-        .map(move |rule| {
-            format!(
-                "rule {0} matches no call, because none of its trunks exists: name one with \
-                 `tandem rule update {0} --trunks TRUNK{1}`",
-                rule.id,
-                project_option(catalog.project_id())
-            )
-        })
 }
 
 fn admits_everybody(trunk: &InboundTrunkSpec) -> bool {

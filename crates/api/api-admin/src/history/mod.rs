@@ -11,6 +11,7 @@ use tandem_api_base::auth::Grant;
 use tandem_api_base::commands::Commands;
 use tandem_api_base::context::Context;
 use tandem_api_base::projects::read_scope;
+use tandem_api_base::warnings::Warnings;
 use tandem_api_base::{Answer, ApiError, Handles, Outcome};
 use tandem_control_plane::history::{History, Order};
 use tandem_control_plane::{ControlPlane, JournalError, Vault};
@@ -31,6 +32,7 @@ const PAGE_BYTES: usize = 256 << 10;
 pub(crate) struct HistoryService {
     plane: ControlPlane,
     commands: Commands,
+    warnings: Warnings,
 }
 
 impl HistoryService {
@@ -38,6 +40,7 @@ impl HistoryService {
         Self {
             plane: handles.plane.clone(),
             commands: handles.commands.clone(),
+            warnings: handles.warnings.clone(),
         }
     }
 

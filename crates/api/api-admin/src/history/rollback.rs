@@ -30,7 +30,6 @@ impl HistoryService {
         }
         let mut context = context.with_comment(&request.comment)?;
         let is_dry_run = request.dry_run;
-        let expected = context.expected_revision;
         let resolved = self
             .plane
             .read_history(move |history| resolve(history, &request));
@@ -40,7 +39,7 @@ impl HistoryService {
             comment => format!("{comment} ({summary})").into(),
         };
         let outcome = if is_dry_run {
-            on_blocking_thread(self, move |this| this.plan_rollback(rollback, expected)).await?
+            on_blocking_thread(self, move |this| this.plan_rollback(&context, rollback)).await?
         } else {
             self.record_rollback(&context, rollback).await
         };
@@ -52,16 +51,21 @@ impl HistoryService {
 
     fn plan_rollback(
         &self,
+        context: &Context,
         mut rollback: Rollback,
-        expected: Option<Revision>,
     ) -> Result<wire::RollbackResponse, ApiError> {
         let catalog = self.plane.catalog();
-        check_expected(&catalog, expected)?;
+        check_expected(&catalog, context.expected_revision)?;
         self.plane
             .vault()
             .resealing(&catalog, |resealing| resealing.rollback(&mut rollback));
         let plan = rollback.plan(&catalog, tandem_telemetry::now())?;
         check_change(&self.plane.routing(), &catalog, &plan.events)?;
+        context.warnings.add(
+            &self
+                .warnings
+                .about_write(&plan.events, &catalog, &plan.catalog),
+        );
         let changes = plan.events.iter().filter_map(|event| {
             let before = catalog.object(&event.object_id()?);
             change(self.plane.vault(), before.as_ref(), event.object().as_ref())

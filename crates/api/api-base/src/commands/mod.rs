@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-use tandem_catalog::{Command, Event};
+use tandem_catalog::{Command, Event, ObjectId};
 use tandem_control_plane::{ControlPlane, ExecuteError, Leader, Receipt, Request};
 use tandem_sip_proto::RefusedNetworks;
 use tandem_telemetry::instruments;
@@ -20,6 +20,7 @@ use crate::context::Context;
 use crate::endpoints::Endpoints;
 use crate::keys::LimitsByKey;
 use crate::request::Reply;
+use crate::warnings::Warnings;
 use crate::{ApiError, Code};
 
 /// The default of how long a request waits for the revision in `Tandem-Wait-Revision`.
@@ -33,6 +34,7 @@ pub struct Commands {
     /// Addresses that outbound trunks must not have.
     refused: RefusedNetworks,
     endpoints: Endpoints,
+    warnings: Warnings,
     wait_timeout: Duration,
 }
 
@@ -51,6 +53,7 @@ impl Commands {
         key_limits: LimitsByKey,
         refused: RefusedNetworks,
         endpoints: Endpoints,
+        warnings: Warnings,
         wait_timeout: Duration,
     ) -> Self {
         Self {
@@ -58,6 +61,7 @@ impl Commands {
             key_limits,
             refused,
             endpoints,
+            warnings,
             wait_timeout,
         }
     }
@@ -87,8 +91,34 @@ impl Commands {
         Err(ApiError::new(Code::PermissionDenied, text))
     }
 
-    /// Checks a command, and has it decided and recorded.
+    /// Checks a command, and has it decided and recorded. The response gets the warnings about its result.
     pub async fn execute(&self, context: &Context, command: Command) -> Result<Receipt, ApiError> {
+        let before = self.plane.catalog();
+        let updated = updated_rule(&command);
+        let receipt = self.execute_without_warnings(context, command).await?;
+        let after = self.plane.catalog();
+        let events = &receipt.envelope.events;
+        context
+            .warnings
+            .add(&self.warnings.about_write(events, &before, &after));
+        // An update that changes nothing has no event, but its rule works no better than before.
+        if events.is_empty()
+            && let Some(rule) = updated.and_then(|id| after.object(&id))
+        {
+            context.warnings.add(&self.warnings.about(&rule, &after));
+        }
+        if let Some(rule) = events.first().and_then(Event::dispatch_rule) {
+            self.warnings.log(rule, self.plane.project());
+        }
+        Ok(receipt)
+    }
+
+    /// Like [`Self::execute`], for a method with a dry run, which takes the warnings from its plan.
+    pub async fn execute_without_warnings(
+        &self,
+        context: &Context,
+        command: Command,
+    ) -> Result<Receipt, ApiError> {
         self.check_key_may_change(&context.caller)?;
         targets::check(&command, &self.plane.catalog(), &self.refused)?;
         destinations::check(&command, &self.plane, &self.refused)?;
@@ -194,6 +224,13 @@ impl Commands {
                     .with("revision", behind.at.to_string())
             })
     }
+}
+
+fn updated_rule(command: &Command) -> Option<ObjectId> {
+    let (Command::ReplaceDispatchRule(id, _) | Command::UpdateDispatchRule(id, _)) = command else {
+        return None;
+    };
+    Some(ObjectId::DispatchRule(id.clone()))
 }
 
 /// The object that a command has recorded, or the stored one if the command changed nothing.

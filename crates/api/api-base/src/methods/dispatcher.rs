@@ -282,7 +282,7 @@ impl Dispatcher {
         let serving = self
             .shares
             .confine(&context.caller, table.serve(entry.row, invocation));
-        match entry.method.served_by {
+        let mut reply = match entry.method.served_by {
             ServedBy::AnyNode | ServedBy::Internal => serving.await,
             ServedBy::Leader => self.commands.decide_here(context, serving).await,
             ServedBy::Host => match serving.await {
@@ -291,7 +291,9 @@ impl Dispatcher {
                 }
                 served => served,
             },
-        }
+        }?;
+        reply.warnings.extend(context.warnings.take());
+        Ok(reply)
     }
 
     /// Asks the other nodes. If none has the call or room, the handler runs here once more: a call may have moved here

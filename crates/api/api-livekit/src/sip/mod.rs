@@ -13,7 +13,6 @@ use tandem_api_base::messages::egress_secrets::with_stored_secrets;
 use tandem_api_base::messages::to_wire::{ShownSecrets, Writer, legacy_inbound, legacy_outbound};
 use tandem_api_base::messages::url_tokens;
 use tandem_api_base::secrets::Secrets;
-use tandem_api_base::warnings::RuleWarnings;
 use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
 use tandem_catalog::{
     Command, DispatchRuleUpdate, Event, InboundTrunkUpdate, ListChange, OutboundTrunkUpdate, texts,
@@ -31,7 +30,6 @@ pub(crate) struct SipService {
     plane: ControlPlane,
     commands: Commands,
     secrets: Secrets,
-    warnings: RuleWarnings,
 }
 
 impl SipService {
@@ -42,7 +40,6 @@ impl SipService {
             plane: handles.plane.clone(),
             commands: handles.commands.clone(),
             secrets: handles.secrets.clone(),
-            warnings: handles.warnings.clone(),
         }
     }
 
@@ -81,11 +78,10 @@ impl SipService {
     ) -> Outcome<wire::SipDispatchRuleInfo> {
         let stored = id.and_then(|id| self.plane.catalog().dispatch_rule(id).cloned());
         let rule = recorded_or_stored(receipt, Event::dispatch_rule, stored).ok_or_else(no_rule)?;
-        Ok(Answer {
-            message: self.secrets.writer().rule_with_priority(&rule),
-            warnings: self.warnings.warn_about(&rule),
-            revision: Some(receipt.revision),
-        })
+        Ok(Answer::at(
+            receipt.revision,
+            self.secrets.writer().rule_with_priority(&rule),
+        ))
     }
 
     pub(crate) async fn create_sip_inbound_trunk(

@@ -11,11 +11,10 @@ use self::to_wire::{RoutingRule, RuleFields};
 use serde::{Deserialize, Serialize};
 use tandem_api_base::auth::Grant;
 use tandem_api_base::commands::{Commands, recorded_or_stored};
-use tandem_api_base::warnings::RuleWarnings;
 use tandem_api_base::{Answer, ApiError, Code, Handles};
 use tandem_catalog::{Catalog, Command, Event, texts};
 use tandem_control_plane::ControlPlane;
-use tandem_model::{ApiKeyId, DispatchRule, DispatchRuleId, PhoneNumber, Revision, RuleKind};
+use tandem_model::{ApiKeyId, DispatchRule, DispatchRuleId, PhoneNumber, RuleKind};
 use utoipa::{IntoParams, ToSchema};
 
 use crate::answer::Message;
@@ -33,7 +32,6 @@ type Form<T> = fn(&DispatchRule, RuleFields) -> T;
 pub(crate) struct Rules {
     plane: ControlPlane,
     commands: Commands,
-    warnings: RuleWarnings,
     keys: VideoSdkKeys,
 }
 
@@ -42,7 +40,6 @@ impl Rules {
         Self {
             plane: handles.plane.clone(),
             commands: handles.commands.clone(),
-            warnings: handles.warnings.clone(),
             keys,
         }
     }
@@ -105,7 +102,10 @@ impl Rules {
         let command = Command::CreateRoutingRule(direction, Box::new(rule));
         let receipt = self.commands.execute(request.context, command).await?;
         let rule = recorded_or_stored(&receipt, Event::dispatch_rule, None).ok_or_else(no_rule)?;
-        Ok(self.written(request, &rule, receipt.revision, form))
+        Ok(Answer::at(
+            receipt.revision,
+            self.show(request, &rule, form),
+        ))
     }
 
     fn list_as<T>(&self, request: &RestRequest<'_>, form: Form<T>) -> Outcome<Page<T>> {
@@ -148,22 +148,10 @@ impl Rules {
         let current = self.catalog().dispatch_rule(&id).cloned();
         let rule =
             recorded_or_stored(&receipt, Event::dispatch_rule, current).ok_or_else(no_rule)?;
-        Ok(self.written(request, &rule, receipt.revision, form))
-    }
-
-    /// The answer to a write. Its warnings concern the current rule, so a rule that has been deleted since has none.
-    fn written<T>(
-        &self,
-        request: &RestRequest<'_>,
-        rule: &DispatchRule,
-        revision: Revision,
-        form: Form<T>,
-    ) -> Answer<T> {
-        let mut answer = Answer::at(revision, self.show(request, rule, form));
-        if let Some(current) = self.catalog().dispatch_rule(&rule.id) {
-            answer.warnings = self.warnings.warn_about(current);
-        }
-        answer
+        Ok(Answer::at(
+            receipt.revision,
+            self.show(request, &rule, form),
+        ))
     }
 
     fn show<T>(&self, request: &RestRequest<'_>, rule: &DispatchRule, form: Form<T>) -> T {
