@@ -11,6 +11,8 @@ mod config;
 mod dev;
 mod help;
 mod invocation;
+#[cfg(test)]
+mod mentions;
 mod public_ip;
 mod recording;
 mod serve;
