@@ -9,6 +9,7 @@
 //! A new check is one line in [`Warnings::problems`], or in [`Warnings::about`] if calls work in spite of it. It reads only
 //! the catalog of the object's project, and its time must not grow with that catalog.
 
+mod destination;
 mod pending;
 mod references;
 mod scope;
@@ -82,6 +83,7 @@ impl Warnings {
         let mut found = references::unknown_targets(object, catalog);
         match object {
             Object::DispatchRule(rule) => {
+                found.extend(destination::shared_room(rule));
                 found.extend(references::no_trunk(rule, catalog));
                 found.extend(scope::foreign_number(rule, catalog));
                 found.extend(scope::disjoint_regions(rule, catalog));
@@ -113,6 +115,8 @@ impl Warnings {
         if let Object::DispatchRule(rule) = object {
             found.extend(references::unknown_trunk(rule, catalog));
             found.extend(scope::unlisted_number(rule, catalog));
+            found.extend(destination::empty_blocklist(rule));
+            found.extend(destination::outranked_blocklist(rule, catalog));
         }
         if let Object::OutboundTrunk(trunk) = object {
             found.extend(references::missing_route(trunk, catalog));

@@ -1,0 +1,122 @@
+//! Warnings about rules whose calls connect, but hardly as their writer has meant it.
+//!
+//! A *blocklist* is a rule that rejects the callers that it lists.
+
+use std::collections::HashSet;
+use std::hash::Hash;
+
+use tandem_catalog::Catalog;
+use tandem_dispatch::{precedence, takes_calls};
+use tandem_model::{
+    DestinationKind, DispatchRule, PhoneNumber, RoutingPolicy, RuleDestination, RuleScope, TrunkId,
+};
+
+use super::references::quoted;
+
+/// The most rules that one rule is ranked against, so that a write takes no longer in a large catalog.
+const MAX_RANKED_RULES: usize = 1_000;
+/// The most of those whose lists of trunks and numbers are compared.
+const MAX_COMPARED_RULES: usize = 64;
+
+/// Warns that the callers of a menu or a bot hear each other.
+pub(super) fn shared_room(rule: &DispatchRule) -> Option<String> {
+    let application = match RuleDestination::from_rule(&rule.spec).kind() {
+        DestinationKind::Twiml => "TwiML application",
+        DestinationKind::Bot => "bot",
+        DestinationKind::Agent
+        | DestinationKind::Phone
+        | DestinationKind::Number
+        | DestinationKind::Room
+        | DestinationKind::Rejection => return None,
+    };
+    rule.spec.kind.is_shared().then(|| {
+        format!("the callers of this {application} share one room, so they hear each other: give each caller a room (--individual call, or dispatch_rule_individual)")
+    })
+}
+
+/// Warns of a blocklist that has lost its last caller. A rule that only closes some numbers needs no priority.
+pub(super) fn empty_blocklist(rule: &DispatchRule) -> Option<String> {
+    let spec = &rule.spec;
+    let closes_numbers = !spec.scope.numbers.is_empty() && spec.priority() == 0;
+    (rejects(rule) && !spec.selects_callers() && !closes_numbers).then(|| {
+        "this rule lists no callers, so it rejects everybody whom no other rule takes first: if it is a blocklist, list the callers (--callers, or inbound_numbers), or delete it".to_owned()
+    })
+}
+
+/// Warns that blocked callers get through. `rule` may be the blocklist, or the rule that admits them.
+pub(super) fn outranked_blocklist(rule: &DispatchRule, catalog: &Catalog) -> Option<String> {
+    let (blocklist, winner) = catalog
+        .dispatch_rules()
+        .take(MAX_RANKED_RULES)
+        .map(|other| {
+            if rejects(rule) {
+                (rule, &**other)
+            } else {
+                (&**other, rule)
+            }
+        })
+        .filter(|(blocklist, other)| {
+            is_blocklist(blocklist)
+                && admits_everybody(other)
+                && precedence(other, blocklist).is_lt()
+        })
+        .take(MAX_COMPARED_RULES)
+        .find(|(blocklist, other)| share_calls(&blocklist.spec.scope, &other.spec.scope))?;
+    Some(format!(
+        "rule {} comes before the blocklist {}, so blocked callers get through: {}",
+        label(winner),
+        label(blocklist),
+        remedy(blocklist, winner)
+    ))
+}
+
+fn remedy(blocklist: &DispatchRule, winner: &DispatchRule) -> &'static str {
+    let scope = &blocklist.spec.scope;
+    if scope.trunk_ids.is_empty() && !winner.spec.scope.trunk_ids.is_empty() {
+        "name the trunks in the blocklist too (--trunks), and give it a higher priority (--priority)"
+    } else if scope.inbound_numbers.is_empty() {
+        "list the callers in the blocklist's inbound_numbers (--callers)"
+    } else if winner.spec.pin.is_some() {
+        "list the called numbers in the blocklist too (--numbers)"
+    } else {
+        "give the blocklist a higher priority (--priority)"
+    }
+}
+
+fn rejects(rule: &DispatchRule) -> bool {
+    rule.spec
+        .attributes
+        .routing_policy()
+        .and_then(RoutingPolicy::refuses_all)
+        .is_some()
+}
+
+fn is_blocklist(rule: &DispatchRule) -> bool {
+    rejects(rule) && rule.spec.selects_callers() && takes_calls(rule)
+}
+
+/// A rule that names its callers is a deliberate exception from a blocklist.
+fn admits_everybody(rule: &DispatchRule) -> bool {
+    !rejects(rule) && !rule.spec.selects_callers() && takes_calls(rule)
+}
+
+fn share_calls(one: &RuleScope, other: &RuleScope) -> bool {
+    overlap(&one.trunk_ids, &other.trunk_ids, TrunkId::as_str)
+        && overlap(&one.numbers, &other.numbers, PhoneNumber::normalized)
+}
+
+/// An empty list matches everything.
+fn overlap<'a, T, K: Eq + Hash>(one: &'a [T], other: &'a [T], key: impl Fn(&'a T) -> K) -> bool {
+    if one.is_empty() || other.is_empty() {
+        return true;
+    }
+    let keys: HashSet<K> = one.iter().map(&key).collect();
+    other.iter().any(|value| keys.contains(&key(value)))
+}
+
+fn label(rule: &DispatchRule) -> String {
+    match &*rule.spec.name {
+        "" => quoted(rule.id.as_str()),
+        name => quoted(name),
+    }
+}
