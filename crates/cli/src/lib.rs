@@ -17,6 +17,7 @@ mod gaps;
 mod input;
 mod names;
 mod output;
+mod pages;
 mod private_file;
 mod private_files;
 mod progress;

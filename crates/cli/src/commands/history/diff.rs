@@ -6,11 +6,12 @@ use clap::Args;
 use serde_json::Value;
 use tandem_wire::admin::DiffRequest;
 
+use super::parse_point;
 use super::selector::{Selection, Selector};
-use super::{pages, parse_point};
 use crate::CliError;
 use crate::args::Common;
 use crate::output::{plan, show};
+use crate::pages;
 
 /// Options of `tandem diff`.
 #[derive(Debug, Args)]

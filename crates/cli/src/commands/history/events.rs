@@ -8,13 +8,14 @@ use clap::Args;
 use serde_json::Value;
 use tandem_wire::admin::{HistoryEntry, ListHistoryRequest, ObjectChange};
 
+use super::parse_point;
 use super::selector::{Selection, Selector};
-use super::{pages, parse_point};
 use crate::CliError;
 use crate::args::Common;
 use crate::client::{Client, ClientError, methods};
 use crate::output::show_item;
 use crate::output::table::{Cell, Column, Table};
+use crate::pages;
 use crate::style::Style;
 
 /// The number of past revisions to show by default.

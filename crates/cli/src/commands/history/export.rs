@@ -8,11 +8,11 @@ use clap::Subcommand;
 use tandem_wire::admin::ListHistoryRequest;
 
 use super::chain::{Chain, ChainError};
-use super::pages;
 use crate::CliError;
 use crate::args::Common;
 use crate::client::Connection;
 use crate::output::{Output, show};
+use crate::pages;
 use crate::private_file;
 use crate::progress::Progress;
 use crate::style::Style;

@@ -7,12 +7,13 @@ use serde_json::Value;
 use tandem_wire::admin::{GetObjectsRequest, GetObjectsResponse, Object};
 use tandem_wire::document;
 
+use super::parse_point;
 use super::selector::{Selection, Selector};
-use super::{pages, parse_point};
 use crate::args::Common;
 use crate::client::{Connection, Received, field};
 use crate::output::show;
 use crate::output::table::{Cell, Column, Table, record};
+use crate::pages;
 use crate::progress::Progress;
 use crate::{CliError, files};
 

@@ -8,12 +8,13 @@ use tandem_wire::admin::{HistoryEntry, ListHistoryRequest};
 
 use super::export::{self, ExportCommand};
 use super::selector::{Selection, Selector};
-use super::{events, get, pages, parse_point};
+use super::{events, get, parse_point};
 use crate::CliError;
 use crate::age::age;
 use crate::args::Common;
 use crate::output::table::plain;
 use crate::output::{plan, show};
+use crate::pages;
 use crate::style::Style;
 
 /// Options of `tandem history`.

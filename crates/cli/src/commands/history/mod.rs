@@ -6,7 +6,6 @@ mod events;
 mod export;
 pub(crate) mod get;
 pub(crate) mod list;
-mod pages;
 pub(crate) mod rollback;
 mod selector;
 

@@ -15,7 +15,7 @@ const FIRST_PAGE: usize = 100;
 const LATER_PAGES: usize = 1_000;
 
 /// A request whose response comes in pages.
-pub(super) trait Paged: Serialize + Sized {
+pub(crate) trait Paged: Serialize + Sized {
     type Page: DeserializeOwned + Default;
     type Item;
     const METHOD: Method<Self, Self::Page>;
@@ -33,7 +33,7 @@ pub(super) trait Paged: Serialize + Sized {
 }
 
 /// Passes the items of each page to `visit` until it has had `limit`, or all for 0. Returns the last page.
-pub(super) fn each<R: Paged>(
+pub(crate) fn each<R: Paged>(
     connection: &Connection,
     mut request: R,
     limit: usize,
@@ -56,7 +56,7 @@ pub(super) fn each<R: Paged>(
 }
 
 /// Joins the pages to one response.
-pub(super) fn all<R: Paged>(
+pub(crate) fn all<R: Paged>(
     connection: &Connection,
     request: R,
     limit: usize,
