@@ -20,6 +20,7 @@ pub struct Common {
 
 /// Options of the commands that change the catalog.
 #[derive(Clone, Debug, Args)]
+#[command(next_help_heading = None::<&str>)]
 pub struct WriteArgs {
     /// Reason for the change, for `tandem history`
     #[arg(long, value_name = "TEXT")]

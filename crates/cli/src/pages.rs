@@ -4,7 +4,8 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tandem_wire::admin::{
     DiffRequest, DiffResponse, GetObjectsRequest, GetObjectsResponse, HistoryEntry,
-    ListHistoryRequest, ListHistoryResponse, Object, ObjectChange,
+    ListHistoryRequest, ListHistoryResponse, ListNumbersRequest, ListNumbersResponse,
+    NumberRouting, Object, ObjectChange,
 };
 
 use crate::CliError;
@@ -24,7 +25,7 @@ pub(crate) trait Paged: Serialize + Sized {
 
     /// Asks for the page after this one; false if there is none.
     ///
-    /// The request then names the revisions of the first page, so that writes between two pages have no effect.
+    /// A request for the history then names the revisions of the first page, so that writes between two pages have no effect.
     fn continue_after(&mut self, page: &Self::Page) -> bool;
 
     fn items(page: &Received<Self::Page>) -> Received<Vec<Self::Item>>;
@@ -140,5 +141,28 @@ impl Paged for DiffRequest {
 
     fn set_items(page: &mut Received<Self::Page>, items: Received<Vec<Self::Item>>) {
         set_field!(page.changes, items);
+    }
+}
+
+impl Paged for ListNumbersRequest {
+    type Page = ListNumbersResponse;
+    type Item = NumberRouting;
+    const METHOD: Method<Self, Self::Page> = methods::LIST_NUMBERS;
+
+    fn set_limit(&mut self, limit: u32) {
+        self.limit = limit;
+    }
+
+    fn continue_after(&mut self, page: &Self::Page) -> bool {
+        self.page_token.clone_from(&page.next_page_token);
+        !self.page_token.is_empty()
+    }
+
+    fn items(page: &Received<Self::Page>) -> Received<Vec<Self::Item>> {
+        field!(page.items)
+    }
+
+    fn set_items(page: &mut Received<Self::Page>, items: Received<Vec<Self::Item>>) {
+        set_field!(page.items, items);
     }
 }

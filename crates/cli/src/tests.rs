@@ -202,6 +202,31 @@ fn update_file_forms() {
 }
 
 #[test]
+fn every_option_of_update_has_a_field_in_the_request() {
+    let root = Cli::command();
+    for path in ["rule update", "trunk in update", "trunk out update"] {
+        let words: Vec<_> = path.split(' ').collect();
+        let command = words
+            .iter()
+            .try_fold(&root, |command, word| command.find_subcommand(word))
+            .expect(path);
+        let mut tried = 0;
+        for name in command.get_arguments().filter_map(clap::Arg::get_long) {
+            let line = format!(
+                "tandem {path} one --{name}=1 --url=http://127.0.0.1:1 --api-key=devkey --api-secret=secret"
+            );
+            let Ok(parsed) = Cli::try_parse_from(line.split(' ')) else {
+                continue;
+            };
+            let error = carry_out(parsed, &mut Vec::new()).expect_err("no node listens");
+            assert!(!error.to_string().contains("separately"), "{line}: {error}");
+            tried += 1;
+        }
+        assert!(tried > 15, "{path}: {tried}");
+    }
+}
+
+#[test]
 fn update_with_id_first() {
     let name = json!({"name": "n"});
     let expected = json!({"sip_trunk_id": "ST_1", "update": {"name": "n"}});
@@ -305,8 +330,8 @@ fn rule_table_hides_pin() {
         .lines()
         .map(|line| line.split_whitespace().collect())
         .collect();
-    assert_eq!(lines[1], ["SDR_1", "a", "direct", "r", "yes"]);
-    assert_eq!(lines[2], ["SDR_2", "b", "callee", "p"]);
+    assert_eq!(lines[1], ["SDR_1", "a", "direct", "r", "yes", "room", "r"]);
+    assert_eq!(lines[2], ["SDR_2", "b", "callee", "p", "room", "p*"]);
     assert!(!shown.contains("1234"));
 }
 

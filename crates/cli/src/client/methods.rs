@@ -31,6 +31,9 @@ use tandem_wire::admin::{
     UpdateSipAccountRequest, WhatIfRequest, WhatIfResponse,
 };
 use tandem_wire::admin::{
+    CarrierSettings, GetCarrierSettingsRequest, ListNumbersRequest, ListNumbersResponse,
+};
+use tandem_wire::admin::{
     CreateJoinTokenRequest, CreateJoinTokenResponse, CreateKeyRequest, CreateKeyResponse,
     JoinTokenInfo, Key, ListJoinTokensRequest, ListJoinTokensResponse, ListKeysRequest,
     ListKeysResponse, RevokeJoinTokenRequest, RevokeKeyRequest, UpdateKeyRequest,
@@ -130,6 +133,10 @@ pub(crate) const REMOVE_STREAM: Method<RemoveStreamRequest, MediaStream> =
     Method::new(ADMIN, "RemoveStream");
 pub(crate) const APPLY: Method<ApplyRequest, ApplyResponse> = Method::new(ADMIN, "Apply");
 pub(crate) const EXPORT: Method<ExportRequest, ExportResponse> = Method::new(ADMIN, "Export");
+pub(crate) const LIST_NUMBERS: Method<ListNumbersRequest, ListNumbersResponse> =
+    Method::new(ADMIN, "ListNumbers");
+pub(crate) const GET_CARRIER_SETTINGS: Method<GetCarrierSettingsRequest, CarrierSettings> =
+    Method::new(ADMIN, "GetCarrierSettings");
 pub(crate) const CREATE_SIP_ACCOUNT: Method<CreateSipAccountRequest, SipAccountInfo> =
     Method::new(ADMIN, "CreateSIPAccount");
 pub(crate) const UPDATE_SIP_ACCOUNT: Method<UpdateSipAccountRequest, SipAccountInfo> =

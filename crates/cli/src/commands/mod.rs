@@ -12,6 +12,7 @@ mod export;
 mod history;
 mod import;
 mod key;
+mod number;
 mod participant;
 mod policy_test;
 mod project;
@@ -50,15 +51,18 @@ pub enum TelephonyCommand {
     /// Show the workers of AI agents and their jobs
     #[command(subcommand)]
     Agent(agent::AgentCommand),
-    /// Create, list, show, change and delete trunks
+    /// Connect carriers and PBXs by SIP trunks
     #[command(subcommand)]
     Trunk(trunk::TrunkCommand),
     /// Spread outbound calls over several trunks, and try the next when one fails
     #[command(subcommand)]
     RouteSet(route_set::RouteSetCommand),
-    /// Create, list, show, change and delete dispatch rules
+    /// Send calls to an agent, a bot, a menu, a phone or a room, by dispatch rules
     #[command(subcommand)]
     Rule(rule::RuleCommand),
+    /// Show where the calls to each of your phone numbers go
+    #[command(subcommand, alias = "numbers")]
+    Number(number::NumberCommand),
     /// Manage the SIP accounts of phones, and show which are registered
     #[command(subcommand)]
     Account(account::AccountCommand),
@@ -147,6 +151,7 @@ impl TelephonyCommand {
             Self::Trunk(command) => trunk::run(command, out),
             Self::RouteSet(command) => route_set::run(&command, out),
             Self::Rule(command) => rule::run(command, out),
+            Self::Number(command) => number::run(command, out),
             Self::Account(command) => account::run(&command, out),
             Self::Explain(args) => explain::run(&args, out),
             Self::WhatIf(args) => what_if::run(&args, out),

@@ -15,7 +15,7 @@ const NOUNS: [&str; 10] = [
 const GROUPS: [&str; 6] = ["trunk", "route-set", "rule", "account", "key", "project"];
 
 /// The plain texts that need no [`NameOrId`]: the beginning of the command, and the argument.
-const EXCEPTIONS: [(&str, &str); 16] = [
+const EXCEPTIONS: [(&str, &str); 17] = [
     // The node resolves these, because the API takes their names too.
     ("", "account"),
     ("account", "accounts"),
@@ -31,6 +31,8 @@ const EXCEPTIONS: [(&str, &str); 16] = [
     ("history", "id"),
     ("diff", "id"),
     ("rollback", "id"),
+    // This becomes an attribute, which is resolved with the other fields.
+    ("rule", "forward_trunk"),
     // These are credentials, a new URL and a choice.
     ("", "api_key"),
     ("webhook create", "receiver"),

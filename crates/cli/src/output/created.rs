@@ -5,7 +5,7 @@ use serde_json::Value;
 use super::table::plain;
 
 /// The options that tell objects apart, each with its field as a JSON pointer. Secrets are left out.
-const OPTIONS: [(&str, &str); 15] = [
+const OPTIONS: [(&str, &str); 16] = [
     ("name", "/name"),
     ("address", "/address"),
     ("numbers", "/numbers"),
@@ -18,6 +18,7 @@ const OPTIONS: [(&str, &str); 15] = [
     ("individual", "/rule/dispatch_rule_individual/room_prefix"),
     ("callee", "/rule/dispatch_rule_callee/room_prefix"),
     ("agent", "/room_config/agents/0/agent_name"),
+    ("callers", "/inbound_numbers"),
     ("regions", "/regions"),
     ("room", "/room_name"),
     ("identity", "/participant_identity"),

@@ -1,6 +1,7 @@
 //! Every client command, as a user types it.
 
 mod accounts;
+mod destinations;
 mod everyday;
 mod import;
 mod names;

@@ -2,14 +2,15 @@
 //!
 //! They handle an object as a document: its fields come from files and options, and go to the terminal as they are.
 
+mod options;
 mod request;
 
 use std::io::Write;
 
 use clap::{Args, Subcommand};
-use serde::Serialize;
 use serde_json::{Value, json};
 
+pub(crate) use self::options::FieldOptions;
 use self::request::GROUPS;
 use super::history::get::object_at;
 use crate::CliError;
@@ -115,9 +116,9 @@ pub struct UpdateTarget {
 
 impl Resource {
     /// Runs a command. `list` gets the ids and the filter, because each kind has its own messages and table.
-    pub(crate) fn run<Filter: Args>(
+    pub(crate) fn run<Options: FieldOptions, Filter: Args>(
         &self,
-        command: ResourceCommand<impl Args + Serialize, Filter>,
+        command: ResourceCommand<Options, Filter>,
         list: impl FnOnce(Vec<String>, Filter, &View, &mut dyn Write) -> Result<(), CliError>,
         out: &mut dyn Write,
     ) -> Result<(), CliError> {
@@ -128,7 +129,7 @@ impl Resource {
                 write,
             } => (
                 "Create",
-                self.create_request(file.as_deref(), &options)?,
+                self.create_request(file.as_deref(), &*options)?,
                 write,
             ),
             ResourceCommand::Update {
@@ -136,7 +137,13 @@ impl Resource {
                 options,
                 write,
             } => {
-                let mut request = self.update_request(&target, &options)?;
+                let stored = |name: &str| {
+                    let id = self
+                        .named
+                        .id(&write.common.connection, &name.to_owned().into())?;
+                    self.get(&write.client()?, &id)
+                };
+                let mut request = self.update_request(&target, &*options, stored)?;
                 if let Some(Value::String(id)) = request.get_mut(self.id_key) {
                     *id = self
                         .named
@@ -154,15 +161,24 @@ impl Resource {
                     Some(at) => object_at(&view.common.connection, self.kind, &id, at),
                     None => self.get(&view.client()?, &id),
                 };
-                return view.show_with(fetch, out, |_, object| record(object));
+                return view.show_with(fetch, out, |_, object| {
+                    // The appendix describes the present.
+                    let appendix = at
+                        .is_none()
+                        .then(|| Options::appendix(&view.common.connection, object));
+                    record(object) + &appendix.flatten().unwrap_or_default()
+                });
             }
             ResourceCommand::Delete { ids, write } => return self.delete(&ids, &write, out),
         };
         self.identify_trunks(&mut request, &write)?;
         let object = write.client()?.call_untyped(&self.method(verb), &request)?;
-        show(&write.common.output, &object, out, |object| match verb {
-            "Create" => created(object, self.id_key),
-            _ => record(object),
+        show(&write.common.output, &object, out, |object| {
+            let fields = match verb {
+                "Create" => created(object, self.id_key),
+                _ => record(object),
+            };
+            fields + &Options::appendix(&write.common.connection, object).unwrap_or_default()
         })
     }
 

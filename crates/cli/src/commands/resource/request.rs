@@ -1,8 +1,8 @@
 //! Create and update requests, from each form of file that `lk` accepts. Options override the file.
 
-use serde::Serialize;
 use serde_json::{Value, json};
 
+use super::options::FieldOptions;
 use super::{Resource, UpdateTarget};
 use crate::CliError;
 use crate::input::document::Document;
@@ -13,14 +13,16 @@ impl Resource {
     pub(super) fn create_request(
         &self,
         file: Option<&str>,
-        options: &impl Serialize,
+        options: &impl FieldOptions,
     ) -> Result<Value, CliError> {
         let mut object = file
             .map(|file| self.object(read(file)?))
             .transpose()?
             .unwrap_or_default();
         overlay(&mut object, from_options(options, &self.info_message())?);
-        if object.is_empty() {
+        let mut object = Value::from(object);
+        options.edit_new(&mut object)?;
+        if object == json!({}) {
             return Err(CliError::Input(format!(
                 "the {} has no fields: name a file, or use options",
                 self.noun
@@ -32,7 +34,8 @@ impl Resource {
     pub(super) fn update_request(
         &self,
         target: &UpdateTarget,
-        options: &impl Serialize,
+        options: &impl FieldOptions,
+        stored: impl FnOnce(&str) -> Result<Value, CliError>,
     ) -> Result<Value, CliError> {
         let (id, file) = self.id_and_file(target)?;
         let mut request = match file {
@@ -51,19 +54,26 @@ impl Resource {
                 self.noun
             )));
         }
-        let options = from_options(options, &self.info_message())?;
-        let (action, options) = match request.get("replace") {
-            Some(_) => ("replace", options),
-            None => ("update", self.changes(options)?),
+        let plain = from_options(options, &self.info_message())?;
+        let (action, plain) = match request.get("replace") {
+            Some(_) => ("replace", plain),
+            None => ("update", self.changes(plain)?),
         };
         let mut fields = into_fields(request[action].take());
-        overlay(&mut fields, options);
-        if fields.is_empty() {
+        overlay(&mut fields, plain);
+        let mut fields = Value::from(fields);
+        if action == "replace" {
+            options.edit_whole(&mut fields)?;
+        } else {
+            let id = request[self.id_key].as_str().unwrap_or_default();
+            options.edit_update(&mut fields, || stored(id))?;
+        }
+        if fields == json!({}) {
             return Err(CliError::Input(
                 "nothing to change: name a file, or use options".to_owned(),
             ));
         }
-        request[action] = fields.into();
+        request[action] = fields;
         Ok(request)
     }
 

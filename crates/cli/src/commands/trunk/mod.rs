@@ -1,5 +1,6 @@
 //! Inbound and outbound trunks.
 
+mod carrier;
 mod explain;
 mod health;
 mod profile;
@@ -8,6 +9,7 @@ use std::io::Write;
 
 use clap::{Args, Subcommand};
 use serde::Serialize;
+use serde_json::Value;
 use tandem_model::TrunkId;
 use tandem_wire::livekit::{
     ListSipInboundTrunkRequest, ListSipOutboundTrunkRequest, SipInboundTrunkInfo,
@@ -16,8 +18,8 @@ use tandem_wire::livekit::{
 
 use self::profile::ProfileOptions;
 use crate::CliError;
-use crate::client::{Received, field, methods};
-use crate::commands::resource::{Resource, ResourceCommand};
+use crate::client::{Connection, Received, field, methods};
+use crate::commands::resource::{FieldOptions, Resource, ResourceCommand};
 use crate::input::{Fields, json_object, list};
 use crate::names::{NameOrId, Named};
 use crate::output::table::{Cell, Column};
@@ -98,10 +100,10 @@ const OUTBOUND_WIDE: &[Column<Received<SipOutboundTrunkInfo>>] = &[
 /// Commands for trunks.
 #[derive(Debug, Subcommand)]
 pub enum TrunkCommand {
-    /// Manage inbound trunks
+    /// Receive calls from a carrier: your numbers, and the SIP address to give it
     #[command(subcommand, visible_alias = "inbound")]
     In(ResourceCommand<InboundOptions, TrunkFilter>),
-    /// Manage outbound trunks
+    /// Place calls over a carrier
     #[command(subcommand, visible_alias = "outbound")]
     Out(ResourceCommand<OutboundOptions, TrunkFilter>),
     /// Show the parties of the INVITE that an outbound trunk would send
@@ -187,7 +189,7 @@ pub struct InboundOptions {
     #[command(flatten)]
     #[serde(flatten)]
     trunk: TrunkOptions,
-    /// Admit only calls from these addresses or networks
+    /// Admit only calls from these IP addresses or networks of your carrier
     #[arg(long, value_name = "NETWORKS")]
     #[serde(serialize_with = "list")]
     allowed_addresses: Vec<String>,
@@ -211,6 +213,12 @@ pub struct InboundOptions {
     /// Name in the carrier's TLS certificate, for connections that Tandem opens; "" removes it
     #[arg(long, value_name = "HOST")]
     tls_name: Option<String>,
+}
+
+impl FieldOptions for InboundOptions {
+    fn appendix(connection: &Connection, trunk: &Value) -> Option<String> {
+        carrier::instructions(connection, trunk)
+    }
 }
 
 /// Fields of an outbound trunk.
@@ -244,6 +252,8 @@ pub struct OutboundOptions {
     #[serde(skip_serializing_if = "ProfileOptions::is_unset")]
     profile: ProfileOptions,
 }
+
+impl FieldOptions for OutboundOptions {}
 
 pub(crate) fn run(command: TrunkCommand, out: &mut dyn Write) -> Result<(), CliError> {
     match command {

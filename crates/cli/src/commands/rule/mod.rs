@@ -1,18 +1,21 @@
 //! Dispatch rules.
 
+mod destination;
+mod options;
+
 use std::io::Write;
 
 use clap::Args;
-use serde::{Serialize, Serializer};
-use serde_json::{Value, json};
 use tandem_model::DispatchRuleId;
+use tandem_settings::read_rule;
 use tandem_wire::livekit::sip_dispatch_rule::Rule;
 use tandem_wire::livekit::{ListSipDispatchRuleRequest, SipDispatchRuleInfo};
 
+pub(super) use self::options::with_callback;
+use self::options::{RuleOptions, describe_rule};
 use super::resource::{Resource, ResourceCommand};
 use crate::CliError;
 use crate::client::methods;
-use crate::input::{agents, list, map, pair};
 use crate::names::{NameOrId, Named};
 use crate::output::table::{Cell, Column};
 use crate::view::View;
@@ -40,11 +43,15 @@ const COLUMNS: &[Column<SipDispatchRuleInfo>] = &[
     ("FROM", |rule| Cell::text(&rule.inbound_numbers)),
     ("TO", |rule| Cell::text(&rule.numbers)),
     ("UPDATED", |rule| Cell::time(&rule.updated_at)),
+    ("DESTINATION", |rule| {
+        Cell::text(&read_rule(rule.clone()).ok().as_ref().map(describe_rule))
+    }),
 ];
 
 const WIDE: &[Column<SipDispatchRuleInfo>] = &[
     ("CREATED", |rule| Cell::time(&rule.created_at)),
     ("AGENTS", |rule| Cell::text(&agent_names(rule))),
+    ("PRIORITY", |rule| Cell::text(&rule.priority)),
     ("REGIONS", |rule| Cell::text(&rule.regions)),
     ("ATTRIBUTES", |rule| Cell::text(&rule.attributes)),
     ("METADATA", |rule| Cell::text(&rule.metadata)),
@@ -59,82 +66,6 @@ pub struct RuleFilter {
     /// Only rules for one of these trunks
     #[arg(long = "trunk", value_name = "NAME|ID", value_delimiter = ',')]
     trunk_ids: Vec<NameOrId>,
-}
-
-/// Fields of a rule.
-#[derive(Debug, Args, Serialize)]
-pub struct RuleOptions {
-    /// Name of the rule
-    #[arg(long)]
-    name: Option<String>,
-    /// Trunks of the rule, separated by commas; "" stands for all trunks
-    #[arg(long = "trunks", alias = "trunk", value_name = "NAMES|IDS")]
-    #[serde(serialize_with = "list")]
-    trunk_ids: Vec<String>,
-    #[command(flatten)]
-    rule: Destination,
-    /// Match only calls to these numbers
-    #[arg(long, alias = "number")]
-    #[serde(serialize_with = "list")]
-    numbers: Vec<String>,
-    /// Dispatch this agent to the room; repeat for several
-    #[arg(long, value_name = "NAME")]
-    #[serde(rename = "room_config", serialize_with = "room_config")]
-    agent: Vec<String>,
-    /// Attribute of the caller; repeat for several
-    #[arg(long = "attribute", value_name = "NAME=VALUE", value_parser = pair)]
-    #[serde(serialize_with = "map")]
-    attributes: Vec<(String, String)>,
-    /// Keep every part of a call in these regions, separated by commas; "" allows all
-    #[arg(long, value_name = "REGIONS")]
-    #[serde(serialize_with = "list")]
-    regions: Vec<String>,
-    /// Metadata of the caller, for your application
-    #[arg(long, value_name = "TEXT")]
-    metadata: Option<String>,
-}
-
-/// The room that a rule chooses.
-#[derive(Debug, Args)]
-struct Destination {
-    /// Put all callers in this room
-    #[arg(long, visible_alias = "room", value_name = "ROOM", group = "kind")]
-    direct: Option<String>,
-    /// Give each caller a room with this prefix
-    #[arg(long, visible_alias = "caller", value_name = "PREFIX", group = "kind")]
-    individual: Option<String>,
-    /// Give each called number a room with this prefix
-    #[arg(long, value_name = "PREFIX", group = "kind")]
-    callee: Option<String>,
-    /// With --callee: add a random suffix, so that each call has its own room
-    #[arg(long, requires = "callee", conflicts_with_all = ["direct", "individual"])]
-    randomize: bool,
-    /// Ask callers for this PIN
-    #[arg(long, requires = "kind")]
-    pin: Option<String>,
-}
-
-impl Serialize for Destination {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let Self { pin, randomize, .. } = self;
-        let rule = match (&self.direct, &self.individual, &self.callee) {
-            (Some(room), ..) => json!({"dispatch_rule_direct": {"room_name": room, "pin": pin}}),
-            (_, Some(prefix), _) => {
-                json!({"dispatch_rule_individual": {"room_prefix": prefix, "pin": pin}})
-            }
-            (.., Some(prefix)) => {
-                json!({"dispatch_rule_callee": {"room_prefix": prefix, "pin": pin, "randomize": randomize}})
-            }
-            (None, None, None) => Value::Null,
-        };
-        rule.serialize(serializer)
-    }
-}
-
-fn room_config<S: Serializer>(names: &[String], serializer: S) -> Result<S::Ok, S::Error> {
-    (!names.is_empty())
-        .then(|| json!({ "agents": agents(names) }))
-        .serialize(serializer)
 }
 
 pub(crate) fn run(command: RuleCommand, out: &mut dyn Write) -> Result<(), CliError> {

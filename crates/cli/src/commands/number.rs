@@ -1,0 +1,124 @@
+//! Phone numbers, each with its trunk, its rules and their destinations.
+
+use std::io::Write;
+
+use clap::Subcommand;
+use tandem_wire::admin::{ListNumbersRequest, NumberRouting, NumberRule};
+
+use super::rule::with_callback;
+use crate::names::{NameOrId, Named};
+use crate::output::table::{Cell, Column};
+use crate::view::View;
+use crate::{CliError, pages};
+
+const COLUMNS: &[Column<Row>] = &[
+    ("NUMBER", |row| Cell::text(&row.number)),
+    ("TRUNK", |row| Cell::text(&row.trunk)),
+    ("CALLS", |row| Cell::text(&row.calls)),
+    ("RULE", |row| Cell::text(&row.rule)),
+    ("DESTINATION", |row| Cell::text(&row.destination)),
+];
+
+/// Commands for phone numbers.
+#[derive(Debug, Subcommand)]
+pub enum NumberCommand {
+    /// List each number with its trunk, its rule and its destination; * stands for all other numbers
+    #[command(alias = "ls")]
+    List {
+        /// Only numbers that contain these digits
+        #[arg(value_name = "DIGITS")]
+        search: Option<String>,
+        /// Only the numbers of this inbound trunk
+        #[arg(long, value_name = "NAME|ID")]
+        trunk: Option<NameOrId>,
+        #[command(flatten)]
+        view: View,
+    },
+}
+
+/// One way that the calls to a number can take.
+struct Row {
+    number: String,
+    trunk: String,
+    calls: String,
+    rule: String,
+    destination: String,
+}
+
+pub(crate) fn run(command: NumberCommand, out: &mut dyn Write) -> Result<(), CliError> {
+    let NumberCommand::List {
+        search,
+        trunk,
+        view,
+    } = command;
+    let connection = &view.common.connection;
+    let request = ListNumbersRequest {
+        search: search.unwrap_or_default(),
+        trunk_id: trunk
+            .map(|trunk| Named::INBOUND_TRUNK.id(connection, &trunk))
+            .transpose()?
+            .unwrap_or_default(),
+        ..ListNumbersRequest::default()
+    };
+    view.show_with(
+        || pages::all(connection, request.clone(), 0),
+        out,
+        |output, list| {
+            let rows: Vec<_> = list.items.iter().flat_map(rows).collect();
+            output.table(COLUMNS, &[], &rows)
+        },
+    )
+}
+
+fn rows(item: &NumberRouting) -> Vec<Row> {
+    let has_conditions = item.rules.iter().any(|rule| !rule.condition.is_empty());
+    let remaining = if has_conditions { "all others" } else { "all" };
+    let row = |calls: &str, rule: &str, destination: String| Row {
+        number: item.number.clone(),
+        trunk: first_set(&[&item.trunk_name, &item.trunk_id]),
+        calls: first_set(&[calls, remaining]),
+        rule: first_set(&[rule]),
+        destination,
+    };
+    let mut rows: Vec<_> = item
+        .rules
+        .iter()
+        .map(|rule| {
+            row(
+                &rule.condition,
+                &first_set(&[&rule.rule_name, &rule.rule_id]),
+                destination(rule),
+            )
+        })
+        .collect();
+    if item.omitted_rules > 0 {
+        let omitted = format!("{} more", item.omitted_rules);
+        rows.insert(
+            rows.len().saturating_sub(1),
+            row("…", &omitted, String::new()),
+        );
+    }
+    if item.is_in_other_project {
+        rows.push(row("", "", "another project".to_owned()));
+    } else if !item.reason.is_empty() {
+        rows.push(row("", "", format!("none: rejected as {}", item.reason)));
+    }
+    rows
+}
+
+fn destination(rule: &NumberRule) -> String {
+    rule.destination
+        .as_ref()
+        .map(|to| with_callback(format!("{} {}", to.kind, to.target), &to.callback_url))
+        .unwrap_or_default()
+}
+
+/// The first text that is not empty, or a dash.
+fn first_set(texts: &[&str]) -> String {
+    texts
+        .iter()
+        .copied()
+        .find(|text| !text.is_empty())
+        .unwrap_or("-")
+        .to_owned()
+}

@@ -1,0 +1,188 @@
+//! The options of `rule create` and `rule update`.
+
+use clap::Args;
+use serde::{Deserialize as _, Serialize};
+use serde_json::{Value, json};
+use tandem_model::{Attributes, DestinationKind, DispatchRuleSpec, RuleDestination};
+use tandem_settings::read_rule;
+use tandem_wire::livekit::SipDispatchRuleInfo;
+
+use super::destination::{DestinationOptions, default_rooms};
+use crate::CliError;
+use crate::client::Connection;
+use crate::commands::resource::FieldOptions;
+use crate::input::{agents, list, pair, to_list_update};
+use crate::output::table::plain;
+use crate::style::Style;
+
+/// Fields of a rule.
+#[derive(Debug, Args, Serialize)]
+pub struct RuleOptions {
+    /// Name of the rule
+    #[arg(long)]
+    name: Option<String>,
+    /// Match only calls to these of your numbers, separated by commas; "" matches all
+    #[arg(long, alias = "number")]
+    #[serde(serialize_with = "list")]
+    numbers: Vec<String>,
+    /// Match only calls through these inbound trunks, separated by commas; "" matches all
+    #[arg(long = "trunks", alias = "trunk", value_name = "NAMES|IDS")]
+    #[serde(serialize_with = "list")]
+    trunk_ids: Vec<String>,
+    /// Match only calls from these numbers, separated by commas; "" matches all
+    #[arg(
+        long = "callers",
+        visible_alias = "inbound-numbers",
+        value_name = "NUMBERS"
+    )]
+    #[serde(serialize_with = "list")]
+    inbound_numbers: Vec<String>,
+    /// Among equally specific rules, the highest priority wins; 0 by default
+    #[arg(long, value_name = "N")]
+    priority: Option<u16>,
+    /// Attribute of the caller; repeat for several. An empty value removes it
+    #[arg(long = "attribute", value_name = "NAME=VALUE", value_parser = pair)]
+    #[serde(skip)]
+    attributes: Vec<(String, String)>,
+    /// Keep every part of a call in these regions, separated by commas; "" allows all
+    #[arg(long, value_name = "REGIONS")]
+    #[serde(serialize_with = "list")]
+    regions: Vec<String>,
+    /// Metadata of the caller, for your application
+    #[arg(long, value_name = "TEXT")]
+    metadata: Option<String>,
+    #[command(flatten)]
+    #[serde(skip)]
+    destination: DestinationOptions,
+}
+
+impl RuleOptions {
+    /// An empty value removes its attribute. `--attribute` wins, so that a rule can still combine two destinations.
+    fn attribute_changes(&self, former: &Value) -> Result<Attributes, CliError> {
+        let former = Attributes::deserialize(&former["attributes"]).unwrap_or_default();
+        let mut changes = self.destination.attribute_changes(&former)?;
+        for (name, value) in &self.attributes {
+            changes.insert(name.as_str().into(), value.as_str().into());
+        }
+        Ok(changes)
+    }
+
+    /// Whether a rule with a shared room gets another kind of destination, whose callers expect to be alone.
+    fn leaves_shared_room(&self, former: &DispatchRuleSpec) -> bool {
+        let former_kind = RuleDestination::from_rule(former).kind();
+        former.kind.is_shared()
+            && self
+                .destination
+                .destination()
+                .is_some_and(|new| new.kind().is_private() && new.kind() != former_kind)
+    }
+}
+
+impl FieldOptions for RuleOptions {
+    fn edit_new(&self, rule: &mut Value) -> Result<(), CliError> {
+        let has_rooms = rule.get("rule").is_some() || self.destination.chosen_rooms().is_some();
+        if !has_rooms {
+            rule["rule"] = default_rooms();
+        }
+        self.edit_whole(rule)?;
+        if !has_rooms && spec(rule).is_some_and(|spec| reaches_nobody(&spec)) {
+            return Err(CliError::new(
+                "the dispatch rule has no destination",
+                "add --agent, --bot, --twiml, --phone, --forward, --room or --reject",
+            ));
+        }
+        Ok(())
+    }
+
+    fn edit_whole(&self, rule: &mut Value) -> Result<(), CliError> {
+        for (name, value) in self.attribute_changes(rule)? {
+            if value.is_empty() {
+                remove(rule.get_mut("attributes"), &name);
+            } else {
+                rule["attributes"][&*name] = json!(value);
+            }
+        }
+        if let Some(names) = self.destination.agents() {
+            remove(Some(&mut *rule), "agent_split");
+            remove(rule.get_mut("room_config"), "agents");
+            if !names.is_empty() {
+                rule["room_config"]["agents"] = agents(names);
+            }
+        }
+        if let Some(field) = self.destination.rule_field(&rule["rule"], None) {
+            rule["rule"] = field;
+        }
+        Ok(())
+    }
+
+    fn edit_update(
+        &self,
+        update: &mut Value,
+        stored: impl FnOnce() -> Result<Value, CliError>,
+    ) -> Result<(), CliError> {
+        let mut former = if self.destination.needs_former_rule() {
+            stored()?
+        } else {
+            Value::Null
+        };
+        for (name, value) in self.attribute_changes(&former)? {
+            update["attributes"][&*name] = json!(value);
+        }
+        if let Some(names) = self.destination.agents() {
+            // `--agent ""` removes the agents, as an empty text does for other lists.
+            update["agents"] = names
+                .iter()
+                .filter(|name| !name.is_empty())
+                .cloned()
+                .collect();
+            to_list_update(&mut update["agents"]);
+        }
+        let mut default = spec(&former)
+            .filter(|former| self.leaves_shared_room(former))
+            .map(|_| default_rooms());
+        if let Some(of_file) = update.get("rule") {
+            former["rule"] = of_file.clone();
+            default = None;
+        }
+        if let Some(field) = self.destination.rule_field(&former["rule"], default) {
+            update["rule"] = field;
+        }
+        Ok(())
+    }
+
+    fn appendix(_: &Connection, rule: &Value) -> Option<String> {
+        let text = plain(&describe_rule(&spec(rule)?));
+        Some(format!("{} {text}\n", Style::Bold.paint("destination:")))
+    }
+}
+
+/// The destination of a rule, after its routing callback.
+pub(super) fn describe_rule(rule: &DispatchRuleSpec) -> String {
+    with_callback(
+        RuleDestination::from_rule(rule).to_string(),
+        rule.callback_url().unwrap_or_default(),
+    )
+}
+
+/// Puts a routing callback before the text of a destination. `url` is empty without one.
+pub(crate) fn with_callback(destination: String, url: &str) -> String {
+    match url {
+        "" => destination,
+        url => format!("callback {url}, or else {destination}"),
+    }
+}
+
+/// `None` for a malformed rule, which the node explains when it gets the request.
+fn spec(rule: &Value) -> Option<DispatchRuleSpec> {
+    read_rule(SipDispatchRuleInfo::deserialize(rule).ok()?).ok()
+}
+
+fn reaches_nobody(rule: &DispatchRuleSpec) -> bool {
+    RuleDestination::from_rule(rule).kind() == DestinationKind::Room && rule.attributes.is_empty()
+}
+
+fn remove(object: Option<&mut Value>, key: &str) {
+    if let Some(fields) = object.and_then(Value::as_object_mut) {
+        fields.remove(key);
+    }
+}
