@@ -49,6 +49,7 @@ mod secret;
 mod signing_key;
 mod socket_url;
 mod text;
+mod timeline;
 mod trunk;
 mod url_attribute;
 mod usage_limits;
@@ -125,6 +126,7 @@ pub use secret::{Pin, PinInput, PinTag, Sealed, SealedPin};
 pub use signing_key::SigningKey;
 pub use socket_url::{InvalidSocketUrl, SocketUrl};
 pub use text::{Attributes, Headers};
+pub use timeline::{ApplicationStep, Digits, StepError, StepKind};
 pub use trunk::{
     Auth, CallLimits, InboundTrunk, InboundTrunkSpec, OutboundTrunk, OutboundTrunkSpec,
     SipTransport,

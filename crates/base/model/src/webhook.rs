@@ -195,32 +195,17 @@ impl WebhookUrl {
     /// URLs of chat services.
     #[must_use]
     pub fn without_tokens(&self) -> Self {
-        let (start, query) = match self.0.split_once('?') {
-            Some((start, query)) => (start, Some(query)),
-            None => (&*self.0, None),
-        };
-        // The first three parts are the scheme, an empty string and the host.
-        let segments = start.split('/').enumerate().map(|(at, segment)| {
-            if at > 2 && is_token(segment) {
-                Self::HIDDEN
-            } else {
-                segment
+        let target = self
+            .split()
+            .map_or("", |(_, rest)| &rest[authority(rest).len()..]);
+        let server = &self.0[..self.0.len() - target.len()];
+        let shown = server.to_owned() + &hide_tokens(target);
+        match shown.split_once('?') {
+            // Hiding many short values can make the URL too long.
+            Some((start, _)) if shown.len() > Self::MAX_BYTES => {
+                Self(format!("{start}?{}", Self::HIDDEN).into())
             }
-        });
-        let start = segments.collect::<Vec<_>>().join("/");
-        let Some(query) = query else {
-            return Self(start.into());
-        };
-        let fields = query.split('&').map(|field| match field.split_once('=') {
-            Some((name, _)) => format!("{name}={}", Self::HIDDEN),
-            None => Self::HIDDEN.to_owned(),
-        });
-        let shown = format!("{start}?{}", fields.collect::<Vec<_>>().join("&"));
-        // Hiding many short values can make the URL too long.
-        if shown.len() > Self::MAX_BYTES {
-            Self(format!("{start}?{}", Self::HIDDEN).into())
-        } else {
-            Self(shown.into())
+            Some(_) | None => Self(shown.into()),
         }
     }
 
@@ -282,6 +267,29 @@ impl fmt::Debug for WebhookUrl {
         let secure = if self.is_secure() { "s" } else { "" };
         write!(formatter, "http{secure}://{}/…", self.authority())
     }
+}
+
+/// A path and its query, with [`WebhookUrl::HIDDEN`] in place of tokens.
+pub(crate) fn hide_tokens(target: &str) -> String {
+    let (path, query) = target.split_once('?').unzip();
+    let path = path
+        .unwrap_or(target)
+        .split('/')
+        .map(|segment| {
+            if is_token(segment) {
+                WebhookUrl::HIDDEN
+            } else {
+                segment
+            }
+        })
+        .collect::<Vec<_>>()
+        .join("/");
+    let Some(query) = query else { return path };
+    let fields = query.split('&').map(|field| match field.split_once('=') {
+        Some((name, _)) => format!("{name}={}", WebhookUrl::HIDDEN),
+        None => WebhookUrl::HIDDEN.to_owned(),
+    });
+    format!("{path}?{}", fields.collect::<Vec<_>>().join("&"))
 }
 
 /// Whether a path segment looks like a random token: at least 16 bytes, with a digit.

@@ -2,13 +2,19 @@
 
 use std::time::Instant;
 
-use tandem_model::CallbackUrl;
+use tandem_model::{ApplicationStep, CallbackUrl, Digits, StepKind};
 use tandem_twiml::{Cookies, RetryPolicy, Script, ScriptChange, parse, parse_saved, write};
 
 pub(super) fn run(octets: &[u8]) {
     let Ok(text) = str::from_utf8(octets) else {
         return;
     };
+    let step = ApplicationStep {
+        url: text.into(),
+        document: text.into(),
+        ..ApplicationStep::new(StepKind::VoiceUrl)
+    };
+    assert!(!step.redacted(Digits::Masked).url.contains(char::is_control));
     let base = CallbackUrl::try_new("https://bot.test/voice").expect("a URL");
     Cookies::default().set(base.endpoint(), text);
     if let Ok(url) = CallbackUrl::try_new(text) {

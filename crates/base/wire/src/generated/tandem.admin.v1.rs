@@ -2353,8 +2353,7 @@ pub struct ApplicationStep {
     /// "GET" or "POST" for a request.
     #[prost(string, tag = "2")]
     pub method: ::prost::alloc::string::String,
-    /// Without credentials, and with `*` for the values of its query. Roles below editor see only the server of a call with a
-    /// hidden number.
+    /// With asterisks in place of credentials, tokens, phone numbers and the values of its query.
     #[prost(string, tag = "3")]
     pub url: ::prost::alloc::string::String,
     /// The HTTP status; for "bot-close" the close code (RFC 6455 §7.4). 0 without one.
@@ -2371,20 +2370,20 @@ pub struct ApplicationStep {
     /// In words: the error, why a part is skipped, or what a callback reports.
     #[prost(string, tag = "7")]
     pub detail: ::prost::alloc::string::String,
-    /// The first 8 KiB of the response's body. Keys that the caller has pressed, and secrets in URLs, are masked. Empty for
-    /// roles below editor.
+    /// The first 8 KiB of the response's body. Secrets are masked, and so are all digits once the caller may have entered a
+    /// secret. Empty for roles below editor, and for the older steps of a long call.
     #[prost(string, tag = "8")]
     pub document: ::prost::alloc::string::String,
     /// The length of the whole body.
     #[prost(uint32, tag = "9")]
     pub document_bytes: u32,
-    /// The line of the mistake in a broken document, from 1. 0 without one.
+    /// The line of the mistake in a broken document, or of a skipped part, from 1. 0 without one.
     #[prost(uint32, tag = "10")]
     pub line: u32,
     /// The verb, the skipped part, or the element with the mistake, such as "<Gather>".
     #[prost(string, tag = "11")]
     pub element: ::prost::alloc::string::String,
-    /// The reason code that the failure gives the call, as its end or as a notice, unless a retry or a fallback succeeds.
+    /// The reason code that the failure gives the call, as its end or as a notice, unless a fallback succeeds.
     #[prost(string, tag = "12")]
     pub reason: ::prost::alloc::string::String,
 }
@@ -2828,8 +2827,8 @@ pub struct Call {
     /// The id of the call's project, or "default".
     #[prost(string, tag = "120")]
     pub project: ::prost::alloc::string::String,
-    /// The latest failure of the call's application for each reason code, oldest first, without documents. They are kept even
-    /// if the trace is not.
+    /// The latest failure of the call's application for each reason code and kind, oldest first, without documents. They are
+    /// kept even if the trace is not.
     #[prost(message, repeated, tag = "130")]
     pub application_failures: ::prost::alloc::vec::Vec<ApplicationStep>,
 }

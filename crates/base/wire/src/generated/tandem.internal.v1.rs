@@ -2527,6 +2527,8 @@ pub struct StoredDetails {
     /// "lent-carrier", "own-carrier" or "extension". Empty until the answer.
     #[prost(string, tag = "115")]
     pub peer_kind: ::prost::alloc::string::String,
+    #[prost(message, repeated, tag = "130")]
+    pub application_failures: ::prost::alloc::vec::Vec<StoredApplicationStep>,
     #[prost(message, optional, tag = "140")]
     pub caller_id: ::core::option::Option<StoredCallerId>,
     /// The W3C trace context of the call's span. Empty unless its gateway exports spans.
