@@ -120,6 +120,25 @@ impl HttpClient {
         Ok(Response::from_parts(head, body.ok_or(RequestError::Body)?))
     }
 
+    /// Like [`Self::fetch`] for the application of a call, but also returns the page of an error, unless it is too long. A
+    /// response without the extension [`PublicServer`](crate::PublicServer) may be a page of the operator's inner network.
+    ///
+    /// # Errors
+    /// [`RequestError`].
+    pub async fn fetch_page(
+        &self,
+        request: Request<Bytes>,
+        max_body: usize,
+    ) -> Result<Response<Bytes>, RequestError> {
+        let response = self
+            .exchange(request, ChosenBy::ApiClient, &mut |len| len <= max_body)
+            .await?;
+        if response.status().is_success() && response.body().is_none() {
+            return Err(RequestError::Body);
+        }
+        Ok(response.map(Option::unwrap_or_default))
+    }
+
     /// Opens a connection to the server of an `http` or `https` URL for another protocol, such as WebSocket.
     ///
     /// With `ack_timeout`, the connection fails if the server's host leaves data unacknowledged for that long (RFC 5482).

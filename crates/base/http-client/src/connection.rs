@@ -22,6 +22,7 @@ use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 use url::Host;
 
+use crate::error::Unresolved;
 use crate::{ChosenBy, Networks, RequestError};
 
 /// Says whether a body may reach this length in bytes.
@@ -38,6 +39,10 @@ const HTTPS_PORT: u16 = 443;
 pub trait Transport: AsyncRead + AsyncWrite + Unpin + Send + Sync {}
 
 impl<T: AsyncRead + AsyncWrite + Unpin + Send + Sync> Transport for T {}
+
+/// An extension of the responses that have come from the public network.
+#[derive(Clone, Copy, Debug)]
+pub struct PublicServer;
 
 /// The other end of a connection. Requests for equal servers may share one.
 #[derive(PartialEq, Eq)]
@@ -76,6 +81,14 @@ impl Server {
         if ack_timeout.is_some() {
             SockRef::from(&stream).set_tcp_user_timeout(ack_timeout)?;
         }
+        self.secure(stream, tls).await
+    }
+
+    async fn secure(
+        &self,
+        stream: TcpStream,
+        tls: &Arc<ClientConfig>,
+    ) -> Result<Box<dyn Transport>, RequestError> {
         if !self.is_secure {
             return Ok(Box::new(stream));
         }
@@ -87,7 +100,9 @@ impl Server {
 
     /// Connects to an address that was checked. A second DNS look-up could return an address that is not allowed.
     async fn connect(&self, networks: &Networks) -> Result<TcpStream, RequestError> {
-        let mut addresses = lookup_host(&self.host).await?;
+        let mut addresses = lookup_host(&self.host)
+            .await
+            .map_err(|error| io::Error::other(Unresolved(error)))?;
         if self.chosen_by == ChosenBy::ApiClient {
             addresses.retain(|address| networks.allows(*address));
             if addresses.is_empty() {
@@ -115,6 +130,7 @@ impl Server {
 /// An open connection, which later requests reuse.
 pub(crate) struct Connection {
     server: Server,
+    is_public: bool,
     requests: http1::SendRequest<Full<Bytes>>,
     /// The task that does the connection's I/O. Aborted on drop.
     task: JoinSet<()>,
@@ -126,7 +142,9 @@ impl Connection {
         networks: &Networks,
         tls: &Arc<ClientConfig>,
     ) -> Result<Self, RequestError> {
-        let stream = server.open(networks, tls, None).await?;
+        let stream = server.connect(networks).await?;
+        let is_public = networks.is_public(stream.peer_addr()?.ip());
+        let stream = server.secure(stream, tls).await?;
         let (requests, connection) = http1::handshake(TokioIo::new(stream)).await?;
         let mut task = JoinSet::new();
         task.spawn(async move {
@@ -135,6 +153,7 @@ impl Connection {
         });
         Ok(Self {
             server,
+            is_public,
             requests,
             task,
         })
@@ -153,7 +172,10 @@ impl Connection {
     ) -> Result<Response<Option<Bytes>>, RequestError> {
         self.requests.ready().await?;
         let response = self.requests.send_request(request.map(Full::new)).await?;
-        let (head, body) = response.into_parts();
+        let (mut head, body) = response.into_parts();
+        if self.is_public {
+            head.extensions.insert(PublicServer);
+        }
         let body = read_body(body, may_hold).await;
         // The unread rest of the body would be taken for the next response.
         if body.is_none() {

@@ -1,7 +1,7 @@
 //! The client for all HTTP requests that a node sends: webhooks, uploads to buckets, and the handshakes of WebSockets.
 //!
 //! A URL that an API client has chosen reaches only the allowed [`Networks`]. The client follows no redirection, uses no
-//! proxy, and drops the body of every response to such a URL that is not a success. Read [`HttpClient`] first.
+//! proxy, and by default drops the body of a response that is not a success. Read [`HttpClient`] first.
 
 mod chosen_by;
 mod client;
@@ -12,6 +12,7 @@ mod networks;
 pub use chosen_by::ChosenBy;
 pub use client::HttpClient;
 pub use connection::BodyLimit;
+pub use connection::PublicServer;
 pub use connection::Transport;
 pub use error::RequestError;
 pub use networks::Networks;

@@ -75,8 +75,19 @@ impl Networks {
     #[must_use]
     pub fn allows(&self, address: IpAddr) -> bool {
         let address = address.to_canonical();
-        let is_in = |networks: &[IpNet]| networks.iter().any(|network| network.contains(&address));
-        is_in(&self.allowed) || !is_in(&self.not_public)
+        self.is_public(address)
+            || self
+                .allowed
+                .iter()
+                .any(|network| network.contains(&address))
+    }
+
+    pub(crate) fn is_public(&self, address: IpAddr) -> bool {
+        let address = address.to_canonical();
+        !self
+            .not_public
+            .iter()
+            .any(|network| network.contains(&address))
     }
 
     /// Whether the text of a URL shows that its host is not allowed. This only reports errors early: the client checks
