@@ -3,10 +3,11 @@
 
 use std::sync::Arc;
 
-use tandem_model::ProjectId;
+use tandem_model::{ApplicationStep, ProjectId};
 use tandem_sip_proto::Flow;
 
 use crate::arena::{Arena, Run};
+use crate::timeline::Timeline;
 use crate::{Direction, MediaFact};
 
 /// The number of entries at the beginning of a call that are never dropped: the INVITE and its responses.
@@ -44,6 +45,8 @@ pub(crate) struct CallTrace {
     /// Media events, each with its nanoseconds since the capture began.
     facts: Vec<(u64, MediaFact)>,
     flows: Vec<Flow>,
+    /// `None` for a call without an application.
+    pub(crate) timeline: Option<Box<Timeline>>,
     next_serial: u32,
 }
 
@@ -106,7 +109,7 @@ impl CallTrace {
     /// Drops all messages and media events, and keeps later ones out. As after any other change, the store then
     /// updates `arena_octets`.
     pub(crate) fn withhold(&mut self, arena: &mut Arena) {
-        self.drop_messages(arena);
+        self.drop_contents(arena);
         self.facts.clear();
         self.flows.clear();
         self.is_withheld = true;
@@ -122,15 +125,18 @@ impl CallTrace {
     }
 
     fn give_back(&mut self, arena: &mut Arena) {
-        self.drop_messages(arena);
+        self.drop_contents(arena);
         self.arena_octets = 0;
     }
 
-    fn drop_messages(&mut self, arena: &mut Arena) {
+    fn drop_contents(&mut self, arena: &mut Arena) {
         for stored in self.messages.drain(..) {
             arena.give_back(stored.run);
         }
         self.octets = 0;
+        if let Some(mut timeline) = self.timeline.take() {
+            timeline.drop_documents(0, arena);
+        }
     }
 
     /// Octets of memory outside the arena.
@@ -140,6 +146,7 @@ impl CallTrace {
             + self.messages.capacity() * size_of::<StoredMessage>()
             + self.facts.capacity() * size_of::<(u64, MediaFact)>()
             + self.flows.capacity() * size_of::<Flow>()
+            + self.timeline.as_deref().map_or(0, Timeline::size)
     }
 
     pub(crate) fn record_message(
@@ -178,6 +185,12 @@ impl CallTrace {
             self.left_out = self.left_out.saturating_add(1);
         }
         self.facts.push((at, fact));
+    }
+
+    pub(crate) fn record_step(&mut self, at: u64, step: ApplicationStep, arena: &mut Arena) {
+        if self.timeline.get_or_insert_default().push(at, step, arena) {
+            self.left_out = self.left_out.saturating_add(1);
+        }
     }
 
     /// Drops messages after the first ones until both limits are met.

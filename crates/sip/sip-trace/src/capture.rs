@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use tandem_model::ProjectId;
+use tandem_model::{ApplicationStep, ProjectId};
 use tandem_sip_proto::{Flow, HeaderName, Message, Transport, masked};
 use tandem_tasks::lock;
 
@@ -14,6 +14,7 @@ use crate::call_trace::CallTrace;
 use crate::clock::Clock;
 use crate::hep_queue::{HepQueue, QueuedMessage};
 use crate::store::{Bounds, Store};
+use crate::timeline::Timeline;
 use crate::{Captured, Direction, Entry, MediaFact, QualityReport, SipMessage, TraceEvent};
 
 /// Records the SIP messages and media events of recent calls. Clones share the records.
@@ -28,6 +29,15 @@ struct Inner {
     messages: AtomicU64,
     /// Queue for messages to Homer, if it is configured.
     hep: Option<HepQueue>,
+}
+
+/// Adds the steps of an application to the trace of its call, from any thread, and also after the end of the call.
+#[derive(Clone)]
+pub struct TimelineWriter {
+    capture: Capture,
+    sip_call_id: Arc<[u8]>,
+    /// Identifies the timeline, and tells it that steps may follow.
+    token: Arc<()>,
 }
 
 /// Usage and statistics of a capture.
@@ -97,6 +107,29 @@ impl Capture {
             .write(sip_call_id, 0, |trace, _| trace.record_fact(at, fact));
     }
 
+    /// A writer for the timeline of a call. `None` if the capture is off, or the trace is withheld.
+    #[must_use]
+    pub fn timeline(&self, sip_call_id: &[u8], project: ProjectId) -> Option<TimelineWriter> {
+        let mut writer = None;
+        self.store().write(sip_call_id, 0, |trace, _| {
+            trace.claim.add(project);
+            writer = Some(TimelineWriter {
+                capture: self.clone(),
+                sip_call_id: Arc::clone(&trace.call_id),
+                token: Arc::clone(trace.timeline.get_or_insert_default().writers()),
+            });
+        });
+        writer
+    }
+
+    /// Whether a [`TimelineWriter`] of this trace still exists, such as that of a status callback which is being repeated.
+    #[must_use]
+    pub fn awaits_steps(&self, sip_call_id: &[u8]) -> bool {
+        self.store()
+            .timeline(sip_call_id)
+            .is_some_and(|timeline| Arc::strong_count(timeline.writers()) > 1)
+    }
+
     /// Marks the end of a call.
     pub fn end(&self, sip_call_id: &[u8]) {
         self.store().end_call(sip_call_id);
@@ -146,7 +179,8 @@ impl Capture {
         }
     }
 
-    /// Like [`Self::withhold`], for all traces with a selected message. It reads them all, so call it on a thread that may block.
+    /// Like [`Self::withhold`], for all traces with a selected message or document. It reads them all, so call it on a thread
+    /// that may block.
     pub fn withhold_where(&self, selects: impl Fn(&[u8]) -> bool) {
         let ids = self.store().call_ids();
         for id in ids {
@@ -156,7 +190,12 @@ impl Capture {
                 .into_iter()
                 .flat_map(|(trace, arena)| messages(trace, arena))
                 .collect();
-            if copies.iter().any(|(_, message)| selects(&message.octets)) {
+            let steps = self.store().steps(&id);
+            if copies.iter().any(|(_, message)| selects(&message.octets))
+                || steps
+                    .iter()
+                    .any(|(_, step)| selects(step.document.as_bytes()))
+            {
                 self.withhold(&id);
             }
         }
@@ -172,6 +211,7 @@ impl Capture {
             let lost = trace.messages().len() - raw.len();
             (raw, trace.facts().to_vec(), trace.left_out, lost)
         };
+        let steps = store.steps(sip_call_id);
         // The SIP thread waits for this lock, so masking and sorting happen without it.
         drop(store);
         let left_out = left_out.saturating_add(u32::try_from(lost).unwrap_or(u32::MAX));
@@ -184,7 +224,10 @@ impl Capture {
         let facts = facts
             .into_iter()
             .map(|(at, one)| (at, TraceEvent::Media(one)));
-        let mut all: Vec<_> = raw.chain(facts).collect();
+        let steps = steps
+            .into_iter()
+            .map(|(at, one)| (at, TraceEvent::Application(Box::new(one))));
+        let mut all: Vec<_> = raw.chain(facts).chain(steps).collect();
         // A stable sort, so that a media event stays after the message that caused it.
         all.sort_by_key(|(at, _)| *at);
         let clock = Clock::read();
@@ -224,11 +267,12 @@ impl Capture {
         Some(joined)
     }
 
-    /// How many messages and media events a `Call-ID` has had, including those that were left out. Copies nothing.
+    /// How many entries a `Call-ID` has had, including those that were left out. Copies nothing.
     #[must_use]
     pub fn count_entries(&self, sip_call_id: &[u8]) -> usize {
         self.store().get(sip_call_id).map_or(0, |(trace, _)| {
-            trace.messages().len() + trace.facts().len() + trace.left_out as usize
+            let steps = trace.timeline.as_deref().map_or(0, Timeline::count);
+            trace.messages().len() + trace.facts().len() + steps + trace.left_out as usize
         })
     }
 
@@ -275,6 +319,21 @@ impl Capture {
     /// Ignores a poisoned lock: after a panic, at most one record is wrong.
     fn store(&self) -> MutexGuard<'_, Store> {
         lock(&self.0.store)
+    }
+}
+
+impl TimelineWriter {
+    /// Records a step, which must be [redacted](ApplicationStep::redacted). Does nothing if the trace has been dropped or erased.
+    pub fn add(&self, step: ApplicationStep, now: Instant) {
+        let at = self.capture.nanos(now);
+        let mut store = self.capture.store();
+        // Another call may have the `Call-ID` by now.
+        let is_own = |timeline: &Timeline| Arc::ptr_eq(timeline.writers(), &self.token);
+        if store.timeline(&self.sip_call_id).is_some_and(is_own) {
+            store.write(&self.sip_call_id, step.document.len(), |trace, arena| {
+                trace.record_step(at, step, arena)
+            });
+        }
     }
 }
 

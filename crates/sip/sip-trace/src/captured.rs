@@ -1,31 +1,34 @@
 use std::net::SocketAddr;
 use std::time::{Duration, SystemTime};
 
+use tandem_model::ApplicationStep;
 use tandem_sip_proto::Flow;
 
 /// The records of one `Call-ID`, oldest first.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Captured {
-    /// Messages and media events.
+    /// Messages, media events, and the steps of the application.
     pub entries: Vec<Entry>,
     /// The number of dropped records. They came after the first ones.
     pub left_out: u32,
 }
 
-/// A message or media event with its time.
+/// An event with its time.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Entry {
     pub at: SystemTime,
     pub event: TraceEvent,
 }
 
-/// A message or media event.
+/// A message, a media event, or a step of the application.
 #[derive(Clone, PartialEq, Debug)]
 pub enum TraceEvent {
     /// A SIP message was received or sent.
     Message(SipMessage),
     /// The state of the call's media changed.
     Media(MediaFact),
+    /// A request to the call's application has ended, or a verb has begun.
+    Application(Box<ApplicationStep>),
 }
 
 /// A received or sent message.

@@ -7,12 +7,13 @@ use std::sync::Arc;
 
 use ahash::RandomState;
 use tandem_limits::ProjectShares;
-use tandem_model::ProjectId;
+use tandem_model::{ApplicationStep, ProjectId};
 use tandem_sip_proto::Flow;
 
 use crate::Direction;
 use crate::arena::Arena;
 use crate::call_trace::CallTrace;
+use crate::timeline::Timeline;
 
 /// The most live calls to skip in the search for a record to drop.
 const MAX_SKIPPED: usize = 64;
@@ -145,6 +146,17 @@ impl Store {
         let index = self.by_call_id.get(call_id)?;
         let trace = self.traces.get(*index as usize)?;
         (!trace.is_withheld).then_some((trace, &self.arena))
+    }
+
+    pub(crate) fn timeline(&self, call_id: &[u8]) -> Option<&Timeline> {
+        let (trace, _) = self.get(call_id)?;
+        trace.timeline.as_deref()
+    }
+
+    pub(crate) fn steps(&self, call_id: &[u8]) -> Vec<(u64, ApplicationStep)> {
+        self.timeline(call_id)
+            .map(|timeline| timeline.read(&self.arena))
+            .unwrap_or_default()
     }
 
     /// Records a message. Drops old records if necessary. Our response begins no trace, so it is only kept with its request.

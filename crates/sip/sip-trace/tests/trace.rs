@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use tandem_model::ProjectId;
+use tandem_model::{ApplicationStep, ProjectId, ReasonCode, StepError, StepKind};
 use tandem_sip_proto::{Flow, Limits, Message, Transport};
 use tandem_sip_trace::{Bounds, Capture, Captured, Direction, MediaFact, SipMessage, TraceEvent};
 
@@ -36,7 +36,7 @@ fn messages(captured: &Captured) -> Vec<&SipMessage> {
         .iter()
         .filter_map(|entry| match &entry.event {
             TraceEvent::Message(message) => Some(message),
-            TraceEvent::Media(_) => None,
+            TraceEvent::Media(_) | TraceEvent::Application(_) => None,
         });
     messages.collect()
 }
@@ -70,6 +70,7 @@ fn order_and_retransmissions() {
     let seen = captured.entries.iter().map(|entry| match &entry.event {
         TraceEvent::Message(one) => (Some((one.direction, one.is_retransmission)), None),
         TraceEvent::Media(fact) => (None, Some(*fact)),
+        TraceEvent::Application(_) => (None, None),
     });
     let seen: Vec<_> = seen.collect();
     let came = Direction::Received;
@@ -291,4 +292,53 @@ fn call_id_of_two_projects_is_read_by_neither() {
     assert_eq!([ann, bob].map(is_readable), [true, false]);
     capture.refuse(b"a", bob);
     assert_eq!([ann, bob].map(is_readable), [false, false]);
+}
+
+fn page(number: usize) -> ApplicationStep {
+    ApplicationStep {
+        url: format!("/{number}").into(),
+        document: "a".repeat(4_000).into(),
+        ..ApplicationStep::new(StepKind::VoiceUrl)
+    }
+}
+
+#[test]
+fn long_menu_keeps_messages_failures_and_last_page() {
+    let capture = Capture::new(Bounds::default());
+    receive(&capture, "a", "1");
+    let writer = capture.timeline(b"a", ProjectId::DEFAULT).expect("on");
+    let failure = ApplicationStep {
+        error: Some(StepError::Invalid),
+        reason: Some(ReasonCode::TwimlInvalid),
+        ..page(500)
+    };
+    for step in (0..500)
+        .map(page)
+        .chain([failure.clone()])
+        .chain((501..1_000).map(page))
+    {
+        writer.add(step, Instant::now());
+    }
+
+    let captured = capture.read(b"a").expect("kept");
+    for step in [failure, page(999)] {
+        let event = TraceEvent::Application(Box::new(step));
+        assert!(captured.entries.iter().any(|entry| entry.event == event));
+    }
+    assert_eq!(bodies(&capture, "a"), ["1"]);
+    assert_eq!(captured.left_out, 1_000 - 128);
+    assert!(capture.counters().octets < 64 << 10);
+}
+
+#[test]
+fn erased_timeline_takes_no_late_step() {
+    let capture = Capture::new(Bounds::default());
+    let writer = capture.timeline(b"a", ProjectId::DEFAULT).expect("on");
+    writer.add(page(0), Instant::now());
+    capture.withhold_where(|text| text.starts_with(b"aaa"));
+    capture.begin(b"a", ProjectId::DEFAULT);
+    writer.add(page(1), Instant::now());
+
+    assert_eq!(capture.count_entries(b"a"), 0);
+    assert!(capture.counters().octets < 1_000);
 }
