@@ -278,6 +278,26 @@ pub enum WaitAudio {
 }
 
 impl Verb {
+    /// The element as its author has written it. `None` for a verb that is not in TwiML, or is listed as skipped.
+    pub(crate) fn element(&self) -> Option<&'static str> {
+        Some(match self {
+            Self::Connect { .. } => "<Connect>",
+            Self::Start(_) | Self::StartRecording(_) => "<Start>",
+            Self::Stop(_) | Self::StopRecording => "<Stop>",
+            Self::Play(play) => play.element()?,
+            Self::SendKeys(_) => "<Play digits>",
+            Self::Gather(_) => "<Gather>",
+            Self::Record(_) => "<Record>",
+            Self::Dial(_) => "<Dial>",
+            Self::Conference(_) => "<Conference>",
+            Self::Pause(_) => "<Pause>",
+            Self::Reject(_) => "<Reject>",
+            Self::Hangup => "<Hangup>",
+            Self::Redirect(_) => "<Redirect>",
+            Self::Unsupported | Self::Screen | Self::End => return None,
+        })
+    }
+
     /// Whether the verb can give the caller something to hear, so that the call is worth keeping for it.
     pub(crate) fn is_audible(&self) -> bool {
         self.needs_answer()
@@ -335,6 +355,15 @@ impl From<Cue> for Verb {
 impl Play {
     /// The count that `loop="0"` stands for, as at Twilio.
     pub const MAX_TIMES: u16 = 1_000;
+
+    /// `None` for a built-in sound.
+    pub(crate) fn element(&self) -> Option<&'static str> {
+        match self.prompt {
+            Prompt::Text(_) => Some("<Say>"),
+            Prompt::File(_) => Some("<Play>"),
+            Prompt::Music | Prompt::Beep => None,
+        }
+    }
 }
 
 impl Gather {

@@ -11,7 +11,7 @@ use roxmltree::{Node, NodeId};
 use tandem_model::{CallbackUrl, HttpMethod, InvalidUrl};
 use url::Url;
 
-use super::{InvalidTwiml, Skipped};
+use super::{InvalidTwiml, Skipped, count_line_breaks};
 use crate::{StatusCallback, Target};
 
 /// The most skipped parts that are listed for a document.
@@ -26,6 +26,8 @@ const MAX_KEYS: usize = 128;
 pub(super) struct Reader<'a> {
     base: Option<&'a CallbackUrl>,
     is_saved: bool,
+    /// The lines before the text that the XML parser has got.
+    pub(super) blank_lines: u32,
     /// The attributes that have been used, and with `None` the elements.
     used: RefCell<HashSet<(NodeId, Option<&'static str>)>>,
     /// The attributes whose verbs cannot do their work.
@@ -40,9 +42,10 @@ pub(super) struct Element<'a> {
 }
 
 impl<'a> Reader<'a> {
-    pub(super) fn new(base: Option<&'a CallbackUrl>) -> Self {
+    pub(super) fn new(base: Option<&'a CallbackUrl>, blank_lines: u32) -> Self {
         Self {
             base,
+            blank_lines,
             ..Self::default()
         }
     }
@@ -115,9 +118,10 @@ impl<'a> Element<'a> {
             } else {
                 vec![child.as_skipped(None, true)]
             };
+            let line = (!parts.is_empty()).then(|| child.line());
             for part in parts {
-                if !all.contains(&part) {
-                    all.push(part);
+                if !all.iter().any(|earlier| part.repeats(earlier)) {
+                    all.push(Skipped { line, ..part });
                 }
             }
             // The elements in `<Say>` are SSML.
@@ -150,11 +154,17 @@ impl<'a> Element<'a> {
             element: letters(self.name()),
             attribute: attribute.map(letters),
             is_essential,
+            line: None,
         }
     }
 
     pub(super) fn fault(self, remedy: impl Display) -> InvalidTwiml {
-        InvalidTwiml(format!("<{:.40}>: {remedy}", self.name()))
+        InvalidTwiml::new(remedy, Some(self.line()), Some(self.name()))
+    }
+
+    fn line(self) -> u32 {
+        let before = &self.node.document().input_text()[..self.node.range().start];
+        self.reader.blank_lines + count_line_breaks(before) + 1
     }
 }
 

@@ -5,6 +5,7 @@
 
 mod dial;
 mod element;
+mod error;
 mod prompts;
 mod recordings;
 mod streams;
@@ -19,6 +20,8 @@ use tandem_model::{CallbackUrl, VoicePolicy};
 
 pub use self::element::resolve;
 use self::element::{Element, Reader};
+pub use self::error::InvalidTwiml;
+use self::error::count_line_breaks;
 use crate::Verb;
 
 /// The longest document, in octets. Twilio has the same limit.
@@ -47,12 +50,8 @@ pub struct Skipped {
     element: Box<str>,
     attribute: Option<Box<str>>,
     is_essential: bool,
+    line: Option<u32>,
 }
-
-/// Why a text is not TwiML. The message names the element and the remedy, and has no number or URL of the document.
-#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
-#[error("{0}")]
-pub struct InvalidTwiml(String);
 
 /// Reads a document of an application. Relative URLs are resolved against `base`, from which the document has come.
 ///
@@ -60,11 +59,14 @@ pub struct InvalidTwiml(String);
 /// [`InvalidTwiml`] if the document is too large, is malformed or has a DTD, or if a supported verb is incomplete.
 pub fn parse(text: &str, base: Option<&CallbackUrl>) -> Result<Document, InvalidTwiml> {
     if text.len() > MAX_DOCUMENT_LEN || count_tags(text) > MAX_TAGS {
-        return Err(InvalidTwiml(format!(
+        let problem = format!(
             "the document is too large: write at most {MAX_DOCUMENT_LEN} bytes and {MAX_TAGS} elements"
-        )));
+        );
+        return Err(InvalidTwiml::new(problem, None, None));
     }
-    read(text, &Reader::new(base))
+    // Templates often begin with a line break, which XML forbids before its declaration.
+    let (blank, xml) = text.split_at(text.len() - text.trim_start().len());
+    read(xml, &Reader::new(base, count_line_breaks(blank)))
 }
 
 /// Reads the output of [`write`](crate::write), with the state that no application may set.
@@ -98,9 +100,8 @@ fn read(text: &str, reader: &Reader<'_>) -> Result<Document, InvalidTwiml> {
         allow_dtd: false,
         ..ParsingOptions::default()
     };
-    // Templates often begin with a line break, which XML forbids before its declaration.
-    let xml = roxmltree::Document::parse_with_options(text.trim_start(), options)
-        .map_err(|fault| InvalidTwiml(format!("the document is not plain XML: {fault}")))?;
+    let xml = roxmltree::Document::parse_with_options(text, options)
+        .map_err(|error| InvalidTwiml::from_xml(&error, text, reader.blank_lines))?;
     let root = Element::root(&xml, reader);
     if root.name() != "Response" {
         return Err(root.fault("the root must be <Response>"));
@@ -162,12 +163,37 @@ impl Skipped {
         self.is_essential
     }
 
+    /// The line of the part's first occurrence, from 1.
+    #[must_use]
+    pub fn line(&self) -> Option<u32> {
+        self.line
+    }
+
+    /// Why the part has no effect, for the author of the document.
+    #[must_use]
+    pub fn cause(&self) -> &'static str {
+        if *self == Self::in_screening() {
+            "a screening can only play, gather, pause, redirect and hang up"
+        } else if self.attribute.is_some() {
+            "the attribute is not supported, or its value is wrong"
+        } else {
+            "the element is unknown, or is not supported in this place"
+        }
+    }
+
+    fn repeats(&self, earlier: &Self) -> bool {
+        self.element == earlier.element
+            && self.attribute == earlier.attribute
+            && self.is_essential == earlier.is_essential
+    }
+
     /// Stands for the verbs that a screening cannot run.
     pub(crate) fn in_screening() -> Self {
         Self {
             element: "Number".into(),
             attribute: Some("url".into()),
             is_essential: true,
+            line: None,
         }
     }
 }

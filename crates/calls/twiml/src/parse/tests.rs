@@ -140,3 +140,26 @@ fn entities_are_refused() {
     let fault = parse(text, None).expect_err("a DTD");
     assert!(fault.to_string().contains("DTD"), "{fault}");
 }
+
+#[test]
+fn errors_have_line_and_element() {
+    for (text, line, element) in [
+        ("\n\n<Response>\n<Dial/></Response>", 4, Some("<Dial>")),
+        (
+            "\n<Response>\n<Say>Ä & B</Say><Hangup/></Response>",
+            3,
+            Some("<Say>"),
+        ),
+        ("<Response><Gather><Say/>\n</Response>", 2, Some("<Gather>")),
+        ("<Response>\n<Play loop=2/></Response>", 2, Some("<Play>")),
+        ("<Response>\n<Say>Hel\n", 2, Some("<Say>")),
+        ("{}", 1, None),
+    ] {
+        let error = parse(text, None).expect_err(text);
+        assert_eq!(
+            (error.line, error.element.as_deref()),
+            (Some(line), element),
+            "{text}"
+        );
+    }
+}

@@ -70,6 +70,10 @@ pub enum Action {
     Notice(ReasonCode),
     /// Name a part of a document in the call's record.
     Skip(Skipped),
+    /// Note in the call's timeline that this verb begins, such as `<Say>`.
+    NoteVerb(&'static str),
+    /// Note that this verb will not run, because an earlier one has left its document.
+    NoteUnreached(&'static str),
     /// Turn to the rule's fallback. Without one, end the call with this reason.
     Fail(ReasonCode),
     /// End the call.

@@ -49,6 +49,8 @@ const MAX_LAST_PAUSE: Duration = Duration::from_secs(3);
 const LAST_WORD_DELAY: Duration = Duration::from_millis(200);
 /// The time for sending one key, or one `w`.
 const KEY_TIME: Duration = Duration::from_millis(500);
+/// The most verbs of one document that are noted as not reached.
+const MAX_UNREACHED: usize = 8;
 /// The status of a ringing call whose script has ended without answering it.
 const UNANSWERED_STATUS: u16 = 480;
 
@@ -77,6 +79,8 @@ pub struct Script {
     is_attending: bool,
     /// Between [`Verb::Screen`] and the end of its documents.
     is_screening: bool,
+    /// Whether the next [`Verb::Redirect`] only stands for the URL of a rule or an API client.
+    is_url_next: bool,
 }
 
 /// How far the call is answered.
@@ -227,6 +231,7 @@ impl Script {
 
     /// Begins a verb.
     fn run(&mut self, verb: Verb, now: Instant) {
+        self.note_verb(&verb);
         let is_continued = self.is_resuming;
         // A saved script has these first, and then the verb that was running.
         self.is_resuming &= matches!(
@@ -301,6 +306,25 @@ impl Script {
             Verb::End if self.is_screening => self.set_screening(false),
             Verb::Hangup | Verb::End => self.hang_up(),
         }
+    }
+
+    fn note_verb(&mut self, verb: &Verb) {
+        let is_url = matches!(verb, Verb::Redirect(_)) && std::mem::take(&mut self.is_url_next);
+        // Prompts are noted by their `Playback`, which also has those that follow or are nested.
+        if !is_url && !matches!(verb, Verb::Play(_)) {
+            self.actions.extend(verb.element().map(Action::NoteVerb));
+        }
+    }
+
+    /// Forgets the remaining verbs, and notes them as not reached.
+    fn leave_document(&mut self) {
+        let unreached = self
+            .verbs
+            .drain(..)
+            .filter_map(|verb| verb.element())
+            .take(MAX_UNREACHED)
+            .map(Action::NoteUnreached);
+        self.actions.extend(unreached);
     }
 
     /// Plays a prompt together with the prompts that follow it, so that each text is prepared during the one before.
@@ -425,6 +449,10 @@ impl Script {
         self.is_resuming = false;
         self.fetches = 0;
         self.failure = None;
+        self.is_url_next = matches!(
+            document.verbs[..],
+            [Verb::Redirect(_)] | [Verb::Screen, Verb::Redirect(_)]
+        );
         self.load(document);
     }
 
@@ -462,7 +490,7 @@ impl Script {
             return self.fail(ReasonCode::TwimlLoop);
         }
         self.fetches += 1;
-        self.verbs.clear();
+        self.leave_document();
         self.step = Step::Fetching(Box::new(Verb::Redirect(target.clone())));
         self.actions.push_back(Action::Fetch(target, trigger));
     }
@@ -557,7 +585,7 @@ impl Script {
         let Some(reason) = self.failure.take() else {
             return self.end(UNANSWERED_STATUS, ReasonCode::BotFinished);
         };
-        self.verbs.clear();
+        self.leave_document();
         self.attend(false);
         self.actions.push_back(Action::Fail(reason));
     }
@@ -573,7 +601,7 @@ impl Script {
     }
 
     fn end(&mut self, status: u16, reason: ReasonCode) {
-        self.verbs.clear();
+        self.leave_document();
         self.actions.push_back(Action::End { status, reason });
     }
 

@@ -60,6 +60,9 @@ impl Playback {
                 None => return true,
                 Some(Cue::Pause(length)) => self.state = State::PausingUntil(now + *length),
                 Some(Cue::Play(play)) => {
+                    if self.part == 0 && !self.is_repeat {
+                        actions.extend(play.element().map(Action::NoteVerb));
+                    }
                     let mut parts = parts(&play.prompt).into_iter().skip(self.part);
                     actions.extend(parts.next().map(|prompt| Action::Play {
                         prompt,

@@ -15,6 +15,7 @@ const FIRST: StreamId = StreamId(0);
 struct Call {
     script: Script,
     now: Instant,
+    timeline: Vec<String>,
 }
 
 fn document(body: &str) -> Document {
@@ -27,7 +28,11 @@ impl Call {
         let change = ScriptChange::Replace(document(&parts.concat()));
         script.change(change).expect("never refused");
         let now = Instant::now();
-        Self { script, now }
+        Self {
+            script,
+            now,
+            timeline: Vec::new(),
+        }
     }
 
     /// The actions that are due, in short.
@@ -56,6 +61,8 @@ impl Call {
             Action::Screen(is_screened) => format!("screen:{is_screened}"),
             Action::Attend(is_attending) => format!("attend:{is_attending}"),
             Action::Skip(part) => format!("skip:{part}"),
+            Action::NoteVerb(verb) => verb.into(),
+            Action::NoteUnreached(verb) => format!("{verb}:unreached"),
             Action::CancelFetch => "cancel-fetch".into(),
             Action::StartStream {
                 stream,
@@ -71,7 +78,9 @@ impl Call {
             Action::Fail(reason) => format!("fail:{reason}"),
             Action::End { status, reason } => format!("end:{status}:{reason}"),
         });
-        Vec::from_iter(actions).join(" ")
+        let (notes, work): (Vec<String>, _) = actions.partition(|action| action.starts_with('<'));
+        self.timeline.extend(notes);
+        work.join(" ")
     }
 
     fn end_stream(&mut self, end: StreamEnd) -> String {
@@ -605,4 +614,20 @@ fn call_outlasts_a_bot_that_leaves_before_its_replacement() {
     assert_eq!(call.end_stream(StreamEnd::Finished), "stop");
     call.script.handle_document(Ok(document(DIAL)), call.now);
     assert_eq!(call.actions(), "dial");
+}
+
+#[test]
+fn timeline_has_verbs_that_ran_and_those_not_reached() {
+    let mut call = Call::answered(&[REDIRECT]);
+    let page = document(&[r#"<Say loop="2">Hello</Say>"#, MENU, REDIRECT].concat());
+    call.script.handle_document(Ok(page), call.now);
+    call.actions();
+    call.end_prompt();
+    call.end_prompt();
+    call.press("123");
+
+    assert_eq!(
+        call.timeline,
+        ["<Say>", "<Gather>", "<Say>", "<Redirect>:unreached"]
+    );
 }
