@@ -7,12 +7,13 @@ use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::time::rfc3339;
 
 use tandem_call_log::{
-    CallDetails, CallRecord, CallState, DialAttempt, Direction, Impairment, KeyExchange,
-    MediaReport, QualitySample, RouteRecord, SentQuality, TransferRecord,
+    ApplicationRecord, CallDetails, CallRecord, CallState, DialAttempt, Direction, Impairment,
+    KeyExchange, MediaReport, QualitySample, RouteRecord, SentQuality, TransferRecord,
 };
 use tandem_dispatch::Outcome as Considered;
 use tandem_model::{
-    AnsweredBy, Blame, CallId, Conversation, CountryCode, ReasonCode, RoomName, Utterance,
+    AnsweredBy, ApplicationStep, Blame, CallId, Conversation, CountryCode, HttpMethod, ReasonCode,
+    RoomName, StepError, Utterance,
 };
 use tandem_wire::admin as wire;
 
@@ -95,7 +96,10 @@ pub fn call_to_wire(record: &CallRecord) -> wire::Call {
         reason: reason(ReasonCode::code),
         blame: blame(record).to_owned(),
         failure: record.failure().map_or("", ReasonCode::code).to_owned(),
-        cause: reason(ReasonCode::cause),
+        cause: record
+            .reason
+            .map(|reason| cause(reason, &record.details.application))
+            .unwrap_or_default(),
         remedy: reason(ReasonCode::remedy),
         peer_reason: record.peer_reason.as_deref().unwrap_or_default().to_owned(),
         verdict: verdict
@@ -121,7 +125,7 @@ pub fn call_to_wire(record: &CallRecord) -> wire::Call {
         notices: record
             .notices
             .iter()
-            .map(|reason| notice(*reason, &record.details.skipped_twiml))
+            .map(|reason| notice(*reason, &record.details.application))
             .collect(),
         start_time: Some(timestamp(record.times.started)),
         ring_time: record.times.ringing.map(timestamp),
@@ -168,6 +172,12 @@ fn details(details: &CallDetails) -> wire::Call {
             .map_or("", AnsweredBy::as_str)
             .to_owned(),
         conversation: details.conversation.as_deref().map(conversation),
+        application_failures: details
+            .application
+            .failures()
+            .iter()
+            .map(application_step)
+            .collect(),
         attempts: details.attempts.iter().map(attempt).collect(),
         route_set_id: details
             .route_set
@@ -283,14 +293,40 @@ fn candidate(kind: &str, id: &str, outcome: Considered) -> wire::Candidate {
     }
 }
 
-fn notice(reason: ReasonCode, skipped_twiml: &[Box<str>]) -> wire::Notice {
-    let mut cause = reason.cause().to_owned();
-    if reason == ReasonCode::TwimlVerbSkipped {
-        cause += &format!(" Skipped: {}.", skipped_twiml.join(", "));
+/// A step in the timeline of a call's application.
+pub fn application_step(step: &ApplicationStep) -> wire::ApplicationStep {
+    wire::ApplicationStep {
+        kind: step.kind.as_str().to_owned(),
+        method: step.method.map_or("", HttpMethod::as_str).to_owned(),
+        url: step.url.to_string(),
+        status: step.status.unwrap_or_default().into(),
+        duration_ms: step.duration.as_millis().try_into().unwrap_or(u32::MAX),
+        error: step.error.map_or("", StepError::as_str).to_owned(),
+        detail: step.detail.to_string(),
+        document: step.document.to_string(),
+        document_bytes: step.document_bytes,
+        line: step.line.unwrap_or_default(),
+        element: step.element.to_string(),
+        reason: step.reason.map_or("", ReasonCode::code).to_owned(),
     }
+}
+
+/// The general cause of an end or a notice, and the request or the TwiML behind it.
+fn cause(reason: ReasonCode, application: &ApplicationRecord) -> String {
+    let general = reason.cause();
+    match application.failure(reason) {
+        Some(step) => format!("{general} {step}."),
+        None if reason == ReasonCode::TwimlVerbSkipped => {
+            format!("{general} Skipped: {}.", application.skipped().join(", "))
+        }
+        None => general.to_owned(),
+    }
+}
+
+fn notice(reason: ReasonCode, application: &ApplicationRecord) -> wire::Notice {
     wire::Notice {
         reason: reason.code().to_owned(),
-        cause,
+        cause: cause(reason, application),
         remedy: reason.remedy().to_owned(),
     }
 }

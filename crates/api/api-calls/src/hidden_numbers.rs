@@ -139,6 +139,7 @@ fn allowed_fields(call: wire::Call) -> wire::Call {
         transport: call.transport,
         media_encryption: call.media_encryption,
         notices: call.notices,
+        application_failures: call.application_failures,
         held_by: call.held_by,
         start_time: call.start_time,
         ring_time: call.ring_time,

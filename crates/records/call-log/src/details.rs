@@ -6,7 +6,7 @@ use tandem_model::{
     AnsweredBy, Conversation, CountryCode, PartyNumbers, Residency, Timestamp, TrunkId,
 };
 
-use crate::PeerKind;
+use crate::{ApplicationRecord, PeerKind};
 
 /// The fields of a call's record beyond its routing and its state. Values that do not apply are `None` or empty.
 #[derive(Clone, PartialEq, Default, Debug)]
@@ -49,8 +49,8 @@ pub struct CallDetails {
     pub transfers: Vec<TransferRecord>,
     /// The outcome of the routing callback; `None` if the rule has none.
     pub route: Option<Box<RouteRecord>>,
-    /// The first parts of the call's TwiML that had no effect, such as `<Enqueue>` or `<Dial ringTone>`.
-    pub skipped_twiml: Vec<Box<str>>,
+    /// The failed requests and the skipped TwiML of the call's application.
+    pub application: ApplicationRecord,
     /// The attributes of the call's participant when the call ended.
     pub attributes: Vec<(Box<str>, Box<str>)>,
     /// The quality of the audio that the peer has received, from its RTCP reports; `None` if it sent none.

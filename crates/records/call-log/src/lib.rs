@@ -3,6 +3,7 @@
 //! The gateway writes them, and the API reads them. Everything is in memory, and a [`RecordSink`] gets what is to be stored.
 //! Read [`CallLog`] first.
 
+mod application;
 mod details;
 mod ended;
 mod events;
@@ -14,6 +15,7 @@ mod record;
 mod sink;
 pub mod trunks;
 
+pub use application::ApplicationRecord;
 pub use details::{
     CallDetails, CallerId, DialAttempt, Impairment, QualitySample, RouteRecord, SentQuality,
     TransferRecord,

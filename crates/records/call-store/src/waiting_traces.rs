@@ -1,4 +1,5 @@
 //! Holds the SIP trace of an ended call for two seconds before it is stored, so that it includes the last messages.
+//! If a callback to the call's application is still under way then, the trace is stored again after that.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
@@ -24,6 +25,8 @@ pub(crate) struct WaitingTraces {
     retention: Retention,
     /// Those of normal calls and those of failed ones, oldest first.
     queues: [VecDeque<Waiting>; 2],
+    /// Stored traces whose timelines may still grow. The retries of a callback end within minutes.
+    unfinished: VecDeque<Waiting>,
     budget: TraceBudget,
     /// Traces that could not be stored, and are not yet in the metrics.
     missed: u64,
@@ -38,8 +41,9 @@ pub(crate) struct DueTrace {
 struct Waiting {
     due: Instant,
     record: Box<CallRecord>,
-    /// The trace at the end of the call, and the number of its entries.
-    compressed: Bytes,
+    /// The longest trace that was read; `None` once it is stored.
+    compressed: Option<Bytes>,
+    /// The number of its entries.
     entries: usize,
 }
 
@@ -49,6 +53,7 @@ impl WaitingTraces {
             capture,
             retention,
             queues: Default::default(),
+            unfinished: VecDeque::new(),
             budget: TraceBudget::new(),
             missed: 0,
         }
@@ -76,7 +81,7 @@ impl WaitingTraces {
             due: Instant::now() + TRACE_DELAY,
             record,
             entries: count_entries(&trace),
-            compressed: codec::trace::compress(trace),
+            compressed: Some(codec::trace::compress(trace)),
         });
     }
 
@@ -86,27 +91,50 @@ impl WaitingTraces {
             instruments::records("without-trace", std::mem::take(&mut self.missed));
         }
         let now = Instant::now();
-        let mut traces = Vec::new();
-        for queue in &mut self.queues {
+        let mut due = Vec::new();
+        for queue in self.queues.iter_mut().chain([&mut self.unfinished]) {
             while let Some(waiting) = queue.pop_front_if(|one| takes_all || one.due <= now) {
-                let project = waiting.record.id.project();
-                let due = waiting.complete(&self.capture);
-                if self
-                    .budget
-                    .take_bytes(project, due.trace.compressed.len(), now)
-                {
-                    traces.push(due);
-                } else {
-                    self.missed += 1;
-                }
+                due.push(waiting);
+            }
+        }
+        let mut traces = Vec::new();
+        for mut waiting in due {
+            // Asked before the trace is read, or a step in between would be lost.
+            let may_grow = !takes_all && waiting.may_grow(&self.capture);
+            let is_stored = waiting.compressed.is_none();
+            if !(is_stored && may_grow) {
+                traces.extend(self.take_within_budget(&mut waiting, now));
+            }
+            if may_grow && self.unfinished.len() < MAX_WAITING_TRACES {
+                waiting.due = now + TRACE_DELAY;
+                self.unfinished.push_back(waiting);
             }
         }
         traces
     }
+
+    fn take_within_budget(&mut self, waiting: &mut Waiting, now: Instant) -> Option<DueTrace> {
+        let due = waiting.take(&self.capture)?;
+        if !self
+            .budget
+            .take_bytes(waiting.record.id.project(), due.trace.compressed.len(), now)
+        {
+            self.missed += 1;
+            return None;
+        }
+        Some(due)
+    }
 }
 
 impl Waiting {
-    fn complete(self, capture: &Capture) -> DueTrace {
+    fn may_grow(&self, capture: &Capture) -> bool {
+        self.record
+            .sip_call_ids()
+            .any(|id| capture.awaits_steps(id.as_bytes()))
+    }
+
+    /// `None` if the trace has not grown since it was last taken.
+    fn take(&mut self, capture: &Capture) -> Option<DueTrace> {
         // A late message of a dropped trace begins a new one, which has only that message.
         let ids = || self.record.sip_call_ids();
         let entries: usize = ids().map(|id| capture.count_entries(id.as_bytes())).sum();
@@ -114,18 +142,27 @@ impl Waiting {
             .then(|| capture.read_call(self.record.id.project(), ids()))
             .flatten()
             .filter(|trace| count_entries(trace) > self.entries);
-        DueTrace {
-            trace: wire::StoredTrace {
-                call: Some(codec::record::key(&self.record)),
-                has_failed: self.record.failure().is_some(),
-                compressed: longer.map_or(self.compressed, codec::trace::compress),
-            },
-            residency: self.record.details.residency,
+        if let Some(trace) = longer {
+            self.entries = count_entries(&trace);
+            self.compressed = Some(codec::trace::compress(trace));
         }
+        Some(DueTrace {
+            trace: wire::StoredTrace {
+                compressed: self.compressed.take()?,
+                call: Some(codec::record::key(&self.record)),
+                has_failed: has_failed(&self.record),
+            },
+            residency: self.record.details.residency.clone(),
+        })
     }
 }
 
 /// Includes those that were left out, because a trace at its limit does not grow.
 fn count_entries(trace: &Captured) -> usize {
     trace.entries.len() + trace.left_out as usize
+}
+
+/// A failed request counts even if the call has gone on, as after a missing audio file: somebody will look for its cause.
+fn has_failed(record: &CallRecord) -> bool {
+    record.failure().is_some() || !record.details.application.failures().is_empty()
 }

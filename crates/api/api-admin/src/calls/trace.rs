@@ -1,6 +1,7 @@
 //! SIP traces of calls on any node.
 //!
-//! A *trace* has the SIP messages of a call, and the steps of its media (`MediaFact`). The request names the call by
+//! A *trace* has the SIP messages of a call, the steps of its media (`MediaFact`), and those of its application.
+//! The request names the call by
 //! its id, its Call-ID or its participant. This node answers alone if the call is live here, or if it has the complete
 //! call with that id. Otherwise all nodes are asked, and the best answer is returned.
 
@@ -12,7 +13,7 @@ use tandem_api_base::error::Code;
 use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_api_base::time::rfc3339;
 use tandem_api_base::{ApiError, Outcome};
-use tandem_api_calls::call_to_wire::{time, unknown};
+use tandem_api_calls::call_to_wire::{application_step, time, unknown};
 use tandem_api_calls::hidden_numbers::HiddenNumbers;
 use tandem_api_calls::records::{FoundCall, id_of};
 use tandem_call_log::CallKey;
@@ -86,7 +87,11 @@ impl CallLogService {
             sip_call_id: record.sip_call_id.to_string(),
             call: self.explain.explained_call(context, found).await.ok(),
             node_id: found.call.node_id,
-            ..found.trace.clone().map(entries).unwrap_or_default()
+            ..found
+                .trace
+                .clone()
+                .map(|trace| entries(trace, context))
+                .unwrap_or_default()
         };
         if let Some(hidden) = HiddenNumbers::of(record, &context.caller) {
             trace.sip_call_id.clear();
@@ -108,7 +113,7 @@ impl CallLogService {
         let mut trace = wire::CallTrace {
             sip_call_id: sip_call_id.to_owned(),
             node_id: self.plane.node_id(),
-            ..entries(captured)
+            ..entries(captured, context)
         };
         if let Some(hidden) = HiddenNumbers::of_unrecorded("", &context.caller) {
             hidden.hide_in_trace(&mut trace);
@@ -117,7 +122,15 @@ impl CallLogService {
     }
 }
 
-fn entries(captured: Captured) -> wire::CallTrace {
+fn entries(mut captured: Captured, context: &Context) -> wire::CallTrace {
+    // A document can have anything that the application knows, such as a PIN that it reads out, or a hidden number.
+    if context.caller.check(Grant::SipAdmin).is_err() {
+        for entry in &mut captured.entries {
+            if let TraceEvent::Application(step) = &mut entry.event {
+                step.document = Box::default();
+            }
+        }
+    }
     wire::CallTrace {
         entries: captured.entries.into_iter().map(entry).collect(),
         left_out: captured.left_out,
@@ -151,6 +164,7 @@ fn entry(entry: tandem_sip_trace::Entry) -> wire::TraceEntry {
     let what = match entry.event {
         TraceEvent::Message(message) => Wire::Message(sip_message(message)),
         TraceEvent::Media(fact) => Wire::Media(media_fact(&fact)),
+        TraceEvent::Application(step) => Wire::Application(application_step(&step)),
     };
     let at = timestamp(entry.at);
     wire::TraceEntry {

@@ -3,13 +3,13 @@
 use std::time::Duration;
 
 use tandem_call_log::{
-    CallDetails, CallerId, DialAttempt, Impairment, PeerKind, QualitySample, RouteRecord,
-    SentQuality, TransferRecord,
+    ApplicationRecord, CallDetails, CallerId, DialAttempt, Impairment, PeerKind, QualitySample,
+    RouteRecord, SentQuality, TransferRecord,
 };
 use tandem_model::{AnsweredBy, CountryCode, PartyNumbers, Residency, Timestamp, TrunkId};
 use tandem_wire::internal as wire;
 
-use super::{conversation, optional, status, text};
+use super::{application_step, conversation, optional, status, text};
 
 /// The message for these details.
 #[must_use]
@@ -49,9 +49,16 @@ pub fn encode(details: &CallDetails) -> wire::StoredDetails {
         residency: details.residency.names(),
         attempts: attempts.map(attempt).collect(),
         skipped_twiml: details
-            .skipped_twiml
+            .application
+            .skipped()
             .iter()
             .map(ToString::to_string)
+            .collect(),
+        application_failures: details
+            .application
+            .failures()
+            .iter()
+            .map(application_step::encode)
             .collect(),
         route_set_id: text(details.route_set.as_ref().map(TrunkId::as_str)),
         transfers: transfers
@@ -110,11 +117,18 @@ pub fn decode(stored: &wire::StoredDetails) -> Option<CallDetails> {
         conversation: stored.conversation.as_ref().map(conversation::decode),
         residency: Residency::from_names(&stored.residency).ok()?,
         attempts: attempts.collect(),
-        skipped_twiml: stored
-            .skipped_twiml
-            .iter()
-            .map(|part| part.as_str().into())
-            .collect(),
+        application: ApplicationRecord::new(
+            stored
+                .skipped_twiml
+                .iter()
+                .map(|part| part.as_str().into())
+                .collect(),
+            stored
+                .application_failures
+                .iter()
+                .filter_map(application_step::decode)
+                .collect(),
+        ),
         route_set: TrunkId::try_new(&stored.route_set_id).ok(),
         transfers: transfers.collect(),
         attributes: attributes

@@ -2,6 +2,7 @@
 //!
 //! Reading is lenient, because a later release may have written the message: an unknown name is left out.
 
+mod application_step;
 mod conversation;
 pub mod details;
 pub(crate) mod record;

@@ -8,7 +8,7 @@ use tandem_sip_proto::{Flow, Transport};
 use tandem_sip_trace::{Captured, Direction, Entry, MediaFact, Quality, SipMessage, TraceEvent};
 use tandem_wire::internal as wire;
 
-use super::{address, codec_name};
+use super::{address, application_step, codec_name};
 
 /// The largest trace that is read. The length in a damaged one must not be able to exhaust the memory.
 const MAX_TRACE_LEN: u32 = 64 << 20;
@@ -41,6 +41,11 @@ fn encode(entry: Entry) -> wire::StoredTraceEntry {
     let stored = match entry.event {
         TraceEvent::Message(message) => encode_message(message),
         TraceEvent::Media(fact) => encode_fact(fact),
+        TraceEvent::Application(step) => wire::StoredTraceEntry {
+            kind: "application".to_owned(),
+            step: Some(application_step::encode(&step)),
+            ..Default::default()
+        },
     };
     wire::StoredTraceEntry {
         unix_nanos: since_1970.as_nanos().try_into().unwrap_or(u64::MAX),
@@ -112,6 +117,9 @@ fn decode(stored: &wire::StoredTraceEntry) -> Option<Entry> {
     let event = match stored.kind.as_str() {
         "received" => TraceEvent::Message(decode_message(stored, Direction::Received)?),
         "sent" => TraceEvent::Message(decode_message(stored, Direction::Sent)?),
+        "application" => {
+            TraceEvent::Application(Box::new(application_step::decode(stored.step.as_ref()?)?))
+        }
         _ => TraceEvent::Media(decode_fact(stored)?),
     };
     let at = UNIX_EPOCH + Duration::from_nanos(stored.unix_nanos);

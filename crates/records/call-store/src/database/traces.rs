@@ -24,7 +24,9 @@ impl NewTraces {
     }
 
     pub(super) fn write(self, sql: &mut dyn Sql) -> Result<(), StoreError> {
-        let insert = "INSERT INTO traces VALUES ($1, $2, $3, $4, $5) ON CONFLICT DO NOTHING";
+        // A trace is written again after a late callback. Entries may be applied twice, so only a later one replaces it.
+        let insert = "INSERT INTO traces VALUES ($1, $2, $3, $4, $5) ON CONFLICT (started_ns, call_id) \
+            DO UPDATE SET written_ns = excluded.written_ns, trace = excluded.trace WHERE excluded.written_ns > traces.written_ns";
         sql.execute_each(insert, &self.0).map(drop)
     }
 }

@@ -4,13 +4,13 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use tandem_call_log::{
-    CallDetails, CallKey, CallQuery, CallRecord, CallState, DialAttempt, Direction, Impairment,
-    KeyExchange, MediaReport, QualitySample, SentQuality, TransferRecord,
+    ApplicationRecord, CallDetails, CallKey, CallQuery, CallRecord, CallState, DialAttempt,
+    Direction, Impairment, KeyExchange, MediaReport, QualitySample, SentQuality, TransferRecord,
 };
 use tandem_call_store::{CallName, RecordingIndex, RecordingSearch, Scope, Search, Table};
 use tandem_model::{
-    Blame, CountryCode, PartyNumbers, PhoneNumber, PinInput, PinTag, ProjectId, ProjectScope,
-    ReasonCode, Region, Residency, RoomName,
+    ApplicationStep, Blame, CountryCode, HttpMethod, PartyNumbers, PhoneNumber, PinInput, PinTag,
+    ProjectId, ProjectScope, ReasonCode, Region, Residency, RoomName, StepError, StepKind,
 };
 use tandem_sip_proto::{Flow, Transport};
 use tandem_sip_trace::{MediaFact, TraceEvent};
@@ -105,7 +105,23 @@ fn full_record() -> CallRecord {
                 }],
             })),
             residency: Residency::within(["eu", "us"].map(|name| Region::try_new(name).unwrap())),
-            skipped_twiml: vec!["<Enqueue>".into()],
+            application: ApplicationRecord::new(
+                vec!["<Enqueue>".into()],
+                vec![ApplicationStep {
+                    kind: StepKind::FallbackUrl,
+                    method: Some(HttpMethod::Get),
+                    url: "https://a.test/menu".into(),
+                    status: Some(200),
+                    duration: Duration::from_millis(12),
+                    error: Some(StepError::Invalid),
+                    detail: "write a name".into(),
+                    document: "<Response>".into(),
+                    document_bytes: 90,
+                    line: Some(3),
+                    element: "<Conference>".into(),
+                    reason: Some(ReasonCode::TwimlInvalid),
+                }],
+            ),
             route_set: tandem_model::TrunkId::try_new("SRS_all").ok(),
             attempts: vec![DialAttempt {
                 trunk: tandem_model::TrunkId::try_new("ST_first").ok(),

@@ -4,6 +4,7 @@ use std::time::Instant;
 
 use bytes::Bytes;
 use tandem_call_log::CallRecord;
+use tandem_model::{ApplicationStep, StepKind};
 use tandem_sip_proto::{Flow, Transport};
 use tandem_sip_trace::Bounds;
 
@@ -53,5 +54,20 @@ async fn trace_has_messages_after_the_end() {
     let node = Node::start(None).await;
     let record = end_call(&node).await;
     send(&node, &record, "ACK");
+    assert_eq!(stored_messages(node, &record).await, 3);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn late_callback_reaches_the_stored_trace() {
+    let node = Node::start(None).await;
+    let record = call(0);
+    let writer = node
+        .capture
+        .timeline(record.sip_call_id.as_bytes(), record.id.project());
+    let record = end_call(&node).await;
+    let is_stored = async || node.reader().await.trace(&record).await;
+    tandem_test_kit::until_async("the first trace", is_stored).await;
+    let callback = ApplicationStep::new(StepKind::StatusCallback);
+    writer.expect("on").add(callback, Instant::now());
     assert_eq!(stored_messages(node, &record).await, 3);
 }
