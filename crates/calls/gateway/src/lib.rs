@@ -39,6 +39,7 @@ mod slot;
 mod stats;
 mod status_callbacks;
 mod test_phone;
+mod timeline;
 mod token;
 mod toll;
 mod trunks;

@@ -28,6 +28,7 @@ use crate::callbacks::Callbacks;
 use crate::guard::DestinationGuard;
 use crate::record::{repair, steps};
 use crate::sip::dialog_tags::DialogTags;
+use crate::timeline::Timeline;
 
 /// The services that a gateway uses.
 #[derive(Clone)]
@@ -88,6 +89,11 @@ impl Services {
         self.plane
             .calls()
             .update(call, |record| record.notice(reason));
+    }
+
+    /// Gives a call's trace a timeline, so use it only for a call that has an application.
+    pub(crate) fn timeline(&self, call: &CallId, sip_call_id: &[u8]) -> Timeline {
+        Timeline::new(call, sip_call_id, self.plane.calls(), &self.capture)
     }
 
     /// Whether media may be sent to `ip`. The host of the peer's SIP is always allowed.

@@ -3,7 +3,7 @@ use std::sync::Arc;
 use http::StatusCode;
 use tandem_audio::SoundError;
 use tandem_http_client::RequestError;
-use tandem_model::ReasonCode;
+use tandem_model::{ApplicationStep, ReasonCode, StepError};
 
 /// Why a prompt has no sound. The texts contain nothing of its URL or its text, so they may be logged.
 #[derive(Clone, Debug, thiserror::Error)]
@@ -32,6 +32,22 @@ pub enum PromptError {
 }
 
 impl PromptError {
+    /// Writes the failure into the step of a call's timeline.
+    pub fn describe(&self, step: &mut ApplicationStep) {
+        let error = match self {
+            Self::Request(error) => error.step_error(),
+            Self::Status(status) => {
+                step.status = Some(status.as_u16());
+                StepError::Status
+            }
+            Self::InvalidRequest | Self::Sound(_) | Self::Internal => StepError::Invalid,
+            Self::Late => StepError::Timeout,
+            Self::Busy => StepError::Busy,
+        };
+        step.fail(error, self);
+        step.reason = Some(self.reason());
+    }
+
     /// The notice for the call's record.
     #[must_use]
     pub fn reason(&self) -> ReasonCode {

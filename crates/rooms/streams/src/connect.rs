@@ -3,9 +3,11 @@
 use std::io;
 use std::time::Duration;
 
+use http::header::InvalidHeaderValue;
 use http::{HeaderMap, Uri};
 use tandem_http_client::{ChosenBy, HttpClient, RequestError, Transport};
 use tandem_model::{ReasonCode, SocketUrl};
+use tandem_signing::SignError;
 use tandem_stream_proto::MAX_MESSAGE_LEN;
 use tokio_tungstenite::tungstenite::client::IntoClientRequest as _;
 use tokio_tungstenite::tungstenite::protocol::WebSocketConfig;
@@ -35,6 +37,19 @@ pub enum ConnectError {
     /// The server has closed the connection, or its response is malformed.
     #[error("it has not completed the handshake of a WebSocket")]
     Handshake,
+}
+
+/// Why the WebSocket of a stream is not open.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum OpenError {
+    #[error(transparent)]
+    Unsigned(#[from] SignError),
+    #[error("the signature is not valid in a header field")]
+    Signature(#[from] InvalidHeaderValue),
+    #[error("the bot has not accepted the WebSocket within {0:?}")]
+    Late(Duration),
+    #[error("the bot has failed: {0}")]
+    Connect(#[from] ConnectError),
 }
 
 /// Connects to a URL that an API client has chosen, within the networks that `http` allows. The handshake has `headers`
@@ -94,6 +109,16 @@ impl ConnectError {
             ReasonCode::UrlForbidden
         } else {
             ReasonCode::StreamUnreachable
+        }
+    }
+}
+
+impl OpenError {
+    pub(crate) fn reason(&self) -> ReasonCode {
+        match self {
+            Self::Unsigned(_) | Self::Signature(_) => ReasonCode::NotSigned,
+            Self::Late(_) => ReasonCode::StreamUnreachable,
+            Self::Connect(error) => error.reason(),
         }
     }
 }

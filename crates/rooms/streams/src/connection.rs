@@ -40,7 +40,7 @@ pub(crate) struct Connection {
     /// The invalid messages since the last audio.
     bad_messages: u8,
     /// Is called for the first invalid message.
-    on_bad_message: Option<Box<dyn FnOnce() + Send + Sync>>,
+    on_bad_message: Option<Box<dyn FnOnce(ProtocolError) + Send + Sync>>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -60,8 +60,8 @@ pub(crate) enum BotEnd {
     ProtocolError(ProtocolError),
     #[error("a message is longer than 2 MiB, or is no valid UTF-8")]
     BadFrame,
-    #[error("the bot has closed the socket with the code {0}")]
-    Closed(CloseCode),
+    #[error("the bot has closed the socket with the code {}", .0.code)]
+    Closed(CloseFrame),
     #[error("the connection has ended without a close frame")]
     Lost,
 }
@@ -72,7 +72,7 @@ impl Connection {
         pipe: Arc<Pipe>,
         spec: &StreamSpec,
         stall_timeout: Duration,
-        on_bad_message: impl FnOnce() + Send + Sync + 'static,
+        on_bad_message: impl FnOnce(ProtocolError) + Send + Sync + 'static,
     ) -> Self {
         let mut ticks = interval_at(Instant::now() + Watchdog::TICK, Watchdog::TICK);
         // After a pause of this process, a burst of ticks would blame the bot.
@@ -154,7 +154,7 @@ impl Connection {
             Message::Text(text) => self.obey(Command::from_text(self.format, &text)),
             Message::Binary(octets) => self.obey(Command::from_binary(self.format, &octets)),
             Message::Close(Some(frame)) if frame.code != CloseCode::Normal => {
-                Break(BotEnd::Closed(frame.code))
+                Break(BotEnd::Closed(frame))
             }
             Message::Close(_) => Break(BotEnd::Finished),
             Message::Pong(_) => {
@@ -194,7 +194,7 @@ impl Connection {
             return Break(BotEnd::ProtocolError(fault));
         }
         if let Some(report) = self.on_bad_message.take() {
-            report();
+            report(fault);
         }
         Continue(())
     }

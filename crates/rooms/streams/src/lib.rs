@@ -13,9 +13,11 @@ mod pipe;
 mod request;
 mod streams;
 mod task;
+mod timeline;
 
 pub use config::StreamLimits;
 pub use connect::{ConnectError, Socket, connect};
 pub use handle::StreamHandle;
 pub use request::{StreamCall, StreamEvent, StreamRequest};
 pub use streams::Streams;
+pub use timeline::StepSink;

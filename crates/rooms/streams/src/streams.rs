@@ -13,7 +13,7 @@ use tandem_tasks::Spawner;
 use crate::config::Context;
 use crate::pipe::Pipe;
 use crate::task::{Stop, StreamTask};
-use crate::{StreamEvent, StreamHandle, StreamLimits, StreamRequest};
+use crate::{StepSink, StreamEvent, StreamHandle, StreamLimits, StreamRequest};
 
 /// The media streams of a node. A clone is another handle to the same streams.
 #[derive(Clone)]
@@ -52,12 +52,13 @@ impl Streams {
     /// the node's limit.
     ///
     /// `on_event` is called from the stream's task, and must not block. The last event comes before the stream leaves its
-    /// room, so that a call learns the reason before it learns that it is alone.
+    /// room, so that a call learns the reason before it learns that it is alone. `on_step` gets the details of a failure before that event.
     #[must_use = "dropping the handle stops the stream"]
     pub fn start(
         &self,
         request: StreamRequest,
         on_event: Box<dyn Fn(StreamEvent) + Send + Sync>,
+        on_step: StepSink,
     ) -> StreamHandle {
         let sid: Box<str> = format!("MZ{:032x}", rand::random::<u128>()).into();
         let signer = self
@@ -73,6 +74,7 @@ impl Streams {
             signer,
             pipe,
             on_event,
+            on_step,
             Arc::clone(&self.context),
         );
         self.tasks

@@ -23,11 +23,12 @@ use tracing::field::{DisplayValue, display};
 use tracing::{Instrument as _, debug};
 
 use crate::config::Context;
-use crate::connect::connect_with;
+use crate::connect::{OpenError, connect_with};
 use crate::connection::{BotEnd, Connection};
 use crate::participant::{Participant, stream_audio};
 use crate::pipe::Pipe;
-use crate::{StreamEvent, StreamRequest};
+use crate::timeline::{BotTimeline, StepSink};
+use crate::{Socket, StreamEvent, StreamRequest};
 
 /// The time that the end of the bot's speech needs to pass the jitter buffers. The stream waits this long, so that the
 /// caller hears all of it before the BYE.
@@ -48,6 +49,7 @@ pub(crate) struct StreamTask {
     /// `None` before the handshake, and once the bot has finished.
     connection: Option<Connection>,
     audio: Attachment,
+    timeline: BotTimeline,
 }
 
 /// The way in which a stream gets its audio. Dropping it ends that.
@@ -70,6 +72,7 @@ impl StreamTask {
         signer: Signer,
         pipe: Arc<Pipe>,
         on_event: Box<dyn Fn(StreamEvent) + Send + Sync>,
+        on_step: StepSink,
         context: Arc<Context>,
     ) -> Self {
         let traceparent = match &request.call {
@@ -77,6 +80,7 @@ impl StreamTask {
             None => spans::traceparent().map(Box::from),
         };
         Self {
+            timeline: BotTimeline::new(&request.spec.url, on_step),
             sid,
             request,
             signer,
@@ -118,6 +122,7 @@ impl StreamTask {
         self.audio = self.attach().await?;
         (self.on_event)(StreamEvent::Started);
         let end = self.converse().await?;
+        self.timeline.note_bot_end(&end);
         if end.keeps_speech() {
             self.play_last_speech(end.failure()).await?;
         }
@@ -126,7 +131,7 @@ impl StreamTask {
             .map_or(StreamEvent::Finished, StreamEvent::Failed))
     }
 
-    async fn traced_connect(&self) -> Result<Connection, ReasonCode> {
+    async fn traced_connect(&mut self) -> Result<Connection, ReasonCode> {
         let span = spans::bot_connect(self.traceparent.as_deref());
         self.connect()
             .instrument(span.clone())
@@ -134,7 +139,29 @@ impl StreamTask {
             .inspect_err(|reason| spans::failed(&span, reason.code()))
     }
 
-    async fn connect(&self) -> Result<Connection, ReasonCode> {
+    async fn connect(&mut self) -> Result<Connection, ReasonCode> {
+        let socket = self.open().await.map_err(|error| {
+            debug!(call = self.call(), stream = %self.sid, %error, "the bot of a stream cannot be used");
+            self.timeline.note_open_error(&error);
+            error.reason()
+        })?;
+        self.timeline.note_connection();
+        let on_event = Arc::clone(&self.on_event);
+        let timeline = self.timeline.clone();
+        let on_bad_message = move |error| {
+            timeline.note_bad_message(error);
+            on_event(StreamEvent::DroppedMessage);
+        };
+        Ok(Connection::new(
+            socket,
+            Arc::clone(&self.pipe),
+            &self.request.spec,
+            self.context.limits.stall_timeout,
+            on_bad_message,
+        ))
+    }
+
+    async fn open(&self) -> Result<Socket, OpenError> {
         let limits = &self.context.limits;
         let spec = &self.request.spec;
         debug!(call = self.call(), stream = %self.sid, url = ?spec.url, "a stream connects to its bot");
@@ -146,31 +173,14 @@ impl StreamTask {
         );
         // Boxed, because the state of TLS would otherwise stay in the task for the whole call.
         let connected = timeout(limits.connect_timeout, Box::pin(connecting)).await;
-        let socket = connected.map_err(|_| ReasonCode::StreamUnreachable)?.map_err(|error| {
-            debug!(call = self.call(), stream = %self.sid, %error, "the bot of a stream cannot be used");
-            error.reason()
-        })?;
-        let on_event = Arc::clone(&self.on_event);
-        Ok(Connection::new(
-            socket,
-            Arc::clone(&self.pipe),
-            spec,
-            limits.stall_timeout,
-            move || on_event(StreamEvent::DroppedMessage),
-        ))
+        Ok(connected.map_err(|_| OpenError::Late(limits.connect_timeout))??)
     }
 
-    async fn signed_headers(&self) -> Result<HeaderMap, ReasonCode> {
+    async fn signed_headers(&self) -> Result<HeaderMap, OpenError> {
         let url = Unsigned::Form(self.request.spec.url.as_str().to_owned());
-        let signature = self.signer.sign(&url).await.map_err(|error| {
-            debug!(call = self.call(), stream = %self.sid, %error, "the handshake of a stream is not signed");
-            ReasonCode::NotSigned
-        })?;
+        let signature = self.signer.sign(&url).await?;
         let mut headers = HeaderMap::new();
-        headers.insert(
-            SIGNATURE_HEADER,
-            HeaderValue::try_from(signature).map_err(|_| ReasonCode::NotSigned)?,
-        );
+        headers.insert(SIGNATURE_HEADER, HeaderValue::try_from(signature)?);
         spans::add_header(&mut headers);
         Ok(headers)
     }
@@ -231,7 +241,8 @@ impl StreamTask {
     }
 
     /// `None` if the stream was stopped.
-    fn report_end(&self, last: Option<StreamEvent>) {
+    fn report_end(&mut self, last: Option<StreamEvent>) {
+        self.timeline.note_stop(last);
         let outcome = last.map_or("stopped", StreamEvent::label);
         debug!(call = self.call(), stream = %self.sid, outcome, "a stream has ended");
         instruments::stream_ended(outcome);

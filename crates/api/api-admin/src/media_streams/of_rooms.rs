@@ -103,7 +103,10 @@ impl RoomStreams {
         let number = rand::random();
         let (sender, events) = mpsc::channel(1);
         let on_event = self.event_handler(room.clone(), number, sender);
-        let handle = self.streams.start(request, Box::new(on_event));
+        // Only calls have a timeline.
+        let handle = self
+            .streams
+            .start(request, Box::new(on_event), Arc::new(|_| {}));
         handle.begin();
         table.entry(room).or_default().push(Running {
             number,

@@ -520,9 +520,8 @@ impl LiveCall {
             count_attempt(entry);
             count_application(entry, application.as_deref());
             if let Some(policy) = &voice_policy {
-                let callbacks = &cx.services.callbacks;
                 self.status_callbacks
-                    .report(StatusEvent::Completed, policy, entry, callbacks);
+                    .report(StatusEvent::Completed, policy, entry, cx.services);
             }
         };
         let is_flood = cx.edge.shares().remove(self.slot, Instant::now());
@@ -545,7 +544,7 @@ impl LiveCall {
             && let Some(record) = services.plane.calls().get(&self.id)
         {
             self.status_callbacks
-                .report(event, &policy, &record, &services.callbacks);
+                .report(event, &policy, &record, services);
         }
     }
 

@@ -55,7 +55,7 @@ pub(super) fn report(call: &mut LiveCall, result: AnsweredBy, services: &Service
     if let Some(record) = calls.get(&call.id) {
         let duration = since_answer(&record, tandem_telemetry::now()).unwrap_or_default();
         call.status_callbacks
-            .report_detection(&policy, &record, duration, &services.callbacks);
+            .report_detection(&policy, &record, duration, services);
     }
     if policy.delays_script {
         call.script.handle_active();

@@ -32,6 +32,7 @@ pub(super) fn change(
         return Err(SensitiveInputError::UnknownCall);
     }
     call.info.sensitive_inputs.apply(change, rand::random())?;
+    call.script.handle_secret();
     let is_active = call.info.sensitive_inputs.is_active();
     tracing::debug!(call = %call.id, ?change, is_active, "the sensitive inputs of a call have changed");
     call.media.with_leg(cx.services, |media, leg| {

@@ -9,16 +9,29 @@ use bytes::Bytes;
 use http::header::{COOKIE, LOCATION, SET_COOKIE};
 use http::{HeaderMap, Response, StatusCode};
 use tandem_http_client::RequestError;
-use tandem_model::{CallId, CallbackUrl, HttpMethod};
+use tandem_model::{CallId, HttpMethod, StepError, StepKind};
+use tandem_pools::Permit;
 use tandem_signing::{Signer, UnsignedRequest};
 use tandem_tasks::lock;
 use tandem_telemetry::spans;
 use tandem_twiml::{Cookies, MAX_DOCUMENT_LEN, RequestFailure, RetryPolicy, Target, resolve};
+use tokio::time::{Instant, timeout_at};
 
+use super::attempt::{Attempt, Page};
 use super::{CallbackError, Callbacks, traced};
+use crate::timeline::{PendingStep, Timeline};
 
 /// As at Twilio.
 const MAX_REDIRECTIONS: usize = 10;
+/// The fields that name the event of a status callback, the most specific first.
+const EVENT_FIELDS: [&str; 6] = [
+    "StreamEvent",
+    "RecordingStatus",
+    "StatusCallbackEvent",
+    "DialCallStatus",
+    "CallStatus",
+    "AnsweredBy",
+];
 
 /// The fields of a form, in any order.
 pub(crate) type Fields = Vec<(String, String)>;
@@ -34,19 +47,7 @@ pub(crate) struct FormRequest {
     pub(crate) signer: Signer,
     /// The cookies of the call's script, which the responses change.
     pub(crate) cookies: Arc<Mutex<Cookies>>,
-}
-
-/// The last response to a [`FormRequest`].
-pub(crate) struct Page {
-    /// The URL that has responded, after all redirections.
-    pub(crate) url: CallbackUrl,
-    pub(crate) response: Response<Bytes>,
-}
-
-impl Page {
-    fn status(&self) -> StatusCode {
-        self.response.status()
-    }
+    pub(crate) timeline: Timeline,
 }
 
 pub(crate) fn field(name: &str, value: impl Display) -> (String, String) {
@@ -55,10 +56,15 @@ pub(crate) fn field(name: &str, value: impl Display) -> (String, String) {
 
 impl FormRequest {
     /// Asks for a document, which a caller waits for.
-    pub(crate) async fn fetch(&self, callbacks: &Callbacks) -> Result<Page, CallbackError> {
+    pub(crate) async fn fetch(&self, kind: StepKind, callbacks: &Callbacks) -> Attempt {
         let policy = RetryPolicy::of_document(&self.target.url);
         let span = spans::voice_request(self.traceparent.as_deref());
-        traced(span, pin!(self.send(&policy, callbacks)), Page::status).await
+        traced(
+            span,
+            pin!(self.send(kind, &policy, callbacks)),
+            Attempt::status,
+        )
+        .await
     }
 
     /// Sends a status callback until it is accepted, or its retries are used up.
@@ -66,7 +72,14 @@ impl FormRequest {
         let url = &self.target.url;
         let policy = RetryPolicy::of_status_callback(url);
         let span = spans::status_callback(self.traceparent.as_deref());
-        let page = traced(span, pin!(self.send(&policy, callbacks)), Page::status).await;
+        let sending = pin!(self.send(StepKind::StatusCallback, &policy, callbacks));
+        let attempt = traced(span, sending, Attempt::status).await;
+        let page = attempt.finish(|page, step| {
+            if step.error.is_none() {
+                step.detail = self.event().unwrap_or_default().into();
+            }
+            page
+        });
         match page.map(|page| page.response.status()) {
             Ok(status) if status.is_success() => {
                 tracing::debug!(call = %self.call, "a status callback is accepted")
@@ -80,74 +93,101 @@ impl FormRequest {
         }
     }
 
-    async fn send(
-        &self,
-        policy: &RetryPolicy,
-        callbacks: &Callbacks,
-    ) -> Result<Page, CallbackError> {
+    /// Records a status callback that is never sent.
+    pub(super) fn discard(&self) {
+        tracing::warn!(call = %self.call, "a status callback is dropped: too many wait for its server");
+        self.begin(StepKind::StatusCallback, &self.target)
+            .finish(|step| step.fail(StepError::Busy, "too many callbacks wait for the server"));
+    }
+
+    /// The event of a status callback, such as `CallStatus=ringing`.
+    fn event(&self) -> Option<String> {
+        let find = |wanted: &str| self.fields.iter().find(|(name, _)| name == wanted);
+        let (name, value) = EVENT_FIELDS.into_iter().find_map(find)?;
+        Some(format!("{name}={value}"))
+    }
+
+    fn begin(&self, kind: StepKind, target: &Target) -> PendingStep {
+        self.timeline
+            .begin(kind, target.method, target.url.endpoint())
+    }
+
+    /// Returns the last attempt. The earlier ones are in the timeline.
+    async fn send(&self, kind: StepKind, policy: &RetryPolicy, callbacks: &Callbacks) -> Attempt {
         let mut retries = 0;
         loop {
-            let attempt =
-                tokio::time::timeout(policy.timeout, self.follow(policy.timeout, callbacks));
-            let page = attempt
-                .await
-                .unwrap_or(Err(CallbackError::Late(policy.timeout)));
+            let attempt = self.follow(kind, policy.timeout, callbacks).await;
             let is_repeated =
-                failure_of(&page).is_some_and(|failure| policy.allows_retry(failure, retries));
-            if !is_repeated || !self.pause(policy.pause * (1 << retries), callbacks).await {
-                return page;
+                failure_of(&attempt).is_some_and(|failure| policy.allows_retry(failure, retries));
+            let Some(_permit) = is_repeated.then(|| self.retry_permit(callbacks)).flatten() else {
+                return attempt;
+            };
+            attempt.finish(|_, _| ());
+            let stopping = callbacks.0.tasks.stopping();
+            let pause = policy.pause * (1 << retries);
+            if tokio::time::timeout(pause, stopping.cancelled())
+                .await
+                .is_ok()
+            {
+                return self.attempt(Err(CallbackError::Stopping), self.begin(kind, &self.target));
             }
             retries += 1;
             tracing::debug!(call = %self.call, retries, "a request to an application is repeated");
         }
     }
 
-    /// Waits before a retry. Returns `false` if the node stops, or if too many requests of this owner wait.
-    async fn pause(&self, time: Duration, callbacks: &Callbacks) -> bool {
+    /// `None` if too many requests of this owner wait for a retry.
+    fn retry_permit(&self, callbacks: &Callbacks) -> Option<Permit> {
         let server = self.target.url.endpoint().authority();
-        let Some(_permit) = callbacks
+        callbacks
             .0
             .retries
             .try_acquire(&self.signer.pool_owner(server))
-        else {
-            return false;
-        };
-        let stopping = callbacks.0.tasks.stopping();
-        tokio::time::timeout(time, stopping.cancelled())
-            .await
-            .is_err()
     }
 
     /// One attempt. Each redirection is signed anew, because the application checks the URL that it is asked at.
-    async fn follow(
-        &self,
-        timeout: Duration,
-        callbacks: &Callbacks,
-    ) -> Result<Page, CallbackError> {
+    async fn follow(&self, kind: StepKind, timeout: Duration, callbacks: &Callbacks) -> Attempt {
+        let deadline = Instant::now() + timeout;
         let mut target = self.target.clone();
         let mut redirections = 0;
         loop {
-            let response = self.exchange(&target, timeout, callbacks).await?;
+            let step = self.begin(kind, &target);
+            let exchange = timeout_at(deadline, self.exchange(&target, timeout, callbacks)).await;
+            let response = match exchange.unwrap_or(Err(CallbackError::Late(timeout))) {
+                Ok(response) => response,
+                Err(error) => return self.attempt(Err(error), step),
+            };
+            let status = response.status();
             let location = response
                 .headers()
                 .get(LOCATION)
                 .and_then(|value| value.to_str().ok());
-            let is_followed = response.status().is_redirection() && redirections < MAX_REDIRECTIONS;
+            let is_followed = status.is_redirection() && redirections < MAX_REDIRECTIONS;
             let Some(location) = location.filter(|_| is_followed) else {
-                return Ok(Page {
-                    url: target.url,
-                    response,
-                });
+                let url = target.url;
+                return self.attempt(Ok(Page { url, response }), step);
             };
-            target.url = resolve(&target.url, location).map_err(|_| CallbackError::InvalidUrl)?;
+            let Ok(url) = resolve(&target.url, location) else {
+                return self.attempt(Err(CallbackError::InvalidUrl), step);
+            };
+            step.finish(|step| step.status = Some(status.as_u16()));
+            target.url = url;
             // Only these two keep the method (RFC 9110 §15.4).
             if !matches!(
-                response.status(),
+                status,
                 StatusCode::TEMPORARY_REDIRECT | StatusCode::PERMANENT_REDIRECT
             ) {
                 target.method = HttpMethod::Get;
             }
             redirections += 1;
+        }
+    }
+
+    fn attempt(&self, page: Result<Page, CallbackError>, step: PendingStep) -> Attempt {
+        Attempt {
+            page,
+            step,
+            project: self.call.project(),
         }
     }
 
@@ -176,8 +216,8 @@ impl FormRequest {
 }
 
 /// `None` for a success, and for a failure that another attempt would meet again.
-fn failure_of(page: &Result<Page, CallbackError>) -> Option<RequestFailure> {
-    match page.as_ref().map(|page| page.response.status()) {
+fn failure_of(attempt: &Attempt) -> Option<RequestFailure> {
+    match attempt.status() {
         Ok(status) if status.is_client_error() => Some(RequestFailure::ClientError),
         Ok(status) => status
             .is_server_error()
@@ -187,8 +227,11 @@ fn failure_of(page: &Result<Page, CallbackError>) -> Option<RequestFailure> {
             CallbackError::Busy
             | CallbackError::Request(RequestError::Io(_) | RequestError::Http(_)),
         ) => Some(RequestFailure::Connection),
-        Err(CallbackError::Request(_) | CallbackError::InvalidUrl | CallbackError::Unsigned(_)) => {
-            None
-        }
+        Err(
+            CallbackError::Request(_)
+            | CallbackError::InvalidUrl
+            | CallbackError::Stopping
+            | CallbackError::Unsigned(_),
+        ) => None,
     }
 }

@@ -1,5 +1,6 @@
 //! HTTP requests that calls send to the servers of applications, without blocking their SIP thread.
 
+mod attempt;
 mod form;
 mod queue;
 
@@ -11,7 +12,8 @@ use bytes::Bytes;
 use http::header::{HeaderValue, USER_AGENT};
 use http::uri::Authority;
 use http::{HeaderMap, Response, StatusCode};
-use tandem_http_client::{ChosenBy, HttpClient, RequestError};
+use tandem_http_client::{HttpClient, RequestError};
+use tandem_model::StepError;
 use tandem_pools::{Pool, PoolKind};
 use tandem_signing::{SignError, Signer, SigningKeys, UnsignedRequest};
 use tandem_tasks::Spawner;
@@ -19,7 +21,8 @@ use tandem_telemetry::spans;
 use tokio::task::AbortHandle;
 use tracing::{Instrument as _, Span};
 
-pub(crate) use self::form::{Fields, FormRequest, Page, field};
+pub(crate) use self::attempt::Page;
+pub(crate) use self::form::{Fields, FormRequest, field};
 pub(crate) use self::queue::CallbackQueue;
 
 /// How often unused connections are closed.
@@ -52,6 +55,9 @@ pub enum CallbackError {
     /// The request was not sent, because its API key or its server has its share of the node's requests.
     #[error("too many requests are under way")]
     Busy,
+    /// The request was not repeated.
+    #[error("the node is shutting down")]
+    Stopping,
     /// The response was not complete within this time.
     #[error("the server has not responded within {0:?}")]
     Late(Duration),
@@ -98,8 +104,7 @@ impl Callbacks {
 
     /// Signs and sends a request, once. Never blocks, and works on any thread.
     ///
-    /// `timeout` runs from the signature to the end of the response. A response with 2xx has its body, of at most
-    /// `max_body` octets; any other has only its status. The request is traced as `span`.
+    /// `timeout` runs from the signature to the end of the response. The body of a response has at most `max_body` octets. The request is traced as `span`.
     ///
     /// `on_done` must not block. It runs on the runtime. It may still run just after the request was aborted.
     pub fn send(
@@ -115,7 +120,12 @@ impl Callbacks {
         self.spawn("callback", async move {
             let exchange =
                 callbacks.exchange(request, HeaderMap::new(), &signer, timeout, max_body);
-            on_done(traced(span, pin!(exchange), Response::status).await);
+            on_done(
+                traced(span, pin!(exchange), |result| {
+                    result.as_ref().map(Response::status)
+                })
+                .await,
+            );
         })
     }
 
@@ -146,11 +156,7 @@ impl Callbacks {
             request.headers_mut().entry(USER_AGENT).or_insert(agent);
             request.headers_mut().extend(headers);
             spans::add_header(request.headers_mut());
-            Ok(self
-                .0
-                .http
-                .fetch(request, ChosenBy::ApiClient, max_body)
-                .await?)
+            Ok(self.0.http.fetch_page(request, max_body).await?)
         };
         tokio::time::timeout(timeout, exchange)
             .await
@@ -162,17 +168,13 @@ impl Callbacks {
 /// request is borrowed, because this future would otherwise hold its large state twice.
 async fn traced<T>(
     span: Span,
-    request: Pin<&mut impl Future<Output = Result<T, CallbackError>>>,
-    status: fn(&T) -> StatusCode,
-) -> Result<T, CallbackError> {
+    request: Pin<&mut impl Future<Output = T>>,
+    status: fn(&T) -> Result<StatusCode, &CallbackError>,
+) -> T {
     let result = request.instrument(span.clone()).await;
-    match &result {
-        Ok(response) => spans::responded(&span, status(response)),
-        Err(CallbackError::Late(_)) => spans::failed(&span, "timeout"),
-        Err(CallbackError::Request(_)) => spans::failed(&span, "connection"),
-        Err(CallbackError::Busy | CallbackError::InvalidUrl | CallbackError::Unsigned(_)) => {
-            spans::failed(&span, "not-sent")
-        }
+    match status(&result) {
+        Ok(status) => spans::responded(&span, status),
+        Err(error) => spans::failed(&span, error.step_error().as_str()),
     }
     result
 }
@@ -182,6 +184,19 @@ async fn close_idle_connections(http: Arc<HttpClient>) {
     loop {
         ticks.tick().await;
         http.close_idle(Instant::now());
+    }
+}
+
+impl CallbackError {
+    pub(crate) fn step_error(&self) -> StepError {
+        match self {
+            Self::Busy => StepError::Busy,
+            Self::Stopping => StepError::Abandoned,
+            Self::Late(_) => StepError::Timeout,
+            Self::Request(error) => error.step_error(),
+            Self::InvalidUrl => StepError::Invalid,
+            Self::Unsigned(_) => StepError::Unsigned,
+        }
     }
 }
 

@@ -18,7 +18,7 @@ impl CallbackQueue {
     pub(crate) fn push(&mut self, request: FormRequest, callbacks: &Callbacks) {
         let sender = self.sender.get_or_insert_with(|| start(callbacks));
         if let Err(refused) = sender.try_send(Box::new(request)) {
-            tracing::warn!(call = %refused.into_inner().call, "a status callback is dropped: too many wait for its server");
+            refused.into_inner().discard();
         }
     }
 }

@@ -69,7 +69,10 @@ mod tests {
             answered_by: Some(tandem_model::AnsweredBy::Human),
             conversation: Some(Box::default()),
             residency: Residency::within([region("eu"), region("uk")]),
-            skipped_twiml: vec!["<Enqueue>".into()],
+            application: tandem_call_log::ApplicationRecord::new(
+                vec!["<Enqueue>".into()],
+                Vec::new(),
+            ),
             route_set: tandem_model::TrunkId::try_new("SRS_all").ok(),
             attempts: vec![DialAttempt {
                 trunk: tandem_model::TrunkId::try_new("ST_first").ok(),

@@ -8,10 +8,10 @@ use std::time::Duration;
 
 use tandem_call_log::{CallRecord, Direction};
 use tandem_model::{CountryCode, MachinePolicy, PhoneNumber, StatusEvent, VoicePolicy};
-use tandem_signing::Signer;
 use tandem_twiml::{Target, end_status, rfc2822};
 
 use crate::callbacks::{Fields, FormRequest, field};
+use crate::services::Services;
 
 /// Stands for a number that the call hides, as in the voice webhook.
 const HIDDEN: &str = "anonymous";
@@ -21,7 +21,7 @@ pub(super) fn request(
     event: StatusEvent,
     policy: &VoicePolicy,
     record: &CallRecord,
-    signer: Signer,
+    services: &Services,
 ) -> Option<FormRequest> {
     let target = Target {
         url: policy
@@ -31,10 +31,8 @@ pub(super) fn request(
         method: policy.status_method,
     };
     let mut fields = vec![
-        field("AccountSid", signer.name()),
         field("ApiVersion", "2010-04-01"),
         field("CallbackSource", "call-progress-events"),
-        field("CallSid", record.id.to_sid()),
         field("Timestamp", rfc2822(tandem_telemetry::now())),
         field("CallStatus", status(event, record)),
         field("SequenceNumber", sequence_number(event, policy, record)),
@@ -60,14 +58,7 @@ pub(super) fn request(
         let status = record.final_status.filter(|status| *status != 0);
         fields.extend(status.map(|status| field("SipResponseCode", status)));
     }
-    Some(FormRequest {
-        call: record.id.clone(),
-        traceparent: record.details.traceparent.clone(),
-        target,
-        fields,
-        signer,
-        cookies: Arc::default(),
-    })
+    Some(signed(target, fields, record, services))
 }
 
 /// The request to Twilio's `AsyncAmdStatusCallback`; `None` if the policy has no URL.
@@ -75,24 +66,41 @@ pub(super) fn detection(
     policy: &MachinePolicy,
     record: &CallRecord,
     duration: Duration,
-    signer: Signer,
+    services: &Services,
 ) -> Option<FormRequest> {
-    Some(FormRequest {
+    let target = Target {
+        url: policy.url.clone()?,
+        method: policy.method,
+    };
+    let fields = vec![
+        answered_by(record)?,
+        field("MachineDetectionDuration", duration.as_millis()),
+    ];
+    Some(signed(target, fields, record, services))
+}
+
+/// A request in the name of the call's API key, with the fields that all requests have.
+fn signed(
+    target: Target,
+    mut fields: Fields,
+    record: &CallRecord,
+    services: &Services,
+) -> FormRequest {
+    let signer = services
+        .callbacks
+        .keys()
+        .signer(record.id.project(), record.details.api_key.as_deref());
+    fields.push(field("AccountSid", signer.name()));
+    fields.push(field("CallSid", record.id.to_sid()));
+    FormRequest {
         call: record.id.clone(),
         traceparent: record.details.traceparent.clone(),
-        target: Target {
-            url: policy.url.clone()?,
-            method: policy.method,
-        },
-        fields: vec![
-            field("AccountSid", signer.name()),
-            field("CallSid", record.id.to_sid()),
-            answered_by(record)?,
-            field("MachineDetectionDuration", duration.as_millis()),
-        ],
+        target,
+        fields,
         signer,
         cookies: Arc::default(),
-    })
+        timeline: services.timeline(&record.id, record.sip_call_id.as_bytes()),
+    }
 }
 
 /// `None` unless machine detection has a result.

@@ -9,7 +9,7 @@ use tandem_model::{MachinePolicy, StatusEvent, VoicePolicy};
 use tandem_outbound::OutboundRequest;
 
 pub(crate) use self::form::{number_fields, optional_fields};
-use crate::callbacks::{CallbackQueue, Callbacks, Fields};
+use crate::callbacks::{CallbackQueue, Fields};
 use crate::services::Services;
 
 /// Sends the status callbacks of one call.
@@ -32,20 +32,17 @@ impl StatusCallbacks {
         event: StatusEvent,
         policy: &VoicePolicy,
         record: &CallRecord,
-        callbacks: &Callbacks,
+        services: &Services,
     ) {
         if self.last.replace(event) == Some(event) {
             return;
         }
-        let signer = callbacks
-            .keys()
-            .signer(record.id.project(), record.details.api_key.as_deref());
-        let Some(mut request) = form::request(event, policy, record, signer) else {
+        let Some(mut request) = form::request(event, policy, record, services) else {
             return;
         };
         request.fields.append(&mut self.recording);
         tracing::debug!(call = %record.id, ?event, "a call sends a status callback");
-        self.queue.push(request, callbacks);
+        self.queue.push(request, &services.callbacks);
     }
 
     /// Sends the result of machine detection that `record` shows, if the policy has a URL. The detection has taken `duration`.
@@ -54,13 +51,10 @@ impl StatusCallbacks {
         policy: &MachinePolicy,
         record: &CallRecord,
         duration: Duration,
-        callbacks: &Callbacks,
+        services: &Services,
     ) {
-        let signer = callbacks
-            .keys()
-            .signer(record.id.project(), record.details.api_key.as_deref());
-        if let Some(request) = form::detection(policy, record, duration, signer) {
-            self.queue.push(request, callbacks);
+        if let Some(request) = form::detection(policy, record, duration, services) {
+            self.queue.push(request, &services.callbacks);
         }
     }
 }
@@ -78,12 +72,7 @@ pub(crate) fn report_loss(
         None => None,
     };
     if let Some(policy) = policy {
-        StatusCallbacks::default().report(
-            StatusEvent::Completed,
-            &policy,
-            ended,
-            &services.callbacks,
-        );
+        StatusCallbacks::default().report(StatusEvent::Completed, &policy, ended, services);
     }
 }
 

@@ -16,7 +16,7 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use tandem_call::{Input, PinCheck, RouteOutcome};
 use tandem_catalog::Catalog;
-use tandem_model::{CallId, DispatchRule, Pin, ReasonCode, RoutingPolicy};
+use tandem_model::{CallId, DispatchRule, HttpMethod, Pin, ReasonCode, RoutingPolicy, StepKind};
 
 use self::ask::ask;
 use self::failure::Failure;
@@ -27,6 +27,7 @@ use crate::record;
 use crate::routing::answer::Answer;
 use crate::routing::derive;
 use crate::services::Services;
+use crate::timeline::PendingStep;
 
 /// How far a call has followed the routing policy of its rule.
 #[derive(Default)]
@@ -36,14 +37,17 @@ pub(in crate::call) struct CallRouting(State);
 enum State {
     #[default]
     Undecided,
-    Asking {
-        /// Aborted when the call is dropped, as after CANCEL.
-        _request: PendingCallback,
-        since: Instant,
-    },
+    Asking(Box<Asking>),
     /// The caller must dial the PIN of the answer.
     AwaitsPin(Pin),
     Decided,
+}
+
+struct Asking {
+    /// Aborted when the call is dropped, as after CANCEL.
+    _request: PendingCallback,
+    step: PendingStep,
+    since: Instant,
 }
 
 impl CallRouting {
@@ -60,6 +64,16 @@ impl CallRouting {
         Self(answer.pin.map_or(State::Decided, State::AwaitsPin))
     }
 
+    fn take_request(&mut self) -> Option<Asking> {
+        match std::mem::take(&mut self.0) {
+            State::Asking(asking) => Some(*asking),
+            other @ (State::Undecided | State::AwaitsPin(_) | State::Decided) => {
+                self.0 = other;
+                None
+            }
+        }
+    }
+
     /// Compares a dialled PIN with that of the answer. `None` if the PIN selects a rule, whose policy then applies.
     pub(super) fn check_pin(&mut self, dialled: Option<&str>) -> Option<PinCheck> {
         match std::mem::take(&mut self.0) {
@@ -72,7 +86,7 @@ impl CallRouting {
                 self.0 = State::AwaitsPin(pin);
                 Some(PinCheck::Wrong)
             }
-            State::Undecided | State::Asking { .. } | State::Decided => None,
+            State::Undecided | State::Asking(_) | State::Decided => None,
         }
     }
 }
@@ -97,6 +111,8 @@ pub(in crate::call) fn begin(call: &mut LiveCall, cx: &mut CallContext<'_>) -> O
         return decide(call, None, cx.services);
     };
     let timeout = timeout.unwrap_or(RoutingPolicy::DEFAULT_TIMEOUT);
+    let timeline = cx.services.timeline(&call.id, call.side.sip_call_id());
+    let step = timeline.begin(StepKind::RoutingCallback, HttpMethod::Post, url);
     // Forged INVITEs must not become requests to the application.
     let asked = if cx.edge.shares().is_flood(call.slot) {
         Err(Failure::Flood)
@@ -105,15 +121,17 @@ pub(in crate::call) fn begin(call: &mut LiveCall, cx: &mut CallContext<'_>) -> O
     };
     match asked {
         Ok(request) => {
-            let state = State::Asking {
+            let state = State::Asking(Box::new(Asking {
                 _request: request,
+                step,
                 since: cx.now,
-            };
+            }));
             inbound_of(call)?.routing.0 = state;
             report::asked(&call.id, cx.services);
             Some(Input::Routing)
         }
         Err(failure) => {
+            step.finish(|step| failure.describe(step));
             report::failed(&call.id, &failure, Duration::ZERO, cx.services);
             decide(call, None, cx.services)
         }
@@ -131,15 +149,21 @@ pub(crate) fn handle_response(
     let Some(inbound) = inbound_of(call).filter(|_| !is_closing) else {
         return;
     };
-    let State::Asking { since, .. } = inbound.routing.0 else {
+    let Some(Asking { step, since, .. }) = inbound.routing.take_request() else {
         return;
     };
     let duration = cx.now - since;
-    let answer = match follow(
-        response,
-        &mut inbound.rule,
-        &cx.services.plane.catalog_of(project),
-    ) {
+    let catalog = cx.services.plane.catalog_of(project);
+    // The step gets no document, because the answer may have a PIN. The record has a summary without secrets.
+    let followed = step.finish(|step| {
+        step.status = response
+            .0
+            .as_ref()
+            .ok()
+            .map(|response| response.status().as_u16());
+        follow(response, &mut inbound.rule, &catalog).inspect_err(|failure| failure.describe(step))
+    });
+    let answer = match followed {
         Ok((answer, body)) => {
             report::answered(&call.id, &answer, duration, cx.services);
             call.info.route_answer = body;

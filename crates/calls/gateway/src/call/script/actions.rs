@@ -1,19 +1,20 @@
 //! Carries out the actions of a script.
 
 use tandem_call::Input;
-use tandem_model::{ReasonCode, StreamSpec, attribute};
+use tandem_model::{ApplicationStep, ReasonCode, StepKind, StreamSpec, attribute};
 use tandem_telemetry::instruments;
 use tandem_twiml::{
     Action, Prompt, RecordingScope, RecordingSpec, Skipped, StreamEnd, StreamId, Target, Trigger,
 };
 
 use super::prompts::{self, Listener};
+use super::webhook::Expected;
 use super::{fields, lend, recordings, streams};
 use crate::call::{CallContext, LiveCall, Side};
 use crate::callbacks::Fields;
 
-/// The most skipped parts of TwiML that a record names.
-const MAX_SKIPPED: usize = 8;
+/// The fewest keys of a `<Gather>` that count as a secret: the security code of a card has three. A choice in a menu has fewer.
+const MIN_SECRET_KEYS: usize = 3;
 
 /// Returns the resulting input for the call's state machine.
 pub(in crate::call) fn carry_out(
@@ -59,6 +60,11 @@ pub(in crate::call) fn carry_out(
         Action::Answer => return Some(Input::AnswerRequested),
         Action::Notice(reason) => note(call, reason, cx),
         Action::Skip(part) => note_skipped(call, &part, cx),
+        Action::NoteVerb(verb) => note_step(call, verb_step(StepKind::Verb, verb, ""), cx),
+        Action::NoteUnreached(verb) => {
+            let cause = "not reached, because an earlier verb has left the document";
+            note_step(call, verb_step(StepKind::Skipped, verb, cause), cx);
+        }
         Action::Fail(reason) => return Some(Input::BotFailed(reason)),
         Action::End { status, reason } => return Some(Input::End { status, reason }),
         // These concern other calls or rooms, so `drive.rs` has passed them to the parts for those.
@@ -74,24 +80,27 @@ pub(in crate::call) fn carry_out(
 /// Asks the application for TwiML.
 fn fetch(call: &mut LiveCall, target: Target, trigger: &Trigger, cx: &CallContext<'_>) {
     tracing::debug!(call = %call.id, url = ?target.url, "a script asks for TwiML");
+    if matches!(trigger, Trigger::Gather(keys) if keys.len() >= MIN_SECRET_KEYS) {
+        call.script.handle_secret();
+    }
     let fields = webhook_fields(call, trigger, cx);
     let request = call
         .script
         .application(call.profile(), cx.services)
         .request(target, fields);
-    // The `waitUrl` of a conference may be a file, which is no failure of the application.
-    let policy = call
-        .profile()
-        .voice_policy()
-        .filter(|_| *trigger != Trigger::Wait);
-    let fallback = policy.and_then(|policy| {
+    let fallback = call.profile().voice_policy().and_then(|policy| {
         Some(Target {
             url: policy.fallback_url?,
             method: policy.fallback_method,
         })
     });
+    let expected = if *trigger == Trigger::Wait {
+        Expected::TwimlOrAudio
+    } else {
+        Expected::Twiml { fallback }
+    };
     let webhook = &mut call.script.running().webhook;
-    webhook.send(request, fallback, call.slot, cx.node());
+    webhook.send(request, expected, call.slot, cx.node());
 }
 
 fn notify(call: &mut LiveCall, target: Target, trigger: &Trigger, cx: &CallContext<'_>) {
@@ -153,6 +162,7 @@ fn play(
         call: call.id.clone(),
         slot: call.slot,
         owner: call.id.project().pool_owner(owner),
+        timeline: call.script.timeline(call.profile(), cx.services),
     };
     let prompter = &mut call.script.running().prompter;
     prompter.play(prompt, is_repeat, listener.clone(), &call.media, cx.node());
@@ -209,11 +219,25 @@ fn note(call: &LiveCall, reason: ReasonCode, cx: &CallContext<'_>) {
 fn note_skipped(call: &LiveCall, part: &Skipped, cx: &CallContext<'_>) {
     let name = Box::<str>::from(part.to_string());
     tracing::debug!(call = %call.id, %name, "a part of the TwiML is skipped");
+    let step = ApplicationStep {
+        line: part.line(),
+        ..verb_step(StepKind::Skipped, &name, part.cause())
+    };
+    note_step(call, step, cx);
     cx.services.plane.calls().update(&call.id, |record| {
-        let skipped = &mut record.details.skipped_twiml;
-        if skipped.len() < MAX_SKIPPED && !skipped.contains(&name) {
-            skipped.push(name);
-        }
+        record.details.application.add_skipped(name)
     });
     note(call, ReasonCode::TwimlVerbSkipped, cx);
+}
+
+fn note_step(call: &LiveCall, step: ApplicationStep, cx: &CallContext<'_>) {
+    call.script.timeline(call.profile(), cx.services).add(step);
+}
+
+fn verb_step(kind: StepKind, element: &str, detail: &str) -> ApplicationStep {
+    ApplicationStep {
+        element: element.into(),
+        detail: detail.into(),
+        ..ApplicationStep::new(kind)
+    }
 }

@@ -7,6 +7,7 @@ use tandem_signing::Signer;
 use tandem_twiml::{Cookies, Target};
 
 use crate::callbacks::{Callbacks, Fields, FormRequest, field};
+use crate::timeline::Timeline;
 
 /// Writes requests for one call, in the name of one API key.
 #[derive(Clone)]
@@ -16,6 +17,7 @@ pub(super) struct Application {
     pub(super) signer: Signer,
     pub(super) cookies: Arc<Mutex<Cookies>>,
     pub(super) callbacks: Callbacks,
+    pub(super) timeline: Timeline,
 }
 
 impl Application {
@@ -30,6 +32,7 @@ impl Application {
             fields,
             signer: self.signer.clone(),
             cookies: Arc::clone(&self.cookies),
+            timeline: self.timeline.clone(),
         }
     }
 

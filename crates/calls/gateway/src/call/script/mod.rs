@@ -18,7 +18,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Instant;
 
 use tandem_audio::Sound;
-use tandem_model::{AllowedDestinations, ReasonCode, VoicePolicy};
+use tandem_model::{AllowedDestinations, Digits, ReasonCode, VoicePolicy};
 use tandem_outbound::ScriptState;
 use tandem_tasks::lock;
 use tandem_twiml::{
@@ -38,6 +38,7 @@ use super::{CallContext, LiveCall, Side};
 use crate::command::ScriptEvent;
 use crate::saved_call::SavedScript;
 use crate::services::Services;
+use crate::timeline::Timeline;
 
 /// Refuses verbs that cannot run with the limits of their owner.
 pub(super) type DocumentCheck =
@@ -49,6 +50,8 @@ pub(crate) struct CallScript {
     /// Whether the attributes of the call's rule or request have been read.
     has_begun: bool,
     is_active: bool,
+    /// Whether the timeline may show the digits of documents. Once masked, they stay so.
+    digits: Digits,
     running: Option<Box<Running>>,
 }
 
@@ -83,6 +86,8 @@ impl CallScript {
         Self {
             has_begun: has_begun || running.is_some(),
             is_active: false,
+            // The caller may have entered a secret at the former gateway.
+            digits: Digits::Masked,
             running: running.map(Box::new),
         }
     }
@@ -120,6 +125,11 @@ impl CallScript {
             running.recordings.handle_key(key);
             running.script.handle_key(key, now);
         }
+    }
+
+    /// The peer enters a secret, which the application may repeat in any later document.
+    pub(super) fn handle_secret(&mut self) {
+        self.digits = Digits::Masked;
     }
 
     /// Takes a key of another participant, which may pause a recording.
@@ -227,6 +237,12 @@ impl CallScript {
         of_change
     }
 
+    fn timeline(&self, call: CallProfile<'_>, services: &Services) -> Timeline {
+        services
+            .timeline(call.id, call.side.sip_call_id())
+            .with_digits(self.digits)
+    }
+
     fn application(&self, call: CallProfile<'_>, services: &Services) -> Application {
         let cookies = self
             .running
@@ -241,6 +257,7 @@ impl CallScript {
                 .signer(call.id.project(), Some(&self.owner(call).key)),
             cookies: cookies.unwrap_or_default(),
             callbacks: services.callbacks.clone(),
+            timeline: self.timeline(call, services),
         }
     }
 }

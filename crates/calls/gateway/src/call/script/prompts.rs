@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use tandem_audio::Sound;
-use tandem_model::{CallId, PoolOwner, ReasonCode};
+use tandem_model::{CallId, CallbackUrl, HttpMethod, PoolOwner, ReasonCode, StepKind};
 use tandem_prompts::{LoadedSound, PromptError, Speech};
 use tandem_rtp_io::Playback;
 use tandem_twiml::Prompt;
@@ -15,6 +15,7 @@ use crate::callbacks::PendingCallback;
 use crate::command::ScriptEvent;
 use crate::services::Services;
 use crate::slot::Slot;
+use crate::timeline::Timeline;
 
 /// The prompt that one call plays.
 #[derive(Default)]
@@ -33,6 +34,7 @@ pub(super) struct Listener {
     pub(super) slot: Slot,
     /// The API key or the rule, in whose share of the node's pools the prompt counts.
     pub(super) owner: PoolOwner,
+    pub(super) timeline: Timeline,
 }
 
 impl Prompter {
@@ -133,19 +135,30 @@ async fn load(
     let owner = &listener.owner;
     let sound = match prompt {
         Prompt::Text(text) => return services.prompts.speak(text, owner).await,
-        Prompt::File(url) => match recordings::read_own(url, &listener.call, services).await {
-            Some(file) => services.prompts.decode(file, owner).await?,
-            None => {
-                services
-                    .prompts
-                    .fetch(url, listener.call.project(), owner)
-                    .await?
-            }
-        },
+        Prompt::File(url) => {
+            let request =
+                listener
+                    .timeline
+                    .begin(StepKind::AudioFile, HttpMethod::Get, url.endpoint());
+            let loaded = load_file(url, listener, services).await;
+            request.finish(|step| loaded.inspect_err(|error| error.describe(step)))?
+        }
         Prompt::Music | Prompt::Beep => return Err(PromptError::Internal),
     };
     Ok(Speech {
         sound,
         is_substitute: false,
     })
+}
+
+async fn load_file(
+    url: &CallbackUrl,
+    listener: &Listener,
+    services: &Services,
+) -> Result<Arc<LoadedSound>, PromptError> {
+    let Listener { call, owner, .. } = listener;
+    match recordings::read_own(url, call, services).await {
+        Some(file) => services.prompts.decode(file, owner).await,
+        None => services.prompts.fetch(url, call.project(), owner).await,
+    }
 }

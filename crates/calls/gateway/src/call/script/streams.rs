@@ -3,6 +3,8 @@
 //! A *stream* is a WebSocket that carries the call's audio to a server, the *bot*. The bot either talks with the peer
 //! or only listens. A *status callback* is an HTTP request that reports the start, the failure or the end of a stream.
 
+use std::sync::Arc;
+
 use tandem_model::{CallId, HttpMethod, ReasonCode, StreamSpec};
 use tandem_rtp_io::LegId;
 use tandem_streams::{StreamCall, StreamEvent, StreamHandle, StreamRequest};
@@ -83,6 +85,7 @@ impl CallStreams {
         slot: Slot,
         node: LocalNode<'_>,
     ) -> String {
+        let timeline = application.timeline.clone();
         let listens = request.spec.listen.is_some();
         let status = request.spec.status_url.clone().map(|url| StatusCallback {
             target: Target {
@@ -102,7 +105,11 @@ impl CallStreams {
         });
         let sender = node.command_sender.clone();
         let report = move |event| ScriptEvent::Stream(id, event).post(slot, &sender);
-        let handle = node.services.streams.start(request, Box::new(report));
+        let handle = node.services.streams.start(
+            request,
+            Box::new(report),
+            Arc::new(move |step| timeline.add(step)),
+        );
         if self.has_begun {
             handle.begin();
         }

@@ -1,7 +1,7 @@
 //! Asks an application for TwiML.
 
 use tandem_http_client::RequestError;
-use tandem_model::ReasonCode;
+use tandem_model::{ApplicationStep, ReasonCode, StepError, StepKind};
 use tandem_twiml::{Document, Target};
 
 use crate::call::node::LocalNode;
@@ -14,6 +14,14 @@ const RETRIEVAL_FAILURE: u32 = 11_200;
 /// The same for invalid TwiML.
 const PARSE_FAILURE: u32 = 12_100;
 
+/// The response that a request should get.
+pub(super) enum Expected {
+    /// If the request fails, the same is sent to `fallback`.
+    Twiml { fallback: Option<Target> },
+    /// The `waitUrl` of a conference may be a file, which is no failure of the application.
+    TwimlOrAudio,
+}
+
 /// The pending request of a call.
 #[derive(Default)]
 pub(super) struct VoiceWebhook {
@@ -23,11 +31,11 @@ pub(super) struct VoiceWebhook {
 }
 
 impl VoiceWebhook {
-    /// Sends a request, and if it fails the same to `fallback`. [`ScriptEvent::Document`] follows.
+    /// Sends a request. [`ScriptEvent::Document`] follows.
     pub(super) fn send(
         &mut self,
         request: FormRequest,
-        fallback: Option<Target>,
+        expected: Expected,
         slot: Slot,
         node: LocalNode<'_>,
     ) {
@@ -37,11 +45,9 @@ impl VoiceWebhook {
         let callbacks = node.services.callbacks.clone();
         // The document is parsed by the task of the request, and not on the SIP thread.
         let task = async move {
-            let document = match (fetch(&request, &callbacks).await, fallback) {
-                (Err(reason), Some(fallback)) => {
-                    fetch(&for_fallback(request, fallback, reason), &callbacks).await
-                }
-                (document, _) => document,
+            let document = match expected {
+                Expected::Twiml { fallback } => fetch_twiml(request, fallback, &callbacks).await,
+                Expected::TwimlOrAudio => fetch_wait_url(&request, &callbacks).await,
             };
             ScriptEvent::Document(sequence, document).post(slot, &sender);
         };
@@ -77,10 +83,65 @@ fn for_fallback(mut request: FormRequest, fallback: Target, reason: ReasonCode) 
     request
 }
 
-async fn fetch(request: &FormRequest, callbacks: &Callbacks) -> Result<Document, ReasonCode> {
+async fn fetch_twiml(
+    request: FormRequest,
+    fallback: Option<Target>,
+    callbacks: &Callbacks,
+) -> Result<Document, ReasonCode> {
+    match (
+        fetch(&request, StepKind::VoiceUrl, callbacks).await,
+        fallback,
+    ) {
+        (Err(reason), Some(fallback)) => {
+            fetch(
+                &for_fallback(request, fallback, reason),
+                StepKind::FallbackUrl,
+                callbacks,
+            )
+            .await
+        }
+        (document, _) => document,
+    }
+}
+
+async fn fetch(
+    request: &FormRequest,
+    kind: StepKind,
+    callbacks: &Callbacks,
+) -> Result<Document, ReasonCode> {
+    let attempt = request.fetch(kind, callbacks).await;
+    attempt.finish(|page, step| {
+        read(request, page, step).inspect_err(|reason| step.reason = Some(*reason))
+    })
+}
+
+async fn fetch_wait_url(
+    request: &FormRequest,
+    callbacks: &Callbacks,
+) -> Result<Document, ReasonCode> {
+    let attempt = request.fetch(StepKind::VoiceUrl, callbacks).await;
+    attempt.finish(|page, step| {
+        let document = read(request, page, step);
+        if matches!(step.error, Some(StepError::Invalid | StepError::TooLong))
+            && step.document.is_empty()
+        {
+            step.error = None;
+            step.line = None;
+            step.detail = "the response is not TwiML, so it is tried as an audio file".into();
+        }
+        document
+    })
+}
+
+/// Parses a response, and writes the mistake of a broken document into `step`.
+fn read(
+    request: &FormRequest,
+    page: Result<Page, CallbackError>,
+    step: &mut ApplicationStep,
+) -> Result<Document, ReasonCode> {
     let call = &request.call;
     let url = &request.target.url;
-    let Page { url, response } = request.fetch(callbacks).await.map_err(|error| {
+    let Page { url, response } = page.map_err(|error| {
         tracing::warn!(%call, ?url, %error, "the voice URL has failed");
         if matches!(error, CallbackError::Request(RequestError::Forbidden)) {
             ReasonCode::UrlForbidden
@@ -100,6 +161,9 @@ async fn fetch(request: &FormRequest, callbacks: &Callbacks) -> Result<Document,
     }
     tandem_twiml::parse(&String::from_utf8_lossy(response.body()), Some(&url)).map_err(|error| {
         tracing::warn!(%call, ?url, %error, "the voice URL has sent invalid TwiML");
+        step.fail(StepError::Invalid, error.problem);
+        step.line = error.line;
+        step.element = error.element.unwrap_or_default().into();
         ReasonCode::TwimlInvalid
     })
 }

@@ -3,7 +3,7 @@
 
 use http::StatusCode;
 use tandem_http_client::RequestError;
-use tandem_model::ReasonCode;
+use tandem_model::{ApplicationStep, ReasonCode, StepError};
 
 use crate::callbacks::CallbackError;
 use crate::routing::answer::BadAnswer;
@@ -24,11 +24,26 @@ pub(super) enum Failure {
 }
 
 impl Failure {
+    /// Writes the failure into the step of the call's timeline.
+    pub(super) fn describe(&self, step: &mut ApplicationStep) {
+        let error = match self {
+            Self::Flood => StepError::Busy,
+            Self::Request(error) => error.step_error(),
+            Self::Status(_) => StepError::Status,
+            Self::Url(_) | Self::Answer(_) => StepError::Invalid,
+        };
+        let (_, reason) = self.kind();
+        step.fail(error, self);
+        step.reason = Some(reason);
+    }
+
     /// The outcome for the metric and the record, and the notice.
     pub(super) fn kind(&self) -> (&'static str, ReasonCode) {
         match self {
             Self::Flood => ("flood", ReasonCode::RouteUnreachable),
-            Self::Request(CallbackError::Busy) => ("busy", ReasonCode::RouteUnreachable),
+            Self::Request(CallbackError::Busy | CallbackError::Stopping) => {
+                ("busy", ReasonCode::RouteUnreachable)
+            }
             Self::Request(CallbackError::Late(_)) => ("late", ReasonCode::RouteLate),
             Self::Request(CallbackError::Request(RequestError::Forbidden)) => {
                 ("forbidden", ReasonCode::UrlForbidden)

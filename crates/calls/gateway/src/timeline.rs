@@ -1,0 +1,101 @@
+//! Records the steps of a call's application: all of them in its trace, and the failures also in its record.
+
+use std::time::Instant;
+
+use tandem_call_log::CallLog;
+use tandem_model::{ApplicationStep, CallId, Digits, HttpMethod, StepKind, WebhookUrl};
+use tandem_sip_trace::{Capture, TimelineWriter};
+
+/// The timeline of one call. It works on any thread, and may outlive the call.
+#[derive(Clone)]
+pub(crate) struct Timeline {
+    call: CallId,
+    calls: CallLog,
+    /// `None` if the call has no trace.
+    trace: Option<TimelineWriter>,
+    digits: Digits,
+}
+
+/// A request that is under way. If it is dropped, as when the caller hangs up on a slow server, it is recorded as abandoned.
+pub(crate) struct PendingStep {
+    timeline: Timeline,
+    step: ApplicationStep,
+    since: Instant,
+    is_finished: bool,
+}
+
+impl Timeline {
+    pub(crate) fn new(
+        call: &CallId,
+        sip_call_id: &[u8],
+        calls: &CallLog,
+        capture: &Capture,
+    ) -> Self {
+        Self {
+            call: call.clone(),
+            calls: calls.clone(),
+            trace: capture.timeline(sip_call_id, call.project()),
+            digits: Digits::Shown,
+        }
+    }
+
+    pub(crate) fn with_digits(self, digits: Digits) -> Self {
+        Self { digits, ..self }
+    }
+
+    /// Every step passes here, so none is stored with its secrets.
+    pub(crate) fn add(&self, step: ApplicationStep) {
+        let step = step.redacted(self.digits);
+        if step.reason.is_some() {
+            self.calls.update(&self.call, |record| {
+                record.details.application.add_failure(step.clone())
+            });
+        }
+        if let Some(trace) = &self.trace {
+            trace.add(step, Instant::now());
+        }
+    }
+
+    /// Begins to time a request.
+    pub(crate) fn begin(
+        &self,
+        kind: StepKind,
+        method: HttpMethod,
+        url: &WebhookUrl,
+    ) -> PendingStep {
+        PendingStep {
+            timeline: self.clone(),
+            step: ApplicationStep {
+                method: Some(method),
+                url: url.as_str().into(),
+                ..ApplicationStep::new(kind)
+            },
+            since: Instant::now(),
+            is_finished: false,
+        }
+    }
+}
+
+impl PendingStep {
+    /// Records the request, with the outcome that `describe` writes into it. Returns the result of `describe`.
+    pub(crate) fn finish<T>(mut self, describe: impl FnOnce(&mut ApplicationStep) -> T) -> T {
+        self.is_finished = true;
+        self.record(describe)
+    }
+
+    fn record<T>(&self, describe: impl FnOnce(&mut ApplicationStep) -> T) -> T {
+        let mut step = self.step.clone();
+        step.duration = self.since.elapsed();
+        let result = describe(&mut step);
+        self.timeline.add(step);
+        result
+    }
+}
+
+impl Drop for PendingStep {
+    fn drop(&mut self) {
+        if !self.is_finished {
+            self.record(ApplicationStep::abandon);
+        }
+    }
+}
