@@ -12,8 +12,8 @@ use crate::{
 /// The policies are parsed once, when the value is made. The attributes cannot be changed in place, so the two never
 /// disagree. Only the attributes are stored and sent.
 ///
-/// Making the value never fails, because a stored rule must always load. Commands refuse malformed policies by
-/// [`Self::check`]; in a rule that was stored nevertheless, a malformed policy has no effect.
+/// Making the value never fails, because a stored rule must always load. Commands refuse malformed policies;
+/// in a rule that was stored nevertheless, a malformed policy has no effect.
 #[derive(Clone, PartialEq, Eq, Default)]
 pub struct RuleAttributes {
     attributes: Attributes,

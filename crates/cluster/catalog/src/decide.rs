@@ -24,6 +24,7 @@ mod webhook;
 use tandem_model::{EventId, Revision, Timestamp, TrunkId};
 
 use crate::route_graph::check_deletions;
+use crate::validate::check_attributes;
 use crate::{Actor, Catalog, Command, Envelope, Event, Refusal, plan};
 
 /// Inputs of a decision besides the catalog and the command.
@@ -111,6 +112,13 @@ fn all_events_of(
     // A draft states its rules completely, so no trunk is added to a rule automatically.
     if matches!(command, Command::Apply(_)) {
         return Ok(events);
+    }
+    // Checking the events covers every command that stores an object. `plan` has checked those of a draft, and a rollback
+    // only restores attributes that were accepted once.
+    if !matches!(command, Command::Rollback(_)) {
+        for object in events.iter().filter_map(Event::object) {
+            check_attributes(catalog, &object)?;
+        }
     }
     let followers: Vec<Event> = events
         .iter()

@@ -64,7 +64,7 @@ pub use refusal::Refusal;
 pub use reseal::{Resealer, Resealing};
 pub use revocations::{TokenRevocation, TokenRevocations, TokensRevoked};
 pub use rollback::Rollback;
-pub use validate::{check_call, check_has_codec, check_inline_trunk};
+pub use validate::{attribute_warnings, check_call, check_has_codec, check_inline_trunk};
 pub use vault::{
     RESEALED_TOGETHER, Rotation, Rotations, SecretId, SecretKind, VaultCommand, VaultEvent,
 };

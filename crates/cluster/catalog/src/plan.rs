@@ -18,9 +18,9 @@ use crate::object::stamps;
 use crate::route_graph::{RouteGraph, check_deletions};
 use crate::rule_work::object_work;
 use crate::validate::{
-    check_account, check_auth, check_inbound, check_new_route_set, check_new_webhook,
-    check_outbound, check_policy_syntax, check_route, check_rule, check_rule_claims,
-    check_rule_headers, check_trunk_claims,
+    check_account, check_attributes, check_auth, check_inbound, check_new_route_set,
+    check_new_webhook, check_outbound, check_route, check_rule, check_rule_claims,
+    check_rule_headers, check_trunk_claims, check_url_tokens,
 };
 use crate::{Catalog, Draft, Event, Object, Refusal, texts};
 
@@ -51,6 +51,26 @@ pub struct Problem {
 /// # Errors
 /// One [`Problem`] for each object that is invalid or conflicts with another; never an empty list.
 pub fn plan(catalog: &Catalog, draft: &Draft, now: Timestamp) -> Result<Plan, Vec<Problem>> {
+    plan_with(catalog, draft, now, |object| {
+        check_attributes(catalog, object)
+    })
+}
+
+/// Like [`plan()`] for objects from the history, whose attributes are restored even if this release would reject them.
+pub(crate) fn plan_rollback(
+    catalog: &Catalog,
+    draft: &Draft,
+    now: Timestamp,
+) -> Result<Plan, Vec<Problem>> {
+    plan_with(catalog, draft, now, |_| Ok(()))
+}
+
+fn plan_with(
+    catalog: &Catalog,
+    draft: &Draft,
+    now: Timestamp,
+    check_first: impl Fn(&Object) -> Result<(), Refusal>,
+) -> Result<Plan, Vec<Problem>> {
     let mut plan = Plan {
         events: Vec::new(),
         catalog: catalog.clone(),
@@ -84,7 +104,7 @@ pub fn plan(catalog: &Catalog, draft: &Draft, now: Timestamp) -> Result<Plan, Ve
             .map_err(|refusal| vec![Problem { index, refusal }])?;
     }
     for (index, object, before) in changed {
-        if let Err(refusal) = check(&plan.catalog, object) {
+        if let Err(refusal) = check_first(object).and_then(|()| check(&plan.catalog, object)) {
             problems.push(Problem { index, refusal });
             continue;
         }
@@ -163,8 +183,8 @@ fn check(catalog: &Catalog, object: &Object) -> Result<(), Refusal> {
         }
         Object::DispatchRule(rule) => {
             check_rule(&rule.spec)?;
-            // Only the syntax, because a stored rule may outlive the trunk of its fallback.
-            check_policy_syntax(&rule.spec.attributes)?;
+            // The trunks are not checked, because a stored rule may outlive the trunk of its fallback.
+            check_url_tokens(&rule.spec.attributes)?;
             if let Some(options) = &rule.spec.options {
                 check_rule_headers(&options.headers)?;
             }

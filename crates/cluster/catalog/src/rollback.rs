@@ -9,9 +9,10 @@ use std::collections::{HashMap, HashSet};
 use tandem_model::{PhoneNumber, RuleDirection, Timestamp, TrunkId};
 
 use crate::object::stamps;
+use crate::plan::plan_rollback;
 use crate::route_graph::check_deletions;
 use crate::validate::{check_numbers_are_free, fallback_trunks, is_routing_rule};
-use crate::{Catalog, Change, Draft, Event, Object, ObjectId, Plan, Refusal, plan};
+use crate::{Catalog, Change, Draft, Event, Object, ObjectId, Plan, Refusal};
 
 /// The most numbers that a refusal lists.
 const MAX_LISTED_NUMBERS: usize = 10;
@@ -41,7 +42,7 @@ impl Rollback {
             Self::Everything(objects) => complete_draft(catalog, objects),
             Self::Objects { changes, force } => partial_draft(catalog, changes, *force)?,
         };
-        let mut plan = plan(catalog, &draft, now).map_err(|mut problems| {
+        let mut plan = plan_rollback(catalog, &draft, now).map_err(|mut problems| {
             let problem = problems.swap_remove(0);
             not_restored(&draft.put[problem.index], problem.refusal)
         })?;

@@ -2,12 +2,16 @@
 
 mod support;
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use support::{Harness, auth, inbound, outbound, rule};
-use tandem_catalog::{Command, Refusal, texts};
+use tandem_catalog::{
+    Catalog, Command, Draft, Event, Object, Refusal, Rollback, attribute_warnings, texts,
+};
 use tandem_model::{
-    Auth, CodecChoice, InboundTrunkSpec, MediaConfig, OutboundTrunkSpec, PhoneNumber, RuleKind,
+    Attributes, Auth, CodecChoice, DispatchRule, DispatchRuleId, InboundTrunkSpec, MediaConfig,
+    OutboundTrunkSpec, PhoneNumber, Revision, RuleKind, Stamps,
 };
 
 const FORBIDDEN: &str = "accept accept-encoding accept-language allow allow-events call-id contact \
@@ -387,5 +391,77 @@ fn debug_hides_secrets() {
     let printed = format!("{command:?} {events:?} {rule:?} {:?}", harness.catalog);
     for secret in ["hush", "104, 117, 115, 104", "5550100", "5550101", "42, 42"] {
         assert!(!printed.contains(secret), "{secret} in {printed}");
+    }
+}
+
+fn rule_with(pairs: &[(&str, &str)]) -> Arc<DispatchRule> {
+    let mut spec = rule(None, &[], &[], &[]);
+    spec.attributes = pairs
+        .iter()
+        .map(|&(name, value)| (name.into(), value.into()))
+        .collect::<Attributes>()
+        .into();
+    Arc::new(DispatchRule {
+        id: DispatchRuleId::from_random(1),
+        stamps: Stamps::default(),
+        spec,
+    })
+}
+
+#[test]
+fn only_new_and_changed_attributes_are_rejected() {
+    let replace: fn(Arc<DispatchRule>) -> Command =
+        |rule| Command::ReplaceDispatchRule(rule.id.clone(), rule.spec.clone().into());
+    let apply: fn(Arc<DispatchRule>) -> Command = |rule| {
+        let put = vec![Object::DispatchRule(rule)];
+        Command::Apply(
+            Draft {
+                put,
+                ..Draft::default()
+            }
+            .into(),
+        )
+    };
+    for write in [replace, apply] {
+        for name in [
+            "sip.recording",
+            "tandem.voice_url",
+            "tandem.stream.url",
+            "tandem.voice.twiml",
+            "tandem.machine.detection",
+        ] {
+            let stored = rule_with(&[(name, "yes")]);
+            let object = Object::DispatchRule(Arc::clone(&stored));
+            let mut harness = Harness::default();
+            harness.catalog = Catalog::restored(
+                Revision(1),
+                [Event::DispatchRuleCreated(Arc::clone(&stored))],
+            );
+            assert!(attribute_warnings(&object).concat().contains(name));
+
+            harness.accepts(&write(rule_with(&[(name, "yes"), ("team", "sales")])));
+            assert!(
+                harness
+                    .refuses(&write(rule_with(&[(name, "on")])))
+                    .contains(name)
+            );
+            harness.accepts(&write(rule_with(&[])));
+            assert!(harness.refuses(&write(stored)).contains(name));
+
+            let rollback = Command::Rollback(Rollback::Everything(vec![object]));
+            assert_eq!(harness.accepts(&rollback).len(), 1);
+        }
+    }
+}
+
+#[test]
+fn headers_map_only_to_attributes_that_work() {
+    let error = |name: &str| {
+        fault_of_inbound(|spec| spec.headers.to_attributes = [("X-A".into(), name.into())].into())
+    };
+
+    assert_eq!(error("sip.recording"), None);
+    for name in ["sip.callID", "tandem.voice.url", "tandem.hld"] {
+        assert!(error(name).expect(name).contains(name));
     }
 }

@@ -55,7 +55,8 @@ fn missing_remedy(field: &str, text: &str) -> Option<&'static str> {
             "write a host such as sip.example.com or 192.0.2.7:5060"
         }
         "media" => "name codecs as in SDP, such as PCMU, and keep media_timeout within 10m",
-        _ if field.contains("headers") => {
+        // An error about the attribute of a mapping has its own remedy.
+        _ if field.contains("headers") && !text.starts_with("attribute ") => {
             "use a header of your own, such as X-Account, with a value of one line"
         }
         _ => return None,

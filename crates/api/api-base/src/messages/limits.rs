@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use tandem_model::{Attributes, attribute};
+use tandem_model::Attributes;
+use tandem_model::attribute::{self, Place};
 use tandem_rooms::ParticipantKind;
 
 use crate::ApiError;
@@ -28,17 +29,25 @@ pub fn check_own_attributes(
     }
 }
 
-/// Checks the attributes that an API client sets in its field `field`.
-pub fn check_call_attributes(
-    field: &'static str,
+/// Checks the attributes that an API client changes on a participant of this kind, and returns the warnings about them.
+pub fn check_attribute_update(
+    kind: ParticipantKind,
     changes: &BTreeMap<String, String>,
     current: &Attributes,
-) -> Result<(), ApiError> {
-    let Some(name) = changed(changes, current).find(|name| attribute::is_reserved(name)) else {
-        return Ok(());
+) -> Result<Vec<String>, ApiError> {
+    let place = if kind == ParticipantKind::Sip {
+        Place::Participant
+    } else {
+        Place::OtherParticipant
     };
-    let text = format!("{field} changes {name:?}, which only the server sets: leave it out");
-    Err(ApiError::invalid(text).with("field", field))
+    let mut warnings = Vec::new();
+    for name in changed(changes, current) {
+        let value = &changes[name];
+        attribute::check(place, name, value)
+            .map_err(|error| ApiError::invalid(error.to_string()).with("field", "attributes"))?;
+        warnings.extend(attribute::warning(place, name, value));
+    }
+    Ok(warnings)
 }
 
 /// The names whose values differ. Clients may send all their attributes back, and an empty value removes one.

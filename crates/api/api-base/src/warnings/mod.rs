@@ -17,7 +17,7 @@ mod scope;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use tandem_catalog::{Catalog, Event, Object, ProjectEvent};
+use tandem_catalog::{Catalog, Event, Object, ProjectEvent, attribute_warnings};
 use tandem_http_client::Networks;
 use tandem_membership::nodes::Nodes;
 use tandem_model::{
@@ -80,7 +80,8 @@ impl Warnings {
     /// The settings of an object that make calls or webhooks fail. `catalog` is that of the object's project.
     #[must_use]
     pub fn problems(&self, object: &Object, catalog: &Catalog) -> Vec<String> {
-        let mut found = references::unknown_targets(object, catalog);
+        let mut found = attribute_warnings(object);
+        found.extend(references::unknown_targets(object, catalog));
         match object {
             Object::DispatchRule(rule) => {
                 found.extend(destination::shared_room(rule));

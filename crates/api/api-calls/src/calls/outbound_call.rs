@@ -13,16 +13,16 @@ use std::time::Duration;
 use rand::seq::IndexedRandom as _;
 use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
-use tandem_api_base::messages::limits::check_call_attributes;
 use tandem_api_base::{Answer, ApiError, Code, Outcome};
 use tandem_catalog::{check_call, check_has_codec, check_inline_trunk, texts};
 use tandem_dispatch::placement::Unplaced;
 use tandem_dispatch::residency;
+use tandem_model::attribute::{self, Place};
 use tandem_model::{
-    ACCOUNTS_TRUNK, Account, AgentPolicy, Attributes, CallId, CallOrigin, CountryCode,
-    DispatchRuleId, IncludeHeaders, MachinePolicy, MediaConfig, MediaEncryption, OutboundTrunkSpec,
-    PartyNumbers, PhoneNumber, ReasonCode, Region, Residency, Revision, StreamSpec, TrunkId,
-    VoicePolicy, WaitPolicy, international_prefix,
+    ACCOUNTS_TRUNK, Account, Attributes, CallId, CallOrigin, CountryCode, DispatchRuleId,
+    IncludeHeaders, MediaConfig, MediaEncryption, OutboundTrunkSpec, PartyNumbers, PhoneNumber,
+    ReasonCode, Region, Residency, Revision, TrunkId, VoicePolicy, attribute_errors,
+    international_prefix,
 };
 use tandem_outbound::{Dial, OutboundLimits, OutboundParticipant, OutboundRequest};
 use tandem_settings::{read_duration, read_encryption, read_include, read_map, read_media};
@@ -35,6 +35,8 @@ use super::sip_failure::{not_placed, place_failed};
 
 /// The most DTMF keys in one request, pauses included.
 const MAX_DTMF: usize = 128;
+/// The most attributes of a request whose names are compared with similar ones in the table.
+const MAX_SPELL_CHECKS: usize = 256;
 /// The longest ringing while the client waits, if the request sets no ringing timeout.
 const MAX_RINGING: Duration = Duration::from_secs(180);
 /// The user in From of a call to an account, if the request has no `sip_number`.
@@ -47,6 +49,13 @@ impl CallService {
         context: &Context,
         mut request: wire::CreateSipParticipantRequest,
     ) -> Outcome<wire::SipParticipantInfo> {
+        let warnings: Vec<_> = request
+            .participant_attributes
+            .iter()
+            .take(MAX_SPELL_CHECKS)
+            .filter_map(|(name, value)| attribute::warning(Place::Call, name, value))
+            .collect();
+        context.warnings.add(&warnings);
         self.apply_source_call(context, &mut request).await?;
         self.place_by(context, request, None).await
     }
@@ -351,11 +360,10 @@ fn merge(
     Ok(())
 }
 
-fn check_policies(attributes: &Attributes) -> Result<(), String> {
-    AgentPolicy::of(attributes).map_err(|fault| fault.to_string())?;
-    WaitPolicy::of(attributes).map_err(|fault| fault.to_string())?;
-    StreamSpec::of(attributes).map_err(|fault| fault.to_string())?;
-    MachinePolicy::of(attributes).map_err(|fault| fault.to_string())?;
+fn check_attributes(attributes: &Attributes) -> Result<(), String> {
+    if let Some(error) = attribute_errors(Place::Call, attributes).next() {
+        return Err(error.to_string());
+    }
     let voice = VoicePolicy::of(attributes).map_err(|fault| fault.to_string())?;
     voice.as_ref().map_or(Ok(()), tandem_twiml::check_inline)
 }
@@ -366,13 +374,10 @@ fn check(request: &wire::CreateSipParticipantRequest) -> Result<(), ApiError> {
     if no_trunk {
         return Err(ApiError::invalid("missing sip trunk id and sip number"));
     }
-    check_policies(&read_map(request.participant_attributes.clone()))
-        .map_err(|error| ApiError::invalid(format!("participant_attributes: {error}")))?;
-    check_call_attributes(
-        "participant_attributes",
-        &request.participant_attributes,
-        &Attributes::new(),
-    )?;
+    check_attributes(&read_map(request.participant_attributes.clone())).map_err(|error| {
+        ApiError::invalid(format!("participant_attributes: {error}"))
+            .with("field", "participant_attributes")
+    })?;
     let called = &request.sip_call_to;
     if called.is_empty() {
         return Err(ApiError::invalid("missing sip callee number"));

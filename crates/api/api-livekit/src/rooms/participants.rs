@@ -9,14 +9,16 @@ use prost::Message as _;
 use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
 use tandem_api_base::messages::from_wire::{permissions, two_rooms};
-use tandem_api_base::messages::limits::{check_call_attributes, check_metadata, check_participant};
+use tandem_api_base::messages::limits::{
+    check_attribute_update, check_metadata, check_participant,
+};
 use tandem_api_base::messages::to_wire::{participant, room, track};
 use tandem_api_base::rooms::room_here;
 use tandem_api_base::{ApiError, Code, Outcome};
 use tandem_model::{RoomName, TrackId};
 use tandem_rooms::{
-    Data, ParticipantChange, ParticipantHandle, ParticipantInfo, ParticipantKind, RpcError, Sender,
-    SubscribeError, UnknownParticipant,
+    Data, ParticipantChange, ParticipantHandle, ParticipantInfo, RpcError, Sender, SubscribeError,
+    UnknownParticipant,
 };
 use tandem_wire::{livekit as wire, livekit_rtc as rtc_wire};
 
@@ -69,9 +71,8 @@ impl RoomService {
             &request.attributes,
             &old.attributes,
         )?;
-        if old.kind == ParticipantKind::Sip {
-            check_call_attributes("attributes", &request.attributes, &old.attributes)?;
-        }
+        let warnings = check_attribute_update(old.kind, &request.attributes, &old.attributes)?;
+        context.warnings.add(&warnings);
         let rooms = self.rooms.here();
         let change = ParticipantChange {
             name: &request.name,

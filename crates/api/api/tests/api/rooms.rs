@@ -63,6 +63,19 @@ async fn room_lifecycle() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn wrong_attribute_of_a_phone_is_rejected() {
+    let servers = Servers::start().await;
+    let _joined = servers.add_caller("r", "sip_+1");
+    let update = json!({"room": "r", "identity": "sip_+1", "attributes": {"sip.recording": "yes"}});
+
+    let (status, _, text) = ask(&servers, "UpdateParticipant", &update).await.error();
+
+    assert_eq!(status, 400);
+    assert!(text.contains("did you mean true?"), "{text}");
+    servers.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn participant_lifecycle() {
     let servers = Servers::start().await;
     let joined = servers.add_caller("r", "sip_+1");

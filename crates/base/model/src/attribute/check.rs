@@ -97,8 +97,6 @@ pub fn warning(place: Place, name: &str, value: &str) -> Option<String> {
         name,
         ALL.iter().filter(|row| may_be_reported || row.is_setting()),
     )?;
-    // Warnings are sent as headers, which must be printable ASCII.
-    let name = name.escape_default().to_string();
     Some(format!(
         "attribute {name:.128} means nothing to Tandem: did you mean {row}?"
     ))

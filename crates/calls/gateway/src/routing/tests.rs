@@ -123,6 +123,14 @@ fn faults_name_the_field_and_no_value() {
             json!({"attributes": {"tandem.voice.twiml": "<Response>7788"}}),
             "not plain XML",
         ),
+        (
+            json!({"attributes": {"sip.recording": "7788"}}),
+            "true or false",
+        ),
+        (
+            json!({"attributes": {"tandem.voice_url": "7788"}}),
+            "mean tandem.voice.url?",
+        ),
         (json!({"attributes": {"sip.callID": "7788"}}), "cannot set"),
         (
             json!({"attributes": {"tandem.wait.trunk": "7788"}}),

@@ -28,7 +28,7 @@ pub(super) fn create(
     clear_idle(&mut spec);
     replace_scope_prefix(catalog, &mut spec.scope);
     check_rule(&spec)?;
-    check_policies(catalog, &spec.attributes)?;
+    check_policies(catalog, &spec.attributes, None)?;
     check_rule_claims(catalog, None, &spec)?;
     // A created rule always has media options.
     spec.media.get_or_insert_default();
@@ -108,7 +108,7 @@ pub(super) fn decide_update(
     clear_idle(&mut spec);
     replace_scope_prefix(catalog, &mut spec.scope);
     check_rule(&spec)?;
-    check_policies(catalog, &spec.attributes)?;
+    check_policies(catalog, &spec.attributes, Some(&stored.spec.attributes))?;
     check_rule_claims(catalog, Some(&stored.id), &spec)?;
     keep_seal(&mut spec.pin, stored.spec.pin.as_ref());
     if spec == stored.spec {

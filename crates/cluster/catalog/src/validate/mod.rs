@@ -3,6 +3,7 @@
 mod account;
 mod agent_split;
 mod api_key;
+mod attributes;
 mod auth;
 mod claims;
 mod headers;
@@ -27,15 +28,15 @@ use crate::{Refusal, texts};
 
 pub(crate) use account::check as check_account;
 pub(crate) use api_key::{check_api_key, check_key_expiry};
+pub use attributes::attribute_warnings;
+pub(crate) use attributes::check as check_attributes;
 pub(crate) use auth::check as check_auth;
 pub(crate) use claims::{check_rule as check_rule_claims, check_trunk as check_trunk_claims};
 pub(crate) use headers::check_rule as check_rule_headers;
 pub(crate) use media::check as check_media;
 pub use media::check_has_codec;
 pub(crate) use numbers::{check as check_numbers, check_with_blocks as check_numbers_with_blocks};
-pub(crate) use policies::{
-    check as check_policies, check_syntax as check_policy_syntax, fallback_trunks,
-};
+pub(crate) use policies::{check as check_policies, check_url_tokens, fallback_trunks};
 pub(crate) use route::check as check_route;
 pub(crate) use route_set::{check as check_route_set, check_new as check_new_route_set};
 pub(crate) use routing::{check_is_free as check_numbers_are_free, is_routing_rule};
@@ -135,6 +136,7 @@ pub fn check_call(headers: &Headers, media: Option<&MediaConfig>) -> Result<(), 
 /// [`Refusal::Invalid`], which names the field.
 pub fn check_inline_trunk(spec: &OutboundTrunkSpec) -> Result<(), Refusal> {
     outbound::check_inline(spec)?;
+    attributes::check_mappings(&spec.headers)?;
     check_credentials(&spec.auth)?;
     headers::check_mappings(&spec.headers)
 }
@@ -147,7 +149,6 @@ pub(crate) fn check_rule(spec: &DispatchRuleSpec) -> Result<(), Refusal> {
         "put it into the numbers of a trunk, and name that trunk in a rule without numbers";
     numbers::check_without_blocks("dispatch_rule.numbers", &spec.scope.numbers, remedy)?;
     check_rule_regions(spec)?;
-    policies::check_direction(spec)?;
     agent_split::check(spec)?;
     check_media("dispatch_rule.media", spec.media.as_ref())
 }
