@@ -2,22 +2,54 @@
 
 use std::io::{self, Write};
 
-use clap::builder::PossibleValue;
-use clap::{Command, CommandFactory};
+use clap::builder::{PossibleValue, PossibleValuesParser};
+use clap::{Command, CommandFactory, ValueHint};
 use clap_complete::Shell;
 use tandem_cli::CliError;
+use tandem_model::attribute::{self, Definition, Place};
 
 use super::Cli;
 
 pub(super) fn run(shell: Shell, out: &mut dyn Write) -> Result<(), CliError> {
     // The script goes to a buffer first, because the generator panics if a write fails, for example to a closed pipe.
     let mut script = Vec::new();
-    clap_complete::generate(shell, &mut Cli::command(), "tandem", &mut script);
+    clap_complete::generate(shell, &mut command_tree(), "tandem", &mut script);
     out.write_all(&script)?;
     if shell == Shell::Fish {
-        write_deep_fish_options(&Cli::command(), &[], out)?;
+        write_deep_fish_options(&command_tree(), &[], out)?;
     }
     Ok(())
+}
+
+/// The commands, with values for `--attribute`. Only the scripts get these, because the parser must accept any name.
+fn command_tree() -> Command {
+    Cli::command().mut_subcommands(|command| match command.get_name() {
+        "rule" => with_attributes(command, Place::Rule),
+        "account" => with_attributes(command, Place::Account),
+        "call" => with_attributes(command, Place::Call),
+        "participant" => with_attributes(command, Place::Participant),
+        _ => command,
+    })
+}
+
+fn with_attributes(command: Command, place: Place) -> Command {
+    command
+        .mut_subcommands(|below| with_attributes(below, place))
+        .mut_args(|option| {
+            if option.get_long() != Some("attribute") {
+                return option;
+            }
+            let values = attribute::ALL
+                .iter()
+                .filter(|row| row.places().contains(&place))
+                .flat_map(Definition::completions)
+                // Clap takes only static texts, and the process ends after writing the script.
+                .map(|text| PossibleValue::new(&*text.leak()));
+            // With this hint, bash adds no space after `NAME=`.
+            option
+                .value_parser(PossibleValuesParser::new(values))
+                .value_hint(ValueHint::Other)
+        })
 }
 
 /// The generator for fish stops at two levels, and so omits the options of commands such as `trunk in create`.

@@ -167,10 +167,9 @@ fn contexts_and_tokens() {
     assert_eq!(status("livekit.RoomService/ListRooms"), 200);
     assert_eq!(status("livekit.SIP/ListSIPDispatchRule"), 401);
     for shell in ["bash", "zsh", "fish"] {
-        assert!(
-            user.run(&format!("completion {shell}"))
-                .contains("allowed-addresses")
-        );
+        let script = user.run(&format!("completion {shell}"));
+        assert!(script.contains("allowed-addresses"));
+        assert!(script.contains("tandem.ring.strategy=in-order"));
     }
 }
 
