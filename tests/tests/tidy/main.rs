@@ -1,5 +1,6 @@
 //! Checks rules of this workspace that the compiler and clippy do not cover.
 
+mod attributes;
 mod cycles;
 mod licences;
 mod links;
