@@ -41,7 +41,7 @@ impl Evidence {
                 TraceEvent::Media(MediaFact::Agreed { local, remote, .. }) => {
                     evidence.rtp = Some((local, remote))
                 }
-                TraceEvent::Message(_) | TraceEvent::Media(_) => {}
+                TraceEvent::Message(_) | TraceEvent::Media(_) | TraceEvent::Application(_) => {}
             }
         }
         evidence

@@ -7,6 +7,7 @@
 //! again with a *draft*: changes that are not stored. A *policy test* is an imaginary call with the routing that it
 //! must get.
 
+mod application;
 mod diagnosis;
 mod dry_run;
 mod evidence;

@@ -23,6 +23,7 @@ use tandem_model::{ReasonCode, normalize};
 use tandem_sip_trace::Captured;
 use tandem_wire::admin as wire;
 
+use super::application::ApplicationFailures;
 use super::diagnosis::Diagnosis;
 use super::evidence::Evidence;
 use super::numbers::recorded_request;
@@ -96,6 +97,7 @@ impl ExplainService {
             conversation: conversation_to_wire(record),
             cause: explained.cause,
             remedy: explained.remedy,
+            notices: explained.notices,
             considered: explained.considered,
             ..call_to_wire(record)
         };
@@ -148,8 +150,11 @@ impl ExplainService {
         on_blocking_thread(self, move |this| {
             let mut answer = general_explanation(&record);
             answer.project = this.project_field(record.id.project());
-            if let Some(routing) = routing {
-                this.add_routing(&mut answer, &record, &routing);
+            if let Some(routing) = &routing {
+                this.add_routing(&mut answer, &record, routing);
+            }
+            ApplicationFailures::new(&record, trace.as_ref()).amend(&mut answer);
+            if let Some(routing) = &routing {
                 let evidence = Evidence::of(trace);
                 Diagnosis::new(&record, routing.catalog(), evidence).amend(&mut answer);
             }
