@@ -13,8 +13,9 @@ use crate::client::{Received, to_json};
 use crate::commands::explain;
 use crate::output::table::{Cell, Column, record, rows};
 
-/// The fields that have a table of their own, and the times that the facts have under another name.
-const SHOWN_APART: [&str; 9] = [
+/// The fields that have a table of their own or are part of the explanation, and the times that the facts have under another name.
+const SHOWN_APART: [&str; 10] = [
+    "application_failures",
     "conversation",
     "attempts",
     "transfers",

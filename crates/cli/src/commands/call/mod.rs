@@ -85,7 +85,7 @@ pub enum CallCommand {
     },
     /// Remove the records, traces and recordings of a number's ended calls, for good
     Erase(erase::EraseArgs),
-    /// Show the SIP messages and media events of a call, live or ended, at any node
+    /// Show the SIP messages, media events and application timeline of a call
     Trace(trace::TraceArgs),
     /// Print the events of the calls of all nodes as they happen
     Watch(watch::WatchArgs),

@@ -8,6 +8,7 @@ use tandem_sip_proto::{HeaderName, Limits, Message, Method};
 use tandem_wire::admin::{Media, MediaFact};
 
 use super::message::{MediaEvent, Trace, TracedMessage};
+use super::timeline;
 use crate::output::table::plain;
 
 /// Columns between two lifelines.
@@ -18,6 +19,8 @@ const MAX_LABEL_LEN: usize = SPAN - 6;
 const MARGIN: usize = 11;
 /// Maximum length of a note.
 const MAX_NOTE_LEN: usize = 160;
+/// The most lines of a document under the ladder: enough for a menu, but not for a whole error page.
+const MAX_DOCUMENT_LINES: usize = 20;
 
 /// Draws the ladder diagram: Tandem on the left, a lifeline for each peer, oldest message first.
 pub(super) fn draw(trace: &Trace) -> String {
@@ -46,6 +49,7 @@ pub(super) fn draw(trace: &Trace) -> String {
     for event in events {
         ladder.note(Some(event.at), &media(&event.fact));
     }
+    ladder.out.push_str(&application(trace, MAX_DOCUMENT_LINES));
     ladder.out.push_str(&tail(trace));
     ladder.out
 }
@@ -84,6 +88,7 @@ pub(super) fn full_text(trace: &Trace) -> String {
     for event in events {
         event_line(&mut out, event);
     }
+    out.push_str(&application(trace, usize::MAX));
     out.push_str(&tail(trace));
     out
 }
@@ -176,11 +181,25 @@ fn head(trace: &Trace) -> String {
     out
 }
 
+/// Renders the timeline of the call's application, with up to `max_lines` of each document.
+fn application(trace: &Trace, max_lines: usize) -> String {
+    if trace.steps.is_empty() {
+        return String::new();
+    }
+    let began = trace.began();
+    let steps: String = trace
+        .steps
+        .iter()
+        .map(|traced| timeline::render(&offset(began, traced.at), &traced.step, max_lines))
+        .collect();
+    format!("\nApplication\n{steps}")
+}
+
 /// Renders the number of dropped entries, and why the call ended.
 fn tail(trace: &Trace) -> String {
     let mut out = String::new();
     if trace.left_out > 0 {
-        let text = "later entries were not recorded: raise capture.call_messages or capture.call_bytes to see them";
+        let text = "entries were not recorded. To keep more SIP messages, raise capture.call_messages or capture.call_bytes";
         out += &format!("\n{} {text}\n", trace.left_out);
     }
     if let Some(call) = trace.call.as_ref().filter(|call| !call.reason.is_empty()) {

@@ -5,7 +5,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use tandem_sip_proto::Transport;
 use tandem_wire::admin::trace_entry::What;
-use tandem_wire::admin::{Call, CallTrace, MediaFact, SipMessage};
+use tandem_wire::admin::{ApplicationStep, Call, CallTrace, MediaFact, SipMessage};
 
 use crate::CliError;
 
@@ -18,6 +18,13 @@ pub(super) struct Trace {
     pub(super) left_out: u32,
     pub(super) messages: Vec<TracedMessage>,
     pub(super) media_events: Vec<MediaEvent>,
+    pub(super) steps: Vec<TracedStep>,
+}
+
+/// A step of the call's application.
+pub(super) struct TracedStep {
+    pub(super) at: SystemTime,
+    pub(super) step: ApplicationStep,
 }
 
 /// A media event of the trace.
@@ -67,6 +74,7 @@ impl Trace {
     pub(super) fn from_wire(trace: &CallTrace) -> Result<Self, CliError> {
         let mut messages = Vec::new();
         let mut media_events = Vec::new();
+        let mut steps = Vec::new();
         for entry in &trace.entries {
             let at = UNIX_EPOCH + Duration::from_nanos(entry.unix_nanos);
             match &entry.what {
@@ -80,6 +88,10 @@ impl Trace {
                     messages_before: messages.len(),
                     fact: fact.clone(),
                 }),
+                Some(What::Application(step)) => steps.push(TracedStep {
+                    at,
+                    step: step.clone(),
+                }),
                 // A kind of entry that only a newer node knows.
                 None => {}
             }
@@ -91,6 +103,7 @@ impl Trace {
             left_out: trace.left_out,
             messages,
             media_events,
+            steps,
         })
     }
 
@@ -98,6 +111,11 @@ impl Trace {
     pub(super) fn began(&self) -> SystemTime {
         let messages = self.messages.iter().map(|message| message.at);
         let events = self.media_events.iter().map(|event| event.at);
-        messages.chain(events).min().unwrap_or(UNIX_EPOCH)
+        let steps = self.steps.iter().map(|step| step.at);
+        messages
+            .chain(events)
+            .chain(steps)
+            .min()
+            .unwrap_or(UNIX_EPOCH)
     }
 }

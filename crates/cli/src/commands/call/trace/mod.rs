@@ -2,6 +2,7 @@
 
 mod ladder;
 mod message;
+mod timeline;
 
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -26,7 +27,7 @@ pub struct TraceArgs {
     /// Room of the participant, if others have the same identity elsewhere
     #[arg(long, default_value = "")]
     pub room: String,
-    /// Print the complete messages
+    /// Print the complete SIP messages, and all lines of the application's documents
     #[arg(long)]
     pub messages: bool,
     /// Write the messages to a pcap file for Wireshark
