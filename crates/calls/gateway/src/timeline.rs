@@ -43,17 +43,31 @@ impl Timeline {
         Self { digits, ..self }
     }
 
-    /// Every step passes here, so none is stored with its secrets.
+    /// Stores a step without its secrets.
     pub(crate) fn add(&self, step: ApplicationStep) {
         let step = step.redacted(self.digits);
-        if step.reason.is_some() {
-            self.calls.update(&self.call, |record| {
-                record.details.application.add_failure(step.clone())
-            });
-        }
+        self.update_record(&step);
         if let Some(trace) = &self.trace {
             trace.add(step, Instant::now());
         }
+    }
+
+    /// Adds a failure only to the record. An abandoned request adds itself to the trace, but too late for the record.
+    pub(crate) fn add_to_record(&self, step: ApplicationStep) {
+        self.update_record(&step.redacted(self.digits));
+    }
+
+    fn update_record(&self, redacted: &ApplicationStep) {
+        let Some(reason) = redacted.reason else {
+            return;
+        };
+        self.calls.update(&self.call, |record| {
+            // The script never learns of this failure if the fallback URL responds, or if the caller hangs up.
+            if redacted.kind == StepKind::VoiceUrl {
+                record.notice(reason);
+            }
+            record.details.application.add_failure(redacted.clone());
+        });
     }
 
     /// Begins to time a request.

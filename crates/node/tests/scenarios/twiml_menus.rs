@@ -133,6 +133,7 @@ fn fallback_url_replaces_a_failed_one() {
 
     application.expect("/missing");
     assert_eq!(application.expect("/spare")["ErrorCode"], "11200");
+    crate::waiting::expect_notice(node.http, "voice-url-failed");
 }
 
 #[test]

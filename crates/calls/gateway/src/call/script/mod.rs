@@ -158,7 +158,7 @@ impl CallScript {
         let is_report =
             |action: &Action| matches!(action, Action::Notify(..) | Action::ReportConference(_));
         running.last_reports.extend(actions.filter(is_report));
-        running.webhook.cancel();
+        running.webhook.abandon();
         running.recordings.stop(RecordingScope::Call);
         running.recordings.stop(RecordingScope::Verb);
         std::mem::take(&mut running.streams).stop_all();

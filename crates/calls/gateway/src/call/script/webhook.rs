@@ -1,5 +1,7 @@
 //! Asks an application for TwiML.
 
+use std::time::{Duration, Instant};
+
 use tandem_http_client::RequestError;
 use tandem_model::{ApplicationStep, ReasonCode, StepError, StepKind};
 use tandem_twiml::{Document, Target};
@@ -8,11 +10,14 @@ use crate::call::node::LocalNode;
 use crate::callbacks::{CallbackError, Callbacks, FormRequest, Page, PendingCallback, field};
 use crate::command::ScriptEvent;
 use crate::slot::Slot;
+use crate::timeline::Timeline;
 
 /// Twilio's `ErrorCode` for a URL that has failed.
 const RETRIEVAL_FAILURE: u32 = 11_200;
 /// The same for invalid TwiML.
 const PARSE_FAILURE: u32 = 12_100;
+/// A caller who hangs up after waiting this long for a document has given up on the application.
+const OVERDUE_AFTER: Duration = Duration::from_secs(3);
 
 /// The response that a request should get.
 pub(super) enum Expected {
@@ -26,8 +31,17 @@ pub(super) enum Expected {
 #[derive(Default)]
 pub(super) struct VoiceWebhook {
     pending: Option<PendingCallback>,
+    /// `None` without a pending request, and for a `waitUrl`, which may be a long file.
+    awaited: Option<Awaited>,
     /// Numbers the requests, because the response to a cancelled one may already be in the mailbox.
     sequence: u32,
+}
+
+/// A document for which the caller waits.
+struct Awaited {
+    target: Target,
+    timeline: Timeline,
+    since: Instant,
 }
 
 impl VoiceWebhook {
@@ -40,6 +54,11 @@ impl VoiceWebhook {
         node: LocalNode<'_>,
     ) {
         self.cancel();
+        self.awaited = matches!(expected, Expected::Twiml { .. }).then(|| Awaited {
+            target: request.target.clone(),
+            timeline: request.timeline.clone(),
+            since: Instant::now(),
+        });
         let sequence = self.sequence;
         let sender = node.command_sender.clone();
         let callbacks = node.services.callbacks.clone();
@@ -54,8 +73,28 @@ impl VoiceWebhook {
         self.pending = Some(node.services.callbacks.spawn("voice webhook", task));
     }
 
+    /// Cancels the request of an ended call. Callers give up on a server that hangs before the request times out, so an
+    /// overdue request counts as failed.
+    pub(super) fn abandon(&mut self) {
+        if let Some(awaited) = self.awaited.take()
+            && awaited.since.elapsed() >= OVERDUE_AFTER
+        {
+            let mut step = ApplicationStep {
+                method: Some(awaited.target.method),
+                url: awaited.target.url.endpoint().as_str().into(),
+                duration: awaited.since.elapsed(),
+                reason: Some(ReasonCode::VoiceUrlFailed),
+                ..ApplicationStep::new(StepKind::VoiceUrl)
+            };
+            step.abandon();
+            awaited.timeline.add_to_record(step);
+        }
+        self.cancel();
+    }
+
     pub(super) fn cancel(&mut self) {
         self.pending = None;
+        self.awaited = None;
         self.sequence = self.sequence.wrapping_add(1);
     }
 
