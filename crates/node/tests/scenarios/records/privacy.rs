@@ -133,6 +133,49 @@ fn hidden_number_stays_hidden_from_readers() {
     check_hidden(&restart(user, "TERM"), &id);
 }
 
+#[test]
+fn stored_timeline_has_no_secrets() {
+    let user = User::new();
+    let echo = r#"<Say loop="0">You entered 4 7 1 1.</Say><Play>/4711.wav</Play>"#;
+    let gather = r#"<Gather numDigits="4" timeout="60" method="GET" action="/check?key=hunter"/>"#;
+    let application = Application::start(&[("/ask", gather), ("/check", echo)]);
+    let url = application.url("/ask").replace("://", "://ann:hunter@");
+    user.node.sip_api(
+        "CreateSIPDispatchRule",
+        &rule(ANSWERED, &json!({"tandem.voice.url": url})),
+    );
+    let mut phone = Phone::new(user.node.sip, ANNA, ANSWERED, Codec::Pcmu, 440.0);
+    phone.call();
+    let request = json!({"call": phone.call_id()});
+    let timeline = |holder: &Holder<'_>| {
+        let trace = holder.ask("TraceCall", &request);
+        let entries = trace["entries"].as_array().expect("a list");
+        String::from_iter(entries.iter().map(|entry| entry["application"].to_string()))
+    };
+    let admin = Holder::of(&user, "--sip-admin");
+    wait_until("the menu listens", || timeline(&admin).contains("<Gather>"));
+    phone.dial("4711");
+    wait_until("the echo begins", || timeline(&admin).contains("<Say>"));
+    phone.bye();
+    ended(&user, phone.call_id());
+
+    let user = restart(user, "TERM");
+    let of_admin = timeline(&Holder::of(&user, "--sip-admin"));
+    assert!(
+        of_admin.contains("You entered * * * *.</Say><Play>/****.wav"),
+        "{of_admin}"
+    );
+    assert!(
+        !of_admin.contains("hunter") && !of_admin.contains("=4711"),
+        "{of_admin}"
+    );
+    let of_reader = timeline(&Holder::of(&user, "--sip-read"));
+    assert!(
+        of_reader.contains("/check?key=***") && !of_reader.contains("entered"),
+        "{of_reader}"
+    );
+}
+
 fn check_hidden(user: &User, id: &str) {
     let reader = Holder::of(user, "--sip-read");
     let admin = Holder::of(user, "--sip-admin");
