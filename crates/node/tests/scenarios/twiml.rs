@@ -32,27 +32,31 @@ pub(crate) struct Application {
 impl Application {
     /// Takes pairs of path and verbs.
     pub(crate) fn start(pages: &[(&str, &str)]) -> Self {
+        Self::with_routes(pages, Router::new())
+    }
+
+    /// `routes` serve the paths whose response is not TwiML.
+    pub(crate) fn with_routes(pages: &[(&str, &str)], routes: Router) -> Self {
         let pages: BTreeMap<_, _> = pages
             .iter()
             .map(|(path, verbs)| (path.to_string(), format!("<Response>{verbs}</Response>")))
             .collect();
         let (sender, requests) = sync_channel(MAX_REQUESTS);
-        let router =
-            Router::new().fallback(async move |uri: Uri, headers: HeaderMap, body: String| {
-                let mut form: Form = form_urlencoded::parse(body.as_bytes())
-                    .into_owned()
-                    .collect();
-                if let Some(parent) = headers.get("traceparent") {
-                    form.insert(
-                        "traceparent".into(),
-                        parent.to_str().expect("a text").into(),
-                    );
-                }
-                // The test may have ended.
-                let _ = sender.send((uri.path().to_owned(), form));
-                let page = pages.get(uri.path()).cloned();
-                page.ok_or(StatusCode::INTERNAL_SERVER_ERROR)
-            });
+        let router = routes.fallback(async move |uri: Uri, headers: HeaderMap, body: String| {
+            let mut form: Form = form_urlencoded::parse(body.as_bytes())
+                .into_owned()
+                .collect();
+            if let Some(parent) = headers.get("traceparent") {
+                form.insert(
+                    "traceparent".into(),
+                    parent.to_str().expect("a text").into(),
+                );
+            }
+            // The test may have ended.
+            let _ = sender.send((uri.path().to_owned(), form));
+            let page = pages.get(uri.path()).cloned();
+            page.ok_or(StatusCode::INTERNAL_SERVER_ERROR)
+        });
         let runtime = Runtime::new().expect("a runtime");
         let listener = runtime.block_on(tokio::net::TcpListener::bind("127.0.0.1:0"));
         let listener = listener.expect("a port");

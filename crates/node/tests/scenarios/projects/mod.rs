@@ -1,5 +1,6 @@
 //! Several projects in one cluster.
 
+mod application_faults;
 mod catalog_budgets;
 mod customer;
 mod destinations;
