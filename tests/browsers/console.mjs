@@ -342,6 +342,8 @@ async function botRule() {
   await row(url).getByText("Talks").waitFor();
   await inspect("room-with-stream");
   await api("HangUpCall", {call_id: call.call_id});
+  await open(`calls/${call.call_id}`);
+  await field("Application timeline").getByText("Bot handshake").waitFor();
 
   await openObject("Rules", "Bot");
   await follow("Edit");

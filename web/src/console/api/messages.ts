@@ -63,6 +63,7 @@ export interface Call {
   attributes: Record<string, string>;
   sent_quality?: SentQuality;
   quality: QualitySample[];
+  application_failures: ApplicationStep[];
   recording_ids: string[];
 }
 
@@ -176,9 +177,23 @@ export interface MediaFact {
   numbers?: Media;
 }
 
+export interface ApplicationStep {
+  kind: string;
+  method: string;
+  url: string;
+  status: number;
+  duration_ms: number;
+  error: string;
+  detail: string;
+  document: string;
+  document_bytes: number;
+  line: number;
+  element: string;
+}
+
 export interface CallTrace {
   node_id: Uint64;
-  entries: {at: string; unix_nanos: Uint64; message?: SipMessage; media?: MediaFact}[];
+  entries: {at: string; unix_nanos: Uint64; message?: SipMessage; media?: MediaFact; application?: ApplicationStep}[];
   left_out: number;
 }
 

@@ -2,7 +2,7 @@
 import {Badge, Card, type Tone} from "../../shared/components";
 import type {Call, CallStep} from "../api/messages";
 import {ObjectLink} from "../catalog/ObjectLink";
-import {capitalized, dateAndTime, ifSet, seconds, timeOfDay} from "../ui/format";
+import {capitalized, dateAndTime, ifSet, printable, seconds, timeOfDay} from "../ui/format";
 import {Facts} from "../ui/layout";
 import {durationOf} from "./CallTable";
 
@@ -13,8 +13,7 @@ const ENCRYPTION: Record<string, string> = {
   "sdes-in-clear": "SRTP, keys sent without TLS",
 };
 
-/** A peer chooses this text, and could use control characters to reverse it. */
-const PeerText = ({text}: {text: string}) => <code>{text.replace(/[\p{Cc}\p{Cf}]/gu, "\ufffd")}</code>;
+const PeerText = ({text}: {text: string}) => <code>{printable(text)}</code>;
 
 function factsOf(call: Call) {
   const after = (at?: string) => at && `After ${seconds((Date.parse(at) - Date.parse(call.started_at)) / 1000)}`;

@@ -2,7 +2,7 @@ import {Download, FlaskConical, PhoneOff} from "lucide-preact";
 import {useEffect} from "preact/hooks";
 import {Alert, Button, Card} from "../../shared/components";
 import {admin, now} from "../api/client";
-import type {Call, CallTrace} from "../api/messages";
+import type {Call, CallTrace, Explanation} from "../api/messages";
 import {pollNow, useQuery} from "../api/query";
 import {inProject, isOtherProject, may} from "../api/session";
 import {CallRecordings} from "../recordings/CallRecordings";
@@ -11,6 +11,7 @@ import {Confirm, DialogButton} from "../ui/dialogs";
 import {Loaded, toast} from "../ui/feedback";
 import {saveFile} from "../ui/files";
 import {Page} from "../ui/layout";
+import {ApplicationTimeline} from "./ApplicationTimeline";
 import {CallDetails} from "./CallDetails";
 import {CallState, partiesOf} from "./CallTable";
 import {ConversationCard} from "./Conversation";
@@ -75,6 +76,14 @@ function PcapButton({call, trace}: {call: Call; trace?: CallTrace}) {
   );
 }
 
+/** Why a call that has not failed is still no plain success. */
+function flawOf(call: Call, {notices}: Explanation, trace?: CallTrace) {
+  if (notices.some(({reason}) => reason === "twiml-verb-skipped")) return "skipped TwiML";
+  const hasError = trace?.entries.some(({application: step}) => step?.error && step.error !== "abandoned");
+  if (hasError || call.application_failures.length > 0) return "errors of the application";
+  return isPoor(call) ? "poor audio" : undefined;
+}
+
 function Panels({call}: {call: Call}) {
   const refresh = now() - Date.parse(call.ended_at) > SETTLED_MS ? "slow" : "live";
   const trace = useQuery(refresh, () => admin("TraceCall", {call: call.call_id}));
@@ -83,14 +92,19 @@ function Panels({call}: {call: Call}) {
     <div class="columns">
       <div class="vstack gap-3">
         <Card title="Explanation">
-          <Loaded query={explanation}>{(data) => <Decision explanation={data} isPoor={isPoor(call)} />}</Loaded>
+          <Loaded query={explanation}>
+            {(data) => <Decision explanation={data} flaw={flawOf(call, data, trace.data)} />}
+          </Loaded>
         </Card>
         <ConversationCard call={call} />
         <CallRecordings ids={call.recording_ids} />
         <QualityOverTime samples={call.quality} />
-        <Card title="Messages" aside={<PcapButton call={call} trace={trace.data} />}>
-          <Loaded query={trace}>{(data) => <Ladder trace={data} />}</Loaded>
-        </Card>
+        <div class="traces">
+          {trace.data && <ApplicationTimeline trace={trace.data} />}
+          <Card title="Messages" aside={<PcapButton call={call} trace={trace.data} />}>
+            <Loaded query={trace}>{(data) => <Ladder trace={data} />}</Loaded>
+          </Card>
+        </div>
         {explanation.data && explanation.data.considered.length > 0 && (
           <Card title="Trunks and rules">
             <Candidates explanation={explanation.data} />

@@ -3,6 +3,7 @@ import {Check, Minus, X} from "lucide-preact";
 import {Alert, Badge, type Parent, type Tone} from "../../shared/components";
 import type {CallRouting, Candidate, Explanation} from "../api/messages";
 import {inProject} from "../api/session";
+import {blameLabel, blameTone, hasFailed} from "../blame";
 import {ObjectLink} from "../catalog/ObjectLink";
 import {ProjectName} from "../projects/scope";
 import {link} from "../shell/location";
@@ -23,11 +24,14 @@ export function describeRouting({verdict, room_name, trunk_name, trunk_id}: Call
 
 const trunkKindOf = ({verdict}: Explanation) => (verdict === "place" ? "outbound_trunk" : "inbound_trunk");
 
-function headline({verdict, status, reason}: Explanation, isPoor = false): [Tone, string] {
-  const isRouted = verdict in VERDICTS;
-  if (isRouted && isPoor) return ["warning", `${VERDICTS[verdict][1]}, with poor audio`];
-  if (isRouted && (status < 300 || !reason)) return VERDICTS[verdict];
-  return ["danger", `${isRouted ? "Ended" : "Rejected"}${status ? ` with ${status}` : ""}: ${reason || verdict}`];
+function headline(explanation: Explanation, flaw?: string): [Tone, string] {
+  const {verdict, status, reason, failure} = explanation;
+  const tone = blameTone(explanation);
+  if (!(verdict in VERDICTS)) return [tone, `Rejected${status ? ` with ${status}` : ""}: ${reason || verdict}`];
+  if (hasFailed(explanation)) return [tone, `${blameLabel(explanation)}: ${failure}`];
+  if (flaw) return ["warning", `${VERDICTS[verdict][1]}, with ${flaw}`];
+  // A busy or cancelled call is nobody's failure, but no success either.
+  return reason && status >= 300 ? [tone, `Ended with ${status}: ${reason}`] : VERDICTS[verdict];
 }
 
 function CandidateRow({
@@ -65,10 +69,11 @@ function CandidateRow({
   );
 }
 
-/** The outcome, its cause and its remedy. With `isPoor`, a routed call is not shown as a success. */
-export function Decision({explanation, isPoor, children}: Parent & {explanation: Explanation; isPoor?: boolean}) {
+/** The outcome, its cause and its remedy. With a `flaw`, such as "poor audio", a routed call is not shown as a success. */
+export function Decision({explanation, flaw, children}: Parent & {explanation: Explanation; flaw?: string}) {
   const {project, considered, trunk_id, rule_id, revision, remedy, now} = explanation;
-  const [tone, title] = headline(explanation, isPoor);
+  const [tone, title] = headline(explanation, flaw);
+  const notices = explanation.notices.filter(({cause}) => !explanation.cause.includes(cause));
   const chosen = (kind: string, id: string) =>
     id && <ObjectLink kind={kind} id={id} name={considered.find((other) => other.id === id)?.name} project={project} />;
   const account = chosen("account", explanation.sip_account_id);
@@ -88,7 +93,7 @@ export function Decision({explanation, isPoor, children}: Parent & {explanation:
           <Prose text={capitalized(remedy)} />
         </Alert>
       )}
-      {explanation.notices.map(({reason, cause, remedy}) => (
+      {notices.map(({reason, cause, remedy}) => (
         <Alert tone="warning" title={reason}>
           <Prose text={`${cause} ${remedy}`} />
         </Alert>
@@ -117,10 +122,9 @@ export function Decision({explanation, isPoor, children}: Parent & {explanation:
 /** The trunks and rules that were considered. The list is open unless the call was routed. */
 export function Candidates({explanation}: {explanation: Explanation}) {
   const {considered, candidates_left_out} = explanation;
-  const [tone] = headline(explanation);
   if (considered.length === 0) return null;
   return (
-    <details open={tone !== "success"}>
+    <details open={VERDICTS[explanation.verdict]?.[0] !== "success"}>
       <summary>{count(considered.length + candidates_left_out, "candidate")}</summary>
       <ul class="list-group mt-2">
         {considered.map((candidate) => (

@@ -57,7 +57,13 @@ function describe({kind, codec, local, remote, direction, is_encrypted, numbers}
   return texts[kind] ?? kind;
 }
 
-export function Ladder({trace: {entries, node_id, left_out}}: {trace: CallTrace}) {
+/** The time since the first entry of the trace. */
+export const offsetIn = ({entries}: CallTrace, at: string) =>
+  `${((Date.parse(at) - Date.parse(entries[0].at)) / 1000).toFixed(3)} s`;
+
+export function Ladder({trace}: {trace: CallTrace}) {
+  const {node_id, left_out} = trace;
+  const entries = trace.entries.filter((entry) => !entry.application);
   const first = entries.find((entry) => entry.message)?.message;
   if (!first)
     return (
@@ -65,7 +71,6 @@ export function Ladder({trace: {entries, node_id, left_out}}: {trace: CallTrace}
         The messages of this call were not captured, or have expired. They are kept for a shorter time than its record.
       </Empty>
     );
-  const offsetOf = (at: string) => `${((Date.parse(at) - Date.parse(entries[0].at)) / 1000).toFixed(3)} s`;
   return (
     <div class="ladder">
       <div class="rung mb-2">
@@ -84,10 +89,10 @@ export function Ladder({trace: {entries, node_id, left_out}}: {trace: CallTrace}
       <ol class="list-unstyled m-0" aria-label="Message ladder">
         {entries.map(({at, message, media}) => (
           <li>
-            {message && <Arrow message={message} offset={offsetOf(at)} firstPeer={first.peer} />}
+            {message && <Arrow message={message} offset={offsetIn(trace, at)} firstPeer={first.peer} />}
             {media && (
               <div class="rung">
-                <small>{offsetOf(at)}</small>
+                <small>{offsetIn(trace, at)}</small>
                 <span class="lane">
                   <small class="media-fact">{describe(media)}</small>
                 </span>
@@ -96,7 +101,7 @@ export function Ladder({trace: {entries, node_id, left_out}}: {trace: CallTrace}
           </li>
         ))}
       </ol>
-      {left_out > 0 && <small class="mt-2">Not recorded: {count(left_out, "later entry", "later entries")}.</small>}
+      {left_out > 0 && <small class="mt-2">Not recorded: {count(left_out, "entry", "entries")}.</small>}
     </div>
   );
 }

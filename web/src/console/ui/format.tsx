@@ -18,6 +18,8 @@ export const millisecondsOf = (nanoseconds: string) => Number(nanoseconds) / 1e6
 export const capitalized = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
 /** Capitalizes a text, unless it begins with the name of a setting such as `sip.host`. */
 export const sentence = (text: string) => (/^\w+[._]\w/.test(text) ? text : capitalized(text));
+/** For a text that a peer chooses, which could use control characters to reverse it. */
+export const printable = (text: string) => text.replace(/[\p{Cc}\p{Cf}]/gu, "\ufffd");
 export const timeOfDay = (at: string | number) => new Date(at).toLocaleTimeString("en-GB");
 export const dateAndTime = (at: string | number) =>
   new Date(at).toLocaleString("en-GB", {dateStyle: "medium", timeStyle: "long"});
