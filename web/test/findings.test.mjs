@@ -1,6 +1,12 @@
 import assert from "node:assert/strict";
 import {test} from "node:test";
-import {findFailing, findLossyTrunks, findWorseTrunks, isNews, reachabilityOf} from "../src/console/statistics/findings";
+import {
+  findFailing,
+  findLossyTrunks,
+  findWorseTrunks,
+  isNews,
+  reachabilityOf,
+} from "../src/console/statistics/findings";
 
 function trunk(key, calls, changes = {}) {
   const good = {asr: 0.8, ner: 0.98, pdd_seconds: 1.5, mos: 4.35, packet_loss: 0.001};

@@ -60,7 +60,8 @@ function callCell(call: Call) {
       <div>
         <CallLink call={call} />
         <small>
-          {isRecent ? <Age at={call.started_at} /> : dayAndTime(call.started_at)} · {call.failure || call.reason || call.source}
+          {isRecent ? <Age at={call.started_at} /> : dayAndTime(call.started_at)} ·{" "}
+          {call.failure || call.reason || call.source}
         </small>
       </div>
     </div>
