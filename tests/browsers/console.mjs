@@ -268,8 +268,17 @@ async function nestedSettings() {
   const [{limits}] = (await api("ListSIPOutboundTrunk")).items;
   assert.deepEqual([limits.concurrent_calls, limits.calls_per_day, limits.allowed_destinations], [20, 500, ["DE"]]);
   await openObject("Rules", "Support");
-  await edit({"Ring accounts": "desk200"}, "tandem.ring.accounts");
-  assert.deepEqual((await storedRule("Support")).attributes, {"tandem.ring.accounts": "desk200"});
+  await follow("Edit");
+  await page.getByRole("radio", {name: /^Phone/}).check();
+  await field("Ring accounts").fill("desk200");
+  await page.getByText("Other attributes").click();
+  await field("New attribute").fill("team");
+  await button("Add").click();
+  await field("team").fill("sales");
+  await review();
+  await confirm("Save", "Compare with now");
+  await see("tandem.ring.accounts");
+  assert.deepEqual((await storedRule("Support")).attributes, {"tandem.ring.accounts": "desk200", team: "sales"});
 }
 
 async function routeSet() {
@@ -304,15 +313,22 @@ async function agentRule() {
   });
   await openObject("Rules", "Reception");
   await follow("Edit");
-  await field("Agent").fill("");
-  await field("Agent").fill("receptionist");
+  await field("Agent name").fill("");
+  await field("Agent name").fill("receptionist");
+  await page.getByText("Agent options").click();
+  await field("Agents by weight").fill("receptionist=9,porter=0");
+  await page.getByText("Waiting for an agent or a person").click();
   await field("Music").fill("default");
   await field("Record calls").check();
   await inspect("rule-editor");
   await review();
   await confirm("Save", "Compare with now");
   const {attributes, room_config} = await storedRule("Reception");
-  assert.deepEqual(attributes, {"sip.recording": "true", "tandem.wait.music": "default"});
+  assert.deepEqual(attributes, {
+    "sip.recording": "true",
+    "tandem.route.agents": "receptionist=9,porter=0",
+    "tandem.wait.music": "default",
+  });
   assert.equal(room_config.max_participants, 9);
   assert.deepEqual(room_config.agents.map(({agent_name, metadata}) => [agent_name, metadata]), [["receptionist", "German"]]);
   await follow("Rules");
@@ -347,12 +363,13 @@ async function botRule() {
 
   await openObject("Rules", "Bot");
   await follow("Edit");
+  await page.getByText("Media stream", {exact: true}).click();
   await field("Stream format").selectOption("pcm");
   await field("Sample rate").fill("16000");
   assert.equal(await field("Voice URL").isVisible(), false);
-  await page.getByText("Callback, rejection and weights").click();
+  await page.getByText("Routing callback").click();
   await field("Callback URL").fill("https://crm.example/route");
-  await field("Agents by weight").fill("old=9,new=1");
+  await field("Callback timeout").fill("1s");
   await inspect("bot-rule-editor");
   await review();
   await confirm("Save", "Compare with now");
@@ -361,7 +378,7 @@ async function botRule() {
     "tandem.stream.format": "pcm",
     "tandem.stream.sample_rate": "16000",
     "tandem.route.url": "https://crm.example/route",
-    "tandem.route.agents": "old=9,new=1",
+    "tandem.route.timeout": "1s",
   });
 }
 

@@ -44,10 +44,10 @@ async function beginObject(section, kind, values) {
   await fill(values);
 }
 
-async function saveObject() {
+async function saveObject(result = button("Delete")) {
   await button("Review changes").click();
   await button("Save", dialog).click();
-  await button("Delete").waitFor();
+  await result.waitFor();
 }
 
 /** Confirms the open dialog, and returns the variables of the key that the console then shows. */
@@ -101,11 +101,15 @@ async function setUpAsCustomer(customer) {
   await follow("Trunks");
   await field("Lent carriers").getByRole("link", {name: "acme-in"}).click();
   await see("is lent to your project");
-  await beginObject("Rules", "dispatch rule", {Name: `Reception of ${customer.name}`});
+  await follow("Overview");
+  await follow("Choose a destination for each number");
+  await row(customer.number).getByRole("link", {name: "Choose a destination"}).click();
+  await page.getByRole("radio", {name: /^Room/}).check();
+  await field("Name").fill(`Reception of ${customer.name}`);
   await field("Dispatch").selectOption("dispatch_rule_individual");
   await field("Room prefix").fill("call");
-  await field("acme-in").check();
-  await saveObject();
+  assert(await field("acme-in").isChecked());
+  await saveObject(row(customer.number).getByText("Room call*"));
   await follow("API keys");
   await button("New key").click();
   customer.agentKey = await createWithKey();

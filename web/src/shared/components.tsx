@@ -107,9 +107,22 @@ export interface FieldProps {
   rows?: number;
   /** Makes a selection: labels by value. Pairs keep their order even if the values are numbers. */
   options?: Record<string, string> | [string, string][];
+  /** Offers values while the user types: descriptions by value. */
+  suggestions?: Record<string, string>;
 }
 
-export function Field({label, hint, error, onValue, secret, dateTime, rows, options, ...rest}: FieldProps) {
+export function Field({
+  label,
+  hint,
+  error,
+  onValue,
+  secret,
+  dateTime,
+  rows,
+  options,
+  suggestions,
+  ...rest
+}: FieldProps) {
   const id = useId();
   const note = error ?? hint;
   const control = {
@@ -132,6 +145,17 @@ export function Field({label, hint, error, onValue, secret, dateTime, rows, opti
       );
     if (rows) return <textarea rows={rows} {...control} />;
     if (dateTime) return <input type="datetime-local" {...control} />;
+    if (suggestions)
+      return (
+        <>
+          <input list={`${id}-list`} {...control} />
+          <datalist id={`${id}-list`}>
+            {Object.entries(suggestions).map(([value, text]) => (
+              <option value={value} label={text} />
+            ))}
+          </datalist>
+        </>
+      );
     return secret ? <input type="password" {...control} /> : <input {...control} />;
   };
   return (

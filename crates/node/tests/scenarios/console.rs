@@ -70,6 +70,16 @@ fn overview_names_the_lossy_trunk() {
 
 #[test]
 #[ignore = "needs LiveKit's SDKs and Node.js"]
+fn newcomer_routes_numbers_to_an_agent_and_a_menu() {
+    require_packages();
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), &["--answer", "at-once"]);
+    let script = "console_newcomer.mjs";
+    Script::start_behind(node.http, node.http, data.path(), script, "").wait();
+}
+
+#[test]
+#[ignore = "needs LiveKit's SDKs and Node.js"]
 fn key_is_created_changed_and_revoked() {
     require_packages();
     let data = tempfile::tempdir().expect("a folder");

@@ -263,6 +263,30 @@ export interface ObjectChange {
   fields: {path: string; before: string; after: string}[];
 }
 
+export interface RuleDestination {
+  kind: string;
+  target: string;
+  callback_url: string;
+}
+
+export interface NumberRouting {
+  number: string;
+  trunk_id: string;
+  trunk_name: string;
+  rules: {rule_id: string; rule_name: string; destination: RuleDestination; condition: string}[];
+  omitted_rules: number;
+  is_in_other_project: boolean;
+  reason: string;
+}
+
+export interface CarrierSettings {
+  uris: {uri: string}[];
+  source_ips: string[];
+  rtp_ports: string[];
+  username: string;
+  notes: string[];
+}
+
 export interface Problem {
   field: string;
   text: string;
@@ -604,6 +628,7 @@ export interface AdminResponses {
   ExplainRouteSet: {choices: RouteChoice[]};
   GetCall: Call;
   GetCallStats: StatsResponse;
+  GetCarrierSettings: CarrierSettings;
   GetObjects: {objects: CatalogObject[]; next_page_token: string; revision: Uint64};
   HangUpCall: object;
   ListKeys: Gaps & {items: Key[]};
@@ -611,6 +636,7 @@ export interface AdminResponses {
   GetVaultStatus: VaultStatus;
   ListCalls: {calls: Call[]; next_page_token: string} & Gaps;
   ListHistory: {entries: HistoryEntry[]; next_page_token: string; revision: Uint64};
+  ListNumbers: {items: NumberRouting[]; next_page_token: string};
   ListSIPPresence: {items: Presence[]; next_page?: {after_id: string}};
   ListSIPServer: {items: SipServer[]; domain: string};
   ListTrunkHealth: {items: TrunkHealth[]; unreachable_nodes: number};

@@ -1,72 +1,23 @@
 import {useState} from "preact/hooks";
-import {Badge, Button, Card, Empty, Field, Form, Segments, type Parent} from "../../shared/components";
-import type {CatalogObject, Problem} from "../api/messages";
+import {Badge, Button, Card, Empty, Field, Form, Segments} from "../../shared/components";
+import type {CatalogObject} from "../api/messages";
 import {useAction, useQuery} from "../api/query";
-import {link} from "../shell/location";
+import {link, route} from "../shell/location";
 import {CommentField, Confirm} from "../ui/dialogs";
 import {Failure, Loaded, problemsOf, toast} from "../ui/feedback";
 import {Page} from "../ui/layout";
+import type {DestinationKind} from "./destination";
 import {finish, parseDraft, toText, useDraft, type Draft} from "./draft";
-import {FOLDED_GROUPS, isWithin, objectLink, valueOf, withValue, type Kind} from "./kinds";
-import {loadObject, titleOf, useTrunkNames} from "./objects";
+import {DISPATCH_RULE, objectLink, type Kind} from "./kinds";
+import {loadObject, titleOf} from "./objects";
 import {ReviewView, review, save, type Review} from "./Review";
-import {SettingField} from "./SettingField";
+import {RuleFields} from "./RuleFields";
+import {SettingFields} from "./SettingFields";
 
 /** `id` is empty for a new object. */
 interface Target {
   kind: Kind;
   id: string;
-}
-
-function Group({title, hasValue, children}: Parent & {title?: string; hasValue: boolean}) {
-  // Only the first value counts, or the group would close while the user empties its field.
-  const [isOpen] = useState(hasValue);
-  const tiles = <div class="tiles align-items-start w-100">{children}</div>;
-  if (title && FOLDED_GROUPS.includes(title))
-    return (
-      <details class="border-top pt-3" open={isOpen}>
-        <summary class="h6 mb-0">{title}</summary>
-        <div class="mt-3">{tiles}</div>
-      </details>
-    );
-  return (
-    <fieldset class={title && "border-top pt-3"}>
-      {title && <legend class="h6 mb-3">{title}</legend>}
-      {tiles}
-    </fieldset>
-  );
-}
-
-function SettingFields({
-  kind,
-  id,
-  object,
-  problems,
-  onChange,
-}: Target & {object: CatalogObject; problems: Problem[]; onChange(object: CatalogObject): void}) {
-  const trunks = useTrunkNames(kind);
-  // The first setting identifies a new object, which has no id yet.
-  const [first, ...others] = kind.settings;
-  const editable = id
-    ? kind.settings.filter(({name}) => name !== kind.idField)
-    : [{...first, required: true}, ...others];
-  const groups = [...new Set(editable.map(({group}) => group))];
-  return groups.map((group) => {
-    const settings = editable.filter((setting) => setting.group === group);
-    return (
-      <Group title={group} hasValue={settings.some((setting) => valueOf(kind, object, setting))}>
-        {settings.map((setting) => (
-          <SettingField
-            setting={setting}
-            trunks={trunks}
-            value={valueOf(kind, object, setting)}
-            error={problems.find(({field}) => isWithin(field ?? "", setting))?.text}
-            onValue={(value) => onChange(withValue(kind, object, setting, value))}
-          />
-        ))}
-      </Group>
-    );
-  });
 }
 
 function Editor({kind, id, draft, keep, discard}: Target & {draft: Draft; keep(draft: Draft): void; discard(): void}) {
@@ -80,14 +31,24 @@ function Editor({kind, id, draft, keep, discard}: Target & {draft: Draft; keep(d
   const reviewed = reviewing.data;
   const leave = (id: string) => {
     discard();
-    location.hash = id ? objectLink(kind, id) : link(kind.section);
+    if (route.value.parameters.number) location.hash = link("numbers");
+    else location.hash = id ? objectLink(kind, id) : link(kind.section);
   };
   const record = async (reviewed: Review) => {
     const saved = await save(reviewed, draft.comment);
     toast(`Saved as revision ${saved.revision}.`);
     leave(saved.changes[0]?.id ?? id);
   };
-  const setText = (text: string) => keep({...draft, text});
+  const onChange = (next: CatalogObject, destination?: DestinationKind) =>
+    keep({...draft, text: toText(next), destination});
+  const fields = (object: CatalogObject) => {
+    const form = {kind, isNew: !id, object, problems: problemsOf(reviewing.error), onChange};
+    return kind === DISPATCH_RULE ? (
+      <RuleFields {...form} chosen={draft.destination} />
+    ) : (
+      <SettingFields {...form} settings={kind.settings} />
+    );
+  };
   const views = (
     <Segments
       label="View"
@@ -104,15 +65,11 @@ function Editor({kind, id, draft, keep, discard}: Target & {draft: Draft; keep(d
             label="All settings"
             rows={24}
             value={draft.text}
-            onValue={setText}
+            onValue={(text) => keep({...draft, text, destination: undefined})}
             error={isBroken ? object.message : undefined}
           />
         ) : (
-          <SettingFields
-            {...{kind, id, object}}
-            problems={problemsOf(reviewing.error)}
-            onChange={(next) => setText(toText(next))}
-          />
+          fields(object)
         )}
         <Failure error={reviewing.error} />
         <div class="actions justify-content-end border-top pt-3">
@@ -138,12 +95,19 @@ function Editor({kind, id, draft, keep, discard}: Target & {draft: Draft; keep(d
   );
 }
 
+/** The beginning of a rule for one row of the list of numbers, in which "*" stands for all other numbers. */
+function ruleFor(number: string, trunk?: string) {
+  return {...(number !== "*" && {name: number, numbers: [number]}), trunk_ids: trunk ? [trunk] : []};
+}
+
 export function EditorPage({kind, id}: Target) {
-  const {draft: unsaved, keep, discard} = useDraft(kind, id);
-  const blank = {object: {[kind.name]: kind.initial ?? {}}, revision: undefined};
+  const {number, trunk} = route.value.parameters;
+  const {draft: unsaved, keep, discard} = useDraft(kind, number ? `${number}@${trunk}` : id);
+  const blank = {object: {[kind.name]: {...kind.initial, ...(number && ruleFor(number, trunk))}}, revision: undefined};
   const query = useQuery("revision", async () => (id ? loadObject(kind, id) : blank));
   const {object, revision} = query.data ?? {};
-  const draft = unsaved ?? (object && {text: toText(object), comment: "", revision});
+  const draft: Draft | undefined =
+    unsaved ?? (object && {text: toText(object), comment: "", revision, destination: id ? undefined : "agent"});
   return (
     <div class="editor vstack gap-3">
       <Page

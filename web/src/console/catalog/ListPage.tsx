@@ -9,13 +9,19 @@ import {Loaded} from "../ui/feedback";
 import {capitalized} from "../ui/format";
 import {Page, type Column} from "../ui/layout";
 import {SearchedTable} from "../ui/SearchedTable";
-import {objectLink, type Kind} from "./kinds";
+import {destinationOf} from "./destination";
+import {DISPATCH_RULE, objectLink, type Kind} from "./kinds";
 import {LentCarriers} from "./LentCarriers";
 import {ObjectLink} from "./ObjectLink";
 import {idOf, loadObjects, titleOf, useTrunkNames} from "./objects";
-import {showSetting} from "./values";
+import {DestinationView, showSetting} from "./values";
 
 const VALUES_PER_CELL = 2;
+
+const DESTINATION: Column<CatalogObject> = {
+  title: "Destination",
+  cell: ({dispatch_rule}) => <DestinationView destination={destinationOf(dispatch_rule)} />,
+};
 
 export const CreateLink = ({kind}: {kind: Kind}) =>
   may.value.write && (
@@ -42,11 +48,12 @@ function ObjectList({kind, more}: {kind: Kind; more: MoreColumns}) {
         </>
       ),
     },
+    ...(kind === DISPATCH_RULE ? [DESTINATION] : []),
     ...kind.settings
       .filter(({listed}) => listed)
       .map((setting, index) => ({
         title: setting.label,
-        optional: (index > 0 && setting.type !== "agents") || more.length > 0,
+        optional: index > 0 || kind === DISPATCH_RULE || more.length > 0,
         cell: (object: CatalogObject) => showSetting(kind, object, setting, trunks, VALUES_PER_CELL),
       })),
     ...more.map((column) => ({...column, cell: (object: CatalogObject) => column.cell(id(object))})),
@@ -57,7 +64,13 @@ function ObjectList({kind, more}: {kind: Kind; more: MoreColumns}) {
       <div class="equal-columns">
         <Loaded query={query}>
           {(rows) => (
-            <SearchedTable label={title} columns={columns} rows={rows} keyOf={id} empty={`No ${kind.label}s yet.`} />
+            <SearchedTable
+              label={title}
+              columns={columns}
+              rows={rows}
+              keyOf={id}
+              empty={`No ${kind.label}s yet. ${kind.purpose ?? ""}`}
+            />
           )}
         </Loaded>
       </div>

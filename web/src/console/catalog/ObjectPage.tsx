@@ -8,16 +8,20 @@ import {may} from "../api/session";
 import {PeriodPicker} from "../statistics/period";
 import {TrunkStats} from "../statistics/TrunkStats";
 import {Timeline} from "../history/Timeline";
+import {CarrierCard} from "../numbers/CarrierCard";
+import {TrunkNumbers} from "../numbers/NumberTable";
 import {link} from "../shell/location";
 import {CommentField, Confirm, DialogButton} from "../ui/dialogs";
 import {Loaded, toast} from "../ui/feedback";
 import {capitalized, count} from "../ui/format";
 import {Facts, Page, Table, type Column} from "../ui/layout";
-import {isWithin, objectLink, type Kind} from "./kinds";
+import {destinationOf} from "./destination";
+import {INBOUND_TRUNK, objectLink, type Kind} from "./kinds";
 import {loadLent} from "./lent";
 import {flatten, loadObject, titleOf, useTrunkNames} from "./objects";
 import {Targets, TryNumber} from "./RouteSet";
-import {showSetting} from "./values";
+import {OTHER_ATTRIBUTES, isWithin} from "./setting";
+import {DestinationView, showSetting} from "./values";
 
 const MAX_LIST_VALUES = 100;
 const HEALTH_TONES: Record<string, Tone> = {up: "success", registered: "success", down: "danger", failed: "danger"};
@@ -67,20 +71,17 @@ function Health({id}: {id: string}) {
 
 function SettingList({kind, object}: {kind: Kind; object: CatalogObject}) {
   const trunks = useTrunkNames(kind);
-  const known = kind.settings.map((setting) => [
-    setting.label,
-    showSetting(kind, object, setting, trunks, MAX_LIST_VALUES),
-  ]);
+  const settings = kind.settings.filter((setting) => setting !== OTHER_ATTRIBUTES);
+  const destination = object.dispatch_rule && <DestinationView destination={destinationOf(object.dispatch_rule)} />;
+  const known = settings.map((setting) => [setting.label, showSetting(kind, object, setting, trunks, MAX_LIST_VALUES)]);
   const omitted = [kind.idField, "created_at", "updated_at"];
   // Of an agent, the known setting shows only the name.
   const isShown = (path: string) =>
-    kind.settings.some(
-      (setting) => isWithin(path, setting) && (setting.type !== "agents" || path.endsWith(".agent_name")),
-    );
+    settings.some((setting) => isWithin(path, setting) && (setting.type !== "agents" || path.endsWith(".agent_name")));
   const others = flatten({...object[kind.name], options: object.trunk_options ?? object.rule_options}).filter(
     ([path]) => !omitted.includes(path) && !isShown(path),
   );
-  return <Facts facts={Object.fromEntries([...known, ...others])} />;
+  return <Facts facts={Object.fromEntries([["Destination", destination], ...known, ...others])} />;
 }
 
 function WriteActions({kind, id, title}: {kind: Kind; id: string; title: string}) {
@@ -150,6 +151,12 @@ export function ObjectPage({kind, id}: {kind: Kind; id: string}) {
     >
       {object?.account && <Phones id={id} />}
       {object?.route_set && <Targets routes={object.route_set.routes} />}
+      {hasStats && kind === INBOUND_TRUNK && (
+        <div class="halves">
+          {object && <CarrierCard inboundTrunk={id} />}
+          <TrunkNumbers id={id} />
+        </div>
+      )}
       {hasStats && <TrunkStats id={id} />}
       <div class="columns narrow-first">
         <div class="vstack gap-3">
@@ -159,6 +166,7 @@ export function ObjectPage({kind, id}: {kind: Kind; id: string}) {
             </Loaded>
           </Card>
           {object?.outbound_trunk && <Health id={id} />}
+          {object?.outbound_trunk && <CarrierCard sourceIp={object.outbound_trunk.source_ip} />}
           {object?.route_set && <TryNumber id={id} />}
           {object?.account && <PhoneSettings user={object.account.user} />}
         </div>

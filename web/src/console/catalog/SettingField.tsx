@@ -1,11 +1,14 @@
 // The controls of the editor's form.
 import {useState} from "preact/hooks";
-import {Button, Checkbox, Field} from "../../shared/components";
+import {Button, Checkbox, Field, type FieldProps} from "../../shared/components";
+import {admin} from "../api/client";
 import type {Settings} from "../api/messages";
+import {useQuery} from "../api/query";
 import {Choices} from "../ui/Choices";
-import {ROOM_MODES, roomOf, type Setting} from "./kinds";
-import {STORED, type TrunkNames} from "./objects";
+import {ROOM_MODES, roomOf} from "./destination";
+import {STORED, useOutboundTargets, type TrunkNames} from "./objects";
 import {TargetFields} from "./RouteSet";
+import type {Setting} from "./setting";
 
 /** 32 characters that do not look alike, so 16 of them have 80 bits. */
 const PASSWORD_ALPHABET = "23456789abcdefghijkmnpqrstuvwxyz";
@@ -93,19 +96,46 @@ function RoomFields({value, error, onValue}: Binding<Settings>) {
 }
 
 /** An emptied name becomes null, so that the agent keeps its metadata while the user types another name. */
-function AgentFields({label, hint, value, error, onValue}: Binding<Settings[]> & {label: string; hint?: string}) {
+function AgentFields({
+  label,
+  hint,
+  required,
+  value,
+  error,
+  onValue,
+}: Binding<Settings[]> & Pick<Setting, "label" | "hint" | "required">) {
+  const workers = useQuery("slow", () => admin("ListAgents", {})).data?.workers ?? [];
+  const running = Object.fromEntries(workers.map(({agent_name}) => [agent_name, "Running"]));
   const agents = value?.length ? value : [{}];
   return agents.map((agent, index) => (
     <Field
       label={index > 0 ? `${label} ${index + 1}` : label}
       hint={hint}
+      required={required && index === 0}
+      suggestions={running}
       error={error}
       autocomplete="off"
-      placeholder={agent?.agent_name === "" ? "Unnamed" : "None"}
+      placeholder={agent?.agent_name === "" ? "Unnamed" : ""}
       value={agent?.agent_name ?? ""}
       onValue={(name) => onValue(agents.with(index, {...agent, agent_name: name || null}))}
     />
   ));
+}
+
+function OutboundField({value = "", hint, ...field}: FieldProps) {
+  const targets = useOutboundTargets();
+  const options = new Map([["", "None"]]);
+  for (const {id, name} of targets.values()) options.set(id, name);
+  // The trunk may be deleted, or the user has typed its name into the JSON.
+  if (!options.has(value)) options.set(value, value);
+  return (
+    <Field
+      {...field}
+      value={value}
+      options={[...options]}
+      hint={targets.size > 0 ? hint : `${hint} Create an outbound trunk under Trunks first.`}
+    />
+  );
 }
 
 export function SettingField({
@@ -113,9 +143,9 @@ export function SettingField({
   trunks,
   ...binding
 }: Binding<Settings[string]> & {setting: Setting; trunks: TrunkNames}) {
-  const {label, hint, options, required, unset} = setting;
+  const {label, hint, options, suggestions, required, unset} = setting;
   const {value, onValue} = binding;
-  const field = {label, hint, options, required, placeholder: unset, autocomplete: "off", ...binding};
+  const field = {label, hint, options, suggestions, required, placeholder: unset, autocomplete: "off", ...binding};
   switch (setting.type) {
     case "room":
       return <RoomFields {...binding} />;
@@ -148,7 +178,11 @@ export function SettingField({
         />
       );
     case "agents":
-      return <AgentFields label={label} hint={hint} {...binding} />;
+      return <AgentFields label={label} hint={hint} required={required} {...binding} />;
+    case "outbound":
+      return <OutboundField {...field} />;
+    case "document":
+      return <Field {...field} rows={4} value={value ?? ""} />;
     case "flag":
     case "recording":
       return <Checkbox label={label} checked={Boolean(value)} onValue={onValue} />;

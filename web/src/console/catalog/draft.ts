@@ -2,8 +2,10 @@
 import {useState} from "preact/hooks";
 import type {CatalogObject, Settings} from "../api/messages";
 import {holder} from "../api/session";
-import {readSetting, withSetting, type Kind, type Setting} from "./kinds";
+import type {DestinationKind} from "./destination";
+import type {Kind} from "./kinds";
 import {STORED} from "./objects";
+import {readSetting, withSetting, type Setting} from "./setting";
 import {joinRoutes} from "./targets";
 
 export interface Draft {
@@ -12,6 +14,8 @@ export interface Draft {
   comment: string;
   /** The revision at which editing began. Absent for a new object. */
   revision?: string;
+  /** The choice in a rule's form, which the text does not show while the destination's fields are empty. */
+  destination?: DestinationKind;
 }
 
 const SECRET_FIELD =

@@ -1,37 +1,9 @@
 // The kinds of objects in the catalog. Lists, detail pages and the editor are all driven by this table.
 import type {CatalogObject, Settings} from "../api/messages";
 import {link} from "../shell/location";
-
-export interface Setting {
-  /** The field in the API. */
-  name: string;
-  /** The message or map that contains the field, unless the object itself does. */
-  parent?: string;
-  /** The heading under which the form shows the setting. */
-  group?: string;
-  label: string;
-  /** Text by default. A password is a secret that is required, and that the form can generate. A switch is a flag that may be unset. */
-  type?:
-    | "list"
-    | "count"
-    | "secret"
-    | "password"
-    | "flag"
-    | "switch"
-    | "room"
-    | "trunks"
-    | "agents"
-    | "recording"
-    | "routes"
-    | "duration";
-  options?: Record<string, string>;
-  /** The meaning of an empty value. */
-  unset?: string;
-  hint?: string;
-  required?: boolean;
-  /** The setting is a column of the list. */
-  listed?: boolean;
-}
+import {ROOM_PER_CALLER} from "./destination";
+import {FOLDED_RULE_GROUPS, RULE_SETTINGS} from "./ruleSettings";
+import {NAME, OTHER_ATTRIBUTES, REGIONS, readSetting, withSetting, type Setting} from "./setting";
 
 export interface Kind {
   /** The kind in the API. */
@@ -44,12 +16,13 @@ export interface Kind {
   deleteField?: string;
   /** The field of ListCallsRequest that selects the object's calls. */
   callFilter?: string;
+  /** Tells a newcomer, in the empty list, why to create one. */
+  purpose?: string;
   initial?: Settings;
   /** The settings of the form. All others are edited as JSON. */
   settings: Setting[];
 }
 
-const NAME: Setting = {name: "name", label: "Name"};
 const TRUNK = {
   section: "trunks",
   idField: "sip_trunk_id",
@@ -70,14 +43,6 @@ const SECURITY: Setting[] = [
   },
 ];
 
-const REGIONS: Setting = {
-  name: "regions",
-  label: "Regions",
-  type: "list",
-  unset: "Any region",
-  hint: "One in each line. No part of a call leaves them, and other gateways reject it.",
-};
-
 const DESTINATIONS: Setting = {
   name: "allowed_destinations",
   label: "Allowed destinations",
@@ -93,154 +58,6 @@ const LIMITS: Setting[] = [
   {...LIMIT, name: "minutes_per_day", label: "Minutes a day"},
   {...LIMIT, ...DESTINATIONS},
 ];
-const RING = {parent: "attributes", group: "Phones"};
-const RINGING: Setting[] = [
-  {
-    ...RING,
-    name: "tandem.ring.accounts",
-    label: "Ring accounts",
-    hint: "Users or numbers, separated by commas.",
-    listed: true,
-  },
-  {
-    ...RING,
-    name: "tandem.ring.strategy",
-    label: "Ring order",
-    options: {"": "Default", all: "All at once", "in-order": "One after the other", one: "The first free one"},
-    hint: "By default, all ring at once.",
-  },
-  {...RING, name: "tandem.ring.timeout", label: "Ring for", hint: "30s by default."},
-  {
-    ...RING,
-    name: "tandem.ring.fallback",
-    label: "Without an answer",
-    hint: "account:USER, agent:NAME, room:NAME or number:NUMBER.",
-  },
-  {
-    ...RING,
-    name: "tandem.ring.trunk",
-    label: "Fallback trunk",
-    hint: "The name or id of the outbound trunk for a number.",
-  },
-];
-
-const WAIT = {parent: "attributes", group: "Waiting for an agent or a person"};
-const WAITING: Setting[] = [
-  {
-    ...WAIT,
-    name: "tandem.wait.announcement",
-    label: "Announcement",
-    hint: 'Played once: "default", or a name in [sounds].',
-  },
-  {
-    ...WAIT,
-    name: "tandem.wait.music",
-    label: "Music",
-    hint: '"default", or a name in [sounds]. Without it, the call rings.',
-  },
-  {...WAIT, name: "tandem.wait.timeout", label: "Wait for", hint: "From 1s to 24h, such as 30s or 5m."},
-  {
-    ...WAIT,
-    name: "tandem.wait.silence",
-    label: "Wait for a silent agent",
-    hint: "The fallback also begins if the agent leaves two questions unanswered for so long, such as 20s.",
-  },
-  {
-    ...WAIT,
-    name: "tandem.wait.fallback",
-    label: "After the wait",
-    hint: "agent:NAME, account:USER, room:NAME or number:NUMBER. Without it, the call ends.",
-  },
-  {
-    ...WAIT,
-    name: "tandem.wait.trunk",
-    label: "Trunk after the wait",
-    hint: "The name or id of the outbound trunk for a number.",
-  },
-];
-
-const STREAM = {parent: "attributes", group: "Media stream to a bot"};
-const STREAMING: Setting[] = [
-  {
-    ...STREAM,
-    name: "tandem.stream.url",
-    label: "Stream URL",
-    hint: "The bot's WebSocket, such as wss://bot.example/ws.",
-  },
-  {
-    ...STREAM,
-    name: "tandem.stream.format",
-    label: "Stream format",
-    options: {"": "Default", twilio: "Twilio's Media Streams", pcm: "Binary PCM, as jambonz"},
-    hint: "Twilio's by default.",
-  },
-  {
-    ...STREAM,
-    name: "tandem.stream.sample_rate",
-    label: "Sample rate",
-    hint: "8000 by default. PCM also allows 16000 and 24000.",
-  },
-  {
-    ...STREAM,
-    name: "tandem.stream.listen",
-    label: "Only listen to",
-    options: {"": "No, the bot talks", inbound: "The caller", outbound: "The others", both: "Both sides"},
-  },
-  {...STREAM, name: "tandem.stream.name", label: "Stream name", hint: "Tells the streams of a call apart."},
-  {
-    ...STREAM,
-    name: "tandem.stream.status_url",
-    label: "Stream status URL",
-    hint: "Is told when the stream starts, stops or fails.",
-  },
-];
-
-const VOICE = {parent: "attributes", group: "Application for Twilio"};
-const TWILIO: Setting[] = [
-  {...VOICE, name: "tandem.voice.url", label: "Voice URL", hint: "Gets Twilio's webhook, and responds with TwiML."},
-  {
-    ...VOICE,
-    name: "tandem.voice.method",
-    label: "Voice method",
-    options: {"": "Default", POST: "POST", GET: "GET"},
-    hint: "POST by default.",
-  },
-  {...VOICE, name: "tandem.voice.fallback_url", label: "Fallback URL", hint: "Is asked if the voice URL fails."},
-  {...VOICE, name: "tandem.voice.trunk", label: "Trunk for Dial", hint: "The name or id of an outbound trunk."},
-  {...VOICE, name: "tandem.voice.status_url", label: "Call status URL", hint: "Gets Twilio's status callbacks."},
-  {
-    ...VOICE,
-    name: "tandem.voice.status_events",
-    label: "Status events",
-    hint: "Of initiated, ringing, answered and completed. By default, the last.",
-  },
-];
-
-const ROUTE = {parent: "attributes", group: "Callback, rejection and weights"};
-const ROUTING: Setting[] = [
-  {
-    ...ROUTE,
-    name: "tandem.route.url",
-    label: "Callback URL",
-    hint: "Decides each call. Without its answer, this rule applies.",
-  },
-  {...ROUTE, name: "tandem.route.timeout", label: "Callback timeout", hint: "From 100ms to 10s. 2s by default."},
-  {...ROUTE, name: "tandem.route.refuse", label: "Reject with", hint: "A SIP status, such as 486 or 603."},
-  {
-    ...ROUTE,
-    name: "tandem.route.agents",
-    label: "Agents by weight",
-    hint: "Each call gets one of them, such as old=9,new=1.",
-  },
-  {...ROUTE, name: "tandem.route.forward", label: "Forward to", hint: "account:USER or number:NUMBER."},
-  {
-    ...ROUTE,
-    name: "tandem.route.trunk",
-    label: "Trunk for forwarding",
-    hint: "The name or id of the outbound trunk for a number.",
-  },
-];
-
 const PROFILE = {parent: "profile", group: "Profile of the carrier"};
 const FORMATS = {
   "": "Default",
@@ -339,7 +156,7 @@ const BEEP: Setting = {
 };
 
 /** Most objects use none of these groups, so the form folds those that have no value. */
-export const FOLDED_GROUPS = [MEDIUM.group, STREAM.group, VOICE.group, ROUTE.group, PROFILE.group];
+export const FOLDED_GROUPS = [MEDIUM.group, PROFILE.group, OTHER_ATTRIBUTES.group, ...FOLDED_RULE_GROUPS];
 
 export const ACCOUNT: Kind = {
   name: "account",
@@ -370,6 +187,7 @@ export const ACCOUNT: Kind = {
     {...LIMIT, group: "Outside calls", name: "calls_per_second", label: "Calls a second", unset: "5"},
     {...LIMIT, group: "Outside calls", name: "calls_per_day", label: "Calls a day", unset: "100"},
     {...LIMIT, group: "Outside calls", name: "minutes_per_day", label: "Minutes a day", unset: "500"},
+    OTHER_ATTRIBUTES,
   ],
 };
 
@@ -377,6 +195,7 @@ export const INBOUND_TRUNK: Kind = {
   ...TRUNK,
   name: "inbound_trunk",
   label: "inbound trunk",
+  purpose: "Create one to receive calls from your carrier.",
   settings: [
     NAME,
     {
@@ -387,7 +206,14 @@ export const INBOUND_TRUNK: Kind = {
       hint: "In each line a number, a prefix such as +1510555*, or a range such as +15105550100..+15105550149.",
       listed: true,
     },
-    {name: "allowed_addresses", label: "Allowed addresses", type: "list", unset: "Any address", listed: true},
+    {
+      name: "allowed_addresses",
+      label: "Allowed addresses",
+      type: "list",
+      unset: "Any address",
+      hint: "The IP addresses or networks from which your carrier sends calls, one in each line.",
+      listed: true,
+    },
     {name: "allowed_numbers", label: "Allowed callers", type: "list", unset: "Any caller"},
     {name: "number_country", label: "National format", hint: "A country such as DE, if the carrier omits its code."},
     {name: "called_number_header", label: "Called number in", unset: "To", hint: "A header such as P-Called-Party-ID."},
@@ -420,6 +246,7 @@ export const OUTBOUND_TRUNK: Kind = {
   ...TRUNK,
   name: "outbound_trunk",
   label: "outbound trunk",
+  purpose: "You need one only to place or forward calls.",
   settings: [
     NAME,
     {name: "numbers", label: "Numbers", type: "list", listed: true},
@@ -500,50 +327,24 @@ export const ROUTE_SET: Kind = {
   ],
 };
 
+export const DISPATCH_RULE: Kind = {
+  name: "dispatch_rule",
+  label: "dispatch rule",
+  section: "rules",
+  idField: "sip_dispatch_rule_id",
+  deleteMethod: "livekit.SIP/DeleteSIPDispatchRule",
+  callFilter: "rule_id",
+  purpose: "A rule sends a number to an agent, a menu, a phone or a room.",
+  initial: {rule: ROOM_PER_CALLER},
+  settings: RULE_SETTINGS,
+};
+
 export const KINDS: Kind[] = [
   ACCOUNT,
   INBOUND_TRUNK,
   OUTBOUND_TRUNK,
   ROUTE_SET,
-  {
-    name: "dispatch_rule",
-    label: "dispatch rule",
-    section: "rules",
-    idField: "sip_dispatch_rule_id",
-    deleteMethod: "livekit.SIP/DeleteSIPDispatchRule",
-    callFilter: "rule_id",
-    initial: {rule: {dispatch_rule_direct: {}}},
-    settings: [
-      NAME,
-      {name: "rule", label: "Room", type: "room", listed: true},
-      {
-        parent: "room_config",
-        name: "agents",
-        label: "Agent",
-        type: "agents",
-        hint: "The name that its workers register with.",
-        listed: true,
-      },
-      {
-        parent: "attributes",
-        name: "tandem.agent.bandwidth",
-        label: "Bandwidth",
-        options: {"": "Default", caller: "As much as the caller hears", full: "Full band"},
-        hint: "The frequencies that an agent sends. By default, as much as the caller hears.",
-      },
-      {name: "trunk_ids", label: "Trunks", type: "trunks", unset: "Any trunk", listed: true},
-      {name: "numbers", label: "Called numbers", type: "list", unset: "Any number", listed: true},
-      {name: "inbound_numbers", label: "Allowed callers", type: "list", unset: "Any caller"},
-      {name: "hide_phone_number", label: "Hide the caller's number", type: "flag"},
-      {parent: "attributes", name: "sip.recording", label: "Record calls", type: "recording"},
-      REGIONS,
-      ...WAITING,
-      ...RINGING,
-      ...STREAMING,
-      ...TWILIO,
-      ...ROUTING,
-    ],
-  },
+  DISPATCH_RULE,
   {
     name: "country_route",
     label: "country route",
@@ -570,42 +371,6 @@ export const KINDS: Kind[] = [
     ],
   },
 ];
-
-/** The variants of LiveKit's SIPDispatchRule. */
-export const ROOM_MODES: Record<string, string> = {
-  dispatch_rule_direct: "One room for all callers",
-  dispatch_rule_individual: "A room for each caller",
-  dispatch_rule_callee: "A room for each called number",
-};
-
-export function roomOf(rule?: Settings) {
-  const mode = Object.keys(ROOM_MODES).find((mode) => rule?.[mode]) ?? "dispatch_rule_direct";
-  const room: Settings = rule?.[mode] ?? {};
-  return {mode, room, name: (room.room_name ?? room.room_prefix ?? "") as string};
-}
-
-/** `media.encryption` has priority over LiveKit's older field `media_encryption`. */
-const isOverridden = (settings: Settings, name: string) => name === "media_encryption" && settings.media?.encryption;
-
-/** Whether a dotted path leads to a setting or into it. */
-export function isWithin(path: string, {name, parent}: Setting) {
-  return `${path.replace("[", ".")}.`.startsWith(parent ? `${parent}.${name}.` : `${name}.`);
-}
-
-export function readSetting(settings: Settings, {name, parent}: Setting) {
-  if (parent) return settings[parent]?.[name] ?? undefined;
-  return (isOverridden(settings, name) ? settings.media.encryption : settings[name]) ?? undefined;
-}
-
-export function withSetting(settings: Settings, {name, parent, type}: Setting, value: unknown): Settings {
-  if (parent && type === "switch")
-    return {...settings, [parent]: {...settings[parent], [name]: value ? value === "true" : undefined}};
-  // JSON omits undefined, so an emptied field leaves no empty attribute behind.
-  if (parent) return {...settings, [parent]: {...settings[parent], [name]: value || undefined}};
-  return isOverridden(settings, name)
-    ? {...settings, media: {...settings.media, encryption: value}}
-    : {...settings, [name]: value};
-}
 
 /** A rule records by its attribute, or by the term that VideoSDK's API sets. */
 export function valueOf(kind: Kind, object: CatalogObject, setting: Setting) {

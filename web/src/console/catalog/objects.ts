@@ -10,7 +10,7 @@ import {loadLent, type Carrier} from "./lent";
 /** The largest page that a node returns. */
 const PAGE_SIZE = 1000;
 /** Stands for all accounts among the trunks of a rule. */
-const ACCOUNTS_TRUNK = "accounts";
+export const ACCOUNTS_TRUNK = "accounts";
 /** Stands for a secret that the node has. Sending it back keeps the secret. */
 export const STORED = "${stored}";
 

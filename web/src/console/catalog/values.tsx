@@ -1,8 +1,25 @@
 import {Badge} from "../../shared/components";
-import type {CatalogObject, Settings} from "../api/messages";
+import type {CatalogObject, RuleDestination, Settings} from "../api/messages";
 import {abridged} from "../ui/format";
-import {ROOM_MODES, roomOf, valueOf, type Kind, type Setting} from "./kinds";
-import type {TrunkNames} from "./objects";
+import {DESTINATIONS, ROOM_MODES, roomOf, type DestinationKind} from "./destination";
+import {valueOf, type Kind} from "./kinds";
+import {TrunkLink} from "./ObjectLink";
+import {useOutboundTargets, type TrunkNames} from "./objects";
+import type {Setting} from "./setting";
+
+export function DestinationView({destination: {kind, target, callback_url}}: {destination: RuleDestination}) {
+  return (
+    <div class="text-break">
+      <Badge tone={kind === "rejection" ? "secondary" : "primary"}>
+        {DESTINATIONS[kind as DestinationKind]?.label ?? kind}
+      </Badge>{" "}
+      {target}
+      {callback_url && <small>Unless {callback_url} chooses another</small>}
+    </div>
+  );
+}
+
+const OutboundTarget = ({id}: {id: string}) => <TrunkLink id={id} trunks={useOutboundTargets()} />;
 
 /** A setting for reading, with up to `shown` values of a list. */
 export function showSetting(kind: Kind, object: CatalogObject, setting: Setting, trunks: TrunkNames, shown: number) {
@@ -25,6 +42,8 @@ export function showSetting(kind: Kind, object: CatalogObject, setting: Setting,
         value.map((agent: Settings) => agent.agent_name || "Unnamed"),
         shown,
       );
+    case "outbound":
+      return <OutboundTarget id={value} />;
     case "routes":
       return abridged(
         value.map((route: Settings) => route.prefix || "Default"),

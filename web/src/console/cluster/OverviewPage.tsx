@@ -1,4 +1,4 @@
-import {Alert, Card, Empty} from "../../shared/components";
+import {Card, Empty} from "../../shared/components";
 import {admin} from "../api/client";
 import type {Call, CallStats, HistoryEntry, Member} from "../api/messages";
 import {useQuery} from "../api/query";
@@ -11,6 +11,7 @@ import {PeriodCharts, PeriodStats, useSteps} from "../statistics/PeriodStats";
 import {TroubledApplications} from "../statistics/TroubledApplications";
 import {TroubledTrunks} from "../statistics/TroubledTrunks";
 import {authorOf, summarize} from "../history/Changes";
+import {FirstSteps} from "../numbers/FirstSteps";
 import {link} from "../shell/location";
 import {Loaded, Missing} from "../ui/feedback";
 import {Age, NONE, Prose, count, number} from "../ui/format";
@@ -139,19 +140,8 @@ export function OverviewPage() {
   const stats = useSteps();
   return (
     <Page title="Overview" summary="Calls, failures and changes across the cluster." actions={<PeriodPicker />}>
-      {cluster.value?.revision === "0" && (
-        <Alert tone="primary" title="Route your first call">
-          Create a{" "}
-          <a class="alert-link" href={link("trunks")}>
-            trunk
-          </a>{" "}
-          with your number, and a{" "}
-          <a class="alert-link" href={link("rules")}>
-            rule
-          </a>{" "}
-          that selects a room.
-        </Alert>
-      )}
+      {/* Users who only place calls need no rule, but a newcomer's first calls are rejected. */}
+      {query.data?.calls.every((call) => !call.answered_at) && <FirstSteps />}
       <Missing gaps={stats.data?.problems?.length ? stats.data : query.data} />
       <Stats stats={stats.data?.total?.stats} />
       <TroubledApplications by="rule" />

@@ -8,6 +8,7 @@ import {
   FlaskConical,
   Gauge,
   Globe,
+  Hash,
   Headset,
   History,
   KeyRound,
@@ -37,6 +38,7 @@ import {OverviewPage} from "../cluster/OverviewPage";
 import {TrunksPage} from "../statistics/TrunksPage";
 import {DiffPage, HistoryPage} from "../history/HistoryPage";
 import {KeysPage} from "../keys/KeysPage";
+import {NumbersPage} from "../numbers/NumbersPage";
 import {RecordingsPage} from "../recordings/RecordingsPage";
 import {ProjectsPage} from "../projects/ProjectsPage";
 import {RoomPage} from "../rooms/RoomPage";
@@ -95,8 +97,9 @@ export const MENU: Record<string, Section[]> = {
     {path: "events", title: "Events", icon: Activity, page: () => <EventsPage />},
   ],
   Routing: [
+    {path: "numbers", title: "Numbers", icon: Hash, page: () => <NumbersPage />},
     catalogSection("trunks", "Trunks", Cable, "Inbound trunks admit calls. Outbound trunks place them.", TrunksPage),
-    catalogSection("rules", "Rules", Split, "A dispatch rule selects the room of an admitted call."),
+    catalogSection("rules", "Rules", Split, "A dispatch rule selects the destination of an admitted call."),
     catalogSection(
       "accounts",
       "Accounts",

@@ -1,0 +1,270 @@
+// The settings of a dispatch rule, and those of them that the form shows for each destination.
+import type {Settings} from "../api/messages";
+import type {DestinationKind} from "./destination";
+import {NAME, OTHER_ATTRIBUTES, REGIONS, isSet, readSetting, type Setting} from "./setting";
+
+const ANSWERING: DestinationKind[] = ["agent", "bot", "twiml", "phone", "number", "room"];
+
+const MATCH = {group: "Calls that this rule takes"};
+const MATCHING: Setting[] = [
+  {...MATCH, ...NAME, hint: "The name of the rule, for lists and call records."},
+  {
+    ...MATCH,
+    name: "numbers",
+    label: "Called numbers",
+    type: "list",
+    unset: "Any number",
+    hint: "Your numbers, one in each line.",
+    listed: true,
+  },
+  {...MATCH, name: "trunk_ids", label: "Trunks", type: "trunks", unset: "Any trunk", listed: true},
+  {...MATCH, name: "inbound_numbers", label: "Allowed callers", type: "list", unset: "Any caller"},
+];
+
+const ROOM: Partial<Setting> = {group: "Room and recording", offeredFor: ANSWERING};
+const ROOM_SETTINGS: Setting[] = [
+  {...ROOM, name: "rule", label: "Room", type: "room", neededBy: "room", listed: true},
+  {...ROOM, ...REGIONS},
+  {...ROOM, parent: "attributes", name: "sip.recording", label: "Record calls", type: "recording"},
+  {...ROOM, name: "hide_phone_number", label: "Hide the caller's number", type: "flag"},
+];
+
+const AGENT: Partial<Setting> = {parent: "attributes", group: "Agent options", offeredFor: ["agent"]};
+const AGENT_SETTINGS: Setting[] = [
+  {
+    ...AGENT,
+    parent: "room_config",
+    name: "agents",
+    label: "Agent name",
+    type: "agents",
+    neededBy: "agent",
+    hint: "The agent_name that its workers register with.",
+  },
+  {
+    ...AGENT,
+    name: "tandem.route.agents",
+    label: "Agents by weight",
+    hint: "Each call gets one of them, such as old=9,new=1.",
+  },
+  {
+    ...AGENT,
+    name: "tandem.agent.bandwidth",
+    label: "Bandwidth",
+    options: {"": "Default", caller: "As much as the caller hears", full: "Full band"},
+    hint: "The frequencies that an agent sends. By default, as much as the caller hears.",
+  },
+];
+
+const RING: Partial<Setting> = {parent: "attributes", group: "Phone options", offeredFor: ["phone"]};
+const RINGING: Setting[] = [
+  {
+    ...RING,
+    name: "tandem.ring.accounts",
+    label: "Ring accounts",
+    hint: "The users or extensions of accounts, separated by commas.",
+    neededBy: "phone",
+  },
+  {...RING, name: "tandem.route.forward", prefix: "account:", label: "Forward to account", offeredFor: []},
+  {
+    ...RING,
+    name: "tandem.ring.strategy",
+    label: "Ring order",
+    options: {"": "Default", all: "All at once", "in-order": "One after the other", one: "The first free one"},
+    hint: "By default, all ring at once.",
+  },
+  {...RING, name: "tandem.ring.timeout", label: "Ring for", hint: "30s by default."},
+  {
+    ...RING,
+    name: "tandem.ring.fallback",
+    label: "Without an answer",
+    hint: "account:USER, agent:NAME, room:NAME or number:NUMBER.",
+  },
+  {
+    ...RING,
+    name: "tandem.ring.trunk",
+    label: "Fallback trunk",
+    type: "outbound",
+    hint: "Needed for a number.",
+  },
+];
+
+const WAIT: Partial<Setting> = {parent: "attributes", group: "Waiting for an agent or a person", offeredFor: ANSWERING};
+const WAITING: Setting[] = [
+  {
+    ...WAIT,
+    name: "tandem.wait.announcement",
+    label: "Announcement",
+    hint: 'Played once: "default", or a name in [sounds].',
+  },
+  {
+    ...WAIT,
+    name: "tandem.wait.music",
+    label: "Music",
+    hint: '"default", or a name in [sounds]. Without it, the call rings.',
+  },
+  {...WAIT, name: "tandem.wait.timeout", label: "Wait for", hint: "From 1s to 24h, such as 30s or 5m."},
+  {
+    ...WAIT,
+    name: "tandem.wait.silence",
+    label: "Wait for a silent agent",
+    hint: "The fallback also begins if the agent leaves two questions unanswered for so long, such as 20s.",
+  },
+  {
+    ...WAIT,
+    name: "tandem.wait.fallback",
+    label: "After the wait",
+    hint: "agent:NAME, account:USER, room:NAME or number:NUMBER. Without it, the call ends.",
+  },
+  {
+    ...WAIT,
+    name: "tandem.wait.trunk",
+    label: "Trunk after the wait",
+    type: "outbound",
+    hint: "Needed for a number.",
+  },
+];
+
+const STREAM: Partial<Setting> = {parent: "attributes", group: "Media stream", offeredFor: ANSWERING};
+const STREAMING: Setting[] = [
+  {
+    ...STREAM,
+    name: "tandem.stream.url",
+    label: "Stream URL",
+    neededBy: "bot",
+    hint: "The bot's WebSocket, such as wss://bot.example/ws.",
+  },
+  {
+    ...STREAM,
+    name: "tandem.stream.format",
+    label: "Stream format",
+    options: {"": "Default", twilio: "Twilio's Media Streams", pcm: "Binary PCM, as jambonz"},
+    hint: "Twilio's by default.",
+  },
+  {
+    ...STREAM,
+    name: "tandem.stream.sample_rate",
+    label: "Sample rate",
+    hint: "8000 by default. PCM also allows 16000 and 24000.",
+  },
+  {
+    ...STREAM,
+    name: "tandem.stream.listen",
+    label: "Only listen to",
+    options: {"": "No, the bot talks", inbound: "The caller", outbound: "The others", both: "Both sides"},
+  },
+  {...STREAM, name: "tandem.stream.name", label: "Stream name", hint: "Tells the streams of a call apart."},
+  {
+    ...STREAM,
+    name: "tandem.stream.status_url",
+    label: "Stream status URL",
+    hint: "Is told when the stream starts, stops or fails.",
+  },
+];
+
+const VOICE: Partial<Setting> = {parent: "attributes", group: "TwiML options", offeredFor: ["twiml"]};
+const TWILIO: Setting[] = [
+  {
+    ...VOICE,
+    name: "tandem.voice.url",
+    label: "Voice URL",
+    neededBy: "twiml",
+    hint: "Your server, such as https://ivr.example/menu. It gets Twilio's webhook, and responds with TwiML.",
+  },
+  {
+    ...VOICE,
+    name: "tandem.voice.twiml",
+    label: "TwiML document",
+    type: "document",
+    hint: "A fixed document, in place of the voice URL.",
+  },
+  {
+    ...VOICE,
+    name: "tandem.voice.method",
+    label: "Voice method",
+    options: {"": "Default", POST: "POST", GET: "GET"},
+    hint: "POST by default.",
+  },
+  {...VOICE, name: "tandem.voice.fallback_url", label: "Fallback URL", hint: "Is asked if the voice URL fails."},
+  {
+    ...VOICE,
+    name: "tandem.voice.trunk",
+    label: "Trunk for Dial",
+    type: "outbound",
+    hint: "Needed if the application dials a number.",
+  },
+];
+
+const STATUS: Partial<Setting> = {parent: "attributes", group: "Status callbacks", offeredFor: ANSWERING};
+const STATUS_SETTINGS: Setting[] = [
+  {...STATUS, name: "tandem.voice.status_url", label: "Call status URL", hint: "Gets Twilio's status callbacks."},
+  {
+    ...STATUS,
+    name: "tandem.voice.status_events",
+    label: "Status events",
+    hint: "Of initiated, ringing, answered and completed. By default, the last.",
+  },
+];
+
+const ROUTE = {parent: "attributes", group: "Routing callback"};
+const ROUTING: Setting[] = [
+  {
+    ...ROUTE,
+    name: "tandem.route.url",
+    label: "Callback URL",
+    hint: "Decides each call. Without its answer, this rule applies.",
+  },
+  {...ROUTE, name: "tandem.route.timeout", label: "Callback timeout", hint: "From 100ms to 10s. 2s by default."},
+  {
+    ...ROUTE,
+    name: "tandem.route.refuse",
+    label: "Reject with",
+    neededBy: "rejection",
+    offeredFor: [],
+    hint: "A SIP status, such as 486 (busy) or 603 (declined).",
+    suggestions: {403: "Forbidden", 404: "Not Found", 480: "Temporarily Unavailable", 486: "Busy Here", 603: "Decline"},
+  },
+  {
+    ...ROUTE,
+    name: "tandem.route.forward",
+    prefix: "number:",
+    label: "Forward to",
+    neededBy: "number",
+    offeredFor: [],
+    hint: "A phone number, such as +15105550123.",
+  },
+  {
+    ...ROUTE,
+    name: "tandem.route.trunk",
+    label: "Trunk for forwarding",
+    type: "outbound",
+    neededBy: "number",
+    hint: "The outbound trunk or route set that calls the number.",
+  },
+];
+
+export const FOLDED_RULE_GROUPS = [AGENT, RING, VOICE, STREAM, WAIT, STATUS, ROUTE].map(({group}) => group);
+
+export const RULE_SETTINGS = [
+  ...MATCHING,
+  ...ROOM_SETTINGS,
+  ...AGENT_SETTINGS,
+  ...RINGING,
+  ...TWILIO,
+  ...STREAMING,
+  ...WAITING,
+  ...STATUS_SETTINGS,
+  ...ROUTING,
+  OTHER_ATTRIBUTES,
+];
+
+/** The fields of a rule's form. Those that the destination needs come first, and have no group. */
+export function ruleForm(rule: Settings, destination: DestinationKind): Setting[] {
+  const isOffered = (setting: Setting) => {
+    // Every rule has a room, also one that rejects its calls.
+    const hasValue = setting.type !== "room" && isSet(readSetting(rule, setting));
+    return hasValue || (setting.offeredFor?.includes(destination) ?? true);
+  };
+  const needed = RULE_SETTINGS.filter(({neededBy}) => neededBy === destination);
+  const others = RULE_SETTINGS.filter((setting) => !needed.includes(setting) && isOffered(setting));
+  return [...needed.map((setting) => ({...setting, group: undefined})), ...others];
+}
