@@ -116,6 +116,13 @@ impl ClientError {
             Self::Refused { message, .. } if message == "missing rule" => {
                 "choose the room with --direct, --individual or --callee, or set `rule` in the file"
             }
+            Self::Refused { message, .. } if message == "no trunk numbers specified" => {
+                "add the number that calls show as their caller, with --numbers"
+            }
+            // Any command can get this, for its --project.
+            Self::Refused { message, .. } if message.starts_with("there is no project") => {
+                "correct the name or id of the project"
+            }
             Self::Refused { code, .. } => return remedy_for_code(code, command),
         };
         Some(text.to_owned())
@@ -188,7 +195,9 @@ fn remedy_for_code(code: &str, command: &str) -> Option<String> {
             let list = match words[..] {
                 ["trunk", "in", ..] => "tandem trunk in list",
                 ["trunk", ..] | ["call", "create"] => "tandem trunk out list",
-                ["participant", "list"] | ["room", ..] => "tandem room list",
+                ["participant", "list"] | ["recording", "start"] | ["room", ..] => {
+                    "tandem room list"
+                }
                 ["participant", ..] => "tandem participant list ROOM",
                 ["webhook", ..] => "tandem webhook receivers",
                 ["cluster", "token", ..] => "tandem cluster token list",

@@ -12,7 +12,7 @@ use tandem_wire::document::Section;
 
 use crate::CliError;
 use crate::args::{Common, WriteArgs};
-use crate::client::{Client, Connection, Received, field, methods, to_json};
+use crate::client::{Client, ClientError, Connection, Received, field, methods, to_json};
 use crate::names::{NameOrId, Named};
 use crate::output::show;
 use crate::output::table::{Cell, Column, record};
@@ -200,13 +200,24 @@ fn create(
         }),
         ..ApplyRequest::default()
     };
-    let response = write.client()?.call(&methods::APPLY, &request)?;
+    let response = write
+        .client()?
+        .call(&methods::APPLY, &request)
+        .map_err(without_draft)?;
     for warning in &response.warnings {
         Style::Warn.report("warning", &warning.text);
     }
     show(&write.common.output, response.json(), out, |_| {
         format!("saved {id}\n")
     })
+}
+
+/// Removes the position in the draft from an error, because the user has written no draft.
+fn without_draft(mut error: ClientError) -> ClientError {
+    if let ClientError::Refused { message, .. } = &mut error {
+        *message = message.replace("draft.objects[0].", "");
+    }
+    error
 }
 
 /// The admin service has no list of receivers, so they are taken from an export.

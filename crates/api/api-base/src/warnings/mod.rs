@@ -10,6 +10,7 @@
 //! the catalog of the object's project, and its time must not grow with that catalog.
 
 mod destination;
+mod likely_mistakes;
 mod pending;
 mod references;
 mod scope;
@@ -21,8 +22,8 @@ use tandem_catalog::{Catalog, Event, Object, ProjectEvent, attribute_warnings};
 use tandem_http_client::Networks;
 use tandem_membership::nodes::Nodes;
 use tandem_model::{
-    AgentDispatch, DispatchRule, Fallback, Project, ProjectId, ProjectState, Region, TrunkId,
-    UrlAttribute, WaitPolicy, attribute,
+    AgentDispatch, DispatchRule, Fallback, OutboundTrunk, Project, ProjectId, ProjectState, Region,
+    TrunkId, UrlAttribute, WaitPolicy, attribute,
 };
 
 pub use self::pending::PendingWarnings;
@@ -121,6 +122,11 @@ impl Warnings {
         }
         if let Object::OutboundTrunk(trunk) = object {
             found.extend(references::missing_route(trunk, catalog));
+            found.extend(likely_mistakes::wrong_address(trunk));
+            found.extend(self.foreign_source_ip(trunk));
+        }
+        if let Object::Account(account) = object {
+            found.extend(likely_mistakes::destinations_without_trunk(account));
         }
         found
     }
@@ -144,7 +150,8 @@ impl Warnings {
                 .filter(|_| events.len() > 1)
                 .map(|id| format!("{id}: "))
                 .unwrap_or_default();
-            let texts = self.about_event(event, after);
+            let mut texts = self.about_event(event, after);
+            texts.extend(likely_mistakes::repeated_name(event, after));
             found.extend(texts.iter().map(|text| format!("{subject}{text}")));
         }
         found.extend(self.about_dependents(events, before, after));
@@ -231,6 +238,18 @@ impl Warnings {
                 empty.join(" or "),
                 Vec::from_iter(known).join(", ")
             )
+        })
+    }
+
+    fn foreign_source_ip(&self, trunk: &OutboundTrunk) -> Option<String> {
+        let ip = trunk.spec.source_ip()?;
+        let is_held = self
+            .nodes
+            .gateways()
+            .iter()
+            .any(|gateway| gateway.source_ips.contains(&ip));
+        (!is_held).then(|| {
+            format!("source_ip is {ip}, which no gateway has now, so calls fail: choose an address from `tandem cluster gateways`")
         })
     }
 

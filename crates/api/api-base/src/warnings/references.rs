@@ -147,9 +147,6 @@ fn account_names(rule: &DispatchRule) -> impl Iterator<Item = &str> {
         attributes
             .wait_policy()
             .and_then(|policy| policy.fallback.as_ref()),
-        attributes
-            .routing_policy()
-            .and_then(|policy| policy.forward.as_ref()),
     ];
     let others = fallbacks.into_iter().filter_map(|fallback| match fallback {
         Some(Fallback::Account(name)) => Some(name),

@@ -343,10 +343,13 @@ fn query(request: &wire::ListCallsRequest, hides_numbers: bool) -> Result<CallQu
         },
         reason: match request.reason.as_str() {
             "" => None,
-            code => Some(
-                ReasonCode::of_code(code)
-                    .ok_or_else(|| invalid("reason", code, "a code of docs/reasons.md"))?,
-            ),
+            code => Some(ReasonCode::of_code(code).ok_or_else(|| {
+                invalid(
+                    "reason",
+                    code,
+                    "a reason code as calls show it, such as no-trunk",
+                )
+            })?),
         },
         from: PhoneNumber::new(&request.from).as_str().to_owned(),
         to: PhoneNumber::new(&request.to).as_str().to_owned(),

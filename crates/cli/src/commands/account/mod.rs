@@ -22,6 +22,7 @@ use crate::input::{Fields, to_list_update};
 use crate::output::created::created;
 use crate::output::table::{Cell, Column, record};
 use crate::output::{show, show_item};
+use crate::style::Style;
 use crate::view::View;
 
 /// The largest page that a node returns.
@@ -173,6 +174,18 @@ pub struct AccountFilter {
     /// Only accounts with this text in their user, name, number or id
     #[arg(long, value_name = "TEXT")]
     search: Option<String>,
+}
+
+impl AccountFilter {
+    /// Explains an empty list, because the API ignores unknown names.
+    fn warn_of_unknown(&self) {
+        if let Some(name) = self.account_ids.first().filter(|_| self.search.is_none()) {
+            Style::Warn.report(
+                "warning",
+                format!("no account has the user, number or id {name:?}"),
+            );
+        }
+    }
 }
 
 /// Counts of voice messages.
@@ -373,6 +386,9 @@ fn accounts(
         all.extend(field!(page.items).into_items());
         request.page = page.into_message().next_page;
     }
+    if all.is_empty() {
+        filter.warn_of_unknown();
+    }
     Ok(Received::list("items", all))
 }
 
@@ -394,6 +410,9 @@ fn presence(
         let page = client.call(&methods::LIST_SIP_PRESENCE, &request)?;
         all.extend(field!(page.items).into_items());
         request.page = page.into_message().next_page;
+    }
+    if all.is_empty() && state.is_empty() {
+        filter.warn_of_unknown();
     }
     Ok(Received::list("items", all))
 }

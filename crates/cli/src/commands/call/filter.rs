@@ -69,6 +69,14 @@ pub(super) struct Filter {
 impl Filter {
     /// Asks the node for the ids of the trunk and the rule, if they are given by name.
     pub(super) fn to_wire(&self, connection: &Connection) -> Result<ListCallsRequest, CliError> {
+        if let (Some(since), Some(until)) = (self.since, self.until)
+            && since > until
+        {
+            return Err(CliError::new(
+                "--since is later than --until",
+                "swap them, as in --since 2h --until 1h",
+            ));
+        }
         let text = |option: &Option<String>| option.clone().unwrap_or_default();
         Ok(ListCallsRequest {
             since: self.since.map(to_timestamp),

@@ -59,6 +59,12 @@ pub(super) fn run(args: &GatewaysArgs, out: &mut dyn Write) -> Result<(), CliErr
     };
     args.view
         .show(&methods::LIST_GATEWAYS, &request, out, |output, list| {
+            if let Some(region) = args.region.as_ref().filter(|_| list.gateways.is_empty()) {
+                let text = format!(
+                    "no gateway is ready in the region {region:?}: see `tandem cluster status`"
+                );
+                Style::Warn.report("warning", text);
+            }
             list.gateways.iter().for_each(warn_without_address);
             match &args.dns {
                 Some(name) => zone_records(name, args.ttl, &list.gateways),

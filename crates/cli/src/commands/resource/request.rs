@@ -15,6 +15,15 @@ impl Resource {
         file: Option<&str>,
         options: &impl FieldOptions,
     ) -> Result<Value, CliError> {
+        if let Some(word) = file.filter(|file| self.is_id(file)) {
+            return Err(CliError::new(
+                format!("there is no file {word:?}"),
+                format!(
+                    "to name the {}, write --name {word}; separate the values of a list by commas",
+                    self.noun
+                ),
+            ));
+        }
         let mut object = file
             .map(|file| self.object(read(file)?))
             .transpose()?

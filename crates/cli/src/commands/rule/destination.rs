@@ -43,10 +43,22 @@ pub(super) struct DestinationOptions {
     #[arg(long, value_name = "URL", help_heading = "Routing")]
     callback: Option<String>,
     /// Ask callers for this PIN first; "" removes it
-    #[arg(long, help_heading = "Routing")]
+    #[arg(long, help_heading = "Routing", value_parser = parse_pin)]
     pin: Option<String>,
     #[command(flatten)]
     rooms: RoomOptions,
+}
+
+/// The API takes any text, as LiveKit's does.
+fn parse_pin(text: &str) -> Result<String, &'static str> {
+    if text
+        .chars()
+        .all(|key| key.is_ascii_digit() || "*ABCD".contains(key))
+    {
+        Ok(text.to_owned())
+    } else {
+        Err("a caller cannot dial this: write digits, without the # that ends them")
+    }
 }
 
 /// How a rule names its rooms.

@@ -48,7 +48,7 @@ pub enum MembershipError {
     #[error("another membership change is in progress; try again")]
     InProgress,
     /// The node is not a member.
-    #[error("node {0} is not a member; add it first")]
+    #[error("node {0} is not a member of the cluster")]
     NoMember(NodeId),
     /// The node cannot become a member.
     #[error("node {node} cannot join, because {cause}")]

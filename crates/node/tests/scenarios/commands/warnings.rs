@@ -55,6 +55,25 @@ const STEPS: &[(&str, &str)] = &[
         "key create --role application --allowed-trunks ST_gone",
         "allowed_trunks has \"ST_gone\"",
     ),
+    (
+        "trunk out update out --address https://sip.example",
+        "not a SIP server",
+    ),
+    (
+        "trunk out update out --address 192.0.2.1:5061",
+        "usually needs TLS",
+    ),
+    ("trunk out update out --transport tls", ""),
+    (
+        "trunk out update out --source-ip 198.51.100.7",
+        "no gateway has",
+    ),
+    (
+        "account create bob --allowed-destinations DE",
+        "no outbound trunk",
+    ),
+    ("account list bop", "no account has"),
+    ("project create acme", "another project has the name"),
     ("webhook create https://app.example/hook", ""),
     (
         "webhook create http://169.254.169.254/hook",
