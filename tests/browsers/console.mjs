@@ -271,6 +271,7 @@ async function nestedSettings() {
   await follow("Edit");
   await page.getByRole("radio", {name: /^Phone/}).check();
   await field("Ring accounts").fill("desk200");
+  await field("Priority").fill("7");
   await page.getByText("Other attributes").click();
   await field("New attribute").fill("team");
   await button("Add").click();
@@ -278,6 +279,7 @@ async function nestedSettings() {
   await review();
   await confirm("Save", "Compare with now");
   await see("tandem.ring.accounts");
+  assert.equal((await storedRule("Support")).priority, 7);
   assert.deepEqual((await storedRule("Support")).attributes, {"tandem.ring.accounts": "desk200", team: "sales"});
 }
 

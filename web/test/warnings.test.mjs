@@ -2,9 +2,11 @@ import assert from "node:assert/strict";
 import {test} from "node:test";
 import {isWrite, warningsOf} from "../src/console/api/warnings";
 
-test("repeated headers are separate warnings", () => {
-  const texts = ["no worker is registered: start one, or callers wait.", "the region has no node."];
-  assert.deepEqual(warningsOf({}, new Headers(texts.map((text) => ["Tandem-Warning", text]))), texts);
+test("warnings come from both the message and the header", () => {
+  const text = "no worker is registered: start one, or callers wait";
+  const headers = new Headers({"Tandem-Warning": text});
+  assert.deepEqual(warningsOf({}, headers), [text]);
+  assert.deepEqual(warningsOf({warnings: [{text: "no node"}]}, headers), ["no node", text]);
 });
 
 test("polls and dry runs are not writes", () => {

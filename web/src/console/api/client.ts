@@ -1,7 +1,7 @@
 // Requests with the user's token. Their outcomes update the state of the connection.
 import {signal} from "@preact/signals";
 import {ApiError, twirp, type RequestOptions} from "../../shared/twirp";
-import type {AdminResponses} from "./messages";
+import type {AdminResponses, Plan} from "./messages";
 import {currentToken} from "./provider";
 import {EXPIRED, claims, describeRefusal, holder, projectHeaders, reloadHolder, token, tokenProblem} from "./session";
 import {isWrite, warningsOf} from "./warnings";
@@ -58,6 +58,12 @@ export async function request<T>(method: string, body: object, options: RequestO
     }
     throw error;
   }
+}
+
+/** The changes that a write would make, and the warnings that it would get. */
+export async function dryRun(method: "Apply" | "Rollback", body: object) {
+  const {message, headers} = await request<Plan>(`tandem.admin.v1.Admin/${method}`, {...body, dry_run: true});
+  return {...message, warnings: warningsOf(message, headers)};
 }
 
 export async function admin<M extends keyof AdminResponses>(method: M, body: object, options?: RequestOptions) {

@@ -6,11 +6,10 @@ const READS = /\/(List|Get|Explain|Trace|WhatIf|Diff|Diagnose|ClusterStatus)/;
 
 export const isWrite = (method: string, body: {dry_run?: boolean}) => !READS.test(method) && !body.dry_run;
 
-/** Prefers the message's own list, because the headers are limited in number and to ASCII. */
-export function warningsOf(message: {warnings?: (string | Problem)[]}, headers?: Headers) {
-  if (message.warnings?.length) {
-    return message.warnings.map((warning) => (typeof warning === "string" ? warning : warning.text));
-  }
-  // A browser joins repeated headers with commas.
-  return headers?.get("Tandem-Warning")?.split(/(?<=\.), /) ?? [];
+/** Apply uses both places: the message for the draft's objects, and the header for other rules that the draft breaks. */
+export function warningsOf(message: {warnings?: (string | Problem)[]}, headers: Headers) {
+  const listed = message.warnings?.map((warning) => (typeof warning === "string" ? warning : warning.text)) ?? [];
+  // A browser joins repeated headers with commas, which the texts contain too. So several warnings stay one text.
+  const joined = headers.get("Tandem-Warning");
+  return joined ? [...listed, joined] : listed;
 }

@@ -1,7 +1,7 @@
 // The step between editing and saving: the plan, and its effect on recent calls.
 import {Alert} from "../../shared/components";
 import {ApiError} from "../../shared/twirp";
-import {admin, noteWrite} from "../api/client";
+import {admin, dryRun, noteWrite} from "../api/client";
 import type {CatalogObject, WhatIf} from "../api/messages";
 import {useQuery} from "../api/query";
 import {partiesOf} from "../calls/CallTable";
@@ -20,7 +20,7 @@ export type Review = Awaited<ReturnType<typeof review>>;
 /** Plans the change of the object `id`, which was read at the revision `since`. `id` is empty for a new object. */
 export async function review(kind: Kind, id: string, object: CatalogObject, since?: string) {
   const draft = {objects: [object]};
-  const plan = await admin("Apply", {draft, dry_run: true});
+  const plan = await dryRun("Apply", {draft});
   // Apply finds objects by name, so a new object would silently replace an old one.
   if (!id && plan.changes[0]?.action !== "create") {
     throw new Error(
@@ -42,7 +42,7 @@ export async function save({draft, plan}: Review, comment: string) {
       return saved;
     } catch (error) {
       if (!(error instanceof ApiError && error.code === "aborted")) throw error;
-      current = await admin("Apply", {draft, dry_run: true});
+      current = await dryRun("Apply", {draft});
       // An earlier attempt was recorded, but its response was lost.
       if (current.changes.length === 0) return current;
     }
@@ -84,7 +84,7 @@ export function ReviewView({review: {draft, plan, concurrent, affectsInboundCall
           <Prose text={`Saving overwrites the change of ${overwritten}.`} />
         </Alert>
       )}
-      <PlanView plan={plan} />
+      <PlanView {...plan} />
       {affectsInboundCalls && plan.changes.length > 0 && <Replay draft={draft} />}
     </>
   );

@@ -29,6 +29,11 @@ export function roomOf(rule?: Settings) {
   return {mode, room, isShared, name: (room.room_name ?? room.room_prefix ?? "") as string};
 }
 
+/** Every rule stores a room and its PIN. For a rejection they matter only if the PIN is set, or a callback may admit the call. */
+export function usesRoom(rule: Settings, kind = destinationOf(rule).kind) {
+  return kind !== "rejection" || Boolean(rule.attributes?.["tandem.route.url"] || roomOf(rule.rule).room.pin);
+}
+
 /** Accepts any values, because the user may have edited the rule as JSON. */
 export function destinationOf(rule: Settings): RuleDestination & {kind: DestinationKind} {
   const attribute = (name: string) => String(rule.attributes?.[`tandem.${name}`] ?? "");

@@ -374,12 +374,14 @@ export const KINDS: Kind[] = [
 
 /** A rule records by its attribute, or by the term that VideoSDK's API sets. */
 export function valueOf(kind: Kind, object: CatalogObject, setting: Setting) {
+  if (setting.parent === "options") return object.rule_options?.[setting.name];
   const value = readSetting(object[kind.name], setting);
   if (setting.type === "switch") return value?.toString();
   return setting.type === "recording" ? value === "true" || object.rule_options?.recording : value;
 }
 
 export function withValue(kind: Kind, object: CatalogObject, setting: Setting, value: unknown): CatalogObject {
+  if (setting.parent === "options") return {...object, rule_options: {...object.rule_options, [setting.name]: value}};
   const isRecording = setting.type === "recording";
   const settings = withSetting(object[kind.name], setting, isRecording ? value && "true" : value);
   const endsOption = isRecording && object.rule_options?.recording;

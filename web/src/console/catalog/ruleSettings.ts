@@ -1,6 +1,6 @@
 // The settings of a dispatch rule, and those of them that the form shows for each destination.
 import type {Settings} from "../api/messages";
-import type {DestinationKind} from "./destination";
+import {usesRoom, type DestinationKind} from "./destination";
 import {NAME, OTHER_ATTRIBUTES, REGIONS, isSet, readSetting, type Setting} from "./setting";
 
 const ANSWERING: DestinationKind[] = ["agent", "bot", "twiml", "phone", "number", "room"];
@@ -18,7 +18,23 @@ const MATCHING: Setting[] = [
     listed: true,
   },
   {...MATCH, name: "trunk_ids", label: "Trunks", type: "trunks", unset: "Any trunk", listed: true},
-  {...MATCH, name: "inbound_numbers", label: "Allowed callers", type: "list", unset: "Any caller"},
+  {
+    ...MATCH,
+    name: "inbound_numbers",
+    label: "Calling numbers",
+    type: "list",
+    unset: "Any caller",
+    hint: "Only these callers, one in each line.",
+  },
+  {
+    ...MATCH,
+    parent: "options",
+    name: "priority",
+    label: "Priority",
+    type: "count",
+    unset: "0",
+    hint: "Among equally specific rules, the highest wins.",
+  },
 ];
 
 const ROOM: Partial<Setting> = {group: "Room and recording", offeredFor: ANSWERING};
@@ -259,9 +275,9 @@ export const RULE_SETTINGS = [
 
 /** The fields of a rule's form. Those that the destination needs come first, and have no group. */
 export function ruleForm(rule: Settings, destination: DestinationKind): Setting[] {
+  const isRoomNeeded = usesRoom(rule, destination);
   const isOffered = (setting: Setting) => {
-    // Every rule has a room, also one that rejects its calls.
-    const hasValue = setting.type !== "room" && isSet(readSetting(rule, setting));
+    const hasValue = setting.type === "room" ? isRoomNeeded : isSet(readSetting(rule, setting));
     return hasValue || (setting.offeredFor?.includes(destination) ?? true);
   };
   const needed = RULE_SETTINGS.filter(({neededBy}) => neededBy === destination);

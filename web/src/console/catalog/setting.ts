@@ -5,7 +5,7 @@ import {afterPrefix, type DestinationKind} from "./destination";
 export interface Setting {
   /** The field in the API. */
   name: string;
-  /** The message or map that contains the field, unless the object itself does. */
+  /** The message or map that contains the field, unless the object itself does. "options" stands for `rule_options`. */
   parent?: string;
   /** The heading under which the form shows the setting. */
   group?: string;

@@ -1,7 +1,7 @@
 import {Badge} from "../../shared/components";
 import type {CatalogObject, RuleDestination, Settings} from "../api/messages";
 import {abridged} from "../ui/format";
-import {DESTINATIONS, ROOM_MODES, roomOf, type DestinationKind} from "./destination";
+import {DESTINATIONS, ROOM_MODES, roomOf, usesRoom, type DestinationKind} from "./destination";
 import {valueOf, type Kind} from "./kinds";
 import {TrunkLink} from "./ObjectLink";
 import {useOutboundTargets, type TrunkNames} from "./objects";
@@ -56,6 +56,7 @@ export function showSetting(kind: Kind, object: CatalogObject, setting: Setting,
     case "recording":
       return "Yes";
     case "room": {
+      if (!usesRoom(object.dispatch_rule)) return undefined;
       const {mode, room, name} = roomOf(value);
       return (
         <>

@@ -1,6 +1,5 @@
 import {Badge, Empty} from "../../shared/components";
-import type {HistoryEntry, ObjectChange, Plan} from "../api/messages";
-import {warningsOf} from "../api/warnings";
+import type {HistoryEntry, ObjectChange} from "../api/messages";
 import {ObjectLink} from "../catalog/ObjectLink";
 import {Warnings} from "../ui/feedback";
 import {count} from "../ui/format";
@@ -91,11 +90,11 @@ export function Changes({changes, isPlan}: {changes: ObjectChange[]; isPlan?: bo
 }
 
 /** The result of a dry run. Warnings come first, because a long plan would push them out of sight. */
-export function PlanView({plan}: {plan: Plan}) {
+export function PlanView({changes, warnings}: {changes: ObjectChange[]; warnings: string[]}) {
   return (
     <>
-      <Warnings texts={warningsOf(plan)} />
-      <Changes changes={plan.changes} isPlan />
+      <Warnings texts={warnings} />
+      <Changes changes={changes} isPlan />
     </>
   );
 }

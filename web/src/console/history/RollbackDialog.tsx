@@ -1,6 +1,6 @@
 import {useEffect} from "preact/hooks";
 import {ApiError} from "../../shared/twirp";
-import {admin, noteWrite} from "../api/client";
+import {admin, dryRun, noteWrite} from "../api/client";
 import {useAction} from "../api/query";
 import {CommentField, Confirm} from "../ui/dialogs";
 import {Failure, Loaded, toast} from "../ui/feedback";
@@ -9,7 +9,7 @@ import {PlanView} from "./Changes";
 /** Shows the plan of a RollbackRequest, and records it only if the catalog has not changed since. */
 export function RollbackDialog({title, request, onClose}: {title: string; request: object; onClose(): void}) {
   // Not a query, because the plan must not change while the user confirms it.
-  const plan = useAction(() => admin("Rollback", {...request, dry_run: true}));
+  const plan = useAction(() => dryRun("Rollback", request));
   useEffect(() => void plan.run(), []);
   const rollBack = async ({comment}: Record<string, string>) => {
     try {
@@ -35,7 +35,7 @@ export function RollbackDialog({title, request, onClose}: {title: string; reques
       onConfirm={rollBack}
       onClose={onClose}
     >
-      {plan.error ? <Failure error={plan.error} /> : <Loaded query={plan}>{(plan) => <PlanView plan={plan} />}</Loaded>}
+      {plan.error ? <Failure error={plan.error} /> : <Loaded query={plan}>{(plan) => <PlanView {...plan} />}</Loaded>}
       <CommentField />
     </Confirm>
   );

@@ -37,8 +37,8 @@ export function WriteWarnings() {
   }, [warnings]);
   if (warnings.length === 0) return null;
   return (
-    <Alert tone="warning" title={`Your last change was saved with ${count(warnings.length, "warning")}`} announce>
-      <div class="actions align-items-end justify-content-between">
+    <Alert tone="warning" title="Your last change is saved, but needs your attention" announce>
+      <div class="actions justify-content-between">
         <div>
           <Lines texts={warnings} />
         </div>
