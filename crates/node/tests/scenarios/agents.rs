@@ -154,7 +154,7 @@ fn late_and_killed_workers_at_other_nodes() {
     });
     assert_eq!(call["agent_name"], "parrot");
 
-    let _second = Worker::start(cluster.http(1), ECHO, "parrot");
+    let successor = Worker::start(cluster.http(1), ECHO, "parrot");
     talk_until("both have registered", &mut [&mut caller], |_| {
         cluster
             .tandem(0, &["agent", "list"])
@@ -171,8 +171,15 @@ fn late_and_killed_workers_at_other_nodes() {
     });
     println!("replaced within {:?}", killed_at.elapsed());
     expect_echo(&mut caller);
+
+    // No worker is left to replace this one.
+    drop(successor);
+    talk_until("the agent is lost", &mut [&mut caller], |_| {
+        listed(cluster.http(0), "jobs", 1)[0]["state"]["error"] != ""
+    });
     caller.bye();
     listed(cluster.http(0), "jobs", 0);
+    crate::waiting::expect_application_failure(cluster.http(1), "agent-unavailable");
 }
 
 #[test]

@@ -1,9 +1,12 @@
 //! Menus, conferences and voicemail by TwiML. The core of `tandem-twiml` tests their rules; these follow the audio.
 
+use std::net::TcpListener;
+use std::time::Duration;
+
 use serde_json::json;
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::Method;
-use tandem_test_kit::{Phone, talk_until};
+use tandem_test_kit::{Phone, talk, talk_until};
 
 use crate::failover::expect_copies;
 use crate::support::Node;
@@ -134,6 +137,24 @@ fn fallback_url_replaces_a_failed_one() {
     application.expect("/missing");
     assert_eq!(application.expect("/spare")["ErrorCode"], "11200");
     crate::waiting::expect_notice(node.http, "voice-url-failed");
+}
+
+#[test]
+fn caller_gives_up_on_a_hanging_voice_url() {
+    let data = tempfile::tempdir().expect("a folder");
+    let server = TcpListener::bind("127.0.0.1:0").expect("a port");
+    let url = format!("http://{}/slow", server.local_addr().expect("an address"));
+    let node = Node::start(data.path(), &["--answer", "at-once"]);
+    add_number(&node, "100", &url);
+
+    let mut phone = call(&node, "100", ANNA_TONE);
+    let _request = server.accept().expect("a connection");
+    // A caller who leaves within three seconds has not given up on the application.
+    talk(&mut [&mut phone], Duration::from_millis(3_200));
+    phone.bye();
+
+    let ended = crate::waiting::expect_application_failure(node.http, "voice-url-failed");
+    assert_eq!(ended["application_failures"][0]["url"], url);
 }
 
 #[test]

@@ -32,6 +32,18 @@ pub(crate) fn rule(wait: &[(&str, &str)]) -> Value {
     }})
 }
 
+/// Waits for the end of the node's only call, whose application has failed with this reason code. Returns its record.
+pub(crate) fn expect_application_failure(node: SocketAddr, failure: &str) -> Value {
+    let call = until("the call ends", || {
+        let path = "/twirp/tandem.admin.v1.Admin/ListCalls";
+        let (_, ended) = post(node, path, &json!({"which": "ended"})).ok()?;
+        ended["calls"].get(0).cloned()
+    });
+    assert_eq!(call["failure"], failure);
+    assert_eq!(call["blame"], "application");
+    call
+}
+
 /// Waits until the record of a running call has this notice.
 pub(crate) fn expect_notice(node: SocketAddr, notice: &str) {
     until(notice, || {
