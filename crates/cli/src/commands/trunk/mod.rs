@@ -156,6 +156,28 @@ struct TrunkOptions {
     limits: LimitOptions,
 }
 
+impl TrunkOptions {
+    /// Copies `--media-enc` to `media.encryption`. Like LiveKit, the node ignores the deprecated field while that one is set.
+    fn override_encryption(
+        &self,
+        fields: &mut Value,
+        stored: impl FnOnce() -> Result<Value, CliError>,
+    ) -> Result<(), CliError> {
+        if self.media_encryption.is_none() {
+            return Ok(());
+        }
+        let mut media = match fields.get("media") {
+            Some(media) => media.clone(),
+            None => stored()?["media"].clone(),
+        };
+        if media.is_object() {
+            media["encryption"] = fields["media_encryption"].clone();
+            fields["media"] = media;
+        }
+        Ok(())
+    }
+}
+
 /// The limits of a trunk.
 #[derive(PartialEq, Default, Debug, Args, Serialize)]
 struct LimitOptions {
@@ -216,6 +238,18 @@ pub struct InboundOptions {
 }
 
 impl FieldOptions for InboundOptions {
+    fn edit_whole(&self, trunk: &mut Value) -> Result<(), CliError> {
+        self.trunk.override_encryption(trunk, || Ok(Value::Null))
+    }
+
+    fn edit_update(
+        &self,
+        update: &mut Value,
+        stored: impl FnOnce() -> Result<Value, CliError>,
+    ) -> Result<(), CliError> {
+        self.trunk.override_encryption(update, stored)
+    }
+
     fn appendix(connection: &Connection, trunk: &Value) -> Option<String> {
         carrier::instructions(connection, trunk)
     }
@@ -253,7 +287,19 @@ pub struct OutboundOptions {
     profile: ProfileOptions,
 }
 
-impl FieldOptions for OutboundOptions {}
+impl FieldOptions for OutboundOptions {
+    fn edit_whole(&self, trunk: &mut Value) -> Result<(), CliError> {
+        self.trunk.override_encryption(trunk, || Ok(Value::Null))
+    }
+
+    fn edit_update(
+        &self,
+        update: &mut Value,
+        stored: impl FnOnce() -> Result<Value, CliError>,
+    ) -> Result<(), CliError> {
+        self.trunk.override_encryption(update, stored)
+    }
+}
 
 pub(crate) fn run(command: TrunkCommand, out: &mut dyn Write) -> Result<(), CliError> {
     match command {

@@ -58,6 +58,15 @@ impl Drop for Running {
 }
 
 #[test]
+fn encryption_option_overrides_the_stored_mode() {
+    let user = User::new();
+    user.run(r#"trunk in create --name main --numbers +4930222 --media {"dtls_srtp":true,"encryption":"allow"}"#);
+    let trunk = user.run_json("trunk in update main --media-enc require");
+    assert_eq!(trunk["media"]["encryption"], "SIP_MEDIA_ENCRYPT_REQUIRE");
+    assert_eq!(trunk["media"]["dtls_srtp"], true);
+}
+
+#[test]
 fn file_replaces_and_options_patch() {
     let user = User::new();
     let rule = user.run_json(
