@@ -6,7 +6,7 @@
 
 use tandem_call::Input;
 use tandem_dispatch::AttemptOutcome;
-use tandem_model::{Attributes, ReasonCode, attribute};
+use tandem_model::{Attributes, Blame, ReasonCode, attribute};
 use tandem_outbound::OutboundRequest;
 use tandem_sip_proto::{Flow, ForkingUac, Uac};
 use tandem_telemetry::instruments::{self, TrunkSeries};
@@ -166,7 +166,8 @@ fn change_trunk(
     cx: &CallContext<'_>,
 ) {
     if let Some(former) = call.side.trunk_series() {
-        former.ended_unanswered(Some(call.final_status));
+        // A route set only moves on from a trunk that has failed the call.
+        former.ended_unanswered(Blame::Carrier);
     }
     let Side::Outbound(outbound) = &mut call.side else {
         return;
