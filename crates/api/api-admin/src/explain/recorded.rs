@@ -245,7 +245,10 @@ fn general_explanation(record: &CallRecord) -> wire::ExplainResponse {
         blame: call.blame,
         failure: call.failure,
         cause: call.cause,
-        remedy: call.remedy,
+        // A call that went on after its failure has an end that needs no remedy.
+        remedy: record
+            .failure()
+            .map_or(call.remedy, |failure| failure.remedy().to_owned()),
         trunk_id: call.trunk_id,
         rule_id: call.rule_id,
         sip_account_id: call.sip_account_id,
