@@ -46,11 +46,14 @@ impl<'a> ApplicationFailures<'a> {
             // The sentences on routing go, because they name the rule's first URL, which may have worked.
             answer.cause = explained.cause;
             answer.remedy = explained.remedy;
+            if self.has_used_fallback() {
+                answer.cause += " The call has used its fallback URL.";
+            }
             if let Some(end) = self.record.reason.filter(|end| Some(*end) != failure) {
                 answer.cause += &format!(" The call ended later, with the reason {end}.");
             }
-        } else if let Some(place) = self.record.reason.and_then(|reason| self.place(reason)) {
-            answer.cause += &place;
+        } else {
+            self.amend_without_request(answer);
         }
         let unexplained = self.steps().filter(|step| !self.has_reason_of(step));
         for step in unexplained.chain(self.unrecorded()) {
@@ -59,6 +62,33 @@ impl<'a> ApplicationFailures<'a> {
                 remedy.clone_into(&mut answer.remedy);
             }
         }
+    }
+
+    /// For a call that no request of [`Self::steps`] has failed.
+    fn amend_without_request(&self, answer: &mut wire::ExplainResponse) {
+        if let Some(place) = self.record.reason.and_then(|reason| self.place(reason)) {
+            answer.cause += &place;
+        }
+        let skipped = answer
+            .notices
+            .iter()
+            .find(|notice| notice.reason == ReasonCode::TwimlVerbSkipped.code());
+        // The remedy of an ordinary end is to do nothing, which would hide a notice that needs one.
+        if let Some(failure) = self.record.failure() {
+            if self.record.reason != Some(failure) {
+                failure.remedy().clone_into(&mut answer.remedy);
+            }
+        } else if let Some(skipped) = skipped {
+            answer.cause += &format!(" {}", skipped.cause);
+            answer.remedy.clone_from(&skipped.remedy);
+        }
+    }
+
+    fn has_used_fallback(&self) -> bool {
+        self.timeline
+            .iter()
+            .rfind(|step| step.kind == StepKind::FallbackUrl)
+            .is_some_and(|step| step.error.is_none())
     }
 
     /// Leaves out the routing callback, which is explained with the routing.
@@ -89,8 +119,13 @@ impl<'a> ApplicationFailures<'a> {
     /// A further sentence that locates a mistake in TwiML whose request has succeeded.
     fn place(&self, reason: ReasonCode) -> Option<String> {
         if reason == ReasonCode::TwimlLoop {
-            let url = last_document(&self.timeline)?;
+            let url = &last_document(&self.timeline)?.url;
             return Some(format!(" The last document came from {url}."));
+        }
+        if reason == ReasonCode::BotFinished {
+            return last_document(&self.timeline)
+                .filter(|step| step.error.is_none() && step.document_bytes == 0)
+                .map(|step| format!(" The response of {} was empty.", step.url));
         }
         if reason != ReasonCode::TwimlVerbSkipped {
             return None;
@@ -101,7 +136,8 @@ impl<'a> ApplicationFailures<'a> {
             .iter()
             .position(|step| step.kind == StepKind::Skipped && step.line.is_some())?;
         let step = self.timeline[at];
-        let document = last_document(&self.timeline[..at]).unwrap_or("the document");
+        let document =
+            last_document(&self.timeline[..at]).map_or("the document", |request| &*request.url);
         Some(format!(
             " {} is in line {} of {document}: {}.",
             step.element, step.line?, step.detail
@@ -136,13 +172,12 @@ fn has_failed(step: &ApplicationStep) -> bool {
         .is_some_and(|error| error != StepError::Abandoned || step.duration >= MIN_ABANDONED_WAIT)
 }
 
-/// The URL of the latest request for TwiML.
-fn last_document<'a>(steps: &[&'a ApplicationStep]) -> Option<&'a str> {
+/// The latest request for TwiML.
+fn last_document<'a>(steps: &[&'a ApplicationStep]) -> Option<&'a ApplicationStep> {
     steps
         .iter()
         .copied()
         .rfind(|step| matches!(step.kind, StepKind::VoiceUrl | StepKind::FallbackUrl))
-        .map(|step| &*step.url)
 }
 
 fn sentence(step: &ApplicationStep) -> String {
@@ -189,6 +224,9 @@ fn remedy(step: &ApplicationStep) -> Option<&'static str> {
         StepError::Closed => {
             "Check whether your server has crashed during the request, or a proxy has cut the connection."
         }
+        StepError::Invalid if step.line == Some(1) && step.element.is_empty() => {
+            "Respond with XML whose root is <Response>. Your server may have sent HTML, JSON or plain text."
+        }
         StepError::Status => status_remedy(step.status?, step.kind),
         StepError::Forbidden
         | StepError::TooLong
@@ -217,7 +255,9 @@ fn status_remedy(status: u16, kind: StepKind) -> &'static str {
         (_, StepKind::BotConnect) => {
             "Use the URL at which your bot accepts WebSockets, and let its proxy pass the Upgrade header on."
         }
-        (300..=399, _) => "Correct your server's redirects, or use the final URL.",
+        (300..=399, _) => {
+            "Check that your server does not redirect in a loop, or use the final URL."
+        }
         (405, _) => "Let your server accept this HTTP method at the URL.",
         _ => "Let your server respond to this request with a status of 2xx.",
     }
