@@ -153,16 +153,25 @@ impl<'a> ApplicationFailures<'a> {
 
     /// `None` if no step has this reason. Two have it if the fallback URL has failed too.
     fn explain(&self, reason: ReasonCode) -> Option<wire::Notice> {
-        let steps: Vec<_> = self
+        let mut steps: Vec<_> = self
             .steps()
             .filter(|step| step.reason == Some(reason))
             .collect();
+        // The request that has led to the fallback URL may have failed with another reason.
+        if steps.first()?.kind == StepKind::FallbackUrl
+            && let Some(page) = self
+                .steps()
+                .filter(|step| step.kind == StepKind::VoiceUrl)
+                .last()
+        {
+            steps.insert(0, page);
+        }
         let first = steps.first()?;
         let sentences: Vec<_> = steps.iter().copied().map(sentence).collect();
         Some(wire::Notice {
             reason: reason.code().to_owned(),
             cause: sentences.join(" "),
-            remedy: remedy(first).unwrap_or(reason.remedy()).to_owned(),
+            remedy: remedy(first).unwrap_or(first.reason?.remedy()).to_owned(),
         })
     }
 }

@@ -180,6 +180,25 @@ fn failure_is_named_although_the_call_went_on() {
 }
 
 #[test]
+fn page_is_named_before_its_failed_fallback() {
+    let developer = Developer::new();
+    let application = application();
+    let [page, fallback] = ["/broken", "/private"].map(|path| application.url(path));
+    let phone =
+        developer.call(&json!({"tandem.voice.url": page, "tandem.voice.fallback_url": fallback}));
+    phone.answer_ok(&phone.expect("a BYE", tandem_sip_proto::Message::is_request));
+    until("the call ends", || {
+        calls(&developer.customer)
+            .pop()
+            .filter(|call| call["state"] == "ended")
+    });
+    let request = json!({"call_id": phone.call_id()});
+    let cause = text(&developer.customer.call(ADMIN, "Explain", &request)["cause"]);
+    let (before, _) = cause.split_once(&fallback).expect(&cause);
+    assert!(before.contains(&page), "{cause}");
+}
+
+#[test]
 fn failed_bot_is_named() {
     let developer = Developer::new();
     let application = application();
