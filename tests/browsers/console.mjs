@@ -25,10 +25,15 @@ import {register} from "./console/phone.mjs";
 import {MARKUP, api, provision, startCall, startCalls, tokenWith} from "./console/traffic.mjs";
 
 const review = () => pressUntil(button("Review changes"), "The reason for this change");
-const confirm = (verb, result) => pressUntil(button(verb, dialog), result);
 const storedRule = async (name) => (await api("ListSIPDispatchRule")).items.find((rule) => rule.name === name);
 const row = (text) => page.getByRole("row").filter({hasText: text}).first();
 const storage = () => page.evaluate(() => JSON.stringify([sessionStorage, localStorage]));
+
+async function confirm(verb, result) {
+  await pressUntil(button(verb, dialog), result);
+  // A poll can show the result before the response closes the dialog, and until then the page ignores keys.
+  await dialog.waitFor({state: "detached"});
+}
 
 async function signInWithKey(secret) {
   await field("API key").fill("devkey");
