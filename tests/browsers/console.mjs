@@ -51,7 +51,7 @@ async function openObject(section, name) {
   await follow(section);
   await page.getByRole("heading", {name: section, exact: true}).waitFor();
   await follow(name);
-  await page.getByRole("heading", {name}).waitFor();
+  await page.getByRole("heading", {name, level: 1}).waitFor();
 }
 
 /** Changes fields of the open object, and waits for a text of its history. */
@@ -218,7 +218,8 @@ async function editing() {
   await confirm("Save", "Created inbound trunk Paris");
   await inspect("trunk");
   await button("Delete").click();
-  await confirm("Delete", "Inbound trunks admit calls.");
+  // A poll of the trunk's page may arrive just after the deletion.
+  await expecting(/404.*GetCarrierSettings$/, () => confirm("Delete", "Inbound trunks admit calls."));
 }
 
 async function history() {
