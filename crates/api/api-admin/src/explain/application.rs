@@ -166,6 +166,10 @@ impl<'a> ApplicationFailures<'a> {
         {
             steps.insert(0, page);
         }
+        // A connection that was closed for an invalid message only repeats that message's error.
+        steps.dedup_by(|later, earlier| {
+            later.kind == StepKind::BotClose && later.detail == earlier.detail
+        });
         let first = steps.first()?;
         let sentences: Vec<_> = steps.iter().copied().map(sentence).collect();
         Some(wire::Notice {
@@ -232,6 +236,9 @@ fn remedy(step: &ApplicationStep) -> Option<&'static str> {
         }
         StepError::Closed => {
             "Check whether your server has crashed during the request, or a proxy has cut the connection."
+        }
+        StepError::Invalid if step.detail.contains("malformed entity reference") => {
+            "Write each & in the document as &amp;, also in URLs."
         }
         StepError::Invalid if step.line == Some(1) && step.element.is_empty() => {
             "Respond with XML whose root is <Response>. Your server may have sent HTML, JSON or plain text."
