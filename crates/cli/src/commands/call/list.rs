@@ -54,6 +54,7 @@ const WIDE: &[Column<Call>] = &[
     ("NODE", |call| Cell::text(&call.node_id)),
     ("PEER", |call| Cell::text(&call.source)),
     ("CODEC", |call| Cell::text(&call.codec)),
+    ("FAILURE", |call| Cell::text(&call.failure)),
 ];
 
 /// Arguments of `call list`.
