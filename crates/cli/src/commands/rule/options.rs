@@ -25,7 +25,7 @@ pub struct RuleOptions {
     #[arg(long, alias = "number")]
     #[serde(serialize_with = "list")]
     numbers: Vec<String>,
-    /// Match only calls through these inbound trunks, separated by commas; "" matches all
+    /// Match only calls through these inbound trunks, separated by commas, ahead of rules for all trunks; "" matches all
     #[arg(long = "trunks", alias = "trunk", value_name = "NAMES|IDS")]
     #[serde(serialize_with = "list")]
     trunk_ids: Vec<String>,
