@@ -154,7 +154,7 @@ export function SettingField({
         <Choices
           label="Trunks"
           searchLabel="Find a trunk"
-          hint="Without a selection, the rule applies to all trunks."
+          hint="Without a selection, the rule applies to all trunks, but a rule that names the call's trunk comes first."
           options={trunks}
           {...binding}
         />

@@ -30,7 +30,11 @@ const TRUNK = {
   callFilter: "trunk_id",
 };
 const SECURITY: Setting[] = [
-  {name: "auth_username", label: "Username"},
+  {
+    name: "auth_username",
+    label: "Username",
+    hint: "Only if your carrier uses SIP credentials (digest authentication).",
+  },
   {name: "auth_password", label: "Password", type: "secret"},
   {
     name: "media_encryption",
