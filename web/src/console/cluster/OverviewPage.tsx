@@ -40,6 +40,13 @@ const NODE_COLUMNS: Column<Member>[] = [
 ];
 
 function Stats({stats}: {stats?: CallStats}) {
+  if (!may.value.readCluster) {
+    return (
+      <div class="stats">
+        <PeriodStats stats={stats} />
+      </div>
+    );
+  }
   const members = cluster.value?.members;
   return (
     <div class="stats six">
@@ -78,7 +85,8 @@ function Reasons({failed}: {failed: Call[]}) {
             </div>
             <Bar share={length / failed.length} tone={blameTone(call)} />
             <small>
-              {blameLabel(call)}: <Prose text={failureCause(call)} />
+              {blameLabel(call)}
+              {length > 1 && " (latest call)"}: <Prose text={failureCause(call)} />
             </small>
           </div>
         ))}
