@@ -59,10 +59,10 @@ fn describe(response: &Response<Bytes>, project: ProjectId, step: &mut Applicati
     }
     step.document_bytes = response.body().len().try_into().unwrap_or(u32::MAX);
     let text = String::from_utf8_lossy(response.body());
-    // A customer must not read the pages of the operator's inner servers through this node.
-    let may_read = project.is_default()
+    // Nobody may read the pages of inner servers through this node. The operator needs their errors to debug an application.
+    let may_read = (project.is_default() && !status.is_success())
         || response.extensions().get::<PublicServer>().is_some()
-        || text.contains("<Response");
+        || begins_like_twiml(&text);
     let is_binary = text.contains('\0');
     if !may_read || is_binary {
         return;
@@ -75,20 +75,39 @@ fn describe(response: &Response<Bytes>, project: ProjectId, step: &mut Applicati
     }
 }
 
+/// Whether the text begins with the element `Response`, after any declaration and comments. A search in the whole text would
+/// also accept pages that echo their URL.
+fn begins_like_twiml(text: &str) -> bool {
+    text.trim_start_matches('\u{feff}')
+        .trim_start()
+        .strip_prefix('<')
+        .and_then(|tags| tags.split('<').find(|tag| !tag.starts_with(['?', '!'])))
+        .and_then(|root| root.strip_prefix("Response"))
+        .is_some_and(|rest| !rest.starts_with(char::is_alphanumeric))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn customer_reads_only_twiml_of_inner_servers() {
-        let customer = ProjectId::from_random(1);
-        for (project, server, body, is_kept) in [
-            (customer, None, "<html>", false),
-            (customer, None, "<Response><Say>", true),
-            (customer, Some(PublicServer), "<html>", true),
-            (ProjectId::DEFAULT, None, "<html>", true),
+    fn pages_of_inner_servers_are_withheld() {
+        let (operator, customer) = (ProjectId::DEFAULT, ProjectId::from_random(1));
+        let (ok, failed) = (StatusCode::OK, StatusCode::INTERNAL_SERVER_ERROR);
+        for (project, server, status, body, is_kept) in [
+            (customer, None, ok, "<html>", false),
+            (customer, None, failed, "<html>", false),
+            (customer, None, ok, "<Response><Say>", true),
+            (customer, None, ok, "\n<?xml?><!-- a --><Response/>", true),
+            (customer, Some(PublicServer), ok, "<html>", true),
+            (operator, None, ok, "<html>", false),
+            (operator, None, ok, "<html><Response>", false),
+            (operator, None, ok, "query: <Response>", false),
+            (operator, None, ok, "<ResponseMetadata>", false),
+            (operator, None, failed, "<html>", true),
         ] {
             let mut response = Response::new(Bytes::from(body));
+            *response.status_mut() = status;
             if let Some(server) = server {
                 response.extensions_mut().insert(server);
             }
@@ -97,7 +116,7 @@ mod tests {
             assert_eq!(
                 &*step.document == body,
                 is_kept,
-                "{project} {server:?} {body}"
+                "{project} {server:?} {status} {body}"
             );
         }
     }
