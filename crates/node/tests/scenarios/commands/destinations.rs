@@ -1,6 +1,8 @@
 //! The destinations of rules, the list of numbers, and the settings for a carrier.
 
 use serde_json::json;
+use tandem_rtp_proto::Codec;
+use tandem_test_kit::{Phone, until};
 
 use super::{User, succeeded, text};
 
@@ -142,4 +144,25 @@ fn project_sees_its_numbers_and_the_address_for_its_carrier() {
         assert!(created.contains(expected), "{created}");
     }
     assert!(!run("trunk in get shared").contains("Username"));
+}
+
+#[test]
+fn forwarding_over_a_deleted_trunk_is_a_failure() {
+    let user = User::new();
+    user.run("trunk out create --name out --numbers +4930111 --address 192.0.2.1");
+    user.run("rule create --name away --forward +4930333 --forward-trunk out");
+    user.run("trunk out delete out");
+
+    let anna = Phone::new(user.node.sip, "anna", "+4930222", Codec::Pcmu, 440.0);
+    anna.invite(1, "");
+    anna.expect_status(480);
+    let failure = until("the call has a reason", || {
+        let list = user.run_json("call list");
+        let call = &list["calls"][0];
+        call["reason"]
+            .as_str()
+            .is_some_and(|reason| !reason.is_empty())
+            .then(|| call["failure"].clone())
+    });
+    assert_eq!(failure, "fallback-failed");
 }
