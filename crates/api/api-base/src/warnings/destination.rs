@@ -9,9 +9,11 @@ use tandem_catalog::Catalog;
 use tandem_dispatch::{precedence, takes_calls};
 use tandem_model::{
     DestinationKind, DispatchRule, PhoneNumber, RoutingPolicy, RuleDestination, RuleScope, TrunkId,
+    attribute,
 };
 
 use super::references::quoted;
+use super::scope::receives_number_of;
 
 /// The most rules that one rule is ranked against, so that a write takes no longer in a large catalog.
 const MAX_RANKED_RULES: usize = 1_000;
@@ -45,29 +47,102 @@ pub(super) fn empty_blocklist(rule: &DispatchRule) -> Option<String> {
 
 /// Warns that blocked callers get through. `rule` may be the blocklist, or the rule that admits them.
 pub(super) fn outranked_blocklist(rule: &DispatchRule, catalog: &Catalog) -> Option<String> {
-    let (blocklist, winner) = catalog
-        .dispatch_rules()
-        .take(MAX_RANKED_RULES)
-        .map(|other| {
-            if rejects(rule) {
-                (rule, &**other)
-            } else {
-                (&**other, rule)
-            }
-        })
-        .filter(|(blocklist, other)| {
-            is_blocklist(blocklist)
-                && admits_everybody(other)
-                && precedence(other, blocklist).is_lt()
-        })
-        .take(MAX_COMPARED_RULES)
-        .find(|(blocklist, other)| share_calls(&blocklist.spec.scope, &other.spec.scope))?;
+    let (blocklist, winner) = outranked_pairs(rule, catalog, |blocklist, other| {
+        is_blocklist(blocklist) && admits_everybody(other)
+    })
+    .find(|(blocklist, other)| share_calls(&blocklist.spec.scope, &other.spec.scope))?;
     Some(format!(
         "rule {} comes before the blocklist {}, so blocked callers get through: {}",
         label(winner),
         label(blocklist),
         remedy(blocklist, winner)
     ))
+}
+
+/// Warns that a rule for whole trunks takes the calls of a rule that lists numbers, but no trunks. `rule` may be either.
+pub(super) fn outranked_numbers(rule: &DispatchRule, catalog: &Catalog) -> Option<String> {
+    let (loser, winner) = outranked_pairs(rule, catalog, |loser, winner| {
+        selects_numbers_on_any_trunk(loser) && takes_whole_trunks(winner)
+    })
+    .find(|(loser, winner)| receives_number_of(winner, loser, catalog))?;
+    let loser = label(loser);
+    let winner = label(winner);
+    Some(format!(
+        "rule {winner} names its trunks, so it comes first and takes their calls to the numbers of rule {loser}: name the trunks in {loser} too (--trunks)"
+    ))
+}
+
+/// Warns of an application that never runs, because its rule rejects every call.
+pub(super) fn rejected_application(rule: &DispatchRule) -> Option<String> {
+    let name = [
+        attribute::VOICE_URL,
+        attribute::VOICE_TWIML,
+        attribute::STREAM_URL,
+    ]
+    .into_iter()
+    .find(|name| rule.spec.attributes.contains_key(*name))?;
+    rejects(rule).then(|| {
+        format!(
+            "{name} has no effect, because {} rejects every call: remove one of them",
+            attribute::ROUTE_REFUSE
+        )
+    })
+}
+
+/// Warns of a forwarding to a name. Only some SIP servers can call one.
+pub(super) fn forwarding_without_digits(rule: &DispatchRule) -> Option<String> {
+    let destination = RuleDestination::from_rule(&rule.spec);
+    let target = destination.target();
+    let has_digits = target.bytes().any(|byte| byte.is_ascii_digit());
+    (destination.kind() == DestinationKind::Number && !has_digits).then(|| {
+        format!("calls are forwarded to {}, which is not a phone number: write one such as +14155550122, or ring an account (--phone)", quoted(target))
+    })
+}
+
+/// Warns of the first part of a rule's own TwiML that has no effect.
+pub(super) fn skipped_twiml(rule: &DispatchRule) -> Option<String> {
+    let text = rule.spec.attributes.voice_policy()?.twiml.as_deref()?;
+    let document = tandem_twiml::parse(text, None).ok()?;
+    let part = document.skipped.first()?;
+    Some(format!(
+        "calls skip {part} in {}, because {}: correct or remove it",
+        attribute::VOICE_TWIML,
+        part.cause()
+    ))
+}
+
+/// The relevant pairs of a rule and one that comes before it. `rule` is one of the two.
+fn outranked_pairs<'a>(
+    rule: &'a DispatchRule,
+    catalog: &'a Catalog,
+    is_relevant: fn(&DispatchRule, &DispatchRule) -> bool,
+) -> impl Iterator<Item = (&'a DispatchRule, &'a DispatchRule)> {
+    catalog
+        .dispatch_rules()
+        .take(MAX_RANKED_RULES)
+        .filter(move |other| other.id != rule.id)
+        .flat_map(move |other| [(rule, &**other), (&**other, rule)])
+        .filter(move |&(loser, winner)| {
+            is_relevant(loser, winner) && precedence(winner, loser).is_lt()
+        })
+        .take(MAX_COMPARED_RULES)
+}
+
+/// Blocklists do not count, because they have a warning of their own.
+fn selects_numbers_on_any_trunk(rule: &DispatchRule) -> bool {
+    let scope = &rule.spec.scope;
+    scope.trunk_ids.is_empty()
+        && !scope.numbers.is_empty()
+        && !is_blocklist(rule)
+        && takes_calls(rule)
+}
+
+fn takes_whole_trunks(rule: &DispatchRule) -> bool {
+    let scope = &rule.spec.scope;
+    !scope.trunk_ids.is_empty()
+        && scope.numbers.is_empty()
+        && !rule.spec.selects_callers()
+        && takes_calls(rule)
 }
 
 fn remedy(blocklist: &DispatchRule, winner: &DispatchRule) -> &'static str {

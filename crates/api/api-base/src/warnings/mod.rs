@@ -119,6 +119,10 @@ impl Warnings {
             found.extend(scope::unlisted_number(rule, catalog));
             found.extend(destination::empty_blocklist(rule));
             found.extend(destination::outranked_blocklist(rule, catalog));
+            found.extend(destination::outranked_numbers(rule, catalog));
+            found.extend(destination::rejected_application(rule));
+            found.extend(destination::forwarding_without_digits(rule));
+            found.extend(destination::skipped_twiml(rule));
         }
         if let Object::OutboundTrunk(trunk) = object {
             found.extend(references::missing_route(trunk, catalog));

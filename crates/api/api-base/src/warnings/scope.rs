@@ -53,6 +53,33 @@ pub(super) fn disjoint_regions(rule: &DispatchRule, catalog: &Catalog) -> Option
     ))
 }
 
+/// Whether a trunk that `rule` names accepts a number of `other`.
+pub(super) fn receives_number_of(
+    rule: &DispatchRule,
+    other: &DispatchRule,
+    catalog: &Catalog,
+) -> bool {
+    let numbers = &other.spec.scope.numbers;
+    rule.spec
+        .scope
+        .trunk_ids
+        .iter()
+        .take(MAX_TRUNKS)
+        .filter_map(|id| catalog.inbound_trunk(id))
+        .any(|trunk| {
+            let budget = MAX_COMPARISONS / MAX_TRUNKS;
+            let compared = budget / trunk.spec.numbers.len().max(1);
+            numbers
+                .iter()
+                .take(budget)
+                .any(|number| catalog.may_list_number(&trunk.id, number))
+                || numbers
+                    .iter()
+                    .take(compared)
+                    .any(|number| accepts(trunk, number))
+        })
+}
+
 /// `None` if the rule also takes the calls of phones, which can dial any number.
 fn named_trunks<'a>(
     rule: &DispatchRule,

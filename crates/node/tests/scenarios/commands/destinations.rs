@@ -54,8 +54,9 @@ fn new_destination_replaces_only_the_former_one() {
 }
 
 #[test]
-fn shared_menus_and_failing_blocklists_get_warnings() {
+fn likely_mistakes_in_rules_get_warnings() {
     let user = User::new();
+    user.run("trunk out create --name out --numbers +4930111 --address 192.0.2.1");
     user.run("trunk in create --name main --numbers +4930222 --allowed-addresses 192.0.2.1");
     for (line, expected) in [
         (
@@ -77,6 +78,26 @@ fn shared_menus_and_failing_blocklists_get_warnings() {
         ("update menu --pin 1234", "list the called numbers"),
         ("update spam --numbers +4930222", ""),
         ("update spam --callers=", "rejects everybody"),
+        ("update spam --callers +4940111", ""),
+        ("create --name desk --numbers +4930222 --room desk", ""),
+        (
+            "create --name rest --trunks main --room rest",
+            "name the trunks in \"desk\"",
+        ),
+        ("update desk --room front", "name the trunks in \"desk\""),
+        ("update desk --trunks main", ""),
+        (
+            "update desk --forward abc --forward-trunk out",
+            "not a phone number",
+        ),
+        (
+            "update desk --twiml <Response><Sya/></Response>",
+            "skip <Sya>",
+        ),
+        (
+            "update desk --attribute tandem.route.refuse=603",
+            "rejects every call",
+        ),
     ] {
         let printed = warnings(&user, &format!("rule {line}"));
         assert!(printed.contains(expected), "{line}: {printed}");
