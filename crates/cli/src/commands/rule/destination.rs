@@ -82,7 +82,7 @@ struct RoomOptions {
 impl DestinationOptions {
     /// `None` keeps the rule's destination.
     pub(super) fn destination(&self) -> Option<RuleDestination> {
-        let joined = |names: &[String]| (!names.is_empty()).then(|| names.join(","));
+        let joined = |names: &[String]| Some(names.join(",")).filter(|text| !text.is_empty());
         [
             (DestinationKind::Agent, joined(&self.agent)),
             (DestinationKind::Bot, self.bot.clone()),
@@ -102,7 +102,8 @@ impl DestinationOptions {
 
     /// The agents of the new destination; `None` keeps those of the rule.
     pub(super) fn agents(&self) -> Option<&[String]> {
-        self.destination().map(|_| self.agent.as_slice())
+        // `--agent ""` is no destination: it only removes the agents.
+        (self.destination().is_some() || !self.agent.is_empty()).then_some(self.agent.as_slice())
     }
 
     /// Whether the changes depend on the rule as it is.

@@ -31,6 +31,7 @@ fn new_destination_replaces_only_the_former_one() {
         ("--reject", "rejection 603"),
         ("--bot wss://a.test/ws", "bot wss://a.test/ws"),
         ("--twiml https://a.test/menu", "twiml https://a.test/menu"),
+        ("--agent=", "twiml https://a.test/menu"),
         ("--phone ann,bob", "phone ann,bob"),
         ("--forward +4930333 --forward-trunk out", "number +4930333"),
         ("--agent first", "agent first"),
