@@ -42,22 +42,25 @@ const DRY_RUN: [&str; 10] = [
 #[derive(Clone, Debug, clap::Args)]
 pub struct ExplainArgs {
     /// Id or Call-ID of a live or past call
-    #[arg(long, value_name = "ID", conflicts_with_all = DRY_RUN)]
+    #[arg(group = "recorded", conflicts_with_all = DRY_RUN)]
+    id: Option<String>,
+    /// The same as the argument ID
+    #[arg(long, value_name = "ID", group = "recorded", conflicts_with_all = DRY_RUN)]
     call: Option<String>,
     /// Calling number: the user part of From
-    #[arg(long, value_name = "NUMBER", required_unless_present_any = ["call", "account"])]
+    #[arg(long, value_name = "NUMBER", required_unless_present_any = ["id", "call", "account"])]
     from: Option<String>,
     /// SIP account that calls, in place of --from
     #[arg(long, value_name = "USER", conflicts_with = "from")]
     account: Option<String>,
     /// Called number: the user part of To
-    #[arg(long, value_name = "NUMBER", required_unless_present = "call")]
+    #[arg(long, value_name = "NUMBER", required_unless_present_any = ["id", "call"])]
     to: Option<String>,
     /// Request-URI or its user part; counts where --to matches nothing
     #[arg(long, value_name = "NUMBER")]
     request_uri: Option<String>,
     /// Source address of the call
-    #[arg(long, value_name = "IP", required_unless_present = "call")]
+    #[arg(long, value_name = "IP", required_unless_present_any = ["id", "call"])]
     source: Option<IpAddr>,
     /// Header of the INVITE; repeat for several
     #[arg(long, value_name = "NAME: VALUE")]
@@ -79,7 +82,12 @@ pub struct ExplainArgs {
 
 pub(crate) fn run(args: &ExplainArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let request = ExplainRequest {
-        call_id: args.call.clone().unwrap_or_default(),
+        call_id: args
+            .id
+            .as_ref()
+            .or(args.call.as_ref())
+            .cloned()
+            .unwrap_or_default(),
         from: args.from.clone().unwrap_or_default(),
         account: args.account.clone().unwrap_or_default(),
         to: args.to.clone().unwrap_or_default(),

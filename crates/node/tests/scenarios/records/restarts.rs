@@ -49,7 +49,7 @@ fn check_records(user: &User, answered: &str, refused: &str) {
     assert_eq!(record["q850_cause"], 16);
     assert_eq!(record["end_is_estimated"], false);
 
-    let explain = |id| user.run_json(&format!("explain --call {id}"));
+    let explain = |id| user.run_json(&format!("explain {id}"));
     assert_eq!(explain(answered)["room_name"], "desk");
     assert_eq!(explain(refused)["reason"], "no-rule");
 
