@@ -25,7 +25,11 @@ fn expect_failure(desk: &Desk, number: &str, reason: &str, call: impl FnOnce() -
     phone.answer_ok(&phone.expect("BYE", is_bye));
     let ended = ended_call(desk.node.http, number);
     assert_eq!(ended["reason"], reason, "call {number}");
-    assert_eq!(ended["blame"], "application", "call {number}");
+    let blame = match reason {
+        "too-many-streams" => "node",
+        _ => "application",
+    };
+    assert_eq!(ended["blame"], blame, "call {number}");
     assert_eq!(value(&desk.node, &series), Some(before + 1.0));
 }
 
