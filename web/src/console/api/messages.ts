@@ -28,7 +28,7 @@ export interface Call {
   reason: string;
   blame: string;
   failure: string;
-  notices: Explanation["notices"];
+  notices: Notice[];
   cause: string;
   room_name: string;
   participant_identity: string;
@@ -229,8 +229,14 @@ export interface Explanation {
   revision: Uint64;
   considered: Candidate[];
   candidates_left_out: number;
-  notices: {reason: string; cause: string; remedy: string}[];
+  notices: Notice[];
   now?: CallRouting;
+}
+
+export interface Notice {
+  reason: string;
+  cause: string;
+  remedy: string;
 }
 
 export interface Placement {
