@@ -22,9 +22,13 @@ pub(crate) struct Attempt {
 }
 
 /// Why an attempt failed, with a text for the operator.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
 pub(crate) enum Failure {
     /// A later attempt may succeed.
     Temporary(String),
+    /// The receiver is unknown, or has no key. It was deleted, unless this node is behind the log.
+    NoTarget(String),
     /// Further attempts cannot succeed.
     Permanent(String),
 }
@@ -42,7 +46,7 @@ impl Attempt {
         let signed = run_blocking(move || receivers.target(&delivery)).await;
         let target = signed
             .unwrap_or_else(|error| Err(error.to_string()))
-            .map_err(Failure::Temporary)?;
+            .map_err(Failure::NoTarget)?;
         let mut request = request(&target, self.delivery.body.clone())
             .map_err(|error| Failure::Permanent(format!("its URL is invalid: {error}")))?;
         if let Some(signer) = &target.signer {

@@ -1,13 +1,14 @@
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::time::Duration;
 
 use rustls::crypto::ring;
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::{ClientConfig, RootCertStore};
 use tandem_http_client::{HttpClient, Networks};
+
+use crate::RetryPolicy;
 
 /// Settings of webhook deliveries.
 #[derive(Clone)]
@@ -20,39 +21,6 @@ pub struct WebhooksConfig {
     pub retries: RetryPolicy,
     /// TLS settings, with the CAs that sign the certificates of receivers.
     pub(crate) tls: Arc<ClientConfig>,
-}
-
-/// The number and timing of the attempts of a delivery.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct RetryPolicy {
-    /// Attempts before a delivery counts as failed. Default: 7, which span about a minute.
-    pub attempts: u32,
-    /// Timeout of one attempt, from the DNS look-up to the end of the response. Default: 10 s.
-    pub timeout: Duration,
-    /// Delay of the second attempt. Each further one is twice as long, up to a minute. Default: 1 s.
-    pub back_off: Duration,
-}
-
-impl Default for RetryPolicy {
-    fn default() -> Self {
-        Self {
-            attempts: 7,
-            timeout: Duration::from_secs(10),
-            back_off: Duration::from_secs(1),
-        }
-    }
-}
-
-impl RetryPolicy {
-    const MAX_DELAY: Duration = Duration::from_secs(60);
-
-    /// The delay after a failed attempt, counted from 1; `None` after the last one.
-    pub(crate) fn delay_after(&self, attempt: u32) -> Option<Duration> {
-        let delay = self
-            .back_off
-            .saturating_mul(2_u32.saturating_pow(attempt - 1));
-        (attempt < self.attempts).then_some(delay.min(Self::MAX_DELAY))
-    }
 }
 
 /// Why a file with certificate authorities cannot be used.

@@ -200,14 +200,20 @@ impl Dispatcher {
             .state_by_receiver
             .get_mut(&delivery.receiver)
             .expect("a receiver stays while it has pending deliveries");
-        let (state, error) = match (result, self.shared.config.retries.delay_after(number)) {
+        let retries = self.shared.config.retries;
+        let pending_for = receiver.schedule.pending_for(sequence, now);
+        let delay = result
+            .as_ref()
+            .err()
+            .and_then(|failure| retries.delay_after(number, failure, pending_for));
+        let (state, error) = match (result, delay) {
             (Ok(()), _) => {
                 receiver.schedule.finish(sequence);
                 instruments::webhooks(WebhookOutcome::Delivered, 1);
                 tracing::debug!(event = %delivery.event_id, receiver = %delivery.receiver, "a webhook event was delivered");
                 (DeliveryState::Delivered, String::new())
             }
-            (Err(Failure::Temporary(error)), Some(delay)) => {
+            (Err(error), Some(delay)) => {
                 receiver.schedule.retry(sequence, now + delay);
                 tracing::debug!(
                     event = %delivery.event_id,
@@ -217,13 +223,13 @@ impl Dispatcher {
                     %error,
                     "a webhook event will be sent again"
                 );
-                (DeliveryState::Pending, error)
+                (DeliveryState::Pending, error.to_string())
             }
-            (Err(Failure::Temporary(error) | Failure::Permanent(error)), _) => {
+            (Err(error), None) => {
                 receiver.schedule.finish(sequence);
                 instruments::webhooks(WebhookOutcome::Failed, 1);
                 tracing::warn!(receiver = delivery.receiver, event = delivery.event_id, %error, "a webhook event was set aside: repair the receiver, and run `tandem webhook resend --failed`");
-                (DeliveryState::Failed, error)
+                (DeliveryState::Failed, error.to_string())
             }
         };
         let status = DeliveryStatus {

@@ -1,5 +1,5 @@
 use std::collections::{BTreeMap, BTreeSet, HashSet};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use crate::Delivery;
 use crate::turns::Turns;
@@ -76,6 +76,13 @@ impl Schedule {
         self.added_at.len()
     }
 
+    /// The time since a delivery was added, including its wait behind the earlier ones of its room and call.
+    pub(crate) fn pending_for(&self, sequence: u64, now: Instant) -> Duration {
+        self.added_at
+            .get(&sequence)
+            .map_or(Duration::ZERO, |added_at| now - *added_at)
+    }
+
     /// When the oldest pending delivery was added.
     pub(crate) fn pending_since(&self) -> Option<Instant> {
         self.added_at.values().next().copied()
@@ -84,8 +91,6 @@ impl Schedule {
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
-
     use super::*;
 
     fn attempts(schedule: &mut Schedule, now: Instant) -> Vec<u64> {

@@ -182,7 +182,7 @@ impl Setup {
             WebhooksConfig::new(dir.path().join("journal"), loopback, ca).expect("authorities");
         // On a busy machine, a slow receiver must not count as unreachable.
         config.retries = RetryPolicy {
-            attempts: 4,
+            attempts: Some(4),
             timeout: TIMEOUT * 2,
             back_off: Duration::from_millis(1),
         };

@@ -35,9 +35,10 @@ pub struct Webhooks {
     /// Events that `urls` never receive.
     #[serde(deserialize_with = "distinct")]
     pub exclude_events: Vec<EventName>,
-    /// Attempts before an event is set aside. Their delays double from 1 s up to a minute.
+    /// Attempts before an event is set aside; by default it is retried for four hours. The delays double from 1 s up to
+    /// a minute.
     #[schemars(range(min = 1, max = 10_000))]
-    pub attempts: u32,
+    pub attempts: Option<u32>,
     /// Timeout of one attempt.
     #[serde(with = "Between::<{ SECOND / 10 }, { 2 * MINUTE }>")]
     pub timeout: Duration,
