@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 
 const HEADER_LEN: usize = 8;
 
-/// What a reader does at a frame with a wrong checksum, or whose payload it cannot decode.
+/// A reader's behaviour at a frame with a wrong checksum, or whose payload it cannot decode.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum OnDamage {
     /// Logs an error, and goes on. For frames that do not depend on each other.

@@ -1,6 +1,6 @@
 //! The parties that can make a call fail.
 
-/// Whose failure a [`ReasonCode`](crate::ReasonCode) is. Statistics, metrics, spans and the console judge calls by it.
+/// The party responsible for a [`ReasonCode`](crate::ReasonCode). Statistics, metrics, spans and the console judge calls by it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Blame {
     /// No failure: somebody has chosen this end, or the callee is busy or absent.

@@ -35,7 +35,7 @@ macro_rules! reasons {
                 matches!(self, Self::MediaTimeout | Self::SessionExpired)
             }
 
-            /// Whose failure this is. For the end of a call, use [`Self::blame_with_status`].
+            /// The responsible party. For the end of a call, use [`Self::blame_with_status`].
             #[must_use]
             pub fn blame(self) -> Blame {
                 match self { $(Self::$variant => Blame::$blame,)+ }
@@ -330,7 +330,7 @@ reasons! {
 }
 
 impl ReasonCode {
-    /// Whose failure it is if a call ends with this code, and with this final status of its INVITE.
+    /// The responsible party if a call ends with this code, and with this final status of its INVITE.
     #[must_use]
     pub fn blame_with_status(self, status: u16) -> Blame {
         // `declined` also covers all statuses without a code of their own, such as 400, which no person chooses.

@@ -95,7 +95,7 @@ impl LostCall {
     }
 }
 
-/// What a call at this node must know of a take-over.
+/// The details of a failover that a call at this node needs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Advice {
     /// Another process has the call after all. Send no further re-INVITE, and give the call back unless the peer

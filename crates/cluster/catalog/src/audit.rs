@@ -10,7 +10,7 @@ use tandem_model::{Revision, Timestamp};
 /// The journal keeps it for ever, so it has no phone number and no id of a call.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct AuditEntry {
-    /// What was done.
+    /// The audited action.
     pub action: AuditedAction,
     /// When it was done. Its envelope is later if the cluster could not write then.
     pub at: Timestamp,

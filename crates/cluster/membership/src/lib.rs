@@ -23,7 +23,7 @@ use crate::certificates::Certificates;
 use crate::nodes::Nodes;
 use crate::vault_keys::VaultKeys;
 
-/// What one node knows of the members. The log closes only when all clones are dropped.
+/// One node's view of the members. The log closes only when all clones are dropped.
 #[derive(Clone)]
 pub struct Membership {
     /// The state of this node and of the others.

@@ -1,4 +1,4 @@
-//! What a node must remember to reach its cluster, also with an empty or outdated log.
+//! The data that a node must keep to reach its cluster, also with an empty or outdated log.
 //!
 //! The *anchors* are the certificate authorities that the node accepts, and the addresses of the voters. Their *epoch*
 //! rises with each change of the authorities; it is 0 while the cluster has no CA of its own. *Files* are the

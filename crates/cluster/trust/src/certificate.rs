@@ -1,4 +1,4 @@
-//! What the certificate of a node says. All of it is in the subject, where common tools show it:
+//! The content of a node's certificate. All of it is in the subject, where common tools show it:
 //! `O=CLUSTER, OU=voter, CN=node 3, description=membership 17`.
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -26,7 +26,7 @@ const DESCRIPTION: &[u64] = &[2, 5, 4, 13];
 const VOTER: &str = "voter";
 const GATEWAY: &str = "gateway";
 
-/// What an authority confirms about a node.
+/// The claims that a CA confirms about a node.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Claims {
     /// The name of the node's cluster.

@@ -100,7 +100,7 @@ impl Directory {
         Ok(())
     }
 
-    /// What the stored certificate says; `None` if there is none.
+    /// The claims of the stored certificate; `None` if there is none.
     ///
     /// # Errors
     /// The errors of the file system; `InvalidData` if the file is damaged.

@@ -24,7 +24,7 @@ const CLOSE_DELAY: Duration = Duration::from_millis(500);
 /// A stream whose reads fail once a future has resolved. HTTP/2 always waits for a read, so it notices that at once.
 pub struct Guarded<S, I = ()> {
     stream: S,
-    /// What a server adds to each request of the connection.
+    /// The data that a server adds to each request of the connection.
     info: I,
     /// `None` after it has resolved.
     end: Option<BoxFuture<'static, ()>>,

@@ -45,7 +45,7 @@ pub(crate) struct Verifier<'a> {
 }
 
 impl Peer {
-    /// What the peer's authority confirms; `None` unless it is that of a managed cluster.
+    /// The claims that the peer's CA confirms; `None` unless it is that of a managed cluster.
     pub(crate) fn claims(&self) -> Option<&Claims> {
         match &self.proof {
             Ok(Proof::Node { certificate, .. }) => Some(&certificate.claims),

@@ -1,4 +1,4 @@
-//! What a node knows about members and certificate authorities at one moment, and the `PeerStatus` that follows from it
+//! A node's view of members and certificate authorities at one moment, and the `PeerStatus` that follows from it
 //! for the peer of a connection. This module does no I/O.
 //!
 //! *Anchors* are the accepted authorities. A *file* is a certificate that the operator has configured in
@@ -27,7 +27,7 @@ pub struct MemberList {
     pub hears_leader: bool,
 }
 
-/// What a peer may do.
+/// The rights of a peer.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) enum PeerStatus {
     /// It is a member, and may use all services.

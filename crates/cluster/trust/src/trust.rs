@@ -36,7 +36,7 @@ pub struct TrustConfig {
     pub lifetime: Duration,
 }
 
-/// What one node shows to other nodes, and which of them it accepts. Clones share the state.
+/// The certificate that one node shows to other nodes, and which of them it accepts. Clones share the state.
 ///
 /// A change applies at once to new connections, and to the requests on open ones. The methods that return
 /// [`io::Result`] block.

@@ -16,7 +16,7 @@ const RATES: RangeInclusive<u32> = 8_000..=192_000;
 const MAX_SECONDS: usize = 600;
 /// The amplitude at which speech has begun: -40 dBFS.
 const SPEECH_ONSET: f32 = 330.0;
-/// What is kept before the onset, for a soft consonant.
+/// The audio that is kept before the onset, for a soft consonant.
 const SPEECH_LEAD_MILLIS: usize = 50;
 const BEEP_HERTZ: f32 = 1_000.0;
 const BEEP_AMPLITUDE: i16 = 6_000;

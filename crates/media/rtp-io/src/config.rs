@@ -57,7 +57,7 @@ pub struct LegConfig {
     /// The negotiated stream. `None` while our offer has no answer yet; [`Media::update`](crate::Media::update) then
     /// sets it.
     pub stream: Option<AudioStream>,
-    /// What SIP has shown about the peer, which decides where media may be sent before the peer's own arrives;
+    /// The evidence from SIP about the peer, which decides where media may be sent before the peer's own arrives;
     /// [`Media::trust`](crate::Media::trust) updates it.
     pub signalling: Signalling,
     /// Replaces [`MediaConfig::media_timeout`].

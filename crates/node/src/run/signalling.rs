@@ -45,7 +45,7 @@ pub(super) struct Signalling {
     journal: PathBuf,
 }
 
-/// What becomes of the calls that a stopping node still has.
+/// The treatment of the calls that a stopping node still has.
 pub(super) enum LastCalls {
     /// All of them end.
     End,

@@ -80,7 +80,7 @@ impl CallRecord {
             .or_else(notice)
     }
 
-    /// Who has caused [`Self::failure`].
+    /// The party that has caused [`Self::failure`].
     #[must_use]
     pub fn blame(&self) -> Blame {
         self.failure()

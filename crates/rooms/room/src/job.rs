@@ -1,4 +1,4 @@
-//! What a room remembers of the jobs of its agents. `tandem-agents` decides about them.
+//! A room's record of the jobs of its agents. `tandem-agents` decides about them.
 //!
 //! A *dispatch* is a room's request for an agent. A *job* is the work of one agent for a dispatch, and a *worker* is
 //! the process that starts the agent. An *instance* of a room is one life of it, with its own sid. A room that is

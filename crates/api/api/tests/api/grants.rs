@@ -347,7 +347,7 @@ async fn is_served(servers: &Servers, method: Method, path: &str, claims: &Value
     has_passed(&send(servers, method, path, &bearer).await)
 }
 
-/// What is wrong with the reply to a token that has every grant.
+/// The fault in the reply to a token that has every grant.
 fn fault_for_role(reply: &Reply, needs: Needs, role: Role) -> Option<String> {
     let is_right = match needs.least_role() {
         Some(least) if role >= least => has_passed(reply),

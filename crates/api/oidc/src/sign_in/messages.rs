@@ -1,4 +1,4 @@
-//! What a node and its clients exchange during a sign-in. The types have no `Debug`, because they hold secrets.
+//! The messages that a node and its clients exchange during a sign-in. The types have no `Debug`, because they hold secrets.
 
 use serde::{Deserialize, Serialize};
 

@@ -862,7 +862,7 @@ pub struct ExplainResponse {
     /// The reason code of the rejection, or of the end of a recorded call.
     #[prost(string, tag = "13")]
     pub reason: ::prost::alloc::string::String,
-    /// Whose failure the call is, and the reason code of that failure, as in Call.
+    /// The party to blame for the call's failure, and the reason code of that failure, as in Call.
     #[prost(string, tag = "40")]
     pub blame: ::prost::alloc::string::String,
     #[prost(string, tag = "41")]
@@ -1762,7 +1762,7 @@ pub struct GetCarrierSettingsRequest {
     #[prost(string, tag = "1")]
     pub trunk_id: ::prost::alloc::string::String,
 }
-/// What a carrier must know to send calls. It covers the ready gateways in the regions of the trunk and of its project.
+/// The settings that a carrier needs to send calls. They cover the ready gateways in the regions of the trunk and of its project.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CarrierSettings {
     /// Domains first, then floating addresses, then the addresses of single gateways.
@@ -2638,7 +2638,7 @@ pub struct MoveCallResponse {
     /// How many further offers from new ports it took until the audio arrived. Each means a gap of seconds.
     #[prost(uint32, tag = "7")]
     pub further_offers: u32,
-    /// What the result means, and what to do about it. The remedy is empty if nothing is to be done.
+    /// The meaning of the result, and its remedy. The remedy is empty if nothing is to be done.
     #[prost(string, tag = "8")]
     pub summary: ::prost::alloc::string::String,
     #[prost(string, tag = "9")]
@@ -2688,7 +2688,7 @@ pub struct Call {
     pub final_status: u32,
     #[prost(string, tag = "12")]
     pub reason: ::prost::alloc::string::String,
-    /// Whose failure the call is: "nobody", "caller", "carrier", "application" or "node". Empty while the call is live and
+    /// The party to blame for the call's failure: "nobody", "caller", "carrier", "application" or "node". Empty while the call is live and
     /// nothing has failed.
     #[prost(string, tag = "140")]
     pub blame: ::prost::alloc::string::String,

@@ -3834,7 +3834,7 @@ pub struct SavedDtlsKeys {
     #[prost(bytes = "bytes", tag = "4")]
     pub remote_key: ::prost::bytes::Bytes,
 }
-/// What another process needs to end a call that is not answered.
+/// The data that another process needs to end a call that is not answered.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SavedRinging {
     #[prost(bytes = "bytes", tag = "1")]

@@ -19,7 +19,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// How long the new gateway may take to answer one question.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// What the new gateway of a call reports about the peer's audio.
+/// The report of a call's new gateway on the peer's audio.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum AudioOutcome {
     /// It has arrived.

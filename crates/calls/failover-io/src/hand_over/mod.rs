@@ -119,7 +119,7 @@ pub enum Mobility {
     Bound,
 }
 
-/// What has become of a call that was offered to another gateway.
+/// The outcome for a call that was offered to another gateway.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum OfferOutcome {
     /// The peer has accepted the re-INVITE, and the other gateway has the call.

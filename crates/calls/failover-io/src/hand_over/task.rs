@@ -44,7 +44,7 @@ const MAX_AUDIO_PAUSE: Duration = Duration::from_secs(1);
 /// Offers at a time. Their re-INVITEs fit into the socket buffer of a peer.
 const MAX_OFFERS: usize = 50;
 
-/// What is to become of this node's calls.
+/// The plan for this node's calls.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Goal {
     Keep,

@@ -1,4 +1,4 @@
-//! What members ask and tell each other about themselves and about others.
+//! The requests and reports of members, about themselves and about others.
 //!
 //! A node asks a member for its heartbeat with a `Request`. The `Answer` has the member's own `Report`, and may have
 //! *gossip*: the reports of other members that it has learnt. A node's *neighbours* are the few members that it asks

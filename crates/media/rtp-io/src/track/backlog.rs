@@ -59,7 +59,7 @@ pub(super) struct Waiting {
     is_pause: bool,
 }
 
-/// What to do next with the track.
+/// The next step for the track.
 pub(super) enum Release {
     Send(Waiting),
     /// Leave this much audio out, and move later timestamps back so that no gap remains.

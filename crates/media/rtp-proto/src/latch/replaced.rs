@@ -9,7 +9,7 @@ const MAX_SOURCES: usize = 8;
 /// A source behind a NAT that still sends this long after the change has not moved.
 const MAX_OVERLAP: Duration = Duration::from_secs(3);
 
-/// What a new description says about a former source.
+/// The effect of a new description on a former source.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Replacement {
     /// The former description has named this very source, so the new one can be believed too.

@@ -19,7 +19,7 @@ const NANOS: u64 = 1_000_000_000;
 /// A part of a node's data.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub(super) enum Shard {
-    /// What the node's own database has of one origin.
+    /// The data that the node's own database has of one origin.
     Origin(u64),
     /// The entries in the outbox that PostgreSQL has not taken yet.
     ForPostgres,

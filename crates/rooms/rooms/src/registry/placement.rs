@@ -1,4 +1,4 @@
-//! What the cluster must know about the rooms of this node.
+//! The information that the cluster needs about the rooms of this node.
 
 use tandem_model::RoomName;
 use tandem_room::JoinError;

@@ -28,7 +28,7 @@ pub(super) enum Move {
 #[derive(Default)]
 pub(super) struct PeerMedia {
     history: MediaHistory,
-    /// What the peer was sending to the former process, until the check begins.
+    /// The audio that the peer was sending to the former process, until the check begins.
     before: PeerAudio,
     /// Present if the call has moved to this process.
     check: Option<Box<MoveCheck>>,

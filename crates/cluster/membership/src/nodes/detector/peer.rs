@@ -1,4 +1,4 @@
-//! What this node knows of one other member.
+//! This node's view of one other member.
 
 use std::sync::Arc;
 use std::time::Instant;
