@@ -23,6 +23,12 @@ pub enum JournalError {
         /// The last missing revision.
         last: Revision,
     },
+    /// A compaction has dropped the requested part of the history, on all nodes.
+    #[error("the history was compacted, and the oldest revision for this request is {oldest}")]
+    Compacted {
+        /// The oldest revision with which the same request succeeds.
+        oldest: Revision,
+    },
     /// This release cannot decode an envelope.
     #[error("revision {revision} of the journal: {source}")]
     Decode {
