@@ -2597,6 +2597,49 @@ pub struct ListCallsResponse {
     pub all_projects: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetCallFeedRequest {
+    /// `cursor` of the last response that the client has handled, from any node. Empty to begin with the oldest record.
+    #[prost(string, tag = "1")]
+    pub cursor: ::prost::alloc::string::String,
+    /// The most items of the response: 500 by default, and at most 2,000.
+    #[prost(uint32, tag = "2")]
+    pub limit: u32,
+    /// Includes the calls of all projects. Only for admins of the default project. A cursor works only for the projects
+    /// for which it was made.
+    #[prost(bool, tag = "3")]
+    pub all_projects: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct GetCallFeedResponse {
+    /// An item replaces all earlier ones with its `call.call_id`, and may repeat one. Different calls are in no order.
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<CallFeedItem>,
+    /// Continues the feed after this response. Store it after the items, also if there are none.
+    #[prost(string, tag = "2")]
+    pub cursor: ::prost::alloc::string::String,
+    /// Whether to ask again at once. It may be set in a response without items.
+    #[prost(bool, tag = "3")]
+    pub has_more: bool,
+    /// The number of nodes that did not answer. Their latest calls may come only with a later response.
+    #[prost(uint32, tag = "4")]
+    pub unreachable_nodes: u32,
+    /// Other reasons for which calls are held back, such as a database that does not answer. The cursor does not pass them.
+    #[prost(string, repeated, tag = "5")]
+    pub problems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Why calls after the request's cursor may be missing for good, such as their retention. The next cursor passes the gap.
+    #[prost(string, repeated, tag = "6")]
+    pub losses: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CallFeedItem {
+    /// "ended" for the record of a call and for each correction of it, or "erased". Later releases may add kinds.
+    #[prost(string, tag = "1")]
+    pub kind: ::prost::alloc::string::String,
+    /// The call as ListCalls shows it. An erased one has only its id, its project and its start.
+    #[prost(message, optional, tag = "2")]
+    pub call: ::core::option::Option<Call>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct HangUpCallRequest {
     #[prost(string, tag = "1")]
     pub call_id: ::prost::alloc::string::String,
@@ -4077,6 +4120,31 @@ pub mod admin_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ListCalls"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Reads the calls that have ended, been corrected or been erased since a cursor. Each comes at least once, at any node.
+        pub async fn get_call_feed(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetCallFeedRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetCallFeedResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/GetCallFeed",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "GetCallFeed"));
             self.inner.unary(req, path, codec).await
         }
         /// Shows one call.
