@@ -1,9 +1,9 @@
 //! Shows an audit entry, the record of a download or an erasure, in the form of a change, so that every reader of the
-//! history also shows it. The same goes for a revocation of room tokens.
+//! history also shows it. The same goes for a revocation of room tokens, and for a compaction.
 
 use serde_json::Value;
 use tandem_api_base::time::rfc3339_millis;
-use tandem_catalog::{AuditEntry, AuditedAction, TokensRevoked};
+use tandem_catalog::{AuditEntry, AuditedAction, Cut, TokensRevoked};
 use tandem_wire::admin as wire;
 
 /// The hashes of exported histories cover this form, so it must not change.
@@ -34,6 +34,13 @@ pub(crate) fn tokens_revoked(event: &TokensRevoked) -> wire::ObjectChange {
         id: event.revocation.participant.to_string(),
         fields: vec![field("revoke_token_ts", event.revocation.cutoff)],
         ..change("update", "participant_tokens")
+    }
+}
+
+pub(crate) fn history_compacted(cut: Cut) -> wire::ObjectChange {
+    wire::ObjectChange {
+        fields: vec![field("oldest_revision", cut.revision.0)],
+        ..change("compact", "history")
     }
 }
 

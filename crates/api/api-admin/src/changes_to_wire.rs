@@ -9,7 +9,7 @@ use tandem_model::{PinInput, PolicyTest, Revision, Webhook};
 use tandem_wire::admin as wire;
 use tandem_wire::admin::change_event::Kind;
 
-use crate::audit_to_wire::{audit_entry, tokens_revoked};
+use crate::audit_to_wire::{audit_entry, history_compacted, tokens_revoked};
 use crate::join_tokens::to_wire::join_change;
 use crate::keys;
 use crate::regions::country_route;
@@ -65,6 +65,7 @@ fn kind(writer: &Writer<'_>, event: &Event) -> Kind {
         Event::AccountDeleted(id) => Kind::AccountDeleted(id.to_string()),
         Event::TokensRevoked(event) => Kind::TokensRevoked(tokens_revoked(event)),
         Event::Project(event) => Kind::Project(project_change(event)),
+        Event::HistoryCompacted(event) => Kind::HistoryCompacted(history_compacted(event.cut)),
         Event::Audited(entry) => Kind::Audited(audit_entry(entry)),
         Event::ApiKey(event) => keys::to_wire::event(event),
         Event::PolicyTestsSet(tests) => Kind::PolicyTestsSet(wire::PolicyTests {

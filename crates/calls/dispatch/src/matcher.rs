@@ -153,6 +153,7 @@ impl Matcher {
                 | Event::AccountDeleted(_)
                 | Event::Audited(_)
                 | Event::TokensRevoked(_)
+                | Event::HistoryCompacted(_)
                 | Event::Project(_)
                 | Event::ApiKey(_)
                 | Event::PolicyTestsSet(_)

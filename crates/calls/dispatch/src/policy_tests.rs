@@ -96,10 +96,10 @@ pub fn run(routing: &Routing, test: &PolicyTest) -> (Routed, Vec<String>) {
 pub fn check_change(recent: &Routing, catalog: &Catalog, events: &[Event]) -> Result<(), Refusal> {
     let sets_tests = |event| matches!(event, &Event::PolicyTestsSet(_));
     let has_tests = !catalog.policy_tests().is_empty() || events.iter().any(sets_tests);
-    // An audit entry or a revocation must be recorded even while a test fails.
+    // An audit entry, a revocation or a compaction must be recorded even while a test fails.
     let changes_nothing = matches!(
         events,
-        [] | [Event::Audited(_) | Event::TokensRevoked(_)]
+        [] | [Event::Audited(_) | Event::TokensRevoked(_) | Event::HistoryCompacted(_)]
             | [Event::Project(_) | Event::ApiKey(_), ..]
     );
     if !has_tests || changes_nothing {

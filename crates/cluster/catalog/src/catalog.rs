@@ -18,8 +18,8 @@ use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
 use tandem_model::{
     CountryRoute, Destination, DispatchRule, DispatchRuleId, InboundTrunk, OutboundTrunk,
-    PhoneNumber, PolicyTest, Project, ProjectId, Revision, RouteSet, TrunkId, Webhook, WebhookId,
-    WebhookKey, international_prefix,
+    PhoneNumber, PolicyTest, Project, ProjectId, Revision, RouteSet, Timestamp, TrunkId, Webhook,
+    WebhookId, WebhookKey, international_prefix,
 };
 
 use self::projects::Projects;
@@ -32,7 +32,8 @@ use crate::numbers::{NumberIndex, contains_number};
 use crate::trust::TrustState;
 use crate::vault::Rotations;
 use crate::{
-    Accounts, ApiKeys, Change, Envelope, Event, Object, ObjectId, ProjectEvent, TokenRevocations,
+    Accounts, ApiKeys, Change, Compaction, Cut, Envelope, Event, Object, ObjectId, ProjectEvent,
+    TokenRevocations,
 };
 
 /// All trunks, route sets, rules, country routes, webhooks and accounts of one project at one revision. Cloning it is cheap: the maps share structure.
@@ -40,6 +41,7 @@ use crate::{
 pub struct Catalog {
     revision: Revision,
     revisions_since_change: u64,
+    compaction: Compaction,
     inbound_trunks: OrdMap<TrunkId, Arc<InboundTrunk>>,
     outbound_trunks: OrdMap<TrunkId, Arc<OutboundTrunk>>,
     route_sets: OrdMap<TrunkId, Arc<RouteSet>>,
@@ -87,6 +89,29 @@ impl Catalog {
     #[must_use]
     pub fn revisions_since_change(&self) -> u64 {
         self.revisions_since_change
+    }
+
+    /// The sum of all compactions of the history; the default before the first.
+    #[must_use]
+    pub fn compaction(&self) -> &Compaction {
+        &self.compaction
+    }
+
+    /// The last cut of the history; `None` before the first.
+    #[must_use]
+    pub fn cut(&self) -> Option<Cut> {
+        Some(self.compaction.cut).filter(|cut| *cut != Cut::default())
+    }
+
+    /// Clears the names and settings of the projects, API keys and join tokens that had ended by this time. Their ids stay,
+    /// because call records and nodes refer to them.
+    ///
+    /// A compaction does this with its [`Compaction::revision_time`]. The journal must do the same to the catalog with which
+    /// it then begins.
+    pub fn forget_ended(&mut self, until: Timestamp) {
+        self.projects.forget_closed(until);
+        self.api_keys.forget_revoked(until);
+        self.joining.forget_spent_tokens(until);
     }
 
     /// The inbound trunk of this id, which may be a lent one.
@@ -527,6 +552,10 @@ impl Catalog {
             }
             Event::AccountDeleted(id) => self.accounts.remove(id),
             Event::Audited(_) => {}
+            Event::HistoryCompacted(next) => {
+                self.compaction.fold(next);
+                self.forget_ended(self.compaction.revision_time);
+            }
             Event::TokensRevoked(event) => self.token_revocations.fold(event),
             Event::Vault(event) => {
                 self.rotations.fold(event);

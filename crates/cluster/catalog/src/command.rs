@@ -19,7 +19,7 @@ use crate::joining::JoinCommand;
 use crate::trust::TrustCommand;
 use crate::vault::VaultCommand;
 use crate::{AccountUpdate, AuditEntry, Draft, KeyCommand, ListChange, Rollback};
-use crate::{ProjectCommand, TokenRevocation};
+use crate::{Compaction, ProjectCommand, TokenRevocation};
 
 /// A requested change, which [`crate::decide`] may refuse.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -100,6 +100,8 @@ pub enum Command {
     Apply(Box<Draft>),
     /// Restores earlier states of objects.
     Rollback(Rollback),
+    /// Drops the history before a cut. A cut that is not after the last one has no effect.
+    CompactHistory(Box<Compaction>),
     /// Several commands in order: all are accepted, or none.
     All(Vec<Command>),
 }

@@ -199,6 +199,14 @@ fn events_of(catalog: &Catalog, command: &Command, facts: &Facts) -> Result<Vec<
                 event.map(Box::new).map(Event::TokensRevoked),
             ))
         }
+        Command::CompactHistory(next) => {
+            let is_change = catalog
+                .compaction()
+                .is_advanced_by(next, catalog.revision())?;
+            Ok(Vec::from_iter(
+                is_change.then(|| Event::HistoryCompacted(next.clone())),
+            ))
+        }
         Command::ApiKey(command) => api_key::decide(catalog, command, facts),
         Command::Project(command) => project::decide(catalog, command, facts),
         Command::Apply(draft) => plan::events(catalog, draft, recorded_at),

@@ -15,7 +15,7 @@ use crate::TokensRevoked;
 use crate::joining::JoinEvent;
 use crate::trust::TrustEvent;
 use crate::vault::{Rotation, VaultEvent};
-use crate::{Actor, AuditEntry, KeyEvent, Object, ObjectId};
+use crate::{Actor, AuditEntry, Compaction, KeyEvent, Object, ObjectId};
 
 /// A change of the catalog. An event contains the complete new object, so that applying it needs no history.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -78,6 +78,8 @@ pub enum Event {
     TokensRevoked(Box<TokensRevoked>),
     /// The operator has changed a project, or the rules for all projects.
     Project(ProjectEvent),
+    /// The history before a cut was dropped.
+    HistoryCompacted(Box<Compaction>),
 }
 
 /// The object that an event creates or changes, in its new state.
@@ -280,6 +282,7 @@ impl Event {
             | Self::AccountDeleted(_)
             | Self::Audited(_)
             | Self::TokensRevoked(_)
+            | Self::HistoryCompacted(_)
             | Self::Project(_)
             | Self::ApiKey(_)
             | Self::PolicyTestsSet(_)
@@ -317,7 +320,7 @@ impl Envelope {
         Some(entry)
     }
 
-    /// Whether the envelope only has audit entries, revoked tokens, records of joins and certificates, or steps of a rotation of the
+    /// Whether the envelope only has audit entries, revoked tokens, compactions, records of joins and certificates, or steps of a rotation of the
     /// vault key. The cluster writes those by itself at any time, and they change no setting, so they do not invalidate
     /// the revision that a client expects.
     #[must_use]
@@ -327,6 +330,7 @@ impl Envelope {
                 event,
                 Event::Audited(_)
                     | Event::TokensRevoked(_)
+                    | Event::HistoryCompacted(_)
                     | Event::Joining(_)
                     | Event::Trust(_)
                     | Event::Vault(_)

@@ -13,6 +13,7 @@ mod catalog;
 mod change;
 mod claims;
 mod command;
+mod compaction;
 mod decide;
 mod draft;
 mod event;
@@ -52,6 +53,7 @@ pub use command::{
     Command, DispatchRuleUpdate, InboundTrunkUpdate, OutboundTrunkUpdate, RoutingRuleUpdate,
     RuleSwitches,
 };
+pub use compaction::{Compaction, Cut};
 pub use decide::{Facts, check_across_projects, check_expected, decide};
 pub use draft::Draft;
 pub use event::{Envelope, Event, ProjectEvent};

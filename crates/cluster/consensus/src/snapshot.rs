@@ -268,7 +268,12 @@ fn all_objects(root: &Catalog) -> impl Iterator<Item = Event> {
             .into_iter()
             .chain(objects(catalog))
     });
-    of_projects.chain(reservations.map(Event::Project))
+    // The compaction comes first, where it finds nothing to forget.
+    root.cut()
+        .map(|_| Event::HistoryCompacted(Box::new(root.compaction().clone())))
+        .into_iter()
+        .chain(of_projects)
+        .chain(reservations.map(Event::Project))
 }
 
 /// Converts each object of the catalog to the event that would create it.

@@ -84,6 +84,9 @@ pub(crate) fn may_have_led_to(vault: &Vault, command: &Command, recorded: &Envel
         Command::SetPolicyTests(tests) => recorded
             .events
             .contains(&Event::PolicyTestsSet(tests[..].into())),
+        Command::CompactHistory(wanted) => {
+            matches!(event, Event::HistoryCompacted(event) if event.cut == wanted.cut)
+        }
         Command::RevokeTokens(wanted) => {
             matches!(event, Event::TokensRevoked(event) if event.revocation == *wanted)
         }

@@ -10,7 +10,7 @@ use tandem_control_plane::history::Entry;
 use tandem_model::{PolicyTest, Revision};
 use tandem_wire::admin as wire;
 
-use crate::audit_to_wire::{audit_entry, tokens_revoked};
+use crate::audit_to_wire::{audit_entry, history_compacted, tokens_revoked};
 use crate::join_tokens::to_wire::join_change;
 use crate::{keys, objects};
 
@@ -60,6 +60,7 @@ pub(crate) fn setting(event: &Event) -> Option<wire::ObjectChange> {
         Event::Trust(event) => Some(crate::trust_to_wire::history_entry(event)),
         Event::ApiKey(event) => Some(keys::change::change(event)),
         Event::Project(event) => Some(project_change(event)),
+        Event::HistoryCompacted(event) => Some(history_compacted(event.cut)),
         Event::TokensRevoked(event) => Some(tokens_revoked(event)),
         Event::PolicyTestsSet(tests) => Some(required_tests(tests)),
         Event::InboundTrunkCreated(_)

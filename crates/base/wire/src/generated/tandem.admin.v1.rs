@@ -3316,7 +3316,7 @@ pub struct Change {
 pub struct ChangeEvent {
     #[prost(
         oneof = "change_event::Kind",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110, 160, 170, 100, 101, 102"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110, 160, 170, 171, 100, 101, 102"
     )]
     pub kind: ::core::option::Option<change_event::Kind>,
 }
@@ -3385,6 +3385,9 @@ pub mod change_event {
         /// The operator has changed a project.
         #[prost(message, tag = "170")]
         Project(super::ObjectChange),
+        /// The older history was dropped. It changes no setting.
+        #[prost(message, tag = "171")]
+        HistoryCompacted(super::ObjectChange),
         #[prost(message, tag = "100")]
         KeyCreated(super::Key),
         #[prost(message, tag = "101")]

@@ -5200,6 +5200,9 @@ impl serde::Serialize for ChangeEvent {
                 change_event::Kind::Project(v) => {
                     struct_ser.serialize_field("project", v)?;
                 }
+                change_event::Kind::HistoryCompacted(v) => {
+                    struct_ser.serialize_field("history_compacted", v)?;
+                }
                 change_event::Kind::KeyCreated(v) => {
                     struct_ser.serialize_field("key_created", v)?;
                 }
@@ -5273,6 +5276,8 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
             "tokens_revoked",
             "tokensRevoked",
             "project",
+            "history_compacted",
+            "historyCompacted",
             "key_created",
             "keyCreated",
             "key_updated",
@@ -5311,6 +5316,7 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
             Audited,
             TokensRevoked,
             Project,
+            HistoryCompacted,
             KeyCreated,
             KeyUpdated,
             KeyRevoked,
@@ -5364,6 +5370,7 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
                             "audited" => Ok(GeneratedField::Audited),
                             "tokensRevoked" | "tokens_revoked" => Ok(GeneratedField::TokensRevoked),
                             "project" => Ok(GeneratedField::Project),
+                            "historyCompacted" | "history_compacted" => Ok(GeneratedField::HistoryCompacted),
                             "keyCreated" | "key_created" => Ok(GeneratedField::KeyCreated),
                             "keyUpdated" | "key_updated" => Ok(GeneratedField::KeyUpdated),
                             "keyRevoked" | "key_revoked" => Ok(GeneratedField::KeyRevoked),
@@ -5576,6 +5583,13 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
                                 return Err(serde::de::Error::duplicate_field("project"));
                             }
                             kind__ = map_.next_value::<::std::option::Option<_>>()?.map(change_event::Kind::Project)
+;
+                        }
+                        GeneratedField::HistoryCompacted => {
+                            if kind__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("historyCompacted"));
+                            }
+                            kind__ = map_.next_value::<::std::option::Option<_>>()?.map(change_event::Kind::HistoryCompacted)
 ;
                         }
                         GeneratedField::KeyCreated => {

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use imbl::OrdMap;
-use tandem_model::{ApiKey, ApiKeyId, ApiKeySpec, ProjectId};
+use tandem_model::{ApiKey, ApiKeyId, ApiKeySpec, ProjectId, Timestamp};
 
 pub use command::{KeyCommand, KeyLimitsUpdate, KeyUpdate, OperatorKey, RunningCalls};
 
@@ -84,6 +84,19 @@ impl ApiKeys {
     #[must_use]
     pub fn is_clone_of(&self, other: &Self) -> bool {
         Arc::ptr_eq(&self.by_project, &other.by_project)
+    }
+
+    /// Clears the descriptions and limits of the keys that were revoked by this time.
+    pub(crate) fn forget_revoked(&mut self, until: Timestamp) {
+        for key in self.clone().iter() {
+            let spec = ApiKeySpec::new(key.spec.role, "");
+            if key.is_revoked() && key.stamps.updated_at <= until && key.spec != spec {
+                self.fold(&KeyEvent::Revoked(Arc::new(ApiKey {
+                    spec,
+                    ..ApiKey::clone(key)
+                })));
+            }
+        }
     }
 
     pub(crate) fn fold(&mut self, event: &KeyEvent) {

@@ -185,6 +185,31 @@ impl Projects {
         }
     }
 
+    /// Reduces the projects that were closed by this time to their ids, and to the regions that their call records never leave.
+    pub(super) fn forget_closed(&mut self, until: Timestamp) {
+        let closed: Vec<_> = self
+            .iter()
+            .filter(|project| {
+                project.spec.state == ProjectState::Closed && project.stamps.updated_at <= until
+            })
+            .map(|project| Project::clone(project))
+            .collect();
+        for mut project in closed {
+            project.spec = ProjectSpec {
+                state: ProjectState::Closed,
+                residency: project.spec.residency,
+                ..ProjectSpec::default()
+            };
+            if let Some(catalog) = self.catalog_mut(project.id) {
+                *catalog = Catalog {
+                    revision: catalog.revision,
+                    project: Some(Arc::new(project)),
+                    ..Catalog::default()
+                };
+            }
+        }
+    }
+
     fn set(&mut self, project: &Arc<Project>) {
         let id = project.id;
         if let Some(before) = self.get(id).cloned() {
@@ -269,6 +294,7 @@ impl Catalog {
             api_keys: self.api_keys.clone(),
             token_revocations: self.token_revocations.clone(),
             rotations: self.rotations.clone(),
+            compaction: self.compaction.clone(),
             ..stored
         }
     }

@@ -6,10 +6,10 @@
 use std::sync::Arc;
 
 use imbl::OrdMap;
-use tandem_model::JoinTokenId;
+use tandem_model::{JoinTokenId, Timestamp};
 
 use super::enrolment::Enrolment;
-use super::token::{JoinRole, JoinToken, SecretHash};
+use super::token::{JoinRole, JoinToken, SecretHash, TokenState};
 
 /// A change of tokens or enrolments.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -87,6 +87,16 @@ impl Joining {
         tokens
             .chain(enrolments)
             .chain(ids.map(JoinEvent::NodeIdsTaken))
+    }
+
+    /// Clears the descriptions of the tokens that were created by this time, and admit no more nodes.
+    pub(crate) fn forget_spent_tokens(&mut self, until: Timestamp) {
+        for (id, mut token) in self.tokens.clone() {
+            if token.created_at <= until && token.state(until) != TokenState::Valid {
+                Arc::make_mut(&mut token).spec.description = Box::default();
+                self.tokens.insert(id, token);
+            }
+        }
     }
 
     pub(crate) fn fold(&mut self, event: &JoinEvent) {

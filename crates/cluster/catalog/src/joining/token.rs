@@ -11,7 +11,7 @@ use crate::api_keys::ApiKeys;
 
 const TTL: RangeInclusive<Duration> = Duration::from_secs(1)..=Duration::from_hours(365 * 24);
 const USES: RangeInclusive<u32> = 1..=1_000_000;
-/// In bytes. The journal keeps the description for ever.
+/// In bytes. The journal keeps the description until it is compacted.
 const MAX_DESCRIPTION_LEN: usize = 256;
 const MAX_REGIONS: usize = 100;
 

@@ -75,6 +75,7 @@ pub(super) fn event(event: wire::Event) -> Parsed<Event> {
         Kind::Joining(event) => Event::Joining(super::joining::from_wire(event)?),
         Kind::TokensRevoked(event) => Event::TokensRevoked(super::revocations::from_wire(event)),
         Kind::Project(event) => Event::Project(super::projects::decode(event)?),
+        Kind::HistoryCompacted(event) => Event::HistoryCompacted(super::compaction::decode(event)?),
         Kind::Audited(entry) => Event::Audited(super::audit::from_wire(entry)?),
         Kind::Vault(event) => Event::Vault(super::vault::from_wire(event)?),
         Kind::ApiKey(event) => Event::ApiKey(super::api_keys::decode(event)?),

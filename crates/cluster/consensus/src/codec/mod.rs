@@ -2,6 +2,7 @@
 
 mod api_keys;
 mod audit;
+mod compaction;
 mod fields;
 mod from_wire;
 mod joining;

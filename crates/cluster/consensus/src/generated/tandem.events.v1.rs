@@ -706,7 +706,7 @@ pub struct Actor {
 pub struct Event {
     #[prost(
         oneof = "event::Kind",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110, 100, 160, 170"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110, 100, 160, 170, 171"
     )]
     pub kind: ::core::option::Option<event::Kind>,
 }
@@ -773,7 +773,35 @@ pub mod event {
         TokensRevoked(super::TokensRevoked),
         #[prost(message, tag = "170")]
         Project(super::ProjectEvent),
+        #[prost(message, tag = "171")]
+        HistoryCompacted(super::HistoryCompacted),
     }
+}
+/// Every node drops the history before a revision.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct HistoryCompacted {
+    /// The oldest revision whose objects can be read.
+    #[prost(uint64, tag = "1")]
+    pub revision: u64,
+    /// Whether the envelope of that revision stays.
+    #[prost(bool, tag = "2")]
+    pub keeps_envelope: bool,
+    /// The time at which that revision was recorded.
+    #[prost(fixed64, tag = "3")]
+    pub revision_unix_nanos: u64,
+    /// Only the hashes that differ from those of the previous compaction. A snapshot has all.
+    #[prost(message, repeated, tag = "4")]
+    pub export_heads: ::prost::alloc::vec::Vec<ExportHead>,
+}
+/// The hash with which the exports of a project's history continue.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ExportHead {
+    /// Empty for the default project.
+    #[prost(string, tag = "1")]
+    pub project: ::prost::alloc::string::String,
+    /// SHA-256 in hexadecimal.
+    #[prost(string, tag = "2")]
+    pub hash: ::prost::alloc::string::String,
 }
 /// The earlier tokens of one identity in one room no longer admit it.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

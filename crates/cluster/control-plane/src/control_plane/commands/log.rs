@@ -64,6 +64,7 @@ pub(super) fn kind_of(command: &Command) -> &'static str {
         Command::UpdateAccount(..) => "update-account",
         Command::DeleteAccount(..) => "delete-account",
         Command::Project(..) => "change project",
+        Command::CompactHistory(..) => "compact history",
         Command::RevokeTokens(..) => "revoke tokens",
         Command::Audit(..) => "audit",
         Command::Vault(..) => "vault",
