@@ -2824,6 +2824,91 @@ pub struct StatsRow {
     #[prost(btree_map = "uint64, uint32", tag = "5")]
     pub peaks: ::prost::alloc::collections::BTreeMap<u64, u32>,
 }
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct FeedChangesRequest {
+    /// Empty for the default project, and absent for all projects.
+    #[prost(string, optional, tag = "1")]
+    pub project: ::core::option::Option<::prost::alloc::string::String>,
+    /// The reader's position at each node. A node that is not listed starts at its first change.
+    #[prost(btree_map = "uint64, uint64", tag = "2")]
+    pub after: ::prost::alloc::collections::BTreeMap<u64, u64>,
+    #[prost(uint32, tag = "3")]
+    pub limit: u32,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct FeedChangesReply {
+    #[prost(uint64, tag = "1")]
+    pub node_id: u64,
+    /// Absent if the database cannot be read.
+    #[prost(message, optional, tag = "2")]
+    pub listing: ::core::option::Option<FeedListing>,
+    /// Why calls may be missing for now.
+    #[prost(string, repeated, tag = "3")]
+    pub problems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(bool, tag = "4")]
+    pub has_postgres: bool,
+}
+/// Consecutive rows of one database's table `feed`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct FeedListing {
+    /// The random id of the table. Positions of another id mean nothing here.
+    #[prost(uint64, tag = "1")]
+    pub feed_id: u64,
+    /// No row has had a greater position.
+    #[prost(uint64, tag = "2")]
+    pub head: u64,
+    /// In the order of their positions.
+    #[prost(message, repeated, tag = "3")]
+    pub changes: ::prost::alloc::vec::Vec<FeedChange>,
+    /// The greatest position and the latest end among the calls that the retention has deleted.
+    #[prost(uint64, tag = "4")]
+    pub expired_position: u64,
+    #[prost(uint64, tag = "5")]
+    pub expired_ended_unix_nanos: u64,
+    /// Whether records from before the upgrade are still being added.
+    #[prost(bool, tag = "6")]
+    pub is_backfilling: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FeedChange {
+    #[prost(uint64, tag = "1")]
+    pub position: u64,
+    #[prost(uint64, tag = "2")]
+    pub started_unix_nanos: u64,
+    #[prost(string, tag = "3")]
+    pub call_id: ::prost::alloc::string::String,
+    /// Zero for a call that was refused at once or erased.
+    #[prost(uint64, tag = "4")]
+    pub ended_unix_nanos: u64,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct FeedVersionsReply {
+    #[prost(uint64, tag = "1")]
+    pub node_id: u64,
+    #[prost(uint64, tag = "2")]
+    pub feed_id: u64,
+    #[prost(message, repeated, tag = "3")]
+    pub versions: ::prost::alloc::vec::Vec<FeedVersion>,
+}
+/// The record or the tombstone of a call in one database.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FeedVersion {
+    #[prost(message, optional, tag = "1")]
+    pub call: ::core::option::Option<RecordKey>,
+    /// Zero if it has none yet.
+    #[prost(uint64, tag = "2")]
+    pub position: u64,
+    /// Whether it has replaced another version in this database.
+    #[prost(bool, tag = "3")]
+    pub is_replacement: bool,
+    /// A StoredRecord. Absent for a tombstone.
+    #[prost(bytes = "bytes", optional, tag = "4")]
+    pub record: ::core::option::Option<::prost::bytes::Bytes>,
+    #[prost(bool, tag = "5")]
+    pub is_refused: bool,
+    #[prost(message, optional, tag = "6")]
+    pub writer: ::core::option::Option<RecordWriter>,
+}
 /// The request of RecordAudit, which a node sends to the leader.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RecordAuditRequest {
@@ -3090,6 +3175,56 @@ pub mod records_client {
                 .insert(GrpcMethod::new("tandem.internal.v1.Records", "CopiedStats"));
             self.inner.unary(req, path, codec).await
         }
+        /// Lists the calls that have changed in this node's database after a position.
+        pub async fn feed_changes(
+            &mut self,
+            request: impl tonic::IntoRequest<super::FeedChangesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::FeedChangesReply>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Records/FeedChanges",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Records", "FeedChanges"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns this node's records and tombstones of some calls.
+        pub async fn feed_versions(
+            &mut self,
+            request: impl tonic::IntoRequest<super::KnownCalls>,
+        ) -> std::result::Result<
+            tonic::Response<super::FeedVersionsReply>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Records/FeedVersions",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Records", "FeedVersions"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -3127,6 +3262,22 @@ pub mod records_server {
             &self,
             request: tonic::Request<super::CopiedStatsRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<super::StoredStats>, tonic::Status>> + Send;
+        /// Lists the calls that have changed in this node's database after a position.
+        fn feed_changes(
+            &self,
+            request: tonic::Request<super::FeedChangesRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<super::FeedChangesReply>,
+            tonic::Status,
+        >> + Send;
+        /// Returns this node's records and tombstones of some calls.
+        fn feed_versions(
+            &self,
+            request: tonic::Request<super::KnownCalls>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<super::FeedVersionsReply>,
+            tonic::Status,
+        >> + Send;
     }
     #[derive(Debug)]
     pub struct RecordsServer<T> {
@@ -3365,6 +3516,94 @@ pub mod records_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = CopiedStatsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Records/FeedChanges" => {
+                    #[allow(non_camel_case_types)]
+                    struct FeedChangesSvc<T: Records>(pub Arc<T>);
+                    impl<
+                        T: Records,
+                    > tonic::server::UnaryService<super::FeedChangesRequest>
+                    for FeedChangesSvc<T> {
+                        type Response = super::FeedChangesReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::FeedChangesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Records>::feed_changes(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = FeedChangesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Records/FeedVersions" => {
+                    #[allow(non_camel_case_types)]
+                    struct FeedVersionsSvc<T: Records>(pub Arc<T>);
+                    impl<T: Records> tonic::server::UnaryService<super::KnownCalls>
+                    for FeedVersionsSvc<T> {
+                        type Response = super::FeedVersionsReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::KnownCalls>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Records>::feed_versions(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = FeedVersionsSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
