@@ -1,39 +1,24 @@
-//! Snapshots: the catalog at one log id, in a file with a checksum.
-//!
-//! ```text
-//! "TNDMSNP1"  record(SnapshotHead)  record(Event)…  0xFFFFFFFF  SHA-256 of all bytes before it
-//! record = length (u32, little-endian), bytes
-//! ```
+//! Snapshots: the catalog at one log id, in a file with a checksum (`store/record_file.rs`).
 
 use std::fs::{self, File};
-use std::io::{self, BufReader, BufWriter, Read, Write};
+use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
 use prost::Message;
-use sha2::{Digest, Sha256};
 use tandem_catalog::{Catalog, DailyWrites, Event, KeyEvent, LogUsage, ProjectEvent};
 use tandem_model::{EventId, ProjectId, Revision};
 use tandem_tasks::lock;
 
 use crate::codec;
 use crate::generated::raft as wire;
+use crate::store::record_file::{Reader, Writer, corrupt};
 use crate::store::{entry, sync_dir};
 use crate::types::{LogId, SnapshotMeta, StoredMembership};
 
-const MAGIC: &[u8; 8] = b"TNDMSNP1";
-
-/// Replaces the length after the last record.
-const END: u32 = u32::MAX;
-
-/// The maximum length of a record, far above the size of any object.
-const MAX_RECORD_BYTES: u32 = 64 << 20;
-
 /// The extension of a snapshot that is still being received.
 const PARTIAL: &str = "part";
-
-const BUFFER_BYTES: usize = 1 << 20;
 
 /// A snapshot file. Clones refer to the same file.
 #[derive(Clone, Debug)]
@@ -103,14 +88,7 @@ impl SnapshotDir {
         event_ids: Vec<String>,
     ) -> io::Result<SnapshotFile> {
         let next = self.next_path();
-        let mut writer = Writer::create(&next)?;
-        writer.record(&head_to_wire(meta, catalog, event_ids).encode_to_vec())?;
-        let mut buffer = Vec::new();
-        for object in all_objects(catalog) {
-            codec::encode_object(&object, &mut buffer);
-            writer.record(&buffer)?;
-        }
-        writer.finish()?;
+        write_catalog(&next, &head_to_wire(meta, catalog, event_ids), catalog)?;
         self.adopt(&next)
     }
 
@@ -217,9 +195,7 @@ impl SnapshotFile {
 
     /// Verifies the checksum of the whole file.
     pub(crate) fn verify(&self) -> io::Result<()> {
-        let mut reader = Reader::open(&self.path)?;
-        while reader.next_record()? {}
-        reader.verify_checksum()
+        Reader::open(&self.path)?.verify_rest()
     }
 
     /// Reads the whole file and verifies its checksum.
@@ -229,7 +205,7 @@ impl SnapshotFile {
         // The catalog is built while the file is read. Its iterator cannot return errors, so they are kept aside.
         let mut failure = None;
         let objects = std::iter::from_fn(|| {
-            reader.object().unwrap_or_else(|error| {
+            next_object(&mut reader).unwrap_or_else(|error| {
                 failure = Some(error);
                 None
             })
@@ -253,6 +229,26 @@ impl SnapshotFile {
                 .map_err(|_| corrupt("an event id in the snapshot is malformed"))?,
         })
     }
+}
+
+/// Writes and syncs a file with all objects of a catalog.
+fn write_catalog(path: &Path, head: &wire::SnapshotHead, catalog: &Catalog) -> io::Result<()> {
+    let mut writer = Writer::create(path)?;
+    writer.record(&head.encode_to_vec())?;
+    let mut buffer = Vec::new();
+    for object in all_objects(catalog) {
+        codec::encode_object(&object, &mut buffer);
+        writer.record(&buffer)?;
+    }
+    writer.finish()
+}
+
+fn next_object(reader: &mut Reader) -> io::Result<Option<Event>> {
+    reader
+        .next_record()?
+        .map(codec::decode_object)
+        .transpose()
+        .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
 }
 
 /// The default project, and then each other one with its objects, as [`Catalog::restored`] expects them.
@@ -365,135 +361,6 @@ fn meta_from_wire(head: &wire::SnapshotHead) -> io::Result<SnapshotMeta> {
             entry::membership_from_wire(membership)?,
         ),
     })
-}
-
-struct Writer {
-    file: BufWriter<File>,
-    hash: Sha256,
-}
-
-impl Writer {
-    fn create(path: &Path) -> io::Result<Self> {
-        let file = BufWriter::with_capacity(BUFFER_BYTES, File::create(path)?);
-        let mut writer = Self {
-            file,
-            hash: Sha256::new(),
-        };
-        writer.write(MAGIC)?;
-        Ok(writer)
-    }
-
-    fn record(&mut self, bytes: &[u8]) -> io::Result<()> {
-        let length = u32::try_from(bytes.len()).ok();
-        let length = length.filter(|length| *length <= MAX_RECORD_BYTES);
-        let length = length.ok_or_else(|| corrupt("an object is too large for a snapshot"))?;
-        self.write(&length.to_le_bytes())?;
-        self.write(bytes)
-    }
-
-    fn finish(mut self) -> io::Result<()> {
-        self.write(&END.to_le_bytes())?;
-        let checksum = self.hash.finalize();
-        self.file.write_all(&checksum)?;
-        let file = self
-            .file
-            .into_inner()
-            .map_err(io::IntoInnerError::into_error)?;
-        file.sync_all()
-    }
-
-    fn write(&mut self, bytes: &[u8]) -> io::Result<()> {
-        self.hash.update(bytes);
-        self.file.write_all(bytes)
-    }
-}
-
-struct Reader {
-    file: BufReader<File>,
-    hash: Sha256,
-    record: Vec<u8>,
-}
-
-impl Reader {
-    fn open(path: &Path) -> io::Result<Self> {
-        let mut reader = Self {
-            file: BufReader::with_capacity(BUFFER_BYTES, File::open(path)?),
-            hash: Sha256::new(),
-            record: Vec::new(),
-        };
-        let mut magic = [0; MAGIC.len()];
-        reader.read(&mut magic)?;
-        if magic != *MAGIC {
-            return Err(corrupt("the file is not a snapshot of this release"));
-        }
-        Ok(reader)
-    }
-
-    fn head(&mut self) -> io::Result<wire::SnapshotHead> {
-        if !self.next_record()? {
-            return Err(corrupt("the snapshot has no header"));
-        }
-        let head = wire::SnapshotHead::decode(&*self.record);
-        head.map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
-    }
-
-    fn object(&mut self) -> io::Result<Option<Event>> {
-        if !self.next_record()? {
-            return Ok(None);
-        }
-        let object = codec::decode_object(&self.record);
-        let object = object.map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))?;
-        Ok(Some(object))
-    }
-
-    fn next_record(&mut self) -> io::Result<bool> {
-        let mut length = [0; 4];
-        self.read(&mut length)?;
-        let length = u32::from_le_bytes(length);
-        if length == END {
-            return Ok(false);
-        }
-        // The checksum comes last, so a corrupt length must be caught before memory is allocated for it.
-        if length > MAX_RECORD_BYTES {
-            return Err(corrupt("a record of the snapshot is too long"));
-        }
-        let mut record = std::mem::take(&mut self.record);
-        record.resize(length as usize, 0);
-        self.read(&mut record)?;
-        self.record = record;
-        Ok(true)
-    }
-
-    fn verify_checksum(mut self) -> io::Result<()> {
-        let mut stored = [0; 32];
-        self.file.read_exact(&mut stored)?;
-        let computed: [u8; 32] = self.hash.finalize().into();
-        // Bytes after the checksum are not covered by it, so the file must end here.
-        if stored != computed || self.file.read(&mut [0])? != 0 {
-            return Err(corrupt(
-                "the snapshot's checksum does not match its content",
-            ));
-        }
-        Ok(())
-    }
-
-    fn read(&mut self, bytes: &mut [u8]) -> io::Result<()> {
-        let filled = self.file.read_exact(bytes);
-        filled.map_err(|error| {
-            let early = error.kind() == io::ErrorKind::UnexpectedEof;
-            if early {
-                corrupt("the snapshot is incomplete")
-            } else {
-                error
-            }
-        })?;
-        self.hash.update(&*bytes);
-        Ok(())
-    }
-}
-
-fn corrupt(what: &'static str) -> io::Error {
-    io::Error::new(io::ErrorKind::InvalidData, what)
 }
 
 #[cfg(test)]

@@ -20,6 +20,7 @@ mod log;
 #[cfg(test)]
 mod log_tests;
 mod pieces;
+pub(crate) mod record_file;
 mod simulated_disk;
 mod space;
 #[cfg(test)]
