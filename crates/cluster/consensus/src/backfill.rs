@@ -1,15 +1,12 @@
 //! Fetches the revisions that the journal lacks after a snapshot from another node was installed.
 //!
 //! The journal keeps the envelope (the events) of every revision, but a snapshot has only the resulting catalog. The
-//! revisions that a snapshot has skipped are a *gap* in the journal. This task asks the other members for the first
-//! gap, until none is left.
+//! revisions that a snapshot has skipped are a *gap* in the journal.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use bytes::Bytes;
 use futures::StreamExt;
-use tokio::time::sleep;
 
 use crate::context::NodeContext;
 use crate::decider::MAX_ENVELOPE_BYTES;
@@ -19,34 +16,11 @@ use crate::service::checksum;
 use crate::store::Gap;
 use crate::store::blocking;
 
-/// Pause before the next try when no member had the missing revisions.
-const PAUSE: Duration = Duration::from_secs(1);
-
 /// Bytes of envelopes in each written file.
 const FILE_BYTES: usize = 8 << 20;
 
-/// Fetches gaps as they appear, until the node stops.
-pub(crate) async fn run(context: Arc<NodeContext>) {
-    let mut gaps = context.journal.gaps();
-    loop {
-        let first = gaps.borrow_and_update().first();
-        match first {
-            Some(gap) => {
-                if !fill_from_any(&context, gap).await {
-                    sleep(PAUSE).await;
-                }
-            }
-            None => {
-                if gaps.changed().await.is_err() {
-                    return;
-                }
-            }
-        }
-    }
-}
-
 /// Asks one member after the other. Returns whether any revision was filled.
-async fn fill_from_any(context: &NodeContext, gap: Gap) -> bool {
+pub(crate) async fn fill_from_any(context: &NodeContext, gap: Gap) -> bool {
     for peer in peers(context) {
         match fill(context, &*peer, gap).await {
             Ok(true) => return true,
@@ -61,7 +35,7 @@ async fn fill_from_any(context: &NodeContext, gap: Gap) -> bool {
 
 /// The members to ask, in order. Those of this node's region come first, because the history may be large. Then comes
 /// the leader.
-fn peers(context: &NodeContext) -> Vec<Arc<dyn Peer>> {
+pub(crate) fn peers(context: &NodeContext) -> Vec<Arc<dyn Peer>> {
     let leader = context.leader();
     let membership = context.membership();
     let own = membership.membership().get_node(&context.id);
@@ -90,7 +64,12 @@ async fn fill(context: &NodeContext, peer: &dyn Peer, gap: Gap) -> Result<bool, 
     let mut next = gap.first;
     let mut waiting: Vec<Bytes> = Vec::new();
     let mut bytes = 0;
+    let cut = *context.published.cut.borrow();
     let ended = loop {
+        // A new cut must not wait for a long history, and may have dropped the rest of the gap.
+        if *context.published.cut.borrow() != cut {
+            break Ok(None);
+        }
         let expected = next + waiting.len() as u64;
         let envelopes = match next_chunk(&mut chunks, expected).await {
             Ok(Some(envelopes)) => envelopes,

@@ -1,7 +1,8 @@
 //! A running hash of the journal. Two nodes with the same hash at a revision have the same history up to it.
 //!
-//! The hash is computed from the files at each start, and is not taken from snapshots. It therefore also shows a
-//! journal that has rotted, or that differs from the snapshot which replaced its catalog.
+//! The hash is computed from the files after each start, and is not taken from snapshots. It therefore also shows a
+//! journal that has rotted, or that differs from the snapshot which replaced its catalog. A compacted journal
+//! continues from the hash in its base.
 
 use std::collections::VecDeque;
 use std::io;
@@ -11,10 +12,10 @@ use std::time::Duration;
 use sha2::{Digest as _, Sha256};
 use tandem_model::Revision;
 use tandem_tasks::lock;
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep, sleep_until};
 
 use crate::generated::raft::JournalHash;
-use crate::store::{Cursor, Journal, blocking, lacks_room};
+use crate::store::{Base, Cursor, Journal, blocking, lacks_room};
 
 /// The number of revisions whose hashes are kept. Nodes that are further apart are compared when they have caught up.
 const WINDOW: usize = 65_536;
@@ -25,23 +26,35 @@ const INTERVAL: Duration = Duration::from_millis(250);
 /// Bytes of envelopes that are read in one step; the last envelope may exceed the limit.
 const STEP_BYTES: usize = 1 << 20;
 
+/// The pause between two steps through older envelopes, which limits the reading to 100 MiB a second.
+const STEP_PAUSE: Duration = Duration::from_millis(10);
+
+/// The time after a start in which only one step is made, so that a long history does not delay the node's calls.
+const START_DELAY: Duration = Duration::from_secs(5);
+
 /// The hashes of the newest revisions.
 pub(crate) struct JournalHashes(Mutex<State>);
 
 struct State {
-    /// The hash at each revision up to `last`. Never empty: that of revision 0 is 0.
+    /// The hash at each revision up to `last`. Never empty: it begins with that of the base, or with 0 at revision 0.
     window: VecDeque<u64>,
     last: u64,
     is_unreadable: bool,
 }
 
+impl State {
+    fn from_base(base: Base) -> Self {
+        Self {
+            window: VecDeque::from([base.hash]),
+            last: base.revision().0,
+            is_unreadable: false,
+        }
+    }
+}
+
 impl JournalHashes {
     pub(crate) fn new() -> Self {
-        Self(Mutex::new(State {
-            window: VecDeque::from([0]),
-            last: 0,
-            is_unreadable: false,
-        }))
+        Self(Mutex::new(State::from_base(Base::default())))
     }
 
     /// The hash of all revisions that were read so far.
@@ -69,7 +82,15 @@ impl JournalHashes {
     /// Hashes the journal as it grows, until it is aborted.
     pub(crate) async fn follow(self: Arc<Self>, journal: Arc<Journal>) {
         let mut cursor = Cursor::at(Revision(1));
+        let last_at_start = journal.last().0;
+        let settled = Instant::now() + START_DELAY;
         loop {
+            if let Some(base) = journal.base()
+                && base.revision().0 > self.newest().revision
+            {
+                self.continue_from(base);
+                cursor = Cursor::at(base.revision().next());
+            }
             let next = self.newest().revision + 1;
             let is_missing = journal.gaps().borrow().at(next).is_some();
             // Each hash depends on the one before, so hashing cannot skip a gap.
@@ -86,9 +107,12 @@ impl JournalHashes {
             if let (Err(error), true, false) = (&stepped, has_failed, had_failed) {
                 tracing::error!(%error, revision = next, "the journal cannot be read");
             }
-            // Pauses only near the end of the journal, so that a start hashes a long history at full speed.
-            if stepped.is_err() || self.newest().revision + 1 >= journal.last().0 {
+            let done = self.newest().revision;
+            if stepped.is_err() || done + 1 >= journal.last().0 {
                 sleep(INTERVAL).await;
+            } else if done < last_at_start {
+                sleep_until(settled).await;
+                sleep(STEP_PAUSE).await;
             }
             cursor = stepped.unwrap_or_else(|_| Cursor::at(Revision(next)));
         }
@@ -98,8 +122,8 @@ impl JournalHashes {
         let JournalHash { revision, mut hash } = self.newest();
         // Later records may be in the middle of being written.
         let limit = usize::try_from(journal.last().0 - revision).unwrap_or(usize::MAX);
-        let envelopes = cursor.read(journal, limit, STEP_BYTES)?;
-        if envelopes.is_empty() {
+        let envelopes = cursor.read_after_base(journal, limit, STEP_BYTES)?;
+        if envelopes.is_empty() && revision >= journal.cut().revision.0 {
             return Err(io::Error::other("a file of the journal is missing"));
         }
         for (_, envelope) in envelopes {
@@ -107,6 +131,10 @@ impl JournalHashes {
             self.push(hash);
         }
         Ok(cursor)
+    }
+
+    fn continue_from(&self, base: Base) {
+        *self.state() = State::from_base(base);
     }
 
     fn push(&self, hash: u64) {
@@ -124,7 +152,7 @@ impl JournalHashes {
 }
 
 /// 64 bits suffice, because the hash guards against accidents, and members trust each other.
-fn chained(before: u64, envelope: &[u8]) -> u64 {
+pub(crate) fn chained(before: u64, envelope: &[u8]) -> u64 {
     let digest = Sha256::new()
         .chain_update(before.to_le_bytes())
         .chain_update(envelope)

@@ -9,6 +9,7 @@ mod backup;
 mod batch;
 mod changes;
 mod codec;
+mod compaction;
 mod config;
 mod consensus;
 mod context;
@@ -47,6 +48,7 @@ mod tie_break;
 mod timers;
 mod transfer;
 mod types;
+mod upkeep;
 
 pub use backup::{Backup, BackupError, RestoreError, Summary, restore, verify};
 pub use codec::{DecodeError, decode, decode_trunk, encode, encode_trunk, encoded_len};

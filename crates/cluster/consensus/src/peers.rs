@@ -15,9 +15,9 @@ use crate::types::{DiskId, NodeId};
 /// The messages of `tandem.raft.v1` that peers exchange.
 pub mod wire {
     pub use crate::generated::raft::{
-        AppendReply, AppendRequest, DescribeRequest, Description, JournalChunk, JournalRequest,
-        LogId, RepairReply, RepairRequest, SnapshotChunk, SnapshotReply, TransferLeaderReply,
-        TransferLeaderRequest, Vote, VoteReply, VoteRequest,
+        AppendReply, AppendRequest, BaseChunk, BaseRequest, DescribeRequest, Description,
+        JournalChunk, JournalRequest, LogId, RepairReply, RepairRequest, SnapshotChunk,
+        SnapshotReply, TransferLeaderReply, TransferLeaderRequest, Vote, VoteReply, VoteRequest,
     };
 }
 
@@ -53,6 +53,10 @@ pub enum PeerError {
     /// The peer could not process the request, or sent an invalid message.
     #[error("the peer failed: {0}")]
     Failed(String),
+}
+
+pub(crate) fn failed(error: impl std::fmt::Display) -> PeerError {
+    PeerError::Failed(error.to_string())
 }
 
 /// Creates connections to the other members.
@@ -97,6 +101,9 @@ pub trait Peer: Send + Sync + 'static {
 
     /// Reads envelopes from the journal.
     fn fetch_journal(&self, request: wire::JournalRequest) -> Reply<Replies<wire::JournalChunk>>;
+
+    /// Reads the base of a compacted journal.
+    fn fetch_base(&self, request: wire::BaseRequest) -> Reply<Replies<wire::BaseChunk>>;
 
     /// Asks for the node's disk and the hash of its journal. Served whichever disk id the sender expects.
     fn describe(&self, request: wire::DescribeRequest) -> Reply<wire::Description>;
@@ -152,6 +159,10 @@ impl Peer for NoPeer {
     }
 
     fn fetch_journal(&self, _request: wire::JournalRequest) -> Reply<Replies<wire::JournalChunk>> {
+        self.unreachable()
+    }
+
+    fn fetch_base(&self, _request: wire::BaseRequest) -> Reply<Replies<wire::BaseChunk>> {
         self.unreachable()
     }
 

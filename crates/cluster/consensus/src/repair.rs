@@ -28,6 +28,7 @@ use crate::store::{Journal, remove_path, replace_file, sync_dir};
 use crate::types::{Membership, RaftId};
 
 const NOTE: &str = "repair";
+const SET_ASIDE: &str = "set-aside-";
 const BACKUP: &str = "journal.backup";
 
 /// The files and directories that are set aside together. Without them, the node gets a new disk id (the random id of
@@ -135,6 +136,19 @@ pub fn save_journal(dir: &Path, cluster: &str) -> io::Result<SavedJournal> {
     })
 }
 
+/// The former journals that repairs have left in a node's directory. A cut does not delete them, because they may be
+/// the only copy of discarded changes.
+pub(crate) fn saved_copies(dir: &Path) -> io::Result<Vec<PathBuf>> {
+    let mut copies = Vec::new();
+    for entry in fs::read_dir(dir)? {
+        let name = entry?.file_name();
+        if name == BACKUP || name.to_string_lossy().starts_with(SET_ASIDE) {
+            copies.push(dir.join(name));
+        }
+    }
+    Ok(copies)
+}
+
 fn read_note(dir: &Path) -> io::Result<Option<(u32, Repair)>> {
     let note = match fs::read(dir.join(NOTE)) {
         Ok(note) => note,
@@ -149,7 +163,7 @@ fn read_note(dir: &Path) -> io::Result<Option<(u32, Repair)>> {
 }
 
 fn set_aside_dir(dir: &Path, number: u32) -> PathBuf {
-    dir.join(format!("set-aside-{number}"))
+    dir.join(format!("{SET_ASIDE}{number}"))
 }
 
 fn set_aside(dir: &Path, aside: &Path) -> io::Result<()> {

@@ -18,9 +18,10 @@ use openraft::raft::AppendEntriesRequest;
 use tandem_model::Revision;
 use tandem_tasks::lock;
 
+use crate::compaction::serve_base;
 use crate::context::NodeContext;
 use crate::describe::{describe_self, schedule_repair};
-use crate::peers::{Hello, Peer, PeerError, Replies, Reply, SCHEMA, wire};
+use crate::peers::{Hello, Peer, PeerError, Replies, Reply, SCHEMA, failed, wire};
 use crate::raft_codec;
 use crate::repair::Repair;
 use crate::store::entry::vote_to_wire;
@@ -166,6 +167,10 @@ impl Peer for Admitted {
 
     fn fetch_journal(&self, request: wire::JournalRequest) -> Reply<Replies<wire::JournalChunk>> {
         self.serve(move |context| async move { Ok(journal(Arc::clone(&context.journal), request)) })
+    }
+
+    fn fetch_base(&self, request: wire::BaseRequest) -> Reply<Replies<wire::BaseChunk>> {
+        self.serve(move |context| serve_base(Arc::clone(&context.journal), request))
     }
 
     fn describe(&self, request: wire::DescribeRequest) -> Reply<wire::Description> {
@@ -339,7 +344,8 @@ async fn install_snapshot(
     })
 }
 
-/// Streams the journal from the first requested revision, up to the last one or the first gap.
+/// Streams the journal from the first requested revision, up to the last one or the first gap. The stream ends at a
+/// revision that the base has replaced.
 fn journal(journal: Arc<Journal>, request: wire::JournalRequest) -> Replies<wire::JournalChunk> {
     let state = Some((journal, Cursor::at(Revision(request.first)), request.first));
     let chunks = stream::unfold(state, move |state| async move {
@@ -349,7 +355,7 @@ fn journal(journal: Arc<Journal>, request: wire::JournalRequest) -> Replies<wire
         let limit = left.min(JOURNAL_CHUNK_ENVELOPES);
         let reader = Arc::clone(&journal);
         let read = move || {
-            let envelopes = cursor.read(&reader, limit, JOURNAL_CHUNK_BYTES)?;
+            let envelopes = cursor.read_after_base(&reader, limit, JOURNAL_CHUNK_BYTES)?;
             Ok((cursor, envelopes))
         };
         match blocking(read).await {
@@ -377,8 +383,4 @@ pub(crate) fn checksum(envelopes: &[bytes::Bytes]) -> u32 {
         hasher.update(envelope);
     }
     hasher.finalize()
-}
-
-fn failed(error: impl std::fmt::Display) -> PeerError {
-    PeerError::Failed(error.to_string())
 }

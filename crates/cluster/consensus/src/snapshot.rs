@@ -231,6 +231,15 @@ impl SnapshotFile {
     }
 }
 
+/// Writes and syncs the base of a journal.
+pub(crate) fn write_base(path: &Path, base: wire::BaseHead, catalog: &Catalog) -> io::Result<()> {
+    let head = wire::SnapshotHead {
+        base: Some(base),
+        ..head_to_wire(&SnapshotMeta::default(), catalog, Vec::new())
+    };
+    write_catalog(path, &head, catalog)
+}
+
 /// Writes and syncs a file with all objects of a catalog.
 fn write_catalog(path: &Path, head: &wire::SnapshotHead, catalog: &Catalog) -> io::Result<()> {
     let mut writer = Writer::create(path)?;
@@ -321,6 +330,7 @@ fn head_to_wire(
         revisions_since_change: catalog.revisions_since_change(),
         project_writes: usage_to_wire(catalog.log_usage()),
         event_ids,
+        base: None,
     }
 }
 

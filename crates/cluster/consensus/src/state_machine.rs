@@ -14,7 +14,7 @@ use futures::future::BoxFuture;
 use futures::{Stream, StreamExt};
 use openraft::storage::{ApplyResponder, EntryResponder, RaftStateMachine};
 use openraft::{EntryPayload, OptionalSend, RaftSnapshotBuilder, Snapshot};
-use tandem_catalog::{Catalog, Envelope, Event};
+use tandem_catalog::{Catalog, Cut, Envelope, Event};
 use tandem_model::{EventId, Revision, VaultKeyId};
 use tandem_tasks::lock;
 use tokio::sync::watch;
@@ -61,6 +61,8 @@ pub(crate) struct Published {
     pub(crate) snapshot_wanted: AtomicBool,
     /// The applied revision.
     pub(crate) revision: watch::Sender<Revision>,
+    /// The applied catalog's cut of the history.
+    pub(crate) cut: watch::Sender<Cut>,
     recent: Mutex<Recent>,
     own: RaftId,
     is_member: AtomicBool,
@@ -81,6 +83,7 @@ impl Published {
             live: AtomicBool::new(false),
             snapshot_wanted: AtomicBool::new(false),
             revision: watch::Sender::new(Revision::default()),
+            cut: watch::Sender::default(),
             recent: Mutex::default(),
             own,
             is_member: AtomicBool::new(false),
@@ -267,6 +270,10 @@ impl StateMachine {
     fn publish(&self) -> Arc<Catalog> {
         let catalog = Arc::new(self.catalog.clone());
         self.published.catalog.store(Arc::clone(&catalog));
+        let cut = catalog.compaction().cut;
+        self.published
+            .cut
+            .send_if_modified(|known| std::mem::replace(known, cut) != cut);
         catalog
     }
 

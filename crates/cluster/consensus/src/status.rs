@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use openraft::async_runtime::watch::WatchReceiver;
 use openraft::{RaftMetrics, ServerState};
+use tandem_catalog::Cut;
 use tandem_model::Revision;
 
 use crate::context::NodeContext;
@@ -70,6 +71,8 @@ pub struct Status {
     pub max_round_trip: Duration,
     /// The first and the last revision that the journal still has to fetch from other nodes.
     pub journal_missing: Option<(Revision, Revision)>,
+    /// The last cut of the history that this node has carried out on its journal.
+    pub compacted: Option<Cut>,
     /// Why the log has stopped, for example because of a disk error; `None` while it runs. After a full
     /// disk it continues by itself.
     pub stopped: Option<String>,
@@ -154,6 +157,7 @@ impl Status {
             // A tenth of the interval is left for the follower's work.
             max_round_trip: context.pace.stretch(context.timing.heartbeat) * 9 / 10,
             journal_missing: gap.map(|gap| (Revision(gap.first), Revision(gap.last))),
+            compacted: context.journal.base().map(|base| base.cut),
             stopped: metrics
                 .running_state
                 .as_ref()

@@ -17,7 +17,7 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use openraft::async_runtime::watch::WatchReceiver;
-use tandem_catalog::{Catalog, Envelope};
+use tandem_catalog::{Catalog, Cut, Envelope};
 use tandem_model::{EventId, Revision};
 use tandem_tasks::TaskGroup;
 use tandem_telemetry::spans;
@@ -26,6 +26,7 @@ use tokio::time::timeout;
 
 use crate::backup::Backup;
 use crate::changes::{ChangeReader, Changes};
+use crate::codec;
 use crate::config::{ConsensusConfig, OpenError, Start};
 use crate::context::NodeContext;
 use crate::decider::{Decider, SUBMISSION_QUEUE, recorded};
@@ -43,7 +44,7 @@ use crate::store::{DiskSpace, SimulatedDisk, WriterHandle, run_blocking_inline};
 use crate::submit::{NotApplied, Proposal, Recorded, SubmitError, Unknown, proposal};
 use crate::timers::drive_timers;
 use crate::types::NodeId;
-use crate::{backfill, codec};
+use crate::upkeep::JournalUpkeep;
 
 pub use forward::{Decided, ForwardError, Forwarding, Leader, Undecided};
 pub use membership::MembershipError;
@@ -159,8 +160,8 @@ impl Consensus {
             Decider::new(receiver, Arc::clone(&context)).run(),
         );
         tasks.spawn(
-            "backfill of the journal",
-            backfill::run(Arc::clone(&context)),
+            "upkeep of the journal",
+            JournalUpkeep::new(Arc::clone(&context)).run(),
         );
         tasks.spawn(
             "index of the history",
@@ -424,6 +425,12 @@ impl Consensus {
         let bytes = codec::encode(envelope);
         let levels = &self.context.levels;
         levels.check(std::iter::once(node), catalog.joining(), &bytes)
+    }
+
+    /// The last cut that this node has carried out on its journal; the default if there was none.
+    #[must_use]
+    pub fn journal_cut(&self) -> Cut {
+        self.context.journal.cut()
     }
 
     /// Watches the applied revision.

@@ -124,12 +124,28 @@ pub struct SnapshotHead {
     /// The ids of the latest envelopes, oldest first. The last id belongs to `revision`.
     #[prost(string, repeated, tag = "5")]
     pub event_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Only in the base of a compacted journal, which has no log ids, membership or event ids.
+    #[prost(message, optional, tag = "6")]
+    pub base: ::core::option::Option<BaseHead>,
     /// How many of the latest revisions change no setting: audit entries, and the records of joins and certificates.
     #[prost(uint64, tag = "110")]
     pub revisions_since_change: u64,
     /// Release 0.2.0 ignores this field.
     #[prost(message, repeated, tag = "111")]
     pub project_writes: ::prost::alloc::vec::Vec<ProjectWrites>,
+}
+/// The facts that a compacted journal keeps about the envelopes up to its base.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BaseHead {
+    /// Their running hash.
+    #[prost(fixed64, tag = "1")]
+    pub hash: u64,
+    /// The latest of their times, as Unix time in nanoseconds.
+    #[prost(fixed64, tag = "2")]
+    pub time: u64,
+    /// The last one, as a `tandem.events.v1.Envelope` with whole objects. Empty if the cut drops it.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub envelope: ::prost::bytes::Bytes,
 }
 /// The bytes that a project has added to the log on the day of its last write.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -275,6 +291,33 @@ pub struct JournalChunk {
     /// CRC-32 (IEEE) of the concatenated envelopes.
     #[prost(uint32, tag = "3")]
     pub checksum: u32,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BaseRequest {
+    /// The range of revisions that the base may have, including both ends.
+    #[prost(uint64, tag = "1")]
+    pub min_revision: u64,
+    #[prost(uint64, tag = "2")]
+    pub max_revision: u64,
+    /// The checksum of a file that the caller has received in part.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub checksum: ::prost::bytes::Bytes,
+    /// The number of bytes that the caller has of that file. Another file is sent from its beginning.
+    #[prost(uint64, tag = "4")]
+    pub offset: u64,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BaseChunk {
+    /// The SHA-256 at the end of the file.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub checksum: ::prost::bytes::Bytes,
+    /// The position of `data` in the file.
+    #[prost(uint64, tag = "2")]
+    pub offset: u64,
+    #[prost(bytes = "bytes", tag = "3")]
+    pub data: ::prost::bytes::Bytes,
+    #[prost(bool, tag = "4")]
+    pub is_last: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct DescribeRequest {
@@ -581,6 +624,31 @@ pub mod raft_client {
                 .insert(GrpcMethod::new("tandem.raft.v1.Raft", "FetchJournal"));
             self.inner.server_streaming(req, path, codec).await
         }
+        /// Fetches the file with the base of a compacted journal. The stream is empty if the node has no such base.
+        pub async fn fetch_base(
+            &mut self,
+            request: impl tonic::IntoRequest<super::BaseRequest>,
+        ) -> std::result::Result<
+            tonic::Response<tonic::codec::Streaming<super::BaseChunk>>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.raft.v1.Raft/FetchBase",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.raft.v1.Raft", "FetchBase"));
+            self.inner.server_streaming(req, path, codec).await
+        }
         /// Returns the node's disk and the hash of its journal. The leader asks every member once a second.
         pub async fn describe(
             &mut self,
@@ -681,6 +749,17 @@ pub mod raft_server {
             tonic::Response<Self::FetchJournalStream>,
             tonic::Status,
         >> + Send;
+        /// Server streaming response type for the FetchBase method.
+        type FetchBaseStream: tonic::codegen::tokio_stream::Stream<
+                Item = std::result::Result<super::BaseChunk, tonic::Status>,
+            >
+            + std::marker::Send
+            + 'static;
+        /// Fetches the file with the base of a compacted journal. The stream is empty if the node has no such base.
+        fn fetch_base(
+            &self,
+            request: tonic::Request<super::BaseRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<Self::FetchBaseStream>, tonic::Status>> + Send;
         /// Returns the node's disk and the hash of its journal. The leader asks every member once a second.
         fn describe(
             &self,
@@ -983,6 +1062,52 @@ pub mod raft_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = FetchJournalSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.server_streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.raft.v1.Raft/FetchBase" => {
+                    #[allow(non_camel_case_types)]
+                    struct FetchBaseSvc<T: Raft>(pub Arc<T>);
+                    impl<
+                        T: Raft,
+                    > tonic::server::ServerStreamingService<super::BaseRequest>
+                    for FetchBaseSvc<T> {
+                        type Response = super::BaseChunk;
+                        type ResponseStream = T::FetchBaseStream;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::ResponseStream>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::BaseRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Raft>::fetch_base(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = FetchBaseSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

@@ -129,6 +129,12 @@ impl Peer for RemotePeer {
         })
     }
 
+    fn fetch_base(&self, request: wire::BaseRequest) -> Reply<Replies<wire::BaseChunk>> {
+        self.call(request, |mut client, request| async move {
+            Ok(replies(client.fetch_base(request).await?.into_inner()))
+        })
+    }
+
     fn describe(&self, request: wire::DescribeRequest) -> Reply<wire::Description> {
         self.call(request, |mut client, request| async move {
             Ok(client.describe(request).await?.into_inner())

@@ -62,6 +62,7 @@ fn incoming<T: Send + 'static>(requests: Streaming<T>) -> BoxStream<'static, T> 
 impl raft_server::Raft for Endpoint {
     type AppendStream = Answers<wire::AppendReply>;
     type FetchJournalStream = Answers<wire::JournalChunk>;
+    type FetchBaseStream = Answers<wire::BaseChunk>;
 
     async fn append(
         &self,
@@ -105,6 +106,15 @@ impl raft_server::Raft for Endpoint {
     ) -> Result<Response<Self::FetchJournalStream>, Status> {
         let peer = self.admit(&request)?;
         let replies = peer.fetch_journal(request.into_inner()).await;
+        replies.map(answers).map_err(hello::to_status)
+    }
+
+    async fn fetch_base(
+        &self,
+        request: Request<wire::BaseRequest>,
+    ) -> Result<Response<Self::FetchBaseStream>, Status> {
+        let peer = self.admit(&request)?;
+        let replies = peer.fetch_base(request.into_inner()).await;
         replies.map(answers).map_err(hello::to_status)
     }
 

@@ -67,6 +67,14 @@ impl Gaps {
         }
     }
 
+    /// Removes the revisions up to that of a base, which are no longer needed.
+    pub(super) fn drop_through(&mut self, revision: u64) {
+        self.0.retain(|gap| gap.last > revision);
+        if let Some(gap) = self.0.first_mut() {
+            gap.first = gap.first.max(revision + 1);
+        }
+    }
+
     /// Removes revisions that were fetched. They must be the first missing ones.
     pub(super) fn fill(&mut self, first: u64, count: u64) -> io::Result<()> {
         let gap = self.0.first_mut().filter(|gap| gap.first == first);

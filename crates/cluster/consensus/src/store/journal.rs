@@ -1,4 +1,4 @@
-//! The journal: all envelopes by revision, never deleted. Used for history and audits.
+//! The journal: all envelopes by revision, until a cut drops the older ones (`base.rs`). Used for history and audits.
 //!
 //! An *envelope* has the events of one revision. A *gap* is a range of revisions that a snapshot from another node has
 //! skipped; they are fetched later, and stored by `Journal::fill`.
@@ -11,6 +11,7 @@
 //! Plain files, which are only appended to: a power cut can only damage the end of the last file, and the Raft log
 //! restores that part. A sled database may fail to open after a power cut between two syncs.
 
+mod base;
 mod cursor;
 
 use std::fs::{self, File, OpenOptions};
@@ -18,9 +19,10 @@ use std::io::{self, BufReader, Read, Seek, SeekFrom, Write};
 use std::mem;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock, RwLockReadGuard};
 
 use bytes::Bytes;
+use tandem_catalog::Cut;
 use tandem_model::Revision;
 use tandem_tasks::lock;
 use tokio::sync::{Notify, watch};
@@ -29,6 +31,7 @@ use super::gaps::{Gap, Gaps};
 use super::space::lacks_room;
 use super::{OpenGuard, SimulatedDisk, sync_dir};
 
+pub(crate) use base::Base;
 pub(crate) use cursor::Cursor;
 
 /// Size at which a new file is started. Reading from a revision scans at most one file.
@@ -40,6 +43,9 @@ const HEAD_BYTES: usize = 4 + 4 + 8;
 const MAX_ENVELOPE_BYTES: u32 = 64 << 20;
 
 const EXTENSION: &str = "journal";
+
+/// The file for fetched envelopes, until they are durable.
+const FETCHED: &str = "fetched.new";
 
 /// Bytes of records that may be buffered; an append that exceeds the limit writes them.
 const PENDING_BYTES: usize = 1 << 20;
@@ -61,6 +67,9 @@ pub(crate) struct Journal {
     is_broken: AtomicBool,
     /// Revisions that are still to be fetched.
     gaps: watch::Sender<Gaps>,
+    base: watch::Sender<Option<Base>>,
+    /// Locked for writing while a cut replaces files. Always locked before `current`.
+    layout: RwLock<()>,
     file_finished: Notify,
     simulated_disk: Option<Arc<dyn SimulatedDisk>>,
     /// Dropped last, to signal that the journal is closed.
@@ -71,6 +80,8 @@ pub(crate) struct Journal {
 struct CurrentFile {
     file: File,
     bytes: u64,
+    /// The revision with which the file begins.
+    first: u64,
     /// The last written revision.
     last: u64,
 }
@@ -128,18 +139,25 @@ impl Journal {
         Err(io::Error::new(io::ErrorKind::InvalidData, text))
     }
 
-    /// Opens or creates the journal, and removes an incomplete record at its end.
+    /// Opens or creates the journal, verifies its base, and removes an incomplete record at its end.
     pub(crate) fn open(dir: &Path, open: OpenGuard) -> io::Result<Self> {
         fs::create_dir_all(dir)?;
         dir.parent().map_or(Ok(()), sync_dir)?;
+        let base = Base::recover(dir)?;
         let End { first, last, whole } = End::find(dir)?;
+        if base.is_some_and(|base| last < base.revision().0) {
+            return Err(broken());
+        }
         let current = CurrentFile::open(dir, first)?;
         current.file.set_len(whole)?;
         current.file.sync_all()?;
-        let gaps = Gaps::read(dir)?;
+        let mut gaps = Gaps::read(dir)?;
+        gaps.drop_through(base.unwrap_or_default().revision().0);
         Ok(Self {
             dir: dir.to_owned(),
             gaps: watch::Sender::new(gaps),
+            base: watch::Sender::new(base),
+            layout: RwLock::default(),
             current: Mutex::new(CurrentFile {
                 bytes: whole,
                 last,
@@ -223,7 +241,7 @@ impl Journal {
             newer.last = newer.last.max(pending.last);
             return written;
         }
-        self.is_broken.store(written.is_err(), Ordering::Release);
+        self.is_broken.fetch_or(written.is_err(), Ordering::Release);
         written
     }
 
@@ -268,7 +286,7 @@ impl Journal {
         for (revision, envelope) in (first..).zip(envelopes) {
             write_record(&mut buffer, revision, envelope);
         }
-        let next = self.dir.join("fetched.new");
+        let next = self.dir.join(FETCHED);
         let path = path_of(&self.dir, first);
         tandem_disk::replace_via(&path, &next, |file| file.write_all(&buffer))?;
         sync_dir(&self.dir)?;
@@ -281,7 +299,121 @@ impl Journal {
         Ok(())
     }
 
-    /// Waits until a file has been finished or fetched since the last call. For one task only.
+    /// The base; `None` if the journal was never compacted. After a restart, it may be ahead of the catalog for a moment.
+    pub(crate) fn base(&self) -> Option<Base> {
+        *self.base.borrow()
+    }
+
+    /// Watches the base. It changes when the files before it are gone.
+    pub(crate) fn bases(&self) -> watch::Receiver<Option<Base>> {
+        self.base.subscribe()
+    }
+
+    /// The last cut that was carried out on these files.
+    pub(crate) fn cut(&self) -> Cut {
+        self.base().unwrap_or_default().cut
+    }
+
+    pub(crate) fn base_path(&self) -> PathBuf {
+        self.dir.join(base::BASE)
+    }
+
+    /// The base together with its file.
+    pub(crate) fn open_base(&self) -> io::Result<Option<(Base, File)>> {
+        let _pinned = self.pin();
+        let Some(base) = self.base() else {
+            return Ok(None);
+        };
+        Ok(Some((base, File::open(self.base_path())?)))
+    }
+
+    /// Delays cuts while the guard lives. Its thread must not pin the journal again, as [`Cursor`] and
+    /// [`Self::open_base`] do.
+    pub(crate) fn pin(&self) -> RwLockReadGuard<'_, ()> {
+        self.layout.read().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The file to write and sync before [`Self::adopt_base`].
+    pub(crate) fn incoming_base_path(&self) -> PathBuf {
+        self.dir.join(base::INCOMING_BASE)
+    }
+
+    /// Frees the space of a base that could not be written or adopted.
+    pub(crate) fn discard_incoming_base(&self) {
+        // A broken journal may be in the middle of a committed cut, which the next start completes.
+        if !self.is_broken.load(Ordering::Acquire) {
+            // Otherwise the next cut or start removes the files.
+            let _ = base::remove_files(&self.dir, base::is_uncommitted);
+        }
+    }
+
+    /// Verifies the incoming base, and replaces the envelopes up to its revision by it. A shorter journal continues
+    /// after the base. The change is durable when this returns. Must not run at the same time as [`Self::fill`].
+    pub(crate) fn adopt_base(&self) -> io::Result<Base> {
+        self.adopt_base_up_to(Revision(u64::MAX))
+    }
+
+    /// Like [`Self::adopt_base`], but rejects a base after the journal's end, which would hide later appends.
+    pub(crate) fn adopt_fetched_base(&self) -> io::Result<Base> {
+        self.adopt_base_up_to(self.last())
+    }
+
+    fn adopt_base_up_to(&self, last: Revision) -> io::Result<Base> {
+        let base = self
+            .stage_cut(last)
+            .inspect_err(|_| self.discard_incoming_base())?;
+        let _layout = self.layout.write().unwrap_or_else(PoisonError::into_inner);
+        Base::commit(&self.dir)
+            .and_then(|()| base.finish(&self.dir))
+            .inspect_err(|_| self.is_broken.store(true, Ordering::Release))?;
+        // A snapshot adds its gap under this lock.
+        let _current = self.current();
+        // The base comes first: a revision that is neither missing nor dropped must be in a file.
+        self.base.send_replace(Some(base));
+        // The list on disk may stay, because each start shortens it in the same way.
+        self.gaps
+            .send_modify(|gaps| gaps.drop_through(base.revision().0));
+        self.file_finished.notify_one();
+        Ok(base)
+    }
+
+    /// Writes all files that the cut of the incoming base needs.
+    fn stage_cut(&self, last: Revision) -> io::Result<Base> {
+        let (base, envelope) = Base::read(&self.incoming_base_path())?;
+        let revision = base.revision();
+        if self.cut().is_after(base.cut) || revision > last {
+            let text = format!("a base at revision {revision} is outside the journal");
+            return Err(io::Error::new(io::ErrorKind::InvalidData, text));
+        }
+        self.begin_after(revision)?;
+        self.finish_file_of(revision)?;
+        if base.cut.keeps_envelope {
+            base.stage_envelope(&self.dir, &envelope)?;
+        }
+        if !self.is_missing(revision.next().0) {
+            base.stage_rest(&self.dir)?;
+        }
+        Ok(base)
+    }
+
+    /// Begins a new file if a written revision is in the current one, which can then be split while appends go on.
+    fn finish_file_of(&self, revision: Revision) -> io::Result<()> {
+        let mut current = self.current();
+        if current.first <= revision.0 {
+            current.rotate(&self.dir)?;
+        }
+        Ok(())
+    }
+
+    /// Takes the time of a write if the disk is simulated, and fails with that disk.
+    pub(crate) async fn await_simulated_disk(&self) -> io::Result<()> {
+        match &self.simulated_disk {
+            Some(simulated_disk) => simulated_disk.begin().await,
+            None => Ok(()),
+        }
+    }
+
+    /// Waits until a file has been finished, fetched or dropped since the last call. For one task only.
     pub(crate) async fn file_finished(&self) {
         self.file_finished.notified().await;
     }
@@ -346,15 +478,21 @@ impl CurrentFile {
         Ok(Self {
             file,
             bytes: 0,
+            first,
             last: first - 1,
         })
     }
 
+    fn rotate(&mut self, dir: &Path) -> io::Result<()> {
+        // Only the last file may be incomplete after a power cut.
+        self.file.sync_all()?;
+        *self = Self::open(dir, self.last + 1)?;
+        Ok(())
+    }
+
     fn add(&mut self, dir: &Path, pending: &Pending) -> io::Result<()> {
         if self.bytes >= FILE_BYTES {
-            // Only the last file may be incomplete after a power cut.
-            self.file.sync_all()?;
-            *self = Self::open(dir, self.last + 1)?;
+            self.rotate(dir)?;
         }
         self.file.write_all(&pending.bytes)?;
         self.bytes += pending.bytes.len() as u64;
@@ -368,13 +506,11 @@ pub(crate) fn files_of(dir: &Path) -> io::Result<Vec<u64>> {
     let mut files = Vec::new();
     for entry in fs::read_dir(dir)? {
         let path = entry?.path();
-        let first = path.file_stem().and_then(|stem| stem.to_str());
-        let first = first.and_then(|stem| stem.parse::<u64>().ok());
         if path
             .extension()
             .is_some_and(|extension| extension == EXTENSION)
         {
-            files.extend(first);
+            files.extend(base::first_revision(&path));
         }
     }
     files.sort_unstable();

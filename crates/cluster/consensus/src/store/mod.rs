@@ -5,7 +5,7 @@
 //! <dir>/watermark         the vote, the last and the committed log id: the evidence for lost entries
 //! <dir>/schema-levels     the schema level that each member reported last
 //! <dir>/log/              sled: the Raft log, the vote and the purged log id
-//! <dir>/journal/          all envelopes by revision, never deleted, and their index
+//! <dir>/journal/          the envelopes by revision, their index, and after a cut the catalog at the cut
 //! <dir>/snapshot/catalog  the catalog at one log id, with a checksum
 //! <dir>/repair            a repair that the next start makes
 //! <dir>/set-aside-N/      the files above, as they were before a repair or with damage
@@ -31,7 +31,7 @@ mod watermark;
 pub(crate) use durable::{OpenGuard, await_close, remove_path, replace_file};
 pub(crate) use gaps::{Gap, Gaps};
 pub(crate) use identity::Identity;
-pub(crate) use journal::{Cursor, Journal};
+pub(crate) use journal::{Base, Cursor, Journal};
 pub(crate) use log::{Log, WriterHandle};
 pub use simulated_disk::SimulatedDisk;
 pub(crate) use simulated_disk::{blocking, run_blocking_inline};

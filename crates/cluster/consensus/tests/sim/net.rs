@@ -376,6 +376,15 @@ impl Peer for Link {
         })
     }
 
+    fn fetch_base(&self, request: wire::BaseRequest) -> Reply<Replies<wire::BaseChunk>> {
+        let link = self.clone();
+        Box::pin(async move {
+            let (peer, life) = link.deliver_request().await?;
+            let replies = peer.fetch_base(request).await?;
+            Ok(link.replies(replies, life, Arc::default()))
+        })
+    }
+
     fn describe(&self, request: wire::DescribeRequest) -> Reply<wire::Description> {
         self.call(move |peer| peer.describe(request))
     }

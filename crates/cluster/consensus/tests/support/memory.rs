@@ -145,6 +145,11 @@ impl Peer for Linked {
         self.call(move |peer| async move { Ok(link.until_cut(peer.fetch_journal(request).await?)) })
     }
 
+    fn fetch_base(&self, request: wire::BaseRequest) -> Reply<Replies<wire::BaseChunk>> {
+        let link = self.clone();
+        self.call(move |peer| async move { Ok(link.until_cut(peer.fetch_base(request).await?)) })
+    }
+
     fn describe(&self, request: wire::DescribeRequest) -> Reply<wire::Description> {
         self.call(move |peer| peer.describe(request))
     }

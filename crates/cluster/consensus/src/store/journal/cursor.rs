@@ -25,7 +25,8 @@ impl Cursor {
     }
 
     /// Reads at most `limit` envelopes in order, up to the first gap. The envelope that reaches `max_bytes` is the
-    /// last. After an error, the next call continues at the same position.
+    /// last. Returns none at a revision that a cut has dropped. After an error,
+    /// the next call continues at the same position.
     pub(crate) fn read(
         &mut self,
         journal: &Journal,
@@ -33,7 +34,7 @@ impl Cursor {
         max_bytes: usize,
     ) -> io::Result<Vec<(Revision, Bytes)>> {
         let mut found = Vec::new();
-        if journal.is_missing(self.next) {
+        if journal.is_missing(self.next) || self.next < journal.cut().first_envelope().0 {
             return Ok(found);
         }
         // The newest records may still be buffered, and the cursor reads only files.
@@ -51,14 +52,32 @@ impl Cursor {
         Ok(found)
     }
 
+    /// Like [`Self::read`], but returns none up to the revision of the base. A cut rewrites the envelope that it keeps,
+    /// so that only the later ones have the bytes that the log has recorded.
+    pub(crate) fn read_after_base(
+        &mut self,
+        journal: &Journal,
+        limit: usize,
+        max_bytes: usize,
+    ) -> io::Result<Vec<(Revision, Bytes)>> {
+        let from = Revision(self.next);
+        let mut found = self.read(journal, limit, max_bytes)?;
+        // The check comes last, because a cut may happen during the read.
+        if from <= journal.cut().revision {
+            *self = Self::at(from);
+            found.clear();
+        }
+        Ok(found)
+    }
+
     fn next_envelope(&mut self, journal: &Journal) -> io::Result<Option<Bytes>> {
         // Taken out, so that after an error the file is opened anew and not read from the middle of a record.
         let mut at = self.file.take();
         loop {
             let (first, mut records) = match at {
                 Some(at) => at,
-                None => match file_of(journal, self.next)? {
-                    Some(first) => (first, Records::open(journal.dir(), first)?),
+                None => match open_file_of(journal, self.next)? {
+                    Some(opened) => opened,
                     None => return Ok(None),
                 },
             };
@@ -72,12 +91,21 @@ impl Cursor {
                 }
             }
             // The file has ended. If no later file can have the revision, the journal lacks it.
+            let _pinned = journal.pin();
             if file_of(journal, self.next)? == Some(first) {
                 return Ok(None);
             }
             at = None;
         }
     }
+}
+
+fn open_file_of(journal: &Journal, revision: u64) -> io::Result<Option<(u64, Records)>> {
+    let _pinned = journal.pin();
+    let Some(first) = file_of(journal, revision)? else {
+        return Ok(None);
+    };
+    Ok(Some((first, Records::open(journal.dir(), first)?)))
 }
 
 /// Finds the file that contains a revision. Returns the first revision of that file, which identifies it.
