@@ -24,6 +24,7 @@ use tandem_model::{
 
 use self::projects::Projects;
 use crate::claims::{Claim, ClaimIndex, Scope};
+use crate::delta_chains::DeltaChains;
 use crate::joining::Joining;
 use crate::lent::LentCarriers;
 use crate::log_usage::LogUsage;
@@ -76,6 +77,8 @@ pub struct Catalog {
     rule_work: u64,
     /// Empty unless this is the root catalog.
     log_usage: LogUsage,
+    /// Empty unless this is the root catalog.
+    delta_chains: DeltaChains,
 }
 
 impl Catalog {
@@ -326,6 +329,17 @@ impl Catalog {
     /// Only the log calls this, because only it knows the encoded size of an envelope.
     pub fn log_usage_mut(&mut self) -> &mut LogUsage {
         &mut self.log_usage
+    }
+
+    /// The numbers of deltas since the objects were last stored whole.
+    #[must_use]
+    pub fn delta_chains(&self) -> &DeltaChains {
+        &self.delta_chains
+    }
+
+    /// Only the log calls this, because only it knows how an event is stored.
+    pub fn delta_chains_mut(&mut self) -> &mut DeltaChains {
+        &mut self.delta_chains
     }
 
     /// The tests that every change must pass.

@@ -117,7 +117,9 @@ impl Event {
         }
     }
 
-    pub(crate) fn updated(object: Object) -> Self {
+    /// The event that replaces an object.
+    #[must_use]
+    pub fn updated(object: Object) -> Self {
         match object {
             Object::InboundTrunk(trunk) => Self::InboundTrunkUpdated(trunk),
             Object::OutboundTrunk(trunk) => Self::OutboundTrunkUpdated(trunk),

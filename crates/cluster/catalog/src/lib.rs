@@ -15,6 +15,7 @@ mod claims;
 mod command;
 mod compaction;
 mod decide;
+mod delta_chains;
 mod draft;
 mod event;
 pub mod joining;
@@ -55,6 +56,7 @@ pub use command::{
 };
 pub use compaction::{Compaction, Cut};
 pub use decide::{Facts, check_across_projects, check_expected, decide};
+pub use delta_chains::DeltaChains;
 pub use draft::Draft;
 pub use event::{Envelope, Event, ProjectEvent};
 pub use list_change::ListChange;

@@ -122,7 +122,9 @@ impl Object {
         id.into_iter().map(TrunkId::as_str).collect()
     }
 
-    pub(crate) fn stamps(&self) -> Stamps {
+    /// The times of the creation and of the last change.
+    #[must_use]
+    pub fn stamps(&self) -> Stamps {
         match self {
             Self::InboundTrunk(trunk) => trunk.stamps,
             Self::OutboundTrunk(trunk) => trunk.stamps,
