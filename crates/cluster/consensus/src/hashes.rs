@@ -162,7 +162,11 @@ pub(crate) fn chained(before: u64, envelope: &[u8]) -> u64 {
 
 #[cfg(test)]
 mod tests {
+    use bytes::Bytes;
+    use tokio::sync::mpsc;
+
     use super::*;
+    use crate::store::run_blocking_inline;
 
     fn hashes_of(envelopes: &[&str]) -> JournalHashes {
         let hashes = JournalHashes::new();
@@ -170,6 +174,23 @@ mod tests {
             hashes.push(chained(hashes.newest().hash, envelope.as_bytes()));
         }
         hashes
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn long_journal_is_hashed_after_the_start() {
+        run_blocking_inline();
+        let dir = tempfile::tempdir().expect("a directory");
+        let journal = Journal::open(dir.path(), mpsc::channel(1).0).expect("opens");
+        let envelopes = [STEP_BYTES, 1, 1].map(|bytes| Bytes::from(vec![0; bytes]));
+        journal.append(Revision(1), &envelopes).expect("appended");
+        let hashes = Arc::new(JournalHashes::new());
+        let following = tokio::spawn(Arc::clone(&hashes).follow(Arc::new(journal)));
+
+        sleep(START_DELAY / 2).await;
+        assert_eq!(hashes.newest().revision, 1);
+        sleep(START_DELAY).await;
+        assert_eq!(hashes.newest().revision, 3);
+        following.abort();
     }
 
     #[test]

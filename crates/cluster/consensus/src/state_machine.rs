@@ -1,7 +1,7 @@
 //! The state machine: applies committed envelopes to the catalog.
 //!
 //! An *envelope* has the events of one revision, and one log entry has a `Group` of them. Each envelope is first
-//! appended to the journal (the permanent history), then applied and published. The state machine also builds and
+//! appended to the journal (the history), then applied and published. The state machine also builds and
 //! installs snapshots.
 
 use std::io;

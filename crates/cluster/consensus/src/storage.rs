@@ -1,6 +1,6 @@
 //! Opens the files of a node, and finds damage in them before Raft relies on them.
 //!
-//! The files are Raft's log, the snapshot, the journal (the permanent history of changes), the identity and the
+//! The files are Raft's log, the snapshot, the journal (the history of changes), the identity and the
 //! watermark. The *identity* has the node id and the *disk id*, a random id of this directory by which Raft knows the
 //! node. The *watermark* is a small file that repeats the log's last vote and last entry id, so that a log which has
 //! lost its end is noticed.

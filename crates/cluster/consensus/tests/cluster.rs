@@ -1,5 +1,6 @@
 //! Clusters of three nodes in one process: all nodes must have the acknowledged changes, also after the leader changes.
 
+mod cuts;
 mod support;
 
 use futures::StreamExt;

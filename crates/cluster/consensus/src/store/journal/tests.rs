@@ -1,7 +1,10 @@
+use prost::Message as _;
 use tempfile::tempdir;
 use tokio::sync::mpsc;
 
 use super::*;
+use crate::generated::raft::{BaseHead, SnapshotHead};
+use crate::store::record_file::Writer;
 
 fn open(dir: &Path) -> Journal {
     let (open, _) = mpsc::channel(1);
@@ -187,4 +190,133 @@ fn corruption_and_gaps_are_detected() {
     bytes[HEAD_BYTES + 3] ^= 1;
     fs::write(&path, bytes).expect("written");
     assert!(journal.read(Revision(1), 3).is_err());
+}
+
+/// Writes an incoming base without objects. An empty envelope means that the cut drops it.
+fn offer_base(journal: &Journal, revision: u64, envelope: &'static str) {
+    let head = SnapshotHead {
+        revision,
+        base: Some(BaseHead {
+            envelope: envelope.into(),
+            ..BaseHead::default()
+        }),
+        ..SnapshotHead::default()
+    };
+    let mut writer = Writer::create(&journal.incoming_base_path()).expect("created");
+    writer.record(&head.encode_to_vec()).expect("written");
+    writer.finish().expect("written");
+}
+
+fn append_letters(journal: &Journal, letters: &str) {
+    let envelopes: Vec<Bytes> = letters.bytes().map(|letter| vec![letter].into()).collect();
+    journal.append(Revision(1), &envelopes).expect("appended");
+}
+
+/// The envelopes in all files but the base, each of which must be a file of the journal.
+fn stored_letters(journal: &Journal) -> String {
+    journal.flush().expect("written");
+    let files = files_of(journal.dir()).expect("readable");
+    let count = fs::read_dir(journal.dir()).expect("readable").count();
+    assert_eq!(count, files.len() + usize::from(journal.base().is_some()));
+    let mut letters = String::new();
+    for first in files {
+        let mut records = Records::open(journal.dir(), first).expect("opens");
+        while let Some((_, envelope)) = records.next().expect("readable") {
+            letters.push(envelope[0].into());
+        }
+    }
+    letters
+}
+
+#[test]
+fn each_cut_leaves_only_later_envelopes() {
+    let dir = tempdir().expect("a directory");
+    for (revision, envelope, left) in [
+        (1, "A", "Abcde"),
+        (3, "C", "Cde"),
+        (3, "", "de"),
+        (4, "D", "De"),
+        (5, "", ""),
+    ] {
+        let journal = open(dir.path());
+        // Each start replays the log from before the cut.
+        append_letters(&journal, "abcde");
+        fs::write(path_of(dir.path(), revision).with_extension("versions"), "").expect("written");
+        offer_base(&journal, revision, envelope);
+        let base = journal.adopt_base().expect("adopted");
+        assert_eq!(stored_letters(&journal), left);
+        assert_eq!(
+            journal.read(base.first(), 9).expect("readable").len(),
+            left.len()
+        );
+    }
+}
+
+#[test]
+fn crash_leaves_a_cut_whole_or_undone() {
+    for (is_committed, left) in [(false, "abcde"), (true, "Bcde")] {
+        let dir = tempdir().expect("a directory");
+        let journal = open(dir.path());
+        append_letters(&journal, "abcd");
+        offer_base(&journal, 2, "B");
+        journal.stage_cut(journal.last()).expect("staged");
+        append_letters(&journal, "abcde");
+        if is_committed {
+            Base::commit(dir.path()).expect("committed");
+        }
+        drop(journal);
+        assert_eq!(stored_letters(&open(dir.path())), left);
+    }
+}
+
+#[test]
+fn cursor_continues_after_a_cut_but_not_before_it() {
+    let dir = tempdir().expect("a directory");
+    let journal = open(dir.path());
+    append_letters(&journal, "abcde");
+    let cursors = [1, 2, 3].map(|from| {
+        let mut cursor = Cursor::at(Revision(from));
+        cursor.read(&journal, 1, 99).expect("readable");
+        cursor
+    });
+    offer_base(&journal, 3, "C");
+    journal.adopt_base().expect("adopted");
+    append_letters(&journal, "abcdef");
+    let counts = cursors.map(|mut cursor| {
+        cursor
+            .read_after_base(&journal, 9, 99)
+            .expect("readable")
+            .len()
+    });
+    assert_eq!(counts, [0, 0, 3]);
+}
+
+#[test]
+fn base_shortens_a_gap() {
+    let dir = tempdir().expect("a directory");
+    let journal = open(dir.path());
+    append_letters(&journal, "ab");
+    journal.begin_after(Revision(7)).expect("begun");
+    offer_base(&journal, 5, "E");
+    journal.adopt_fetched_base().expect("adopted");
+    drop(journal);
+
+    let journal = open(dir.path());
+    journal.fill(6, &envelopes(2, 1)).expect("filled");
+    assert_eq!(files_of(dir.path()).expect("readable"), [5, 6, 8]);
+    assert_eq!(journal.read(Revision(5), 9).expect("readable").len(), 3);
+}
+
+#[test]
+fn base_outside_the_journal_is_rejected() {
+    let dir = tempdir().expect("a directory");
+    let journal = open(dir.path());
+    append_letters(&journal, "abc");
+    offer_base(&journal, 2, "");
+    journal.adopt_base().expect("adopted");
+    for revision in [0, 1, 2, 4, u64::MAX] {
+        offer_base(&journal, revision, "X");
+        assert!(journal.adopt_fetched_base().is_err(), "{revision}");
+        assert_eq!(stored_letters(&journal), "c");
+    }
 }

@@ -1,0 +1,113 @@
+//! Cuts of the history on the disks of a cluster.
+
+use std::fs;
+
+use tandem_catalog::{Cut, Event};
+use tandem_consensus::{NodeId, Status};
+use tandem_model::Revision;
+
+use crate::support::cluster::Cluster;
+use crate::support::{envelope, trunk};
+
+/// Records an event at node 1, the only voter.
+async fn record(cluster: &Cluster, event: Event) -> Revision {
+    let recorded = cluster
+        .node(1)
+        .submit(|_| Ok::<_, String>(envelope(vec![event])));
+    recorded.await.expect("recorded").revision
+}
+
+/// Deletes a trunk, and cuts at that deletion.
+async fn forget_trunk(cluster: &Cluster, number: u64) -> Cut {
+    let cut = Cut {
+        revision: record(
+            cluster,
+            Event::InboundTrunkDeleted(trunk(number).id.clone()),
+        )
+        .await,
+        keeps_envelope: true,
+    };
+    record(cluster, Event::HistoryCompacted(Box::new(cut.into()))).await;
+    until_compacted(cluster, 1, cut).await;
+    cut
+}
+
+async fn until_compacted(cluster: &Cluster, id: NodeId, cut: Cut) {
+    let is_done =
+        |status: &Status| status.compacted == Some(cut) && status.journal_missing.is_none();
+    cluster
+        .until(id, "has compacted its journal", is_done)
+        .await;
+}
+
+async fn join(cluster: &mut Cluster, id: NodeId) {
+    let member = cluster.start(id).await;
+    cluster
+        .change(|| cluster.node(1).add_learner(id, member.clone()))
+        .await;
+}
+
+/// Whether a file of a node's journal has the phone number of a trunk.
+fn has_trunk(cluster: &Cluster, id: NodeId, number: u64) -> bool {
+    let number = format!("+49301{number:08}");
+    fs::read_dir(cluster.dir(id).join("journal"))
+        .expect("readable")
+        .filter_map(|entry| fs::read(entry.ok()?.path()).ok())
+        .any(|bytes| String::from_utf8_lossy(&bytes).contains(&number))
+}
+
+fn base(cluster: &Cluster, id: NodeId) -> Vec<u8> {
+    fs::read(cluster.dir(id).join("journal/base")).expect("a base")
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn present_absent_and_new_nodes_get_the_same_base() {
+    let mut cluster = Cluster::memory().with_voters(1).await;
+    join(&mut cluster, 2).await;
+    join(&mut cluster, 3).await;
+    cluster.record(1, 1..=3).await;
+    cluster.assert_equal(Revision(3)).await;
+    cluster.stop(3).await;
+
+    forget_trunk(&cluster, 1).await;
+    let cut = forget_trunk(&cluster, 2).await;
+    cluster.nodes[&1].owner.snapshot().await;
+    cluster.start(3).await;
+    join(&mut cluster, 4).await;
+
+    let kept = |id| cluster.node(id).journal(cut.revision, 9).expect("readable");
+    assert_eq!(kept(1).len(), 2);
+    for id in 1..=4 {
+        until_compacted(&cluster, id, cut).await;
+        let found = [1, 2, 3].map(|number| has_trunk(&cluster, id, number));
+        assert_eq!(found, [false, false, true], "node {id}");
+        assert_eq!(base(&cluster, id), base(&cluster, 1), "node {id}");
+        assert_eq!(kept(id), kept(1), "node {id}");
+    }
+    cluster.stop_all().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn lost_or_corrupt_base_is_fetched_again() {
+    let mut cluster = Cluster::memory().with_voters(1).await;
+    join(&mut cluster, 2).await;
+    // The base takes several chunks.
+    cluster.record(1, 1..=2_000).await;
+    let cut = forget_trunk(&cluster, 1).await;
+    until_compacted(&cluster, 2, cut).await;
+    let path = cluster.dir(2).join("journal/base");
+    let mut corrupt = base(&cluster, 2);
+    corrupt[70_000] ^= 1;
+
+    for content in [None, Some(corrupt)] {
+        cluster.stop(2).await;
+        match content {
+            Some(content) => fs::write(&path, content).expect("writable"),
+            None => fs::remove_file(&path).expect("removable"),
+        }
+        cluster.start(2).await;
+        until_compacted(&cluster, 2, cut).await;
+        assert_eq!(base(&cluster, 2), base(&cluster, 1));
+    }
+    cluster.stop_all().await;
+}
