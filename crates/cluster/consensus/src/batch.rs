@@ -53,7 +53,9 @@ struct Decision {
 pub(crate) struct Batch {
     decisions: Vec<Decision>,
     records: Vec<Record>,
-    /// Size of all records.
+    /// The envelope of each record, with whole objects.
+    envelopes: Vec<Arc<Envelope>>,
+    /// Size of all envelopes with whole objects. A delta is small, but every node builds its object in memory.
     bytes: usize,
 }
 
@@ -85,9 +87,15 @@ impl Batch {
         });
     }
 
-    pub(crate) fn add_written(&mut self, proposal: Box<dyn Proposal>, record: Record) {
-        self.add(proposal, Verdict::Written(Arc::clone(&record.envelope)));
-        self.bytes += record.bytes.len();
+    pub(crate) fn add_written(
+        &mut self,
+        proposal: Box<dyn Proposal>,
+        envelope: Arc<Envelope>,
+        record: Record,
+    ) {
+        self.add(proposal, Verdict::Written(Arc::clone(&envelope)));
+        self.envelopes.push(envelope);
+        self.bytes += record.whole_bytes();
         self.records.push(record);
     }
 
@@ -121,7 +129,7 @@ impl Batch {
                     let (responder, applied) = ProgressResponder::complete_only();
                     (responder, None, applied)
                 };
-            let group = Group::new(self.records).with_catalog(catalog.clone());
+            let group = Group::new(self.records).with_result(self.envelopes, catalog.clone());
             // In another term, the decisions could be based on an entry that was lost.
             let request = raft.write(group).with_leader(lead.term());
             match request.responder(responder).await {

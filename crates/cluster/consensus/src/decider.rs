@@ -20,12 +20,14 @@ use tokio::time::{Instant, sleep_until, timeout};
 
 use crate::batch::{Batch, Outcome, PendingBatch, Verdict};
 use crate::codec;
+use crate::codec::{MIN_DELTA_EVENT_BYTES, StoredEnvelope};
 use crate::context::NodeContext;
 use crate::lead::{Lead, not_leader};
+use crate::schema::field_type;
 use crate::state_machine::Published;
 use crate::store::{Journal, blocking};
 use crate::submit::{Failure, NotApplied, Proposal, Recorded, Unknown};
-use crate::types::Record;
+use crate::types::{Record, StoredMembership};
 
 /// Submissions that may wait for a decision; further callers wait until there is space.
 pub(crate) const SUBMISSION_QUEUE: usize = 1_024;
@@ -33,7 +35,7 @@ pub(crate) const SUBMISSION_QUEUE: usize = 1_024;
 /// The maximum number of submissions in a batch.
 const MAX_BATCH_SUBMISSIONS: usize = 256;
 
-/// Bytes of envelopes in one entry; the envelope that reaches the limit is the last.
+/// Bytes of envelopes in one entry, with whole objects; the envelope that reaches the limit is the last.
 const GROUP_BYTES: usize = 1 << 20;
 
 /// How long submissions are collected while another batch is pending. If that batch completes earlier, the collected
@@ -219,15 +221,18 @@ impl Decider {
         if let Err(reason) = self.check_envelope(&record.bytes) {
             return proposal.answer(Err(Failure::NotApplied(reason)));
         }
-        record.apply_to(&mut self.speculative);
+        // The record has no deltas yet, so the check above limits the size with whole objects.
+        let envelope = Arc::clone(record.partial());
+        let record = self.record_with_deltas(&record).unwrap_or(record);
+        record.apply_resolved(&envelope, &mut self.speculative);
         if let Some(event_id) = proposal.event_id() {
             let pending = Recorded {
                 revision: self.speculative.revision(),
-                envelope: Arc::clone(&record.envelope),
+                envelope: Arc::clone(&envelope),
             };
             self.by_event.insert(event_id.clone(), pending);
         }
-        batch.add_written(proposal, record);
+        batch.add_written(proposal, envelope, record);
     }
 
     /// Leaves out the marks of guarded trunks while a member cannot read them. No client has asked for the marks, so they
@@ -238,9 +243,27 @@ impl Decider {
             Err(NotApplied::UpgradeNeeded {
                 field: "OutboundTrunk.is_guarded",
                 ..
-            }) => Record::new(Arc::unwrap_or_clone(record.envelope).with_unguarded_trunks()),
+            }) => Record::new(Envelope::clone(record.partial()).with_unguarded_trunks()),
             Ok(()) | Err(_) => record,
         }
+    }
+
+    /// `None` if the envelope stays whole.
+    fn record_with_deltas(&self, whole: &Record) -> Option<Record> {
+        if whole.bytes.len() < MIN_DELTA_EVENT_BYTES {
+            return None;
+        }
+        let membership = self.membership();
+        let members = membership.nodes().map(|(id, _)| id.node);
+        if !self
+            .context
+            .levels
+            .are_upgraded(members, self.speculative.joining())
+        {
+            return None;
+        }
+        StoredEnvelope::with_deltas(field_type, whole.partial(), &whole.bytes, &self.speculative)
+            .map(Record::from_stored)
     }
 
     /// Fails unless every member can receive and read the envelope.
@@ -251,11 +274,15 @@ impl Decider {
             return Err(NotApplied::TooLarge { bytes, max });
         }
         // Learners count too: every member applies the envelope, and stops if it cannot read it.
-        let metrics = self.context.raft.server_metrics();
-        let membership = Arc::clone(&metrics.borrow_watched().membership_config);
+        let membership = self.membership();
         let members = membership.nodes().map(|(id, _)| id.node);
         let joining = self.speculative.joining();
         self.context.levels.check(members, joining, envelope)
+    }
+
+    fn membership(&self) -> Arc<StoredMembership> {
+        let metrics = self.context.raft.server_metrics();
+        Arc::clone(&metrics.borrow_watched().membership_config)
     }
 
     /// The term for the next decisions, with the speculative catalog of that term.

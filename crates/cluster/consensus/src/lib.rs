@@ -51,7 +51,9 @@ mod types;
 mod upkeep;
 
 pub use backup::{Backup, BackupError, RestoreError, Summary, restore, verify};
-pub use codec::{DecodeError, decode, decode_trunk, encode, encode_trunk, encoded_len};
+pub use codec::{
+    DecodeError, decode, decode_after, decode_trunk, encode, encode_trunk, encoded_len,
+};
 pub use config::{ConsensusConfig, OpenError, Profile, Retention, SavedJournal, Start, Timing};
 pub use consensus::{
     Consensus, ConsensusOwner, Decided, ForwardError, Forwarding, Leader, MembershipError,

@@ -217,6 +217,11 @@ impl SnapshotFile {
         }
         reader.verify_checksum()?;
         *catalog.log_usage_mut() = usage_from_wire(&head.project_writes)?;
+        *catalog.delta_chains_mut() = head
+            .delta_chains
+            .iter()
+            .map(|chain| (chain.key, chain.length))
+            .collect();
         let event_ids = head
             .event_ids
             .iter()
@@ -329,6 +334,11 @@ fn head_to_wire(
         revision: catalog.revision().0,
         revisions_since_change: catalog.revisions_since_change(),
         project_writes: usage_to_wire(catalog.log_usage()),
+        delta_chains: catalog
+            .delta_chains()
+            .iter()
+            .map(|(key, length)| wire::DeltaChain { key, length })
+            .collect(),
         event_ids,
         base: None,
     }
@@ -406,6 +416,7 @@ mod tests {
         };
         let mut catalog = Catalog::default();
         catalog.log_usage_mut().restore(project, writes);
+        catalog.delta_chains_mut().lengthen(7);
         let meta = SnapshotMeta {
             last_log_id: None,
             last_membership: StoredMembership::default(),
@@ -420,5 +431,6 @@ mod tests {
             Vec::from_iter(restored.log_usage().iter()),
             [(project, writes)]
         );
+        assert_eq!(restored.delta_chains().length(7), 1);
     }
 }

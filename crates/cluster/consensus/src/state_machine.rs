@@ -221,9 +221,9 @@ impl StateMachine {
         self.journal.append(before.next(), &bytes)?;
         let mut applied = Vec::with_capacity(bytes.len());
         for (group, _) in &groups {
-            self.apply_group(group, &mut applied);
+            self.apply_group(group, &mut applied)?;
         }
-        self.remember(before, records());
+        self.remember(&applied, records());
         let catalog = self.publish();
         if self.published.live.load(Ordering::Acquire) {
             self.observer.applied(&applied, &catalog);
@@ -238,32 +238,32 @@ impl StateMachine {
         Ok(())
     }
 
-    fn apply_group(&mut self, group: &Group, applied: &mut Vec<(Revision, Arc<Envelope>)>) {
-        let mut revision = self.catalog.revision();
-        match group.take_catalog(revision) {
-            Some(catalog) => self.catalog = catalog,
-            None => {
-                for record in group.records() {
-                    record.apply_to(&mut self.catalog);
-                }
-            }
-        }
-        for record in group.records() {
-            revision = revision.next();
-            applied.push((revision, Arc::clone(&record.envelope)));
-        }
+    /// Fails if a delta does not fit the catalog. The node must then stop, because its catalog differs from the leader's.
+    fn apply_group(
+        &mut self,
+        group: &Group,
+        applied: &mut Vec<(Revision, Arc<Envelope>)>,
+    ) -> io::Result<()> {
+        let revisions = (self.catalog.revision().next().0..).map(Revision);
+        let envelopes = group.apply_to(&mut self.catalog).map_err(|error| {
+            let text = format!("revision {}: {error}", self.catalog.revision().next());
+            io::Error::new(io::ErrorKind::InvalidData, text)
+        })?;
+        applied.extend(revisions.zip(envelopes));
+        Ok(())
     }
 
-    fn remember<'a>(&self, before: Revision, records: impl Iterator<Item = &'a Record>) {
+    fn remember<'a>(
+        &self,
+        applied: &[(Revision, Arc<Envelope>)],
+        records: impl Iterator<Item = &'a Record>,
+    ) {
         let mut recent = self.published.recent();
-        let mut revision = before;
-        for record in records {
-            revision = revision.next();
-            recent.event_ids.push(record.envelope.event_id.clone());
-            let envelope = Arc::clone(&record.envelope);
+        for ((revision, envelope), record) in applied.iter().zip(records) {
+            recent.event_ids.push(envelope.event_id.clone());
             recent
                 .envelopes
-                .push(revision, envelope, record.bytes.len());
+                .push(*revision, Arc::clone(envelope), record.whole_bytes());
         }
     }
 
@@ -295,7 +295,7 @@ impl StateMachine {
 /// The new vault key of the last key rotation in these entries. That key also opens the keys of the earlier rotations.
 fn last_rotation<'a>(groups: impl Iterator<Item = &'a Group>) -> Option<VaultKeyId> {
     let records = groups.flat_map(Group::records);
-    let events = records.flat_map(|record| &record.envelope.events);
+    let events = records.flat_map(|record| &record.partial().events);
     Some(events.filter_map(Event::rotation).last()?.key)
 }
 

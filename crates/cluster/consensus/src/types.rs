@@ -4,7 +4,7 @@
 use std::fmt;
 use std::num::ParseIntError;
 use std::str::FromStr;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
 use openraft::error::RPCError;
@@ -12,8 +12,9 @@ use openraft::impls::leader_id_std::LeaderId;
 use openraft::raft::StreamAppendResult;
 use tandem_catalog::{Catalog, Envelope};
 use tandem_model::Revision;
+use tandem_tasks::lock;
 
-use crate::codec::{self, DecodeError};
+use crate::codec::{self, DecodeError, StoredEnvelope};
 use crate::member::Member;
 use crate::runtime::{self, PacedRuntime};
 
@@ -117,30 +118,55 @@ pub(crate) fn find_member(membership: &Membership, node: NodeId) -> Option<(Raft
 /// An envelope with its encoded bytes, so that log, journal and network encode it only once.
 #[derive(Clone)]
 pub(crate) struct Record {
-    pub(crate) envelope: Arc<Envelope>,
+    stored: StoredEnvelope,
     pub(crate) bytes: Bytes,
 }
 
 impl Record {
+    /// Stores all events whole.
     pub(crate) fn new(envelope: Envelope) -> Self {
-        let bytes = codec::encode(&envelope);
         Self {
-            envelope: Arc::new(envelope),
-            bytes,
+            bytes: codec::encode(&envelope),
+            stored: StoredEnvelope::new(Arc::new(envelope)),
+        }
+    }
+
+    pub(crate) fn from_stored(stored: StoredEnvelope) -> Self {
+        Self {
+            bytes: stored.encode(),
+            stored,
         }
     }
 
     pub(crate) fn decode(bytes: Bytes) -> Result<Self, DecodeError> {
-        let envelope = Arc::new(codec::decode(bytes.clone())?);
-        Ok(Self { envelope, bytes })
+        let stored = StoredEnvelope::decode(bytes.clone())?;
+        Ok(Self { stored, bytes })
     }
 
-    /// Applies the envelope, and counts its size for its project.
-    pub(crate) fn apply_to(&self, catalog: &mut Catalog) {
-        catalog.apply(&self.envelope);
+    /// The envelope with only the events that are stored whole.
+    pub(crate) fn partial(&self) -> &Arc<Envelope> {
+        self.stored.partial()
+    }
+
+    /// About the size that the envelope has with whole objects, as it is in memory once it is applied.
+    pub(crate) fn whole_bytes(&self) -> usize {
+        self.bytes.len() + self.stored.omitted_bytes()
+    }
+
+    /// Applies the envelope to the root catalog, and returns it with whole objects. After an error, the catalog is unchanged.
+    pub(crate) fn apply_to(&self, catalog: &mut Catalog) -> Result<Arc<Envelope>, DecodeError> {
+        let envelope = self.stored.resolve(catalog)?;
+        self.apply_resolved(&envelope, catalog);
+        Ok(envelope)
+    }
+
+    /// As [`Self::apply_to`], for the node that has decided the whole `envelope`.
+    pub(crate) fn apply_resolved(&self, envelope: &Envelope, catalog: &mut Catalog) {
+        catalog.apply(envelope);
         catalog
             .log_usage_mut()
-            .count(&self.envelope, self.bytes.len() as u64);
+            .count(envelope, self.bytes.len() as u64);
+        self.stored.count_in(catalog.delta_chains_mut());
     }
 }
 
@@ -149,8 +175,14 @@ impl Record {
 pub(crate) struct Group {
     records: Arc<[Record]>,
     bytes: usize,
-    /// The catalog after these envelopes. Only set on the node that decided them, and taken when they are applied.
-    catalog: Arc<Mutex<Option<Catalog>>>,
+    /// Only set on the node that decided the envelopes, and taken when they are applied.
+    result: Arc<Mutex<Option<GroupResult>>>,
+}
+
+/// The envelopes of a group with whole objects, and the catalog after them.
+struct GroupResult {
+    envelopes: Vec<Arc<Envelope>>,
+    catalog: Catalog,
 }
 
 impl Group {
@@ -158,26 +190,32 @@ impl Group {
         Self {
             bytes: records.iter().map(|record| record.bytes.len()).sum(),
             records: records.into(),
-            catalog: Arc::default(),
+            result: Arc::default(),
         }
     }
 
-    /// Stores the resulting catalog, so that the state machine need not apply the envelopes again.
-    pub(crate) fn with_catalog(self, catalog: Catalog) -> Self {
-        Self {
-            catalog: Arc::new(Mutex::new(Some(catalog))),
-            ..self
-        }
+    /// Stores the whole envelopes and the resulting catalog, so that the state machine need not compute them again.
+    pub(crate) fn with_result(self, envelopes: Vec<Arc<Envelope>>, catalog: Catalog) -> Self {
+        *lock(&self.result) = Some(GroupResult { envelopes, catalog });
+        self
     }
 
-    /// Takes the resulting catalog, if it is known and based on the revision `before`. Equal revisions of one log have
-    /// equal catalogs.
-    pub(crate) fn take_catalog(&self, before: Revision) -> Option<Catalog> {
-        let catalog = self.catalog.lock();
-        // Poisoning can be ignored: taking the value is a single operation.
-        let catalog = catalog.unwrap_or_else(PoisonError::into_inner).take();
-        let after = Revision(before.0 + self.records.len() as u64);
-        catalog.filter(|catalog| catalog.revision() == after)
+    /// Applies the envelopes to the root catalog, and returns them with whole objects.
+    pub(crate) fn apply_to(
+        &self,
+        catalog: &mut Catalog,
+    ) -> Result<Vec<Arc<Envelope>>, DecodeError> {
+        let after = Revision(catalog.revision().0 + self.records.len() as u64);
+        let known = lock(&self.result).take();
+        // Equal revisions of one log have equal catalogs.
+        if let Some(result) = known.filter(|result| result.catalog.revision() == after) {
+            *catalog = result.catalog;
+            return Ok(result.envelopes);
+        }
+        self.records
+            .iter()
+            .map(|record| record.apply_to(catalog))
+            .collect()
     }
 
     pub(crate) fn records(&self) -> &[Record] {
@@ -187,6 +225,11 @@ impl Group {
     /// The size of all envelopes, in bytes.
     pub(crate) fn bytes(&self) -> usize {
         self.bytes
+    }
+
+    /// The sum of [`Record::whole_bytes`].
+    pub(crate) fn whole_bytes(&self) -> usize {
+        self.records.iter().map(Record::whole_bytes).sum()
     }
 }
 
@@ -199,7 +242,7 @@ impl fmt::Debug for Group {
 impl fmt::Display for Group {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let first = self.records.first();
-        let first = first.map_or("none", |first| first.envelope.event_id.as_str());
+        let first = first.map_or("none", |first| first.partial().event_id.as_str());
         write!(formatter, "{} envelopes from {first}", self.records.len())
     }
 }

@@ -76,6 +76,7 @@ pub(super) fn event(event: wire::Event) -> Parsed<Event> {
         Kind::TokensRevoked(event) => Event::TokensRevoked(super::revocations::from_wire(event)),
         Kind::Project(event) => Event::Project(super::projects::decode(event)?),
         Kind::HistoryCompacted(event) => Event::HistoryCompacted(super::compaction::decode(event)?),
+        Kind::Delta(_) => return Err(super::DecodeError::WrongFormerVersion),
         Kind::Audited(entry) => Event::Audited(super::audit::from_wire(entry)?),
         Kind::Vault(event) => Event::Vault(super::vault::from_wire(event)?),
         Kind::ApiKey(event) => Event::ApiKey(super::api_keys::decode(event)?),
@@ -125,11 +126,11 @@ fn webhook_key(key: wire::WebhookKey) -> Arc<WebhookKey> {
     })
 }
 
-fn webhook_id(text: String) -> Parsed<WebhookId> {
+pub(super) fn webhook_id(text: String) -> Parsed<WebhookId> {
     WebhookId::try_new(text).map_err(|_| invalid("webhook id"))
 }
 
-fn destination(text: &str) -> Parsed<Destination> {
+pub(super) fn destination(text: &str) -> Parsed<Destination> {
     Destination::try_new(text).map_err(|_| invalid("destination"))
 }
 

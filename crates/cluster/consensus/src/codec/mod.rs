@@ -3,6 +3,7 @@
 mod api_keys;
 mod audit;
 mod compaction;
+mod delta;
 mod fields;
 mod from_wire;
 mod joining;
@@ -11,19 +12,23 @@ mod outline;
 mod policy_tests;
 mod projects;
 mod revocations;
+mod stored;
 mod to_wire;
 mod trust;
 mod vault;
 
-use bytes::Bytes;
+use std::sync::Arc;
+
+use bytes::{Buf, Bytes};
 use prost::Message;
 use prost::encoding::decode_varint;
-use tandem_catalog::{Envelope, Event};
+use tandem_catalog::{Catalog, Envelope, Event};
 use tandem_model::OutboundTrunkSpec;
 use tandem_settings::FieldError;
 
-pub(crate) use self::outline::{Outline, take_field};
-use crate::generated::events as wire;
+pub(crate) use self::delta::{Delta, FieldType, Patchable, Subject};
+pub(crate) use self::outline::{Outline, Setting, take_field};
+pub(crate) use self::stored::{MIN_DELTA_EVENT_BYTES, StoredEnvelope};
 
 /// The version of the schema that this release writes and reads.
 const VERSION: u32 = 2;
@@ -57,15 +62,20 @@ pub enum DecodeError {
     /// The message has fields that this release does not know; run the release that wrote it.
     #[error("the envelope has fields that this release does not know: upgrade this node")]
     UnknownFields,
+    /// A delta needs a version of its object that the reader does not have: the reader's data differs from the writer's.
+    #[error(
+        "the envelope changes a version of an object that this node does not have: repair the node, or restore a backup"
+    )]
+    WrongFormerVersion,
 }
 
-/// Encodes an envelope; equal envelopes have equal bytes.
+/// Encodes an envelope with whole objects; equal envelopes have equal bytes.
 #[must_use]
 pub fn encode(envelope: &Envelope) -> Bytes {
     to_wire::envelope(envelope).encode_to_vec().into()
 }
 
-/// The bytes that an event takes in an envelope or a snapshot.
+/// The bytes that a whole event takes in an envelope or a snapshot.
 #[must_use]
 pub fn encoded_len(event: &Event) -> usize {
     to_wire::event(event).encoded_len()
@@ -77,13 +87,26 @@ pub fn encoded_len(event: &Event) -> usize {
 /// [`DecodeError`] when anything in the bytes is unknown to this release.
 pub fn decode(bytes: Bytes) -> Result<Envelope, DecodeError> {
     check_version(&bytes)?;
-    let length = bytes.len();
-    let message = wire::Envelope::decode(bytes)?;
+    from_wire::envelope(decode_known(bytes)?)
+}
+
+/// Decodes an envelope of the journal or of a backup, which may have deltas. `root` is the catalog before it.
+///
+/// # Errors
+/// [`DecodeError`] when anything in the bytes is unknown to this release, or a delta does not fit the catalog.
+pub fn decode_after(root: &Catalog, bytes: Bytes) -> Result<Arc<Envelope>, DecodeError> {
+    StoredEnvelope::decode(bytes)?.resolve(root)
+}
+
+/// Decodes a message, and rejects unknown fields.
+fn decode_known<M: Message + Default>(bytes: impl Buf) -> Result<M, DecodeError> {
+    let length = bytes.remaining();
+    let message = M::decode(bytes)?;
     // prost drops unknown fields silently, so they show only as a difference in length.
     if message.encoded_len() != length {
         return Err(DecodeError::UnknownFields);
     }
-    from_wire::envelope(message)
+    Ok(message)
 }
 
 /// Reads the first field alone, because the others may have other types in another version.
@@ -110,12 +133,7 @@ pub fn encode_trunk(spec: &OutboundTrunkSpec) -> Bytes {
 /// # Errors
 /// [`DecodeError`] when anything in the bytes is unknown to this release.
 pub fn decode_trunk(bytes: Bytes) -> Result<OutboundTrunkSpec, DecodeError> {
-    let length = bytes.len();
-    let message = wire::OutboundTrunk::decode(bytes)?;
-    if message.encoded_len() != length {
-        return Err(DecodeError::UnknownFields);
-    }
-    objects::decode_outbound_spec(message)
+    objects::decode_outbound_spec(decode_known(bytes)?)
 }
 
 /// An envelope for tests.
@@ -141,9 +159,5 @@ pub(crate) fn encode_object(object: &Event, buffer: &mut Vec<u8>) {
 
 /// Decodes the output of [`encode_object`].
 pub(crate) fn decode_object(bytes: &[u8]) -> Result<Event, DecodeError> {
-    let message = wire::Event::decode(bytes)?;
-    if message.encoded_len() != bytes.len() {
-        return Err(DecodeError::UnknownFields);
-    }
-    from_wire::event(message)
+    from_wire::event(decode_known(bytes)?)
 }

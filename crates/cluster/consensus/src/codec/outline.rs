@@ -17,6 +17,15 @@ const RECORDED_AT: usize = 4;
 const EVENTS: usize = 7;
 /// The first field of every object.
 const ID: usize = 1;
+/// Fields of `Event`.
+const POLICY_TESTS: usize = 16;
+const PROJECT: usize = 170;
+const DELTA: usize = 180;
+/// The field of `ProjectEvent` that has a project.
+const PROJECT_SET: usize = 1;
+/// The first two fields of `Delta`.
+const DELTA_KIND: usize = 1;
+const DELTA_ID: usize = 2;
 
 const MALFORMED: DecodeError = DecodeError::Invalid { field: "events" };
 
@@ -34,7 +43,18 @@ pub(crate) struct EventOutline<'a> {
     pub(crate) bytes: Range<usize>,
     /// Kind and id; `None` for settings of the whole cluster.
     pub(crate) object: Option<(ObjectKind, &'a [u8])>,
+    pub(crate) setting: Option<Setting<'a>>,
     pub(crate) is_deletion: bool,
+    pub(crate) is_delta: bool,
+}
+
+/// A subject of deltas that is not an object.
+#[derive(Clone, Copy)]
+pub(crate) enum Setting<'a> {
+    /// The project with this id.
+    Project(&'a [u8]),
+    /// The policy tests of the actor's project.
+    PolicyTests,
 }
 
 impl<'a> Outline<'a> {
@@ -67,7 +87,11 @@ impl<'a> Outline<'a> {
 
 fn event(mut event: &[u8], end: usize) -> Result<EventOutline<'_>, DecodeError> {
     let bytes = end - event.len()..end;
-    let (number, mut value) = take_field(&mut event)?;
+    let (mut number, mut value) = take_field(&mut event)?;
+    let is_delta = number == DELTA;
+    if is_delta {
+        number = decode_length_delimiter(take_expected(&mut value, DELTA_KIND)?)?;
+    }
     // The numbers are the fields of `Event`. The last one of each kind is its deletion.
     let (kind, is_deletion) = match number {
         1..=3 => (Some(ObjectKind::InboundTrunk), number == 3),
@@ -81,18 +105,36 @@ fn event(mut event: &[u8], end: usize) -> Result<EventOutline<'_>, DecodeError> 
     };
     let object = match kind {
         None => None,
-        // A deletion contains only the id. Any other event contains the whole object.
+        // A deletion contains only the id.
         Some(kind) if is_deletion => Some((kind, value)),
-        Some(kind) => match take_field(&mut value)? {
-            (ID, id) => Some((kind, id)),
-            _ => return Err(MALFORMED),
+        Some(kind) if is_delta => Some((kind, take_expected(&mut value, DELTA_ID)?)),
+        Some(kind) => Some((kind, take_expected(&mut value, ID)?)),
+    };
+    let setting = match number {
+        POLICY_TESTS => Some(Setting::PolicyTests),
+        PROJECT if is_delta => Some(Setting::Project(take_expected(&mut value, DELTA_ID)?)),
+        PROJECT => match take_field(&mut value)? {
+            (PROJECT_SET, mut project) => Some(Setting::Project(take_expected(&mut project, ID)?)),
+            _ => None,
         },
+        _ => None,
     };
     Ok(EventOutline {
         bytes,
         object,
+        setting,
         is_deletion,
+        is_delta,
     })
+}
+
+/// Removes the first field of a message, which must have this number, and returns its encoded value.
+fn take_expected<'a>(message: &mut &'a [u8], expected: usize) -> Result<&'a [u8], DecodeError> {
+    let (number, value) = take_field(message)?;
+    if number != expected {
+        return Err(MALFORMED);
+    }
+    Ok(value)
 }
 
 /// Removes the first field of a message, and returns its number and its encoded value.

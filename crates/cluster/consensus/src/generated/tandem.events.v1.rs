@@ -407,6 +407,103 @@ pub struct ApiKeySpec {
     #[prost(bool, tag = "10")]
     pub own_calls_only: bool,
 }
+/// Stands for an event that replaces an object, a project or the policy tests: its subject. The former version is the
+/// subject at the revision before the envelope, as an event of the same kind.
+///
+/// A delta contains no removed value. It contains every secret and PIN tag of the new version, because a rotation of
+/// the vault key changes those without recording a new version.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Delta {
+    /// The number of the field of Event that the whole event has.
+    #[prost(uint32, tag = "1")]
+    pub kind: u32,
+    /// The id of the subject. Empty for the policy tests.
+    #[prost(string, tag = "2")]
+    pub id: ::prost::alloc::string::String,
+    /// The stamps of both versions, by which a wrong former version is detected. 0 for the policy tests.
+    #[prost(fixed64, tag = "3")]
+    pub former_updated_at_unix_nanos: u64,
+    #[prost(fixed64, tag = "4")]
+    pub updated_at_unix_nanos: u64,
+    /// The encoded size of the whole event, for bounds on memory.
+    #[prost(uint32, tag = "5")]
+    pub whole_bytes: u32,
+    /// The Event, without the lists in number_lists.
+    #[prost(message, optional, tag = "6")]
+    pub event: ::core::option::Option<MessageEdit>,
+    /// The fields numbers, allowed_numbers and inbound_numbers of a trunk's or a rule's settings, and the numbers of a
+    /// project. A list that is absent here is empty.
+    #[prost(message, repeated, tag = "7")]
+    pub number_lists: ::prost::alloc::vec::Vec<ListEdit>,
+}
+/// Builds a message from a former one. A field that occurs in neither part is unset.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct MessageEdit {
+    /// An encoded message of the same type, with the fields that take nothing from the former one.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub whole_fields: ::prost::bytes::Bytes,
+    #[prost(message, repeated, tag = "2")]
+    pub edited_fields: ::prost::alloc::vec::Vec<ListEdit>,
+}
+/// Builds the values of a field from its former values, or the bytes of a text from its former bytes. A field that is
+/// not repeated counts as a list of one value. No former value is used twice.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListEdit {
+    /// The number of the field; 0 for the bytes of a text.
+    #[prost(uint32, tag = "1")]
+    pub field: u32,
+    /// The number of former values.
+    #[prost(uint64, tag = "2")]
+    pub former_length: u64,
+    /// The new values, in order.
+    #[prost(message, repeated, tag = "3")]
+    pub pieces: ::prost::alloc::vec::Vec<Piece>,
+}
+/// A part of a new list or text.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Piece {
+    #[prost(oneof = "piece::Kind", tags = "1, 2, 3")]
+    pub kind: ::core::option::Option<piece::Kind>,
+}
+/// Nested message and enum types in `Piece`.
+pub mod piece {
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Kind {
+        #[prost(message, tag = "1")]
+        Kept(super::KeptValues),
+        /// One string or encoded message. In a text, any number of bytes.
+        #[prost(bytes, tag = "2")]
+        Added(::prost::bytes::Bytes),
+        #[prost(message, tag = "3")]
+        Edited(super::EditedValue),
+    }
+}
+/// Consecutive former values, unchanged.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct KeptValues {
+    #[prost(uint64, tag = "1")]
+    pub position: u64,
+    #[prost(uint64, tag = "2")]
+    pub count: u64,
+}
+/// A value that is built from a former one.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct EditedValue {
+    #[prost(uint64, tag = "1")]
+    pub position: u64,
+    #[prost(oneof = "edited_value::Edit", tags = "2, 3")]
+    pub edit: ::core::option::Option<edited_value::Edit>,
+}
+/// Nested message and enum types in `EditedValue`.
+pub mod edited_value {
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Edit {
+        #[prost(message, tag = "2")]
+        Message(super::MessageEdit),
+        #[prost(message, tag = "3")]
+        Text(super::ListEdit),
+    }
+}
 /// A change that only the operator makes.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ProjectEvent {
@@ -701,12 +798,12 @@ pub struct Actor {
     #[prost(string, tag = "5")]
     pub project: ::prost::alloc::string::String,
 }
-/// A change of the catalog. Contains the whole object after the change.
+/// A change of the catalog. Contains the whole object after the change, unless it is a delta.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Event {
     #[prost(
         oneof = "event::Kind",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110, 100, 160, 170, 171"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110, 100, 160, 170, 171, 180"
     )]
     pub kind: ::core::option::Option<event::Kind>,
 }
@@ -775,6 +872,8 @@ pub mod event {
         Project(super::ProjectEvent),
         #[prost(message, tag = "171")]
         HistoryCompacted(super::HistoryCompacted),
+        #[prost(message, tag = "180")]
+        Delta(super::Delta),
     }
 }
 /// Every node drops the history before a revision.

@@ -19,7 +19,7 @@ use prost::Message as _;
 use prost::encoding::decode_varint;
 
 use super::SchemaLevel;
-use crate::codec::take_field;
+use crate::codec::{FieldType, take_field};
 
 /// An entry of a map, as protobuf encodes it.
 #[derive(prost::Message)]
@@ -123,6 +123,24 @@ impl Ledger {
             return Err(line.name);
         }
         Ok(line)
+    }
+}
+
+/// The type of a field of the message `owner`. Secrets are known by their names, which the test `generated` checks.
+pub(crate) fn field_type(owner: &str, number: u32) -> FieldType {
+    let Some(line) = LEDGER
+        .lines
+        .get(owner)
+        .and_then(|lines| lines.get(&*number.to_string()))
+    else {
+        return FieldType::Scalar;
+    };
+    match line.content.strip_prefix("message:") {
+        // The ledger leaves out the package of the stored events.
+        Some(name) if name.contains('.') => FieldType::ApiMessage(name),
+        Some(name) => FieldType::StoredMessage(name),
+        None if line.name.contains(".sealed") || line.name.ends_with("tag") => FieldType::Secret,
+        None => FieldType::Scalar,
     }
 }
 

@@ -59,6 +59,15 @@ impl MemberLevels {
         reported.or_else(enrolled).unwrap_or(SchemaLevel::FIRST)
     }
 
+    /// Whether no member is at a lower level than this node.
+    pub(crate) fn are_upgraded(
+        &self,
+        mut members: impl Iterator<Item = NodeId>,
+        joining: &Joining,
+    ) -> bool {
+        members.all(|node| self.of(node, joining) >= SchemaLevel::own())
+    }
+
     /// Fails if one of the members cannot read an encoded envelope.
     pub(crate) fn check(
         &self,

@@ -8,6 +8,7 @@ mod ledger;
 mod members;
 
 use ledger::LEDGER;
+pub(crate) use ledger::field_type;
 pub(crate) use members::MemberLevels;
 
 /// How much of `tandem.events.v1` a release can read. Later releases have the same level or a higher one.

@@ -219,5 +219,5 @@ fn envelope(entry: &Entry) -> &Envelope {
     let openraft::EntryPayload::Normal(group) = &entry.payload else {
         panic!("an envelope");
     };
-    &group.records()[0].envelope
+    group.records()[0].partial()
 }
