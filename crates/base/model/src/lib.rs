@@ -9,6 +9,7 @@ mod api_key;
 mod asserted;
 pub mod attribute;
 mod blame;
+mod call_scope;
 mod call_sid;
 mod call_status;
 mod callback_url;
@@ -22,6 +23,7 @@ mod id;
 mod media;
 mod number;
 mod number_block;
+mod number_diff;
 mod numbering;
 mod options;
 mod other_party;
@@ -63,6 +65,7 @@ pub use api_key::{ApiKey, ApiKeySpec, KeyLimits, KeyState};
 pub use asserted::AssertedAttribute;
 pub use attribute::InvalidAttribute;
 pub use blame::Blame;
+pub use call_scope::{CallScope, Combinations};
 pub use call_status::{CallStatus, is_listening};
 pub use callback_url::CallbackUrl;
 pub use conference::{
@@ -81,6 +84,7 @@ pub use id::{
 pub use media::{CodecChoice, MediaConfig, MediaEncryption};
 pub use number::{InvalidNumber, PhoneNumber, international, normalize};
 pub use number_block::{InvalidBlock, NumberBlock, Stem, StemForm, number_keys};
+pub use number_diff::{NumberDiff, missing_numbers};
 pub use numbering::ReceivedFormat;
 pub use numbering::{
     AllowedDestinations, DialledNumber, EmergencyNumbers, InvalidDestination,

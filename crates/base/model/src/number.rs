@@ -5,6 +5,8 @@ use std::borrow::Cow;
 use std::fmt;
 use std::net::Ipv4Addr;
 
+use smol_str::SmolStr;
+
 /// Code points of the digit zero in every script of Unicode 16; the digits one to nine follow each.
 const ZEROS: [u32; 76] = [
     0x30, 0x660, 0x6f0, 0x7c0, 0x966, 0x9e6, 0xa66, 0xae6, 0xb66, 0xbe6, 0xc66, 0xce6, 0xd66,
@@ -24,7 +26,11 @@ const USER_MARKS: &str = "-_.!~*'()&=+$,;?/%#:";
 /// Two spellings of one number compare equal through [`PhoneNumber::normalized`], not through `==`: the `+` is kept as
 /// written, because some providers expect numbers without it. `Debug` hides the number.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct PhoneNumber(Box<str>);
+pub struct PhoneNumber {
+    /// Stored inline, so that a copy of a long list takes one allocation.
+    text: SmolStr,
+    is_plain: bool,
+}
 
 /// Why a text is neither a phone number nor a SIP user.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
@@ -44,19 +50,42 @@ impl PhoneNumber {
     /// Accepts any text, as the numbers of incoming calls may be malformed; [`Self::check`] validates it.
     #[must_use]
     pub fn new(text: &str) -> Self {
-        Self(cleaned(text).into())
+        Self::from_cleaned(&cleaned(text))
+    }
+
+    fn from_cleaned(text: &str) -> Self {
+        let digits = text.strip_prefix('+').unwrap_or(text);
+        Self {
+            text: SmolStr::new(text),
+            is_plain: !digits.is_empty() && digits.bytes().all(|octet| octet.is_ascii_digit()),
+        }
+    }
+
+    /// Whether the number has only digits, after an optional `+`. Checks of a long list skip such numbers unread.
+    pub(crate) fn is_plain(&self) -> bool {
+        self.is_plain
     }
 
     /// The number as it is dialled and displayed.
     #[must_use]
     pub fn as_str(&self) -> &str {
-        &self.0
+        &self.text
     }
 
     /// The spelling that indexes compare; see [`normalize`].
     #[must_use]
     pub fn normalized(&self) -> Cow<'_, str> {
-        normalize(&self.0)
+        normalize(&self.text)
+    }
+
+    /// A text that is equal for two numbers exactly if [`Self::normalized`] is, and that needs no allocation.
+    #[must_use]
+    #[inline]
+    pub fn comparison_key(&self) -> &str {
+        let text = self.as_str();
+        text.strip_prefix('+')
+            .filter(|_| self.is_plain)
+            .unwrap_or(text)
     }
 
     /// Checks that the number can be dialled.
@@ -64,7 +93,10 @@ impl PhoneNumber {
     /// # Errors
     /// [`InvalidNumber`], with the first character that is not allowed.
     pub fn check(&self) -> Result<(), InvalidNumber> {
-        let text = &*self.0;
+        if self.is_plain {
+            return Ok(());
+        }
+        let text = self.as_str();
         if let Some(at) = text.chars().position(|letter| letter == '.')
             && is_range(text)
         {
@@ -93,7 +125,7 @@ impl PhoneNumber {
     /// Replaces the dialling prefix of international calls, such as `00`, by `+`.
     #[must_use]
     pub fn without_prefix(&self, prefix: &str) -> Self {
-        Self(international(&self.0, prefix).into())
+        Self::from_cleaned(&international(&self.text, prefix))
     }
 }
 
@@ -148,6 +180,10 @@ pub(crate) fn cleaned(text: &str) -> Cow<'_, str> {
     while let Some(shorter) = Some(without_uri(inner)).filter(|shorter| shorter.len() < inner.len())
     {
         inner = shorter;
+    }
+    // Likewise for escapes inside nested URIs.
+    if let Some(number) = unescaped(inner) {
+        return Cow::Owned(number);
     }
     match parse_number(inner) {
         // The dots of an IPv4 address or of a range would otherwise be removed as separators.
@@ -295,6 +331,7 @@ mod tests {
         let cases = [
             ("", ""),
             ("123", "+123"),
+            ("sip:sip:%2B123", "+123"),
             ("+123", "+123"),
             ("(123) 456 7890", "+1234567890"),
             ("+1 (415) 555-0100", "+14155550100"),

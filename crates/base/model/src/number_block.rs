@@ -56,7 +56,7 @@ impl NumberBlock {
     #[must_use]
     pub fn parse(entry: &PhoneNumber) -> Option<Result<Self, InvalidBlock>> {
         let text = entry.as_str();
-        if !text.starts_with('+') {
+        if entry.is_plain() || !text.starts_with('+') {
             return None;
         }
         if let Some((first, last)) = text.split_once("..") {
@@ -153,8 +153,8 @@ impl StemForm {
 /// The texts under which indexes keep the numbers of an inbound trunk: each single number normalised, and the keys of
 /// each block's stems.
 #[must_use]
-pub fn number_keys(entries: &[PhoneNumber]) -> Vec<Cow<'_, str>> {
-    let mut keys = Vec::with_capacity(entries.len());
+pub fn number_keys<'a>(entries: impl IntoIterator<Item = &'a PhoneNumber>) -> Vec<Cow<'a, str>> {
+    let mut keys = Vec::new();
     for entry in entries {
         match NumberBlock::of(entry) {
             Some(block) => keys.extend(block.0.iter().map(|stem| Cow::Owned(stem.key()))),

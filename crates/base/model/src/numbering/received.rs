@@ -40,6 +40,9 @@ impl ReceivedFormat<'_> {
 
     /// Writes these numbers in E.164, as far as they have that form.
     pub fn rewrite(self, numbers: &mut [PhoneNumber]) {
+        if self == Self::default() {
+            return;
+        }
         for number in numbers {
             if let Some(rewritten) = self.to_e164(number.as_str()) {
                 *number = PhoneNumber::new(&rewritten);
@@ -54,6 +57,9 @@ impl PhoneNumber {
     #[must_use]
     pub fn is_extension(&self) -> bool {
         let is_short = |digits: &str| digits.len() <= EXTENSION_DIGITS;
+        if self.is_plain() {
+            return is_short(self.comparison_key());
+        }
         self.normalized().strip_prefix('+').is_none_or(is_short) && NumberBlock::of(self).is_none()
     }
 
