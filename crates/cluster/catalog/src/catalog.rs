@@ -57,8 +57,8 @@ pub struct Catalog {
     webhook_key: Option<Arc<WebhookKey>>,
     rotations: Rotations,
     policy_tests: Arc<[PolicyTest]>,
-    trunk_claims: ClaimIndex<InboundTrunk>,
-    rule_claims: ClaimIndex<DispatchRule>,
+    trunk_claims: ClaimIndex<TrunkId>,
+    rule_claims: ClaimIndex<DispatchRuleId>,
     inbound_numbers: NumberIndex<TrunkId>,
     outbound_numbers: NumberIndex<TrunkId>,
     registered_users: NumberIndex<TrunkId>,
@@ -495,22 +495,46 @@ impl Catalog {
     /// to `report`.
     pub(crate) fn trunk_conflict<R>(
         &self,
-        scope: &Scope<'_>,
-        own_id: Option<&str>,
+        scope: Scope<'_>,
+        own_id: Option<&TrunkId>,
         report: impl Fn(Claim<'_>, &InboundTrunk) -> R,
     ) -> Option<R> {
-        let index = &self.trunk_claims;
-        scope.find(|claim| Some(report(claim, index.owner_of(scope, claim, own_id)?)))
+        self.trunk_claims
+            .conflict(&self.inbound_trunks, scope, own_id, report)
     }
 
     /// The first rule other than `own_id` that has a claim of `scope`.
     pub(crate) fn rule_conflict(
         &self,
-        scope: &Scope<'_>,
-        own_id: Option<&str>,
+        scope: Scope<'_>,
+        own_id: Option<&DispatchRuleId>,
     ) -> Option<&DispatchRule> {
-        let index = &self.rule_claims;
-        scope.find(|claim| index.owner_of(scope, claim, own_id).map(Arc::as_ref))
+        self.rule_claims
+            .conflict(&self.dispatch_rules, scope, own_id, |_, rule| rule)
+    }
+
+    /// Frees the claims and names that a stored object gives up when it becomes `next`. The catalog is incomplete
+    /// until `next` is stored.
+    ///
+    /// Trunks and rules stay, so that their unchanged numbers need not be indexed again. Other objects are deleted.
+    pub(crate) fn release_for(&mut self, next: &Object) {
+        match next {
+            Object::InboundTrunk(next) => {
+                let stored = self.inbound_trunks.get(&next.id);
+                self.trunk_claims.release(&next.id, stored, Some(next));
+            }
+            Object::DispatchRule(next) => {
+                let stored = self.dispatch_rules.get(&next.id);
+                self.rule_claims.release(&next.id, stored, Some(next));
+            }
+            Object::OutboundTrunk(_) => {}
+            Object::RouteSet(_)
+            | Object::CountryRoute(_)
+            | Object::Webhook(_)
+            | Object::Account(_) => {
+                self.fold(&Event::deleted(next.id()));
+            }
+        }
     }
 
     /// Applies an event that was decided in a project to the root catalog.
@@ -581,21 +605,17 @@ impl Catalog {
         }
     }
 
-    /// Stores the trunk, or deletes it if `now` is `None`. In the indexes, its old numbers are removed (`false`) before
-    /// the new ones are added (`true`). The next two functions work alike.
+    /// Stores the trunk, or deletes it if `now` is `None`. The next two functions work alike.
     fn fold_inbound_trunk(&mut self, id: &TrunkId, now: Option<&Arc<InboundTrunk>>) {
         let before = match now {
             Some(now) => self.inbound_trunks.insert(id.clone(), Arc::clone(now)),
             None => self.inbound_trunks.remove(id),
         };
-        if let Some(before) = before {
-            self.trunk_claims.remove(&before);
-            self.inbound_numbers.change(id, &before.spec.numbers, false);
-        }
-        if let Some(now) = now {
-            self.trunk_claims.insert(now);
-            self.inbound_numbers.change(id, &now.spec.numbers, true);
-        }
+        let before = before.as_ref();
+        self.trunk_claims.replace(id, before, now);
+        let [old, new] =
+            [before, now].map(|trunk| trunk.map_or(&[][..], |trunk| &trunk.spec.numbers));
+        self.inbound_numbers.replace(id, old, new);
         self.update_borrowers(id);
     }
 
@@ -604,21 +624,13 @@ impl Catalog {
             Some(now) => self.outbound_trunks.insert(id.clone(), Arc::clone(now)),
             None => self.outbound_trunks.remove(id),
         };
-        if let Some(before) = before {
-            self.index_outbound_trunk(&before, false);
-        }
-        if let Some(now) = now {
-            self.index_outbound_trunk(now, true);
-        }
-        self.update_borrowers(id);
-    }
-
-    fn index_outbound_trunk(&mut self, trunk: &OutboundTrunk, is_added: bool) {
-        let user = trunk.spec.registered_user().map(PhoneNumber::new);
+        let versions = [before.as_ref(), now];
+        let [old, new] = versions.map(|trunk| trunk?.spec.registered_user().map(PhoneNumber::new));
         self.registered_users
-            .change(&trunk.id, user.as_slice(), is_added);
-        self.outbound_numbers
-            .change(&trunk.id, &trunk.spec.numbers, is_added);
+            .replace(id, old.as_slice(), new.as_slice());
+        let [old, new] = versions.map(|trunk| trunk.map_or(&[][..], |trunk| &trunk.spec.numbers));
+        self.outbound_numbers.replace(id, old, new);
+        self.update_borrowers(id);
     }
 
     fn fold_dispatch_rule(&mut self, id: &DispatchRuleId, now: Option<&Arc<DispatchRule>>) {
@@ -626,14 +638,10 @@ impl Catalog {
             Some(now) => self.dispatch_rules.insert(id.clone(), Arc::clone(now)),
             None => self.dispatch_rules.remove(id),
         };
-        if let Some(before) = before {
-            self.rule_claims.remove(&before);
-            let numbers = &before.spec.scope.numbers;
-            self.rule_numbers.change(id, numbers, false);
-        }
-        if let Some(now) = now {
-            self.rule_claims.insert(now);
-            self.rule_numbers.change(id, &now.spec.scope.numbers, true);
-        }
+        let before = before.as_ref();
+        self.rule_claims.replace(id, before, now);
+        let [old, new] =
+            [before, now].map(|rule| rule.map_or(&[][..], |rule| &rule.spec.scope.numbers));
+        self.rule_numbers.replace(id, old, new);
     }
 }

@@ -18,6 +18,7 @@ mod decide;
 mod delta_chains;
 mod draft;
 mod event;
+mod hash_index;
 pub mod joining;
 mod lent;
 mod lent_references;

@@ -1,5 +1,4 @@
-use std::borrow::Cow;
-use std::collections::HashSet;
+use std::collections::BTreeSet;
 
 use tandem_model::{AllowedAddress, PhoneNumber, Region, Residency, TrunkId};
 
@@ -24,8 +23,8 @@ pub(crate) trait ListElement: Clone {
     /// The element as it was written.
     fn text(&self) -> &str;
     /// The form in which elements are compared.
-    fn key(&self) -> Cow<'_, str> {
-        Cow::Borrowed(self.text())
+    fn key(&self) -> &str {
+        self.text()
     }
 }
 
@@ -64,11 +63,15 @@ pub(crate) fn change_list<T: ListElement>(list: &mut Vec<T>, change: Option<&Lis
         list.clone_from(&change.set);
         return;
     }
-    let removed: HashSet<_> = change.remove.iter().map(ListElement::key).collect();
-    list.retain(|value| !removed.contains(&*value.key()));
-    let mut present: HashSet<_> = list.iter().map(|value| value.key().into_owned()).collect();
+    // The sets have only the few elements of the change, so that those of a long list are compared and not hashed.
+    let removed: BTreeSet<_> = change.remove.iter().map(ListElement::key).collect();
+    list.retain(|value| !removed.contains(value.key()));
+    let mut missing: BTreeSet<_> = change.add.iter().map(ListElement::key).collect();
+    for value in &*list {
+        missing.remove(value.key());
+    }
     for value in &change.add {
-        if present.insert(value.key().into_owned()) {
+        if missing.remove(value.key()) {
             list.push(value.clone());
         }
     }
@@ -92,8 +95,8 @@ impl ListElement for PhoneNumber {
         self.as_str()
     }
 
-    fn key(&self) -> Cow<'_, str> {
-        self.normalized()
+    fn key(&self) -> &str {
+        self.comparison_key()
     }
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use imbl::OrdMap;
-use tandem_model::{NumberBlock, PhoneNumber, ProjectId, Stem};
+use tandem_model::{NumberBlock, NumberDiff, PhoneNumber, ProjectId, Stem};
 
 /// The numbers that begin with `prefix`, and have `length` characters. A single number is its own prefix.
 #[derive(Clone, Debug)]
@@ -45,7 +45,7 @@ struct Owner {
 }
 
 /// An index from numbers to their projects. Cloning it is cheap.
-#[derive(Clone, Default, Debug)]
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub(crate) struct NumberOwners {
     /// Each owner has the count of its entries, because thousands of its trunks may list one number.
     by_prefix: OrdMap<Box<str>, BTreeMap<Owner, usize>>,
@@ -59,6 +59,11 @@ impl NumberOwners {
         let mut owners = Self::default();
         owners.insert(project, entries);
         owners
+    }
+
+    pub(crate) fn apply(&mut self, project: ProjectId, diff: &NumberDiff<'_>) {
+        self.remove(project, diff.removed.iter().copied());
+        self.insert(project, diff.added.iter().copied());
     }
 
     pub(crate) fn insert<'a>(

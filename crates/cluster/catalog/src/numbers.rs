@@ -1,50 +1,42 @@
 //! An index from phone numbers to the objects that have them.
 
-use std::hash::{DefaultHasher, Hash, Hasher};
+use tandem_model::{PhoneNumber, missing_numbers};
 
-use imbl::OrdSet;
-use tandem_model::PhoneNumber;
+use crate::hash_index::{HashIndex, hash_of};
 
 /// An index from phone numbers to objects. It stores hashes of the numbers, so that each result must be compared with
 /// the number.
-#[derive(Clone, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct NumberIndex<I: Ord> {
-    /// An entry without an object sorts before all others with its hash.
-    entries: OrdSet<(u64, Option<I>)>,
+    entries: HashIndex<I>,
 }
 
 impl<I: Ord + Clone> NumberIndex<I> {
-    /// Adds or removes the numbers of an object.
-    pub(crate) fn change(&mut self, id: &I, numbers: &[PhoneNumber], is_added: bool) {
-        for number in numbers {
-            let entry = (hash(number), Some(id.clone()));
-            if is_added {
-                self.entries.insert(entry);
-            } else {
-                self.entries.remove(&entry);
-            }
+    /// Replaces the numbers of an object. A missing object has none.
+    pub(crate) fn replace(&mut self, id: &I, before: &[PhoneNumber], now: &[PhoneNumber]) {
+        for number in missing_numbers(before, now) {
+            self.entries.remove(hash(number), id);
+        }
+        for number in missing_numbers(now, before) {
+            self.entries.insert(hash(number), id);
         }
     }
 
     /// Whether an object is among the [candidates](Self::candidates) of a number.
     pub(crate) fn is_candidate(&self, id: &I, number: &PhoneNumber) -> bool {
-        self.entries.contains(&(hash(number), Some(id.clone())))
+        self.entries.contains(hash(number), id)
     }
 
     /// The objects that may have this number, by ascending id.
     pub(crate) fn candidates(&self, number: &PhoneNumber) -> impl Iterator<Item = &I> {
-        let hash = hash(number);
-        self.entries
-            .range((hash, None)..)
-            .take_while(move |(other, _)| *other == hash)
-            .filter_map(|(_, id)| id.as_ref())
+        self.entries.get(hash(number))
     }
 }
 
 impl<I: Ord + Clone> Default for NumberIndex<I> {
     fn default() -> Self {
         Self {
-            entries: OrdSet::new(),
+            entries: HashIndex::default(),
         }
     }
 }
@@ -68,13 +60,12 @@ pub(crate) fn shared_prefix<'a>(mut prefixes: impl Iterator<Item = &'a str>) -> 
 
 /// Whether a list contains a number, in any spelling.
 pub(crate) fn contains_number(numbers: &[PhoneNumber], wanted: &PhoneNumber) -> bool {
-    let wanted = wanted.normalized();
-    numbers.iter().any(|number| number.normalized() == wanted)
+    let wanted = wanted.comparison_key();
+    numbers
+        .iter()
+        .any(|number| number.comparison_key() == wanted)
 }
 
-/// Uses no random key, so that hashes are equal in every run.
 fn hash(number: &PhoneNumber) -> u64 {
-    let mut hasher = DefaultHasher::new();
-    number.normalized().hash(&mut hasher);
-    hasher.finish()
+    hash_of(&number.comparison_key())
 }

@@ -1,11 +1,10 @@
 //! Turns a *draft*, a list of objects to store and to delete, into the events of one revision.
 //!
-//! `plan` works on a copy of the catalog, in four passes. It applies the deletions. It takes out every object that will
-//! change. It validates the new and changed objects one by one, and adds each. Last, it checks the targets of the route
-//! sets.
+//! `plan` works on a copy of the catalog, in four passes. It applies the deletions. It frees the claims and names that the
+//! changed objects give up. It validates the new and changed objects one by one, and stores each. Last, it checks the
+//! targets of the route sets.
 //!
-//! The second pass frees the *claims* of the changed objects: the combinations of trunk, numbers and PIN that only one
-//! trunk or rule may match.
+//! A *claim* is a combination of trunk, numbers and PIN that only one trunk or rule may match.
 
 use std::cell::LazyCell;
 use std::collections::HashSet;
@@ -38,7 +37,7 @@ pub struct Plan {
 pub struct Problem {
     /// The position in [`Draft::put`].
     pub index: usize,
-    /// The object's first mistake. Of two drafted objects in conflict, the later one is refused.
+    /// The object's first mistake. Of two drafted objects that newly claim the same calls, the later one is refused.
     pub refusal: Refusal,
 }
 
@@ -83,6 +82,7 @@ fn plan_with(
     let mut problems = Vec::new();
     let mut changed = Vec::new();
     let mut seen = HashSet::new();
+    let mut work = plan.catalog.rule_work();
     for (index, object) in draft.put.iter().enumerate() {
         let id = object.id();
         let stored = plan.catalog.object(&id);
@@ -90,18 +90,20 @@ fn plan_with(
             let refusal = Refusal::invalid("id", format!("{id} is defined twice: remove one"));
             problems.push(Problem { index, refusal });
         } else if !stored.as_ref().is_some_and(|old| old.same_settings(object)) {
-            // All changed objects release their claims before the first one makes its new claims.
-            plan.catalog.apply_events(&[Event::deleted(id)]);
+            work = work.saturating_sub(stored.as_ref().map_or(0, object_work));
             changed.push((index, object, stored.map(|old| old.stamps())));
         }
     }
     // Before any object is indexed, so that a draft far beyond its project's limit costs little.
-    let mut work = plan.catalog.rule_work();
     for &(index, object, _) in &changed {
         work = work.saturating_add(object_work(object));
         catalog
             .check_rule_work(work)
             .map_err(|refusal| vec![Problem { index, refusal }])?;
+    }
+    // All changed objects release their claims before the first one makes its new claims.
+    for &(_, object, _) in &changed {
+        plan.catalog.release_for(object);
     }
     for (index, object, before) in changed {
         if let Err(refusal) = check_first(object).and_then(|()| check(&plan.catalog, object)) {
@@ -163,22 +165,22 @@ pub(crate) fn events(
     Ok(key.into_iter().chain(plan.events).collect())
 }
 
-/// Checks an object against a catalog that does not contain it.
+/// Checks an object against a catalog that has [released](Catalog::release_for) its former version.
 fn check(catalog: &Catalog, object: &Object) -> Result<(), Refusal> {
     match object {
         Object::InboundTrunk(trunk) => {
-            check_trunk_id(catalog, &trunk.id)?;
+            check_trunk_id(catalog, object, &trunk.id)?;
             check_inbound(&trunk.spec)?;
             check_auth(&trunk.spec.auth)?;
             check_trunk_claims(catalog, Some(&trunk.id), &trunk.spec)
         }
         Object::OutboundTrunk(trunk) => {
-            check_trunk_id(catalog, &trunk.id)?;
+            check_trunk_id(catalog, object, &trunk.id)?;
             check_outbound(&trunk.spec)?;
             check_auth(&trunk.spec.auth)
         }
         Object::RouteSet(set) => {
-            check_trunk_id(catalog, &set.id)?;
+            check_trunk_id(catalog, object, &set.id)?;
             check_new_route_set(catalog, &set.spec)
         }
         Object::DispatchRule(rule) => {
@@ -196,8 +198,9 @@ fn check(catalog: &Catalog, object: &Object) -> Result<(), Refusal> {
     }
 }
 
-fn check_trunk_id(catalog: &Catalog, id: &TrunkId) -> Result<(), Refusal> {
-    if catalog.is_free_trunk_id(id) {
+fn check_trunk_id(catalog: &Catalog, object: &Object, id: &TrunkId) -> Result<(), Refusal> {
+    let is_update = catalog.object(&object.id()).is_some() && !catalog.is_lent(id);
+    if is_update || catalog.is_free_trunk_id(id) {
         return Ok(());
     }
     let text =
@@ -239,6 +242,12 @@ mod tests {
         let plan = planned(&[("a", "+2"), ("b", "+1")], &[]).unwrap();
         let swapped = [trunk("a", "+2"), trunk("b", "+1")];
         assert_eq!(plan.events, swapped.map(Event::updated));
+    }
+
+    #[test]
+    fn changed_trunk_keeps_its_remaining_claims() {
+        let problems = planned(&[("c", "+1"), ("a", "1")], &[]).unwrap_err();
+        assert!(matches!(&problems[0].refusal, Refusal::Conflict { other, .. } if other == "a"));
     }
 
     #[test]

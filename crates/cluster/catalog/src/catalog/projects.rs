@@ -10,8 +10,8 @@ use std::sync::Arc;
 use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
 use tandem_model::{
-    ApiKeyId, PhoneNumber, Project, ProjectId, ProjectSpec, ProjectState, Residency, Revision,
-    Timestamp, normalize,
+    ApiKeyId, NumberDiff, PhoneNumber, Project, ProjectId, ProjectSpec, ProjectState, Residency,
+    Revision, Timestamp, normalize,
 };
 
 use crate::number_owners::{NumberOwners, Pattern};
@@ -160,15 +160,14 @@ impl Projects {
             return;
         };
         let id = event.object_id();
-        if let Some(ObjectId::InboundTrunk(id)) = &id
-            && let Some(before) = catalog.inbound_trunk(id)
-        {
-            let (extensions, public) = split_extensions(&before.spec.numbers);
+        if let Some(ObjectId::InboundTrunk(id)) = &id {
+            let [before, now] = [catalog.inbound_trunk(id), event.inbound_trunk()]
+                .map(|trunk| trunk.map_or(&[][..], |trunk| &trunk.spec.numbers));
+            let diff = NumberDiff::new(before, now);
+            let (extensions, public) = split_extensions(diff.removed);
             self.extensions.remove(project, extensions);
             self.numbers.remove(project, public);
-        }
-        if let Some(trunk) = event.inbound_trunk() {
-            let (extensions, public) = split_extensions(&trunk.spec.numbers);
+            let (extensions, public) = split_extensions(diff.added);
             self.extensions.insert(project, extensions);
             self.numbers.insert(project, public);
         }
@@ -212,8 +211,8 @@ impl Projects {
 
     fn set(&mut self, project: &Arc<Project>) {
         let id = project.id;
-        if let Some(before) = self.get(id).cloned() {
-            self.numbers.remove(id, &before.spec.numbers);
+        let before = self.get(id).cloned();
+        if let Some(before) = &before {
             self.by_domain.remove(&before.spec.domain);
         }
         if project.spec.state == ProjectState::Closed {
@@ -225,7 +224,11 @@ impl Projects {
                 self.fold_in(id, &Event::deleted(object.id()));
             }
         }
-        self.numbers.insert(id, &project.spec.numbers);
+        let reserved = before
+            .as_ref()
+            .map_or(&[][..], |before| &before.spec.numbers);
+        let diff = NumberDiff::new(reserved, &project.spec.numbers);
+        self.numbers.apply(id, &diff);
         if !project.spec.domain.is_empty() {
             self.by_domain.insert(project.spec.domain.clone(), id);
         }
@@ -233,13 +236,15 @@ impl Projects {
             .by_id
             .entry(id)
             .or_insert_with(|| Shared(Arc::default()));
-        Arc::make_mut(&mut shared.0).project = Some(Arc::clone(project));
+        let catalog = Arc::make_mut(&mut shared.0);
+        catalog.reserved.apply(id, &diff);
+        catalog.project = Some(Arc::clone(project));
     }
 }
 
 /// The extensions among the entries, and the others.
-fn split_extensions(entries: &[PhoneNumber]) -> (Vec<&PhoneNumber>, Vec<&PhoneNumber>) {
-    entries.iter().partition(|entry| entry.is_extension())
+fn split_extensions(entries: Vec<&PhoneNumber>) -> (Vec<&PhoneNumber>, Vec<&PhoneNumber>) {
+    entries.into_iter().partition(|entry| entry.is_extension())
 }
 
 impl Catalog {
@@ -375,9 +380,6 @@ impl Catalog {
             ProjectEvent::Set(project) => {
                 self.projects.set(project);
                 self.lend_carriers(project);
-                if let Some(catalog) = self.projects.catalog_mut(project.id) {
-                    catalog.reserved = NumberOwners::of(project.id, &project.spec.numbers);
-                }
             }
             ProjectEvent::ReservationsRequired(is_required) => {
                 self.projects.requires_reservations = *is_required

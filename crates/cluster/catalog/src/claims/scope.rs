@@ -4,21 +4,17 @@
 //! Two trunks, or two rules, conflict if they share a claim. An *idle* trunk or rule has lost its last number, and
 //! claims nothing.
 
-use std::borrow::Cow;
 use std::convert::Infallible;
-use std::hash::{DefaultHasher, Hash, Hasher};
 
-use tandem_model::{
-    DispatchRuleSpec, InboundTrunkSpec, PhoneNumber, PinTag, RuleDirection, TrunkId, number_keys,
-};
+use tandem_model::{CallScope, Combinations, DispatchRuleSpec, InboundTrunkSpec, PinTag, TrunkId};
 
-/// The calls that an object claims: every combination of one value of each list. `None` is the wildcard, which only
-/// equals another wildcard.
+use crate::hash_index::hash_of;
+
+/// The calls that an object claims. The default has none, like a missing object.
+#[derive(Clone, Copy, Default)]
 pub(crate) struct Scope<'a> {
     pin: Option<PinTag>,
-    trunks: Vec<Option<&'a TrunkId>>,
-    callers: Vec<Option<Cow<'a, str>>>,
-    called: Vec<Option<Cow<'a, str>>>,
+    calls: Option<CallScope<'a>>,
 }
 
 /// One combination, borrowed from its [`Scope`].
@@ -26,6 +22,7 @@ pub(crate) struct Scope<'a> {
 pub(crate) struct Claim<'a> {
     /// Hash of the four values; equal claims of any two objects have equal hashes.
     pub(crate) hash: u64,
+    pin: Option<PinTag>,
     trunk: Option<&'a TrunkId>,
     /// Normalized, as numbers are compared.
     pub(crate) caller: Option<&'a str>,
@@ -40,13 +37,7 @@ impl<'a> Scope<'a> {
     pub(crate) fn of_trunk(spec: &'a InboundTrunkSpec) -> Self {
         Self {
             pin: None,
-            trunks: vec![None],
-            callers: numbers(&spec.allowed_numbers),
-            called: match &spec.options {
-                // No value at all, not even the wildcard, so that an idle trunk has no claims.
-                Some(options) if options.is_idle => Vec::new(),
-                _ => distinct(number_keys(&spec.numbers).into_iter()),
-            },
+            calls: CallScope::from_trunk(spec),
         }
     }
 
@@ -54,100 +45,80 @@ impl<'a> Scope<'a> {
     pub(crate) fn of_rule(spec: &'a DispatchRuleSpec) -> Self {
         Self {
             pin: spec.pin.as_ref().map(|pin| pin.tag),
-            trunks: or_wildcard(spec.scope.trunk_ids.iter()),
-            callers: numbers(&spec.scope.inbound_numbers),
-            called: match &spec.options {
-                Some(options)
-                    if options.is_idle || options.direction == RuleDirection::Outbound =>
-                {
-                    Vec::new()
-                }
-                _ => numbers(&spec.scope.numbers),
-            },
+            calls: CallScope::from_rule(spec),
         }
     }
 
     /// The number of claims.
-    pub(crate) fn count(&self) -> usize {
-        self.trunks
-            .len()
-            .saturating_mul(self.callers.len())
-            .saturating_mul(self.called.len())
+    pub(crate) fn count(self) -> usize {
+        self.calls.map(CallScope::combinations).map_or(0, |all| {
+            all.trunks
+                .len()
+                .saturating_mul(all.callers.len())
+                .saturating_mul(all.called.len())
+        })
     }
 
-    /// Passes each claim to `visit` until that returns a value. Each value is hashed only once, so that the cost of a
-    /// claim does not depend on the length of the texts.
-    pub(crate) fn find<T>(&self, mut visit: impl FnMut(Claim<'_>) -> Option<T>) -> Option<T> {
-        let pin = hash_of(&self.pin);
-        let callers: Vec<u64> = self.callers.iter().map(hash_of).collect();
-        let called: Vec<u64> = self.called.iter().map(hash_of).collect();
-        for trunk in &self.trunks {
-            let trunk_hash = hash_of(trunk);
-            for (caller, caller_hash) in self.callers.iter().zip(&callers) {
-                for (called, called_hash) in self.called.iter().zip(&called) {
-                    let found = visit(Claim {
-                        hash: hash_of(&(pin, trunk_hash, *caller_hash, *called_hash)),
-                        trunk: *trunk,
-                        caller: caller.as_deref(),
-                        called: called.as_deref(),
-                    });
-                    if found.is_some() {
-                        return found;
-                    }
-                }
-            }
-        }
-        None
+    /// Passes each claim that `other` lacks to `visit`, until that returns a value.
+    pub(crate) fn find_outside<T>(
+        self,
+        other: Self,
+        mut visit: impl FnMut(Claim<'_>) -> Option<T>,
+    ) -> Option<T> {
+        CallScope::difference(self.calls, other.calls.filter(|_| self.pin == other.pin))
+            .iter()
+            .find_map(|part| find_claim(self.pin, part, &mut visit))
     }
 
-    /// Passes each claim to `visit`.
-    pub(crate) fn for_each(&self, mut visit: impl FnMut(Claim<'_>)) {
-        self.find(|claim| {
+    /// Passes each claim that `other` lacks to `visit`.
+    pub(crate) fn for_each_outside(self, other: Self, mut visit: impl FnMut(Claim<'_>)) {
+        self.find_outside(other, |claim| {
             visit(claim);
             None::<Infallible>
         });
     }
 
-    /// Whether this scope also has the given claim of `other`.
-    pub(crate) fn shares(&self, other: &Scope<'_>, claim: Claim<'_>) -> bool {
-        self.pin == other.pin
-            && self.trunks.contains(&claim.trunk)
-            && self
-                .callers
-                .iter()
-                .any(|mine| mine.as_deref() == claim.caller)
-            && self
-                .called
-                .iter()
-                .any(|mine| mine.as_deref() == claim.called)
+    pub(crate) fn contains(self, claim: Claim<'_>) -> bool {
+        self.pin == claim.pin
+            && self.calls.map(CallScope::combinations).is_some_and(|all| {
+                all.trunks.contains(&claim.trunk)
+                    && all
+                        .callers
+                        .iter()
+                        .any(|mine| mine.as_deref() == claim.caller)
+                    && all
+                        .called
+                        .iter()
+                        .any(|mine| mine.as_deref() == claim.called)
+            })
     }
 }
 
-/// Normalized numbers without duplicates.
-fn numbers(numbers: &[PhoneNumber]) -> Vec<Option<Cow<'_, str>>> {
-    distinct(numbers.iter().map(PhoneNumber::normalized))
-}
-
-fn distinct<'a>(keys: impl ExactSizeIterator<Item = Cow<'a, str>>) -> Vec<Option<Cow<'a, str>>> {
-    let mut numbers = or_wildcard(keys);
-    if numbers.len() > 1 {
-        numbers.sort_unstable();
-        numbers.dedup();
+/// Each value is hashed only once, so that the cost of a claim does not depend on the length of the texts.
+fn find_claim<T>(
+    pin: Option<PinTag>,
+    part: &Combinations<'_>,
+    visit: &mut impl FnMut(Claim<'_>) -> Option<T>,
+) -> Option<T> {
+    let pin_hash = hash_of(&pin);
+    let callers: Vec<u64> = part.callers.iter().map(hash_of).collect();
+    let called: Vec<u64> = part.called.iter().map(hash_of).collect();
+    for trunk in &part.trunks {
+        let trunk_hash = hash_of(trunk);
+        for (caller, caller_hash) in part.callers.iter().zip(&callers) {
+            for (called, called_hash) in part.called.iter().zip(&called) {
+                let found = visit(Claim {
+                    hash: hash_of(&(pin_hash, trunk_hash, *caller_hash, *called_hash)),
+                    pin,
+                    trunk: *trunk,
+                    caller: caller.as_deref(),
+                    called: called.as_deref(),
+                });
+                if found.is_some() {
+                    return found;
+                }
+            }
+        }
     }
-    numbers
-}
-
-fn or_wildcard<T>(values: impl ExactSizeIterator<Item = T>) -> Vec<Option<T>> {
-    if values.len() == 0 {
-        return vec![None];
-    }
-    values.map(Some).collect()
-}
-
-/// Uses no random key, so that hashes are equal on every node and in every run. A collision costs a comparison and
-/// never changes the result.
-fn hash_of(value: &impl Hash) -> u64 {
-    let mut hasher = DefaultHasher::new();
-    value.hash(&mut hasher);
-    hasher.finish()
+    None
 }

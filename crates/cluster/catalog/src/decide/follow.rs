@@ -6,6 +6,7 @@ use std::collections::HashSet;
 
 use tandem_model::{
     DispatchRule, InboundTrunk, OutboundTrunk, PhoneNumber, RuleDirection, Timestamp, TrunkId,
+    missing_numbers,
 };
 
 use super::rule;
@@ -50,15 +51,9 @@ fn add_trunk_to_rules(
     direction: RuleDirection,
     now: Timestamp,
 ) -> Vec<Event> {
-    let before = before.unwrap_or_default();
-    if before == numbers {
-        return Vec::new();
-    }
-    let before: HashSet<_> = before.iter().map(PhoneNumber::normalized).collect();
-    let is_new = |number: &&PhoneNumber| !before.contains(&number.normalized());
     let mut seen = HashSet::new();
     let mut events = Vec::new();
-    for number in numbers.iter().filter(is_new) {
+    for number in missing_numbers(numbers, before.unwrap_or_default()) {
         for rule in catalog.rules_of_number(number) {
             let follows = rule.direction() == direction && is_routing_rule(rule);
             let is_there = rule.spec.scope.trunk_ids.contains(trunk);
@@ -80,7 +75,7 @@ fn with_trunk(
 ) -> Option<Event> {
     let mut spec = rule.spec.clone();
     spec.scope.trunk_ids.push(trunk.clone());
-    let conflict = catalog.rule_conflict(&Scope::of_rule(&spec), Some(rule.id.as_str()));
+    let conflict = catalog.rule_conflict(Scope::of_rule(&spec), Some(&rule.id));
     conflict
         .is_none()
         .then(|| rule::updated_event(rule, spec, now))

@@ -8,6 +8,7 @@ use std::net::{IpAddr, Ipv6Addr};
 
 use tandem_model::{
     AllowedAddress, InboundTrunk, InboundTrunkSpec, PhoneNumber, ProjectId, ProjectSpec, TrunkId,
+    missing_numbers,
 };
 
 use crate::number_owners::NumberOwners;
@@ -49,7 +50,7 @@ pub(super) fn check_reservations(
     spec: &ProjectSpec,
     before: &ProjectSpec,
 ) -> Result<(), Refusal> {
-    let added = added_entries(&before.numbers, &spec.numbers);
+    let added = missing_numbers(&spec.numbers, &before.numbers);
     overlap_with_projects(root, project, &added)
         .or_else(|| overlap_with_default(root, project, &added, |id, _| spec.carriers.contains(id)))
         .map_or(Ok(()), |overlap| Err(overlap.refusal(ProjectId::DEFAULT)))
@@ -68,7 +69,7 @@ pub(super) fn check_trunks(root: &Catalog, own: &Catalog, events: &[Event]) -> R
             let before = own
                 .inbound_trunk(&trunk.id)
                 .map(|stored| &*stored.spec.numbers);
-            added_entries(before.unwrap_or_default(), &trunk.spec.numbers)
+            missing_numbers(&trunk.spec.numbers, before.unwrap_or_default())
         })
         .filter(|&entry| seen.insert(entry.as_str()) && !own.has_reserved(entry))
         .collect();
@@ -83,13 +84,6 @@ pub(super) fn check_trunks(root: &Catalog, own: &Catalog, events: &[Event]) -> R
         return Err(overlap.refusal(project));
     }
     trunks().try_for_each(|trunk| check_extensions(root, own, trunk))
-}
-
-fn added_entries<'a>(before: &[PhoneNumber], now: &'a [PhoneNumber]) -> Vec<&'a PhoneNumber> {
-    let before: HashSet<_> = before.iter().map(PhoneNumber::as_str).collect();
-    now.iter()
-        .filter(|entry| !before.contains(entry.as_str()))
-        .collect()
 }
 
 /// Equal extensions of two trunks are left to [`check_extensions`].

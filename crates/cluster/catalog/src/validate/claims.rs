@@ -17,11 +17,12 @@ pub(crate) fn check_trunk(
     spec: &InboundTrunkSpec,
 ) -> Result<(), Refusal> {
     // First, because the search for conflicts is a part of that work.
-    catalog.check_rule_work(trunk_work(spec))?;
+    let work = trunk_work(spec);
+    catalog.check_rule_work(work)?;
     let scope = Scope::of_trunk(spec);
-    check_count("trunk.numbers", "numbers x allowed_numbers", &scope)?;
-    let own_id = own_id.map(TrunkId::as_str);
-    let conflict = catalog.trunk_conflict(&scope, own_id, |claim, other| {
+    check_count("trunk.numbers", "numbers x allowed_numbers", scope, work)?;
+    let conflict = catalog.trunk_conflict(scope, own_id, |claim, other| {
+        let own_id = own_id.map(TrunkId::as_str);
         let other = (other.id.as_str(), &other.spec);
         let mine = (own_id.unwrap_or(NEW), spec);
         // The text names the trunk with the greater id first; a new trunk counts as the greatest.
@@ -44,14 +45,16 @@ pub(crate) fn check_rule(
     own_id: Option<&DispatchRuleId>,
     spec: &DispatchRuleSpec,
 ) -> Result<(), Refusal> {
-    catalog.check_rule_work(rule_work(spec))?;
+    let work = rule_work(spec);
+    catalog.check_rule_work(work)?;
     let scope = Scope::of_rule(spec);
     check_count(
         "dispatch_rule.trunk_ids",
         "trunk_ids x inbound_numbers x numbers",
-        &scope,
+        scope,
+        work,
     )?;
-    let Some(other) = catalog.rule_conflict(&scope, own_id.map(DispatchRuleId::as_str)) else {
+    let Some(other) = catalog.rule_conflict(scope, own_id) else {
         return Ok(());
     };
     let name = match &*other.spec.name {
@@ -72,7 +75,16 @@ pub(crate) fn check_rule(
 /// Stands for the id of a new object in error texts.
 const NEW: &str = "<new>";
 
-fn check_count(field: &'static str, lists: &str, scope: &Scope<'_>) -> Result<(), Refusal> {
+fn check_count(
+    field: &'static str,
+    lists: &str,
+    scope: Scope<'_>,
+    work: u64,
+) -> Result<(), Refusal> {
+    // The rule work is an upper bound, and the exact count has to sort the lists.
+    if work <= Scope::MAX_CLAIMS as u64 {
+        return Ok(());
+    }
     let count = scope.count();
     if count <= Scope::MAX_CLAIMS {
         return Ok(());

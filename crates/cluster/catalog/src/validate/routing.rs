@@ -1,9 +1,8 @@
 //! Checks for *routing rules*: dispatch rules that are given by their phone numbers, and name the trunks that have
 //! these numbers.
 
-use tandem_model::{DispatchRule, DispatchRuleId, PhoneNumber, RuleDirection};
+use tandem_model::{DispatchRule, DispatchRuleId, PhoneNumber, RuleDirection, missing_numbers};
 
-use crate::numbers::contains_number;
 use crate::{Catalog, Refusal};
 
 /// Whether the rule was created as a routing rule: only these have an API key.
@@ -19,12 +18,11 @@ pub(crate) fn check_is_free(
     kept: &[PhoneNumber],
     numbers: &[PhoneNumber],
 ) -> Result<(), Refusal> {
-    for number in numbers {
-        let had = contains_number(kept, number);
+    for number in missing_numbers(numbers, kept) {
         let mut others = catalog
             .rules_of_number(number)
             .filter(|rule| rule.direction() == RuleDirection::Inbound && Some(&rule.id) != own_id);
-        if let Some(other) = others.next().filter(|_| !had) {
+        if let Some(other) = others.next() {
             let text = format!(
                 "Phone number {} is already attached to inbound routing rule {} ({}): detach it there first",
                 number.as_str(),
