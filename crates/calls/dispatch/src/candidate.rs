@@ -22,11 +22,13 @@ pub(crate) struct Candidate {
     pin: Option<NonZeroU64>,
     /// Whether the rule has a list of allowed callers or sources.
     pub(crate) is_restricted: bool,
+    /// Whether `rule` only stands for a large rule; see `stub.rs`.
+    pub(crate) is_stub: bool,
     pub(crate) rule: Arc<DispatchRule>,
 }
 
 impl Candidate {
-    pub(crate) fn new(numbers: Numbers, rule: &Arc<DispatchRule>) -> Self {
+    pub(crate) fn new(numbers: Numbers, rule: &Arc<DispatchRule>, is_stub: bool) -> Self {
         Self {
             numbers,
             pin: rule.spec.pin.as_ref().map(|pin| half(pin.tag)),
@@ -35,8 +37,14 @@ impl Candidate {
                 .options
                 .as_ref()
                 .is_some_and(|options| options.is_restricted()),
+            is_stub,
             rule: Arc::clone(rule),
         }
+    }
+
+    /// Whether a match needs more than the candidate's [`Probe`].
+    pub(crate) fn must_be_read(&self) -> bool {
+        self.is_restricted || self.is_stub
     }
 
     /// The tag of the rule's PIN.
@@ -70,8 +78,8 @@ pub(crate) struct Found<'m> {
     pub(crate) candidate: &'m Candidate,
     /// Whether the rule has a PIN.
     pub(crate) has_pin: bool,
-    /// Whether the rule has a list of allowed callers or sources.
-    pub(crate) is_restricted: bool,
+    /// A copy of [`Candidate::must_be_read`], which saves most calls a cache miss.
+    pub(crate) must_be_read: bool,
 }
 
 impl<'m> Found<'m> {
@@ -79,10 +87,19 @@ impl<'m> Found<'m> {
         Self {
             candidate,
             has_pin: candidate.pin.is_some(),
-            is_restricted: candidate.is_restricted,
+            must_be_read: candidate.must_be_read(),
         }
     }
 
+    pub(crate) fn is_restricted(self) -> bool {
+        self.must_be_read && self.candidate.is_restricted
+    }
+
+    pub(crate) fn is_stub(self) -> bool {
+        self.must_be_read && self.candidate.is_stub
+    }
+
+    /// The rule or its stub.
     pub(crate) fn rule(self) -> &'m Arc<DispatchRule> {
         &self.candidate.rule
     }

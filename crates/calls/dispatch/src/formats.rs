@@ -147,7 +147,7 @@ fn number_in(value: &[u8]) -> Option<Cow<'_, str>> {
 }
 
 /// `None` stands for a count of 0.
-fn next_count(count: Option<u32>, is_added: bool) -> Option<u32> {
+pub(crate) fn next_count(count: Option<u32>, is_added: bool) -> Option<u32> {
     let count = count.unwrap_or(0);
     let next = if is_added {
         count + 1

@@ -6,10 +6,8 @@
 //! The maps are hash tries (`trie.rs`). A prefix or range of called numbers is indexed by its *stems*, the leading
 //! digits that its numbers share. The matcher repeats the look-ups with stems in place of the called number.
 
-use std::borrow::Cow;
-
 use ahash::RandomState;
-use tandem_model::{PhoneNumber, number_keys};
+use tandem_model::Combinations;
 
 /// 128 bits of keyed hashes. Collisions do not happen in practice, so equal keys mean equal values.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -78,32 +76,20 @@ impl Hasher {
         }
     }
 
-    /// Hashes each pair of a caller and a called number; an empty list stands for any number.
-    pub(crate) fn pairs(&self, callers: &[PhoneNumber], called: &[PhoneNumber]) -> Vec<Numbers> {
-        let callers = distinct_or_wildcard(callers.iter().map(PhoneNumber::normalized).collect());
-        let pairs = called_keys(called).into_iter().flat_map(|called| {
-            let hash_pair =
-                |caller: &Option<Cow<'_, str>>| self.numbers(caller.as_deref(), called.as_deref());
-            callers.iter().map(hash_pair).collect::<Vec<_>>()
-        });
-        pairs.collect()
+    /// Hashes each pair of a caller and a called number. The trunks are ignored.
+    pub(crate) fn pairs(&self, parts: &[Combinations<'_>]) -> Vec<Numbers> {
+        let mut pairs = Vec::new();
+        for part in parts {
+            for called in &part.called {
+                pairs.extend(
+                    part.callers
+                        .iter()
+                        .map(|caller| self.numbers(caller.as_deref(), called.as_deref())),
+                );
+            }
+        }
+        pairs
     }
-}
-
-/// The texts under which a list of called numbers is indexed, without duplicates. An empty list gives one `None`, which
-/// stands for any number.
-pub(crate) fn called_keys(numbers: &[PhoneNumber]) -> Vec<Option<Cow<'_, str>>> {
-    distinct_or_wildcard(number_keys(numbers))
-}
-
-fn distinct_or_wildcard(keys: Vec<Cow<'_, str>>) -> Vec<Option<Cow<'_, str>>> {
-    if keys.is_empty() {
-        return vec![None];
-    }
-    let mut distinct: Vec<_> = keys.into_iter().map(Some).collect();
-    distinct.sort_unstable();
-    distinct.dedup();
-    distinct
 }
 
 /// The numbers that a key specifies, most specific first. An unspecified number is a wildcard.

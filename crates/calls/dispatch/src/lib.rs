@@ -42,6 +42,7 @@ mod rule_set;
 mod rules;
 mod sources;
 mod stem_forms;
+mod stub;
 mod trie;
 mod trunk_entry;
 mod trunk_index;

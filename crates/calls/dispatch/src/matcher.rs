@@ -17,12 +17,14 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use tandem_catalog::{Catalog, Event};
-use tandem_model::{DispatchRule, InboundTrunk, Revision, RuleScope, TrunkId};
+use tandem_model::{
+    CallScope, Combinations, DispatchRule, InboundTrunk, InboundTrunkSpec, Revision, TrunkId,
+};
 
 use crate::candidate::Found;
 use crate::considered::Recorder;
-use crate::formats::{Formats, NormalizedNumbers, NumberHeaders};
-use crate::key::{Hasher, Key, Numbers, Shape, Shapes, called_keys};
+use crate::formats::{Formats, NormalizedNumbers, NumberHeaders, next_count};
+use crate::key::{Hasher, Key, Numbers, Shape, Shapes};
 use crate::listed_networks::ListedNetworks;
 use crate::map::Map;
 use crate::options::{Caller, takes_calls};
@@ -224,7 +226,7 @@ impl Matcher {
             }
             Ok(trunk) => {
                 let rule = self.find_rule(trunk, call, caller, attempt.pin, recorder);
-                let verdict = verdict(rule, trunk.is_some(), attempt.pin);
+                let verdict = self.verdict(rule, trunk.is_some(), attempt.pin);
                 (self.or_direct_inward(verdict, &numbers.called), trunk)
             }
         };
@@ -279,7 +281,7 @@ impl Matcher {
         let mut is_source_refused = false;
         let mut is_caller_refused = false;
         for key in self.trunk_keys(call, called) {
-            let Some(trunk) = self.trunk_index.get(key) else {
+            let Some(trunk) = self.trunk_index.get(key, &self.trunks) else {
                 continue;
             };
             let outcome = match (trunk.rejection(caller), chosen) {
@@ -329,7 +331,7 @@ impl Matcher {
         type Sets<'f, 'm> = &'f dyn Fn() -> RuleSets<'m>;
         let mut admitted = |first: Option<Found<'m>>, sets: Sets<'_, 'm>| {
             let best = match first {
-                Some(first) if first.is_restricted => {
+                Some(first) if first.is_restricted() => {
                     best_admitting(sets(), call, caller, pin, &mut refusal)
                 }
                 first => first,
@@ -381,45 +383,77 @@ impl Matcher {
         let order = |one: &Found<'_>, other: &Found<'_>| one.candidate.order(other.candidate);
         here.into_iter().chain(elsewhere).min_by(order)
     }
-}
 
-/// Turns the result of the search for a rule into a verdict. `has_trunk` only chooses the refusal if no rule was found.
-fn verdict(
-    rule: Result<Option<Found<'_>>, Refusal>,
-    has_trunk: bool,
-    pin: PinInput,
-) -> Verdict<&Arc<DispatchRule>> {
-    match (rule, pin) {
-        (Err(refusal), _) => Verdict::Refuse(refusal),
-        (Ok(Some(found)), PinInput::NotAsked) if found.has_pin => Verdict::AskPin(found.rule()),
-        (Ok(Some(found)), _) => Verdict::Enter(found.rule()),
-        (Ok(None), PinInput::Skipped | PinInput::Entered(_)) => Verdict::Refuse(Refusal::WrongPin),
-        (Ok(None), PinInput::NotAsked) if has_trunk => Verdict::Refuse(Refusal::NoRule),
-        (Ok(None), PinInput::NotAsked) => Verdict::Refuse(Refusal::NoTrunk),
+    /// Turns the result of the search for a rule into a verdict. `has_trunk` only chooses the refusal if no rule was found.
+    fn verdict<'m>(
+        &'m self,
+        rule: Result<Option<Found<'m>>, Refusal>,
+        has_trunk: bool,
+        pin: PinInput,
+    ) -> Verdict<&'m Arc<DispatchRule>> {
+        let whole = |found| self.rules.resolve(&self.hasher, found);
+        match (rule, pin) {
+            (Err(refusal), _) => Verdict::Refuse(refusal),
+            (Ok(Some(found)), PinInput::NotAsked) if found.has_pin => Verdict::AskPin(whole(found)),
+            (Ok(Some(found)), _) => Verdict::Enter(whole(found)),
+            (Ok(None), PinInput::Skipped | PinInput::Entered(_)) => {
+                Verdict::Refuse(Refusal::WrongPin)
+            }
+            (Ok(None), PinInput::NotAsked) if has_trunk => Verdict::Refuse(Refusal::NoRule),
+            (Ok(None), PinInput::NotAsked) => Verdict::Refuse(Refusal::NoTrunk),
+        }
     }
 }
 
 /// Maintenance of the index.
 impl Matcher {
     fn put_trunk(&mut self, trunk: &Arc<InboundTrunk>) {
-        self.take_trunk(&trunk.id);
         let key = self.hasher.id(trunk.id.as_str());
-        let trunk_filter = Arc::new(TrunkFilter::new(trunk, key));
-        self.index_trunk(&trunk_filter, true);
-        self.trunks.insert(trunk_filter);
+        let old = self.trunks.get(key).cloned();
+        let new = Arc::new(TrunkFilter::new(trunk, key).with_stub(old.as_deref()));
+        self.index_trunk(old.as_ref(), Some(&new));
+        self.trunks.insert(new);
     }
 
     /// Removes a trunk from the index.
     fn take_trunk(&mut self, id: &TrunkId) {
-        if let Some(old) = self.trunks.remove(self.hasher.id(id.as_str())) {
-            self.index_trunk(&old, false);
-        }
+        let key = self.hasher.id(id.as_str());
+        let old = self.trunks.get(key).cloned();
+        self.index_trunk(old.as_ref(), None);
+        self.trunks.remove(key);
     }
 
-    /// Adds a trunk under all its keys, or removes it.
-    fn index_trunk(&mut self, trunk_filter: &Arc<TrunkFilter>, is_added: bool) {
-        let trunk = &trunk_filter.trunk;
-        for numbers in served_numbers(&self.hasher, trunk) {
+    /// Replaces the entries and counts of a trunk, while `trunks` still has the `old` version. `None` stands for a
+    /// missing trunk.
+    fn index_trunk(&mut self, old: Option<&Arc<TrunkFilter>>, new: Option<&Arc<TrunkFilter>>) {
+        let keeps_entries = old
+            .zip(new)
+            .is_some_and(|(old, new)| new.keeps_entries_of(old));
+        if let Some(old) = old {
+            self.index_difference(old, new.filter(|_| keeps_entries), false);
+        }
+        if let Some(new) = new {
+            self.index_difference(new, old.filter(|_| keeps_entries), true);
+        }
+        let [old, new] =
+            [old, new].map(|filter| filter.map_or(&[][..], |filter| &filter.trunk.spec.numbers));
+        self.stem_forms.replace(old, new);
+    }
+
+    /// Adds or removes one version of a trunk, except under the keys that the `other` version also has.
+    fn index_difference(
+        &mut self,
+        trunk_filter: &Arc<TrunkFilter>,
+        other: Option<&Arc<TrunkFilter>>,
+        is_added: bool,
+    ) {
+        let spec = &trunk_filter.trunk.spec;
+        let other = other.map(|other| &other.trunk.spec);
+        let served = CallScope::difference(
+            CallScope::from_trunk(spec),
+            other.and_then(CallScope::from_trunk),
+        );
+        for numbers in self.hasher.pairs(&served) {
             if is_added {
                 self.put_entry(trunk_filter, numbers);
             } else if self.has_entry(trunk_filter, numbers) {
@@ -428,23 +462,14 @@ impl Matcher {
             }
             self.trunk_shapes.update_count(numbers.shape(), is_added);
         }
-        self.count_settings(trunk, is_added);
-        self.stem_forms.update_count(trunk, is_added);
-        let spec = &trunk.spec;
-        for called in called_keys(&spec.numbers) {
-            if called.is_some() && !spec.allowed_numbers.is_empty() {
-                let numbers = self.hasher.numbers(None, called.as_deref());
-                self.restricted.alter(numbers.key(Shape::Called), |count| {
-                    let count = count.unwrap_or(0);
-                    let count = if is_added {
-                        count + 1
-                    } else {
-                        count.saturating_sub(1)
-                    };
-                    (count > 0).then_some(count)
-                });
-            }
+        let restricted =
+            CallScope::difference(restricted_scope(spec), other.and_then(restricted_scope));
+        for numbers in self.hasher.pairs(&restricted) {
+            self.restricted.alter(numbers.key(Shape::Called), |count| {
+                next_count(count, is_added)
+            });
         }
+        self.count_settings(&trunk_filter.trunk, is_added);
     }
 
     /// Counts the settings that are needed before the trunk of a call is known.
@@ -464,32 +489,22 @@ impl Matcher {
     }
 
     fn replace_rule(&mut self, id: &str, rule: Option<&Arc<DispatchRule>>) {
-        let old = self.rules.replace(&self.hasher, id, rule);
-        let old = old.as_ref().map(|rule| &rule.spec.scope);
-        let new = rule.map(|rule| &rule.spec.scope);
-        // An unchanged scope is refreshed only once.
-        let old = old.filter(|old| Some(*old) != new);
-        old.into_iter()
-            .chain(new)
-            .for_each(|scope| self.refresh_entries(scope));
+        let key = self.hasher.id(id);
+        let old = self.rules.get(key).cloned();
+        let changed = self.rules.replace(&self.hasher, key, old.as_ref(), rule);
+        for part in &changed {
+            self.refresh_entries(part);
+        }
     }
 
-    /// Rebuilds the trunk entries that contain rules with this scope.
-    fn refresh_entries(&mut self, scope: &RuleScope) {
-        for id in &scope.trunk_ids {
+    /// Rebuilds the trunk entries that cache the rules of these combinations.
+    fn refresh_entries(&mut self, changed: &Combinations<'_>) {
+        for id in changed.trunks.iter().flatten() {
             let Some(trunk_filter) = self.trunks.get(self.hasher.id(id.as_str())).cloned() else {
                 continue;
             };
-            let trunk = &trunk_filter.trunk.spec;
-            let numbers = if trunk_filter.has_few_entries {
-                served_numbers(&self.hasher, &trunk_filter.trunk)
-            } else if scope.numbers.is_empty() || !trunk_filter.caches_number_rules {
-                // The entries of such a trunk do not contain this rule.
-                Vec::new()
-            } else {
-                self.hasher.pairs(&trunk.allowed_numbers, &scope.numbers)
-            };
-            for numbers in numbers {
+            let caching = trunk_filter.entries_caching(changed);
+            for numbers in self.hasher.pairs(caching.as_slice()) {
                 if self.has_entry(&trunk_filter, numbers) {
                     self.put_entry(&trunk_filter, numbers);
                 }
@@ -499,7 +514,7 @@ impl Matcher {
 
     /// Whether the index has this trunk for these numbers.
     fn has_entry(&self, trunk_filter: &TrunkFilter, numbers: Numbers) -> bool {
-        let entry = self.trunk_index.get(numbers.own_key());
+        let entry = self.trunk_index.get(numbers.own_key(), &self.trunks);
         entry.is_some_and(|entry| entry.trunk_key() == trunk_filter.key)
     }
 
@@ -520,11 +535,11 @@ impl Matcher {
     }
 }
 
-/// The pairs of numbers that a trunk serves; none for an idle trunk.
-fn served_numbers(hasher: &Hasher, trunk: &InboundTrunk) -> Vec<Numbers> {
-    let spec = &trunk.spec;
-    if spec.options.as_ref().is_some_and(|options| options.is_idle) {
-        return Vec::new();
-    }
-    hasher.pairs(&spec.allowed_numbers, &spec.numbers)
+/// The called numbers that a trunk lists, if it accepts only some callers.
+fn restricted_scope(spec: &InboundTrunkSpec) -> Option<CallScope<'_>> {
+    let is_restricted = !spec.numbers.is_empty() && !spec.allowed_numbers.is_empty();
+    is_restricted.then(|| CallScope {
+        called: &spec.numbers,
+        ..CallScope::default()
+    })
 }

@@ -2,7 +2,7 @@
 
 use std::net::IpAddr;
 
-use tandem_model::{AllowedAddress, CallerPattern, DispatchRule, RuleDirection, RuleOptions};
+use tandem_model::{AllowedAddress, CallScope, CallerPattern, DispatchRule, RuleOptions};
 
 use crate::Outcome;
 
@@ -42,6 +42,5 @@ pub(crate) fn rule_rejection(rule: &DispatchRule, caller: Caller<'_>) -> Option<
 /// Whether a rule can take calls and belongs in the index. Rules for outbound calls and idle rules cannot.
 #[must_use]
 pub fn takes_calls(rule: &DispatchRule) -> bool {
-    let options = rule.spec.options.as_deref();
-    options.is_none_or(|options| options.direction == RuleDirection::Inbound && !options.is_idle)
+    CallScope::from_rule(&rule.spec).is_some()
 }

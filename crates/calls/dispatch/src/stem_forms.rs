@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use tandem_model::{InboundTrunk, NumberBlock, StemForm};
+use tandem_model::{NumberBlock, NumberDiff, PhoneNumber, StemForm};
 
 /// The forms of the stems in all trunks' prefixes and ranges, each with a count of its stems. A called number is looked
 /// up once for each form, however many trunks there are.
@@ -14,9 +14,15 @@ use tandem_model::{InboundTrunk, NumberBlock, StemForm};
 pub(crate) struct StemForms(BTreeMap<StemForm, u32>);
 
 impl StemForms {
-    /// Counts the stems of a trunk that is added or removed.
-    pub(crate) fn update_count(&mut self, trunk: &InboundTrunk, is_added: bool) {
-        for block in trunk.spec.numbers.iter().filter_map(NumberBlock::of) {
+    /// Replaces the stems of a trunk's numbers.
+    pub(crate) fn replace(&mut self, old: &[PhoneNumber], new: &[PhoneNumber]) {
+        let diff = NumberDiff::new(old, new);
+        self.update_count(diff.removed, false);
+        self.update_count(diff.added, true);
+    }
+
+    fn update_count(&mut self, entries: Vec<&PhoneNumber>, is_added: bool) {
+        for block in entries.into_iter().filter_map(NumberBlock::of) {
             for stem in block.stems() {
                 let count = self.0.entry(stem.form()).or_default();
                 *count = if is_added {

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use tandem_model::{InboundTrunk, NumberBlock, TrunkId};
+use tandem_model::{CallScope, Combinations, InboundTrunk, NumberBlock, TrunkId};
 
 use crate::Outcome;
 use crate::PinInput;
@@ -14,7 +14,8 @@ use crate::key::{Key, Numbers};
 use crate::options::{Caller, rejection};
 use crate::rule_set::{FEW, Few, merged};
 use crate::sources::Sources;
-use crate::trie::Keyed;
+use crate::stub::{needs_stub, trunk_stub};
+use crate::trie::{Keyed, Trie};
 
 /// A trunk with more entries than this keeps its rules without called numbers in `Rules` only, not in each entry.
 const FEW_ENTRIES: usize = 4;
@@ -29,6 +30,8 @@ pub(crate) struct TrunkFilter {
     /// Whether its entries may cache the rules that name their called number. The entry of a prefix or a range serves
     /// many numbers. With many callers, each change of a rule would rebuild an entry for every one of them.
     pub(crate) caches_number_rules: bool,
+    /// Takes the place of a large trunk in its entries; see `stub.rs`.
+    stub: Option<Arc<Self>>,
 }
 
 /// A trunk for one pair of numbers: the part of an index entry that does not depend on the number of probes.
@@ -38,8 +41,10 @@ pub(crate) struct EntryBase {
     trunk_filter: Arc<TrunkFilter>,
     /// The rules in this entry, best first.
     rules: Few,
-    /// One bit for each rule: whether it has a list of allowed callers or sources.
-    restricted: u16,
+    /// One bit for each rule: [`Candidate::must_be_read`].
+    must_be_read: u16,
+    /// Whether `trunk_filter` is a stub. The trunk may then get any restriction later, so all three are set below.
+    has_stub: bool,
     /// Whether `rules` has all rules that name the called number.
     has_number_rules: bool,
     /// Whether `rules` has all rules that name no called number.
@@ -67,6 +72,7 @@ pub(crate) struct TrunkEntry<const PROBES: usize> {
 #[derive(Clone, Copy)]
 pub(crate) struct TrunkMatch<'m> {
     base: &'m EntryBase,
+    trunk_filter: &'m TrunkFilter,
     probes: &'m [Probe],
 }
 
@@ -97,7 +103,46 @@ impl TrunkFilter {
             sources: Sources::new(&spec.allowed_addresses),
             has_few_entries: entries <= FEW_ENTRIES && !has_blocks,
             caches_number_rules: spec.allowed_numbers.len() <= FEW_ENTRIES && !has_blocks,
+            stub: None,
         }
+    }
+
+    /// Gives a large trunk a stub: that of its `old` version, if there is one.
+    pub(crate) fn with_stub(mut self, old: Option<&Self>) -> Self {
+        if CallScope::from_trunk(&self.trunk.spec).is_some_and(needs_stub) {
+            let new_stub = || Arc::new(Self::new(&Arc::new(trunk_stub(&self.trunk)), self.key));
+            self.stub = Some(
+                old.and_then(|old| old.stub.clone())
+                    .unwrap_or_else(new_stub),
+            );
+        }
+        self
+    }
+
+    /// The pairs of numbers whose entries may cache a rule with these combinations.
+    pub(crate) fn entries_caching<'a>(
+        &'a self,
+        rule: &Combinations<'a>,
+    ) -> Option<Combinations<'a>> {
+        let served = CallScope::from_trunk(&self.trunk.spec)?;
+        if self.has_few_entries {
+            return Some(served.combinations());
+        }
+        let callers = CallScope {
+            called: &[],
+            ..served
+        };
+        self.caches_number_rules.then(|| Combinations {
+            called: rule.called.clone(),
+            ..callers.combinations()
+        })
+    }
+
+    /// Whether the entries of the trunk's `old` version are valid for this one.
+    pub(crate) fn keeps_entries_of(&self, old: &Self) -> bool {
+        self.stub.is_some()
+            && old.stub.is_some()
+            && self.caches_number_rules == old.caches_number_rules
     }
 }
 
@@ -117,19 +162,22 @@ impl EntryBase {
         let has_number_rules = of_number.is_some();
         let has_trunk_rules = of_trunk.is_some();
         let rules = merged(of_number.unwrap_or_default(), of_trunk.unwrap_or_default());
-        let bit = |(at, rule): (usize, &Candidate)| u16::from(rule.is_restricted) << at;
+        let bit = |(at, rule): (usize, &Candidate)| u16::from(rule.must_be_read()) << at;
         let spec = &trunk_filter.trunk.spec;
         let options = spec.options.as_ref();
+        let has_stub = trunk_filter.stub.is_some();
         Self {
             key,
-            trunk_filter: Arc::clone(trunk_filter),
-            restricted: rules.iter().enumerate().map(bit).sum(),
+            trunk_filter: Arc::clone(trunk_filter.stub.as_ref().unwrap_or(trunk_filter)),
+            has_stub,
+            must_be_read: rules.iter().enumerate().map(bit).sum(),
             rules,
             has_number_rules,
             has_trunk_rules,
-            restricts_sources: !spec.allowed_addresses.is_empty(),
-            restricts_callers: options.is_some_and(|options| !options.allowed_callers.is_empty()),
-            requires_credentials: spec.auth.password.is_some(),
+            restricts_sources: has_stub || !spec.allowed_addresses.is_empty(),
+            restricts_callers: has_stub
+                || options.is_some_and(|options| !options.allowed_callers.is_empty()),
+            requires_credentials: has_stub || spec.auth.password.is_some(),
         }
     }
 
@@ -156,18 +204,27 @@ impl<const PROBES: usize> TrunkEntry<PROBES> {
     pub(crate) fn as_match(&self) -> TrunkMatch<'_> {
         TrunkMatch {
             base: &self.base,
+            trunk_filter: &self.base.trunk_filter,
             probes: &self.probes,
         }
     }
 }
 
 impl<'m> TrunkMatch<'m> {
+    /// Replaces a stub by the current version of its trunk.
+    pub(crate) fn resolve(mut self, trunks: &'m Trie<Arc<TrunkFilter>>) -> Option<Self> {
+        if self.base.has_stub {
+            self.trunk_filter = trunks.get(self.trunk_key())?.as_ref();
+        }
+        Some(self)
+    }
+
     pub(crate) fn trunk(self) -> &'m Arc<InboundTrunk> {
-        &self.base.trunk_filter.trunk
+        &self.trunk_filter.trunk
     }
 
     pub(crate) fn trunk_key(self) -> Key {
-        self.base.trunk_filter.key
+        self.trunk_filter.key
     }
 
     /// Whether the entry has all rules of the trunk that name the called number.
@@ -190,14 +247,14 @@ impl<'m> TrunkMatch<'m> {
         Some(Found {
             candidate,
             has_pin: probe.has_pin(),
-            is_restricted: self.base.restricted & 1 << at != 0,
+            must_be_read: self.base.must_be_read & 1 << at != 0,
         })
     }
 
     /// The reason why the trunk rejects a caller; `None` if it admits the caller.
     pub(crate) fn rejection(self, caller: Caller<'_>) -> Option<Outcome> {
         let base = self.base;
-        if base.restricts_sources && !base.trunk_filter.sources.admit(caller.source) {
+        if base.restricts_sources && !self.trunk_filter.sources.admit(caller.source) {
             return Some(Outcome::SourceNotAllowed);
         }
         if !base.restricts_callers {
@@ -209,6 +266,8 @@ impl<'m> TrunkMatch<'m> {
     }
 
     pub(crate) fn needs_credentials(self, authenticated: Option<&TrunkId>) -> bool {
-        self.base.requires_credentials && authenticated != Some(&self.trunk().id)
+        self.base.requires_credentials
+            && (!self.base.has_stub || self.trunk().spec.auth.password.is_some())
+            && authenticated != Some(&self.trunk().id)
     }
 }

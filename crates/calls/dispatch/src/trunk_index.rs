@@ -1,10 +1,12 @@
 //! Finds the inbound trunk for the hashed pair of a caller and a called number. Each *entry* also has room to cache
 //! rules of its trunk: a *narrow* entry for one rule, and a *wide* entry for `FEW`.
 
+use std::sync::Arc;
+
 use crate::key::Key;
 use crate::rule_set::FEW;
 use crate::trie::Trie;
-use crate::trunk_entry::{EntryBase, TrunkEntry, TrunkMatch};
+use crate::trunk_entry::{EntryBase, TrunkEntry, TrunkFilter, TrunkMatch};
 
 /// The most rules of a narrow entry. Trunks with one rule for each number have mostly such entries.
 const NARROW: usize = 1;
@@ -17,11 +19,17 @@ pub(crate) struct TrunkIndex {
 }
 
 impl TrunkIndex {
-    pub(crate) fn get(&self, key: Key) -> Option<TrunkMatch<'_>> {
+    /// The entry with this key. `trunks` has the current versions of the trunks.
+    pub(crate) fn get<'m>(
+        &'m self,
+        key: Key,
+        trunks: &'m Trie<Arc<TrunkFilter>>,
+    ) -> Option<TrunkMatch<'m>> {
         self.wide
             .get(key)
             .map(TrunkEntry::as_match)
-            .or_else(|| self.narrow.get(key).map(TrunkEntry::as_match))
+            .or_else(|| self.narrow.get(key).map(TrunkEntry::as_match))?
+            .resolve(trunks)
     }
 
     /// Inserts an entry, or replaces the one with the same key.

@@ -16,7 +16,7 @@ use std::sync::Arc;
 use tandem_catalog::{Accounts, Catalog};
 use tandem_model::{ACCOUNTS_TRUNK, Account, AccountId, DispatchRule, normalize};
 
-use super::{Matcher, verdict};
+use super::Matcher;
 use crate::considered::Recorder;
 use crate::formats::NormalizedNumbers;
 use crate::rule_set::best_admitting;
@@ -105,7 +105,7 @@ impl Matcher {
         if let Some(found) = best_admitting(of_accounts, call, caller, pin, &mut None) {
             // `true` is `has_trunk`, here and below. The account stands in for a trunk, so a call without a rule is
             // refused with `NoRule` and not with `NoTrunk`.
-            return (verdict(Ok(Some(found)), true, pin), None);
+            return (self.verdict(Ok(Some(found)), true, pin), None);
         }
         let trunk = self
             .find_trunk(call, &numbers.called, caller, recorder)
@@ -114,7 +114,7 @@ impl Matcher {
         // The account's password does not replace that of a trunk, so a trunk with a password is ignored.
         let trunk = trunk.filter(|trunk| !trunk.needs_credentials(None));
         let rule = self.find_rule(trunk, call, caller, pin, recorder);
-        (verdict(rule, true, pin), trunk)
+        (self.verdict(rule, true, pin), trunk)
     }
 
     /// Direct inward dialling: rings the account with the called number, if a trunk admits the call and no rule takes
