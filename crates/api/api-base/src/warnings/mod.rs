@@ -23,7 +23,7 @@ use tandem_http_client::Networks;
 use tandem_membership::nodes::Nodes;
 use tandem_model::{
     AgentDispatch, DispatchRule, Fallback, OutboundTrunk, Project, ProjectId, ProjectState, Region,
-    TrunkId, UrlAttribute, WaitPolicy, attribute,
+    TrunkId, UrlAttribute, WaitPolicy, attribute, missing_numbers,
 };
 
 pub use self::pending::PendingWarnings;
@@ -334,7 +334,10 @@ fn may_break_rules(former: &Object, current: Option<&Object>) -> bool {
             former.spec.user != current.spec.user || former.spec.number != current.spec.number
         }
         (Object::InboundTrunk(former), Some(Object::InboundTrunk(current))) => {
-            former.spec.numbers != current.spec.numbers
+            let former = &former.spec.numbers;
+            let current = &current.spec.numbers;
+            // A trunk without numbers accepts all, so its first number takes the others away.
+            former.is_empty() != current.is_empty() || !missing_numbers(former, current).is_empty()
         }
         (Object::Account(_) | Object::InboundTrunk(_) | Object::OutboundTrunk(_), None) => true,
         _ => false,
@@ -345,11 +348,9 @@ fn may_break_rules(former: &Object, current: Option<&Object>) -> bool {
 fn depends_on(rule: &Arc<DispatchRule>, former: &Object, catalog: &Catalog) -> bool {
     let scope = &rule.spec.scope;
     let lists_numbers = |id: &TrunkId| {
-        catalog.inbound_trunk(id).is_some()
-            && scope
-                .numbers
-                .iter()
-                .all(|number| catalog.may_list_number(id, number))
+        catalog
+            .inbound_trunk(id)
+            .is_some_and(|trunk| scope::unlisted(&scope.numbers, trunk, catalog).is_empty())
     };
     match former {
         Object::Account(account) => references::rings(rule, account),

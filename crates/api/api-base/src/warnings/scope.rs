@@ -5,6 +5,7 @@ use std::sync::Arc;
 use tandem_catalog::Catalog;
 use tandem_model::{
     ACCOUNTS_TRUNK, DispatchRule, InboundTrunk, NumberBlock, PhoneNumber, RuleDirection,
+    missing_numbers,
 };
 
 use super::references::quoted;
@@ -13,6 +14,8 @@ use super::references::quoted;
 const MAX_TRUNKS: usize = 32;
 /// The most pairs of numbers that are compared for one rule. Numbers that the catalog's index finds do not count.
 const MAX_COMPARISONS: usize = 10_000;
+/// A look-up in the catalog's index costs about as much as comparing this many numbers.
+const COMPARISONS_PER_LOOKUP: usize = 16;
 
 /// Warns of the first number of a rule that none of the rule's trunks accepts.
 pub(super) fn foreign_number(rule: &DispatchRule, catalog: &Catalog) -> Option<String> {
@@ -95,17 +98,19 @@ fn named_trunks<'a>(
 
 fn unaccepted<'a>(
     rule: &'a DispatchRule,
-    trunks: &[&Arc<InboundTrunk>],
+    trunks: &[&'a Arc<InboundTrunk>],
     catalog: &Catalog,
 ) -> Option<&'a PhoneNumber> {
     if rule.direction() == RuleDirection::Outbound || !(1..=MAX_TRUNKS).contains(&trunks.len()) {
         return None;
     }
     let entries: usize = trunks.iter().map(|trunk| trunk.spec.numbers.len()).sum();
-    rule.spec
-        .scope
-        .numbers
+    let largest = trunks
         .iter()
+        .copied()
+        .max_by_key(|trunk| trunk.spec.numbers.len())?;
+    unlisted(&rule.spec.scope.numbers, largest, catalog)
+        .into_iter()
         .filter(|number| {
             !trunks
                 .iter()
@@ -113,6 +118,21 @@ fn unaccepted<'a>(
         })
         .take(MAX_COMPARISONS / entries.max(1))
         .find(|number| !trunks.iter().any(|trunk| accepts(trunk, number)))
+}
+
+/// The numbers that a trunk does not list one by one. It may still accept them.
+pub(super) fn unlisted<'a>(
+    numbers: &'a [PhoneNumber],
+    trunk: &'a InboundTrunk,
+    catalog: &Catalog,
+) -> Vec<&'a PhoneNumber> {
+    if numbers.len() * COMPARISONS_PER_LOOKUP > trunk.spec.numbers.len() {
+        return missing_numbers(numbers, &trunk.spec.numbers);
+    }
+    numbers
+        .iter()
+        .filter(|number| !catalog.may_list_number(&trunk.id, number))
+        .collect()
 }
 
 fn accepts(trunk: &InboundTrunk, number: &PhoneNumber) -> bool {
@@ -130,7 +150,7 @@ fn accepts(trunk: &InboundTrunk, number: &PhoneNumber) -> bool {
 /// Whether two entries, each a number or a block, may have a number in common.
 fn overlap(one: &PhoneNumber, other: &PhoneNumber) -> bool {
     match (NumberBlock::of(one), NumberBlock::of(other)) {
-        (None, None) => one.normalized() == other.normalized(),
+        (None, None) => one.comparison_key() == other.comparison_key(),
         (Some(block), None) => block.contains(&other.normalized()),
         (None, Some(block)) => block.contains(&one.normalized()),
         (Some(one), Some(other)) => one.stems().iter().any(|one| {
