@@ -4,7 +4,7 @@ use std::ops::Deref;
 
 use tandem_api_base::auth::Caller;
 use tandem_call_log::{CallRecord, CallState, Direction, Times};
-use tandem_model::ReasonCode;
+use tandem_model::{ReasonCode, Timestamp};
 use tandem_wire::admin as wire;
 
 use crate::call_to_wire::{call_to_wire, time};
@@ -81,6 +81,27 @@ impl Deref for CallView {
 
     fn deref(&self) -> &wire::Call {
         &self.0
+    }
+}
+
+/// Orders the records of one call that have the same defects, so that every node and the feed choose the same one.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Recency {
+    notices: usize,
+    packets_after_end: u64,
+    ended: Option<Timestamp>,
+}
+
+impl Recency {
+    pub(crate) fn new(call: &wire::Call) -> Self {
+        Self {
+            notices: call.notices.len(),
+            packets_after_end: call
+                .media
+                .as_ref()
+                .map_or(0, |media| media.packets_after_end),
+            ended: call.end_time.map(time),
+        }
     }
 }
 

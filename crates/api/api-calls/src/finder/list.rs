@@ -26,7 +26,7 @@ use tandem_wire::admin as wire;
 
 use super::CallFinder;
 use crate::call_to_wire::{call_to_wire, time, upgraded};
-use crate::call_view::{CallView, RecordDefects};
+use crate::call_view::{CallView, Recency, RecordDefects};
 use crate::hidden_numbers::{as_seen_by, hides_numbers};
 
 const PAGE_SIZE: PageSize = PageSize {
@@ -233,7 +233,13 @@ pub fn is_page_token(text: &str) -> bool {
 fn sort_and_dedup(calls: &mut Vec<wire::Call>) {
     // A call may be listed twice: a second node has a copy, and after a partition a record of its own. The best
     // record sorts first, and so survives `dedup_by`.
-    calls.sort_by_cached_key(|call| (Reverse(Position::of(call)), RecordDefects::new(call)));
+    calls.sort_by_cached_key(|call| {
+        (
+            Reverse(Position::of(call)),
+            RecordDefects::new(call),
+            Reverse(Recency::new(call)),
+        )
+    });
     calls.dedup_by(|one, other| one.call_id == other.call_id && one.started_at == other.started_at);
 }
 
