@@ -71,6 +71,7 @@ impl LocalFile {
         if let Some(file) = DamagedFile::beside(&self.path) {
             file.finish(|damaged| database::salvage(damaged, &mut sqlite))?;
         }
+        database::feed::plan_backfill(&mut sqlite)?;
         Ok(sqlite)
     }
 

@@ -14,7 +14,7 @@ use tandem_wire::internal as wire;
 use super::columns::COLUMNS;
 use super::knowledge::Knowledge;
 use super::stats::StatsChanges;
-use super::{StoredCall, Table, blocks, erasure, key_values};
+use super::{StoredCall, Table, blocks, erasure, feed, key_values};
 use crate::sql::{Dialect, Sql, Value, placeholders};
 use crate::{StoreError, codec};
 
@@ -38,6 +38,22 @@ struct NewCall {
 impl NewCall {
     fn key(&self) -> wire::RecordKey {
         codec::record::key(&self.call.record)
+    }
+
+    /// The values of `started_ns`, `call_id`, `record` and `origin`.
+    fn key_and_content(&self) -> Vec<Value> {
+        let mut values = key_values(&self.key());
+        values.extend([Value::Blob(self.encoded.clone()), self.call.origin.into()]);
+        values
+    }
+
+    fn feed_values(&self, table: Table) -> Vec<Value> {
+        let times = &self.call.record.times;
+        let ended_nanos = match table {
+            Table::Calls => times.ended.unwrap_or(times.started).unix_nanos,
+            Table::Refused => 0,
+        };
+        feed::row_values(&self.key(), ended_nanos)
     }
 
     fn knowledge(&self) -> Knowledge {
@@ -112,15 +128,19 @@ impl NewCalls {
         counted.retain(|call| !self.uncounted.contains(&call.record.id));
         known.retain(|call| call.knowledge() > Knowledge::Outline);
         for knowledge in [Knowledge::Lost, Knowledge::Inferred, Knowledge::Whole] {
+            // An entry that is applied again keeps its row, or the feed would repeat the call.
             let delete = format!(
-                "DELETE FROM {} WHERE started_ns = $1 AND call_id = $2 AND {} RETURNING {}",
+                "DELETE FROM {} WHERE started_ns = $1 AND call_id = $2 AND (record <> $3 OR origin <> $4) AND {} RETURNING {}",
                 self.table.name(),
                 knowledge.replaced_rows(),
                 StoredCall::COLUMNS,
             );
-            let later = known.iter().filter(|call| call.knowledge() == knowledge);
-            let keys: Vec<_> = later.map(|call| key_values(&call.key())).collect();
-            let replaced = sql.query_each(&delete, &keys)?;
+            let later: Vec<_> = known
+                .iter()
+                .filter(|call| call.knowledge() == knowledge)
+                .map(|call| call.key_and_content())
+                .collect();
+            let replaced = sql.query_each(&delete, &later)?;
             for earlier in replaced.iter().filter_map(StoredCall::read) {
                 stats.remove_call(self.table, &earlier);
             }
@@ -162,6 +182,12 @@ impl NewCalls {
                 .collect()
         };
         let counts = sql.execute_each(&insert, &calls.iter().map(values).collect::<Vec<_>>())?;
+        let changed = calls
+            .iter()
+            .zip(&counts)
+            .filter(|(_, rows)| **rows > 0)
+            .map(|(new, _)| new.feed_values(self.table));
+        feed::add(sql, changed)?;
         let mut known = Vec::new();
         for (new, rows) in calls.into_iter().zip(counts) {
             match rows {

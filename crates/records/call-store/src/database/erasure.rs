@@ -7,7 +7,7 @@ use tandem_model::{CallId, ProjectId};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 
-use super::{StoredCall, Table, key_values, read_key};
+use super::{StoredCall, Table, feed, key_values, read_key};
 use crate::StoreError;
 use crate::sql::{Dialect, Sql, Value};
 
@@ -98,9 +98,13 @@ pub(super) fn erase_calls(sql: &mut dyn Sql, keys: &[Vec<Value>]) -> Result<(), 
 }
 
 fn delete(sql: &mut dyn Sql, keys: &[Vec<Value>]) -> Result<(), StoreError> {
-    sql.execute_each(
-        "INSERT INTO erased_calls VALUES ($1, $2) ON CONFLICT DO NOTHING",
+    let new = sql.query_each(
+        "INSERT INTO erased_calls VALUES ($1, $2) ON CONFLICT DO NOTHING RETURNING started_ns, call_id",
         keys,
+    )?;
+    feed::add(
+        sql,
+        new.iter().map(|row| feed::row_values(&read_key(row), 0)),
     )?;
     for table in Table::ALL.map(Table::name) {
         let delete = format!("DELETE FROM {table} WHERE started_ns = $1 AND call_id = $2");

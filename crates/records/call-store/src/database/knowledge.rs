@@ -5,7 +5,7 @@ use tandem_model::ReasonCode;
 
 /// How much the node that wrote a record knew of the call, from least to most.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Knowledge {
+pub(crate) enum Knowledge {
     /// A record without phone numbers. The call's gateway was lost, and the node that reports this is outside the
     /// regions that may have the call's data.
     Outline,
@@ -34,7 +34,7 @@ impl Knowledge {
         }
     }
 
-    pub(super) fn of(record: &CallRecord) -> Self {
+    pub(crate) fn of(record: &CallRecord) -> Self {
         let has_parties = [&record.parties.from, &record.parties.to]
             .iter()
             .any(|party| !party.as_str().is_empty());

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use tandem_model::{CallId, ProjectId, Timestamp};
 
-use super::{Table, blocks};
+use super::{Table, blocks, feed};
 use crate::config::DAY;
 use crate::period::{HOUR, MINUTE, MINUTES_KEPT};
 use crate::sql::{Dialect, Sql};
@@ -55,7 +55,13 @@ impl Sweep {
         now: Timestamp,
     ) -> Result<Self, StoreError> {
         let before = |age: Duration| now.saturating_sub(age).unix_nanos;
-        let mut deletions = Vec::new();
+        // An older release deletes records without their rows in the feed. Deletions run from the last to the first.
+        let orphans = format!(
+            "started_ns < {} AND {}",
+            before(retention.calls),
+            feed::is_orphan()
+        );
+        let mut deletions = vec![("feed", orphans)];
         for table in Table::ALL {
             let limit = before(retention.calls);
             deletions.push((
@@ -106,18 +112,25 @@ impl Sweep {
         Ok(Self { deletions })
     }
 
-    /// Deletes some rows, and returns whether the sweep is done.
+    /// Deletes some rows, or adds some earlier records to the feed. Returns whether the sweep is done.
     pub(crate) fn step(&mut self, sql: &mut dyn Sql) -> Result<bool, StoreError> {
         while let Some((table, condition)) = self.deletions.last() {
             let delete = format!(
                 "DELETE FROM {table} WHERE (started_ns, call_id) IN \
-                 (SELECT started_ns, call_id FROM {table} WHERE {condition} LIMIT {STEP_ROWS}) RETURNING started_ns",
+                 (SELECT started_ns, call_id FROM {table} WHERE {condition} LIMIT {STEP_ROWS}) RETURNING {}",
+                feed::expired_columns(table),
             );
-            let deleted = sql.query(&delete, &[])?.len() as u64;
-            if deleted == STEP_ROWS {
+            sql.begin()?;
+            let deleted = sql.query(&delete, &[])?;
+            feed::expire(sql, table, &deleted)?;
+            sql.commit()?;
+            if deleted.len() as u64 == STEP_ROWS {
                 return Ok(false);
             }
             self.deletions.pop();
+        }
+        if !feed::backfill(sql)? {
+            return Ok(false);
         }
         if sql.dialect() == Dialect::Postgres {
             return Ok(true);

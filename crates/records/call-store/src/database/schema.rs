@@ -3,7 +3,7 @@
 use crate::StoreError;
 use crate::sql::{Dialect, Sql};
 
-/// A migration only adds tables, indexes and columns with a default, because older nodes go on using the database.
+/// A migration only adds tables, indexes, triggers and columns with a default, because older nodes go on using the database.
 const SQLITE: &[&str] = &[
     include_str!("../../migrations/sqlite/1.sql"),
     include_str!("../../migrations/sqlite/2.sql"),
@@ -12,6 +12,7 @@ const SQLITE: &[&str] = &[
     include_str!("../../migrations/sqlite/5.sql"),
     include_str!("../../migrations/sqlite/6.sql"),
     include_str!("../../migrations/sqlite/7.sql"),
+    include_str!("../../migrations/sqlite/8.sql"),
 ];
 const POSTGRES: &[&str] = &[
     include_str!("../../migrations/postgres/1.sql"),
@@ -22,6 +23,7 @@ const POSTGRES: &[&str] = &[
     include_str!("../../migrations/postgres/6.sql"),
     include_str!("../../migrations/postgres/7.sql"),
     include_str!("../../migrations/postgres/8.sql"),
+    include_str!("../../migrations/postgres/9.sql"),
 ];
 
 /// The key of the advisory lock under which nodes migrate one at a time: "tandem" in ASCII.

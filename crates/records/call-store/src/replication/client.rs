@@ -106,6 +106,28 @@ impl RecordPeers {
         .await
     }
 
+    pub(super) async fn feed_changes(
+        &self,
+        request: &wire::FeedChangesRequest,
+    ) -> Answers<wire::FeedChangesReply> {
+        self.ask(
+            |_| true,
+            |mut client| async move { client.feed_changes(request.clone()).await },
+        )
+        .await
+    }
+
+    pub(super) async fn feed_versions(
+        &self,
+        request: &wire::KnownCalls,
+        is_asked: impl Fn(u64) -> bool,
+    ) -> Answers<wire::FeedVersionsReply> {
+        self.ask(is_asked, |mut client| async move {
+            client.feed_versions(request.clone()).await
+        })
+        .await
+    }
+
     /// Returns the id of the node's database, once that node has the entries on its disk.
     pub(super) async fn copy(
         &self,

@@ -10,6 +10,7 @@
 
 mod abandoned;
 mod client;
+mod feed;
 mod hints;
 mod ledger;
 mod repair;
@@ -32,6 +33,7 @@ use tandem_wire::internal::records_server::RecordsServer;
 
 use self::abandoned::{close_abandoned_calls, recall_latest_calls};
 pub use self::client::RecordPeers;
+pub use self::feed::CallFeed;
 use self::repair::Repair;
 use self::replicator::Replicator;
 use self::sender::Sender;

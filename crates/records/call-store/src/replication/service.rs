@@ -2,13 +2,14 @@
 
 use std::sync::{Arc, Weak};
 
-use tandem_model::CallId;
+use tandem_model::{CallId, ProjectId};
 use tandem_peers::{Sender, upgrade};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::records_server;
 use tonic::{Request, Response, Status};
 
 use super::RecordPeers;
+use super::feed::CallFeed;
 use super::ledger::Location;
 use super::replicator::Replicator;
 use super::stats::{copied_stats, own_stats};
@@ -20,6 +21,14 @@ pub struct RecordsService(Weak<Replicator>);
 impl RecordsService {
     pub(super) fn new(replicator: &Arc<Replicator>) -> Self {
         Self(Arc::downgrade(replicator))
+    }
+
+    /// A customer's reads wait for that customer's turns.
+    fn feed(&self, project: Option<ProjectId>) -> Result<CallFeed, Status> {
+        let store = upgrade(&self.0)?
+            .store()
+            .of_project(project.unwrap_or_default());
+        Ok(CallFeed::from_store(store))
     }
 }
 
@@ -66,6 +75,27 @@ impl records_server::Records for RecordsService {
             .await
             .map(Response::new)
             .map_err(|error| Status::unavailable(error.to_string()))
+    }
+
+    async fn feed_changes(
+        &self,
+        request: Request<wire::FeedChangesRequest>,
+    ) -> Result<Response<wire::FeedChangesReply>, Status> {
+        let request = request.into_inner();
+        let feed = self.feed(request.project.as_deref().and_then(ProjectId::from_field))?;
+        Ok(Response::new(feed.own_changes(&request).await))
+    }
+
+    async fn feed_versions(
+        &self,
+        request: Request<wire::KnownCalls>,
+    ) -> Result<Response<wire::FeedVersionsReply>, Status> {
+        let calls = request.into_inner().calls;
+        let feed = self.feed(calls.first().map(|call| CallId::project_of(&call.call_id)))?;
+        feed.own_versions(&calls)
+            .await
+            .map(Response::new)
+            .map_err(Status::unavailable)
     }
 }
 

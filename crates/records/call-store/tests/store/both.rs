@@ -18,26 +18,7 @@ use tandem_test_kit::{TIMEOUT, until_async};
 use tandem_wire::internal::{StatsRequest, StoredRecording};
 
 use crate::records::{call, failed, later, number_of, trunk};
-use crate::support::Node;
-
-macro_rules! with_both_databases {
-    ($($test:ident),+ $(,)?) => {
-        mod sqlite {
-            $(#[tokio::test(flavor = "multi_thread")]
-            async fn $test() {
-                super::$test(super::Node::start(None).await).await;
-            })+
-        }
-
-        mod postgres {
-            $(#[tokio::test(flavor = "multi_thread")]
-            #[ignore = "needs PostgreSQL"]
-            async fn $test() {
-                super::$test(super::Node::start(Some(tandem_test_kit::PostgresServer::start())).await).await;
-            })+
-        }
-    };
-}
+use crate::support::{Node, with_both_databases};
 
 with_both_databases!(
     record_and_trace_survive_a_restart,

@@ -1,4 +1,4 @@
-//! Tests of the store. Those in `both` run against SQLite and against PostgreSQL.
+//! Tests of the store. Those in `both` and `feed` run against SQLite and against PostgreSQL.
 
 #![expect(
     clippy::unwrap_used,
@@ -7,6 +7,7 @@
 
 mod both;
 mod faults;
+mod feed;
 mod records;
 mod support;
 mod traces;

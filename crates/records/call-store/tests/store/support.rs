@@ -15,6 +15,28 @@ use tempfile::TempDir;
 
 use crate::records::number_of;
 
+/// Runs each of these functions as a test with SQLite, and as one with PostgreSQL.
+macro_rules! with_both_databases {
+    ($($test:ident),+ $(,)?) => {
+        mod sqlite {
+            $(#[tokio::test(flavor = "multi_thread")]
+            async fn $test() {
+                super::$test(super::Node::start(None).await).await;
+            })+
+        }
+
+        mod postgres {
+            $(#[tokio::test(flavor = "multi_thread")]
+            #[ignore = "needs PostgreSQL"]
+            async fn $test() {
+                super::$test(super::Node::start(Some(tandem_test_kit::PostgresServer::start())).await).await;
+            })+
+        }
+    };
+}
+
+pub(crate) use with_both_databases;
+
 pub(crate) struct Node {
     pub(crate) config: StoreConfig,
     pub(crate) calls: CallLog,
