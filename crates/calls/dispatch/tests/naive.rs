@@ -3,14 +3,14 @@
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use tandem_catalog::{Actor, Catalog, Command, Facts, decide};
+use tandem_catalog::{Actor, Catalog, Command, Draft, Facts, Object, decide, plan};
 use tandem_dispatch::directory::NumberDirectory;
 use tandem_dispatch::{Attempt, CallsWithoutTrunk, Matcher, PinInput, Refusal, Routing, Verdict};
 use tandem_model::{
-    AllowedAddress, CallerPattern, DispatchRule, DispatchRuleSpec, EventId, InboundTrunk,
-    InboundTrunkSpec, MediaEncryption, PhoneNumber, PinTag, RoomName, RoomOptions, RuleDirection,
-    RuleKind, RuleOptions, RuleScope, Sealed, SealedPin, Timestamp, TrunkId, TrunkOptions,
-    normalize,
+    AllowedAddress, CallerPattern, DispatchRule, DispatchRuleId, DispatchRuleSpec, EventId,
+    InboundTrunk, InboundTrunkSpec, MediaEncryption, PhoneNumber, PinTag, RoomName, RoomOptions,
+    RuleDirection, RuleKind, RuleOptions, RuleScope, Sealed, SealedPin, Stamps, Timestamp, TrunkId,
+    TrunkOptions, normalize,
 };
 
 /// A small random generator with a seed, so that failures are reproducible.
@@ -519,4 +519,89 @@ fn index_agrees_with_linear_matcher() {
     }
     assert!(calls >= 100_000, "{calls} calls");
     assert_eq!(kinds.len(), 8, "every verdict was reached: {kinds:?}");
+}
+
+/// Random numbers, mostly behind so many others that the object is indexed through a stub.
+fn long_list(dice: &mut Dice, owner: u128) -> Vec<PhoneNumber> {
+    let len = if dice.roll(6) == 0 { 0 } else { 65 };
+    (0..len)
+        .map(|index| PhoneNumber::new(&format!("+2{owner}{index}")))
+        .chain(dice.some(&CALLED))
+        .collect()
+}
+
+/// Some of two trunks and two rules, which may take each other's numbers.
+fn draft_of_large_objects(dice: &mut Dice, catalog: &Catalog) -> Draft {
+    let trunks = [0, 1].map(TrunkId::from_random);
+    let stamps = Stamps::default();
+    let mut draft = Draft::default();
+    for owner in 0..2 {
+        let id = TrunkId::from_random(owner);
+        let mut spec = trunk_spec(dice);
+        spec.numbers = long_list(dice, owner);
+        draft.put.push(Object::InboundTrunk(Arc::new(InboundTrunk {
+            id,
+            stamps,
+            spec,
+        })));
+
+        let id = DispatchRuleId::from_random(owner);
+        let mut spec = rule_spec(dice, &trunks);
+        spec.scope.numbers = long_list(dice, owner);
+        // Other settings give the rule a new stub.
+        if let Some(stored) = catalog.dispatch_rule(&id).filter(|_| dice.roll(3) > 0) {
+            spec = DispatchRuleSpec {
+                scope: spec.scope,
+                ..stored.spec.clone()
+            };
+        }
+        draft.put.push(Object::DispatchRule(Arc::new(DispatchRule {
+            id,
+            stamps,
+            spec,
+        })));
+    }
+    draft.put.retain(|_| dice.roll(3) > 0);
+    if dice.roll(10) == 0 {
+        draft
+            .delete
+            .extend(draft.put.pop().map(|object| object.id()));
+    }
+    draft
+}
+
+#[test]
+fn large_objects_follow_their_changes() {
+    let mut dice = Dice(1);
+    let mut catalog = Catalog::default();
+    let mut matcher = Matcher::new();
+    let mut entered = 0;
+    for step in 0..300 {
+        let draft = draft_of_large_objects(&mut dice, &catalog);
+        let Ok(planned) = plan(&catalog, &draft, Timestamp::default()) else {
+            continue;
+        };
+        catalog = planned.catalog;
+        matcher.apply(catalog.revision(), &planned.events);
+        for called in CALLED.into_iter().chain(["+200", "+210"]) {
+            for caller in CALLERS {
+                let attempt = Attempt {
+                    called,
+                    caller,
+                    source: dice.pick::<&str>(&SOURCES).parse().expect("an address"),
+                    pin: PinInput::NotAsked,
+                    authenticated: None,
+                    is_private: false,
+                    account: None,
+                };
+                let found = matcher.evaluate(&attempt);
+                let trunk = naive_trunk(&catalog, &attempt).ok().flatten();
+                let verdict = naive(&catalog, CallsWithoutTrunk::Refuse, &attempt);
+                assert_eq!(found.trunk, trunk, "step {step}: {attempt:?}");
+                assert_eq!(found.cloned().verdict, verdict, "step {step}: {attempt:?}");
+                entered += usize::from(matches!(verdict, Verdict::Enter(_) | Verdict::AskPin(_)));
+            }
+        }
+    }
+    assert!(entered >= 100, "{entered} calls found a rule");
 }

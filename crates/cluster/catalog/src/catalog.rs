@@ -11,6 +11,8 @@ mod lending;
 mod limits;
 pub(crate) mod projects;
 pub(crate) mod secrets;
+#[cfg(test)]
+mod tests;
 
 use std::sync::Arc;
 
