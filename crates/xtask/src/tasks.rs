@@ -378,6 +378,11 @@ const GROUPS: &[Group] = &[
                 "Cost, delay and limit of calls with agents, beside the binary in BEFORE",
             ),
             Task::script(
+                "bench history",
+                "loadtest/history-run",
+                "Cost of small changes to large objects and of a restart, beside the binary in BEFORE",
+            ),
+            Task::script(
                 "bench streams",
                 "tests/audio/streams",
                 "Cost and delay of 500 calls with streams, beside a bare relay to WebSockets",
