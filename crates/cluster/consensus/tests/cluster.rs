@@ -3,12 +3,16 @@
 mod cuts;
 mod support;
 
+use std::sync::Arc;
+
 use futures::StreamExt;
 use support::cluster::{Cluster, Net};
 use support::{create_trunk, record_once, trunk};
-use tandem_catalog::Catalog;
+use tandem_catalog::{Catalog, Event};
 use tandem_consensus::peers::{Hello, PeerError, Purpose, SCHEMA, Transport, wire};
-use tandem_consensus::{Leader, MembershipError, NotApplied, Role, SubmitError, Unknown};
+use tandem_consensus::{
+    Leader, MembershipError, NotApplied, Role, SchemaLevel, SubmitError, Unknown,
+};
 use tandem_model::{EventId, Revision};
 use tandem_peers::Channels;
 
@@ -392,5 +396,36 @@ async fn replayed_vote_is_refused() {
     assert!(!peer.vote(request).await.expect("answered").granted);
     let after = cluster.node(1).status();
     assert_eq!((after.term, after.leader), (term, Some(1)));
+    cluster.stop_all().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn deltas_wait_for_the_last_member() {
+    let mut cluster = Cluster::memory().with_voters(3).await;
+    let leader = cluster.leader().await;
+    let follower = leader % 3 + 1;
+    let mut large = trunk(1);
+    for step in 1..=4 {
+        let node = cluster.node(leader);
+        match step {
+            3 => node.set_schema_level(follower, SchemaLevel::own()),
+            4 => node.set_schema_level(follower % 3 + 1, SchemaLevel::own()),
+            _ => {}
+        }
+        Arc::make_mut(&mut large).spec.metadata = "m".repeat(5_000 + step).into();
+        let change = support::envelope(vec![Event::InboundTrunkUpdated(Arc::clone(&large))]);
+        node.submit(move |_: &Catalog| Ok::<_, &str>(change))
+            .await
+            .expect("recorded");
+        assert_eq!(node.catalog().delta_chains().is_empty(), step < 4);
+    }
+    cluster.until_revision(follower, Revision(4)).await;
+    cluster.stop(follower).await;
+    cluster.start(follower).await;
+    cluster.assert_equal(Revision(4)).await;
+    assert_eq!(
+        cluster.node(follower).catalog().inbound_trunk(&large.id),
+        Some(&large)
+    );
     cluster.stop_all().await;
 }

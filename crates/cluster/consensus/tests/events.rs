@@ -7,9 +7,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_catalog::{
-    Actor, Envelope, Event, Origin, ProjectEvent, TokenRevocation, TokensRevoked,
+    Actor, Catalog, Envelope, Event, Origin, ProjectEvent, TokenRevocation, TokensRevoked,
 };
-use tandem_consensus::{DecodeError, decode, encode};
+use tandem_consensus::{DecodeError, decode, decode_after, encode};
 use tandem_model::{
     Account, AccountId, AccountOptions, AccountSpec, AgentDispatch, AgentSplitTarget,
     AllowedAddress, AllowedDestinations, ApiKeyForm, ApiKeyId, Auth, CallLimits, CallerPattern,
@@ -38,6 +38,33 @@ fn fixtures_are_read_and_written() {
         }
         assert!(rest.is_empty());
     }
+}
+
+/// The delta has every kind of edit, and leaves out a list and a field of the former trunk.
+#[test]
+fn stored_delta_keeps_its_meaning() {
+    let read = |name| fs::read(fixture(name)).expect("the fixture").into();
+    let mut catalog = Catalog::default();
+    catalog.apply(&decode(read("delta_former.bin")).expect("an envelope"));
+
+    let changed = decode_after(&catalog, read("delta.bin")).expect("an envelope");
+
+    let mut expected = InboundTrunkSpec {
+        name: "new".into(),
+        metadata: "one 2 three".into(),
+        numbers: numbers(&["+15105550102", "+15105550109", "+15105550100"]),
+        allowed_addresses: vec![AllowedAddress::try_new("192.0.2.2").expect("an address")],
+        ..InboundTrunkSpec::default()
+    };
+    expected.headers.literal = pairs(&[("X-B", "b"), ("X-C", "c")]);
+    assert_eq!(
+        changed.events[0].inbound_trunk().expect("a trunk").spec,
+        expected
+    );
+    assert_eq!(
+        decode(read("delta.bin")),
+        Err(DecodeError::WrongFormerVersion)
+    );
 }
 
 #[test]

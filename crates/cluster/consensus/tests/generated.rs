@@ -47,12 +47,7 @@ const ATTRIBUTE_SETTINGS: [&str; 6] = [
 #[test]
 fn schema_ledger_is_current() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let files = protox::compile(
-        ["tandem/events/v1/events.proto"],
-        [root.join("../../../proto")],
-    );
-    let pool = DescriptorPool::from_file_descriptor_set(files.expect("valid")).expect("valid");
-    let mut lines = ledger_lines(&pool);
+    let mut lines = ledger_lines(&event_schema());
     let path = root.join("src/schema/ledger.txt");
     let ledger = fs::read_to_string(&path).expect("readable");
     for known in ledger.lines() {
@@ -63,6 +58,29 @@ fn schema_ledger_is_current() {
         fs::write(&path, ledger + &lines.join("\n") + "\n").expect("writable");
         panic!("{lines:?} have been added to ledger.txt: review and commit it");
     }
+}
+
+/// A delta must carry every secret, and `schema::field_type` finds them by their names.
+#[test]
+fn secrets_of_objects_are_named_as_such() {
+    let file = event_schema()
+        .get_file_by_name("tandem/events/v1/objects.proto")
+        .expect("a file");
+    for message in file.messages() {
+        for field in message.fields().filter(|field| field.kind() == Kind::Bytes) {
+            let name = field.name();
+            assert!(
+                name.starts_with("sealed") || name.ends_with("tag"),
+                "{name}"
+            );
+        }
+    }
+}
+
+fn event_schema() -> DescriptorPool {
+    let protos = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../proto");
+    let files = protox::compile(["tandem/events/v1/events.proto"], [protos]);
+    DescriptorPool::from_file_descriptor_set(files.expect("valid")).expect("valid")
 }
 
 fn ledger_lines(pool: &DescriptorPool) -> Vec<String> {

@@ -2,6 +2,7 @@
 
 mod body;
 mod bot;
+mod delta;
 mod digest;
 mod endpoint;
 mod masked;
@@ -30,6 +31,7 @@ pub type Target = fn(&[u8]);
 pub const TARGETS: &[(&str, Target)] = &[
     ("body", body::run),
     ("bot", bot::run),
+    ("delta", delta::run),
     ("digest", digest::run),
     ("endpoint", endpoint::run),
     ("masked", masked::run),

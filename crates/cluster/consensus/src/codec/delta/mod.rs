@@ -9,6 +9,8 @@ mod message;
 mod patch;
 mod runs;
 mod subject;
+#[cfg(test)]
+mod tests;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
