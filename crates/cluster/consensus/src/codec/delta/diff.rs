@@ -18,8 +18,9 @@ use crate::generated::events::{self as wire, edited_value::Edit, piece::Kind};
 /// Smaller fields and values are stored whole, because an edit would save too little.
 const MIN_EDITED_BYTES: usize = 96;
 
-/// The shortest part that is found in the middle of a text.
-const TEXT_BLOCK_BYTES: usize = 32;
+/// The shortest part that is kept from the middle of a text. Shorter matches are often the repeated markup of another
+/// line, which would then be missing in its own place.
+const MIN_TEXT_MATCH_BYTES: usize = 192;
 
 /// Looks up a field by the type of its message and its number.
 pub(crate) type Schema = fn(&str, u32) -> FieldType;
@@ -83,7 +84,7 @@ pub(super) fn numbers(field: u32, former: &[PhoneNumber], new: &[PhoneNumber]) -
 }
 
 fn text(former: &[u8], new: &[u8]) -> wire::ListEdit {
-    let pieces = runs(former, new, TEXT_BLOCK_BYTES)
+    let pieces = runs(former, new, MIN_TEXT_MATCH_BYTES)
         .into_iter()
         .map(|run| match run {
             Run::Kept(range) => kept(range),

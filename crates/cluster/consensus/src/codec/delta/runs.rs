@@ -7,6 +7,9 @@ use std::collections::HashMap;
 use std::hash::Hash;
 use std::ops::Range;
 
+/// A match spans several blocks, so that one of them is likely to be unique.
+const BLOCKS_PER_MATCH: usize = 8;
+
 /// Consecutive items of the new sequence.
 #[derive(PartialEq, Eq, Debug)]
 pub(super) enum Run {
@@ -16,9 +19,10 @@ pub(super) enum Run {
     Added(Range<usize>),
 }
 
-/// Describes `new` as runs, which use no former item twice. Between the common beginning and the common end, only matches of
-/// at least `block` items are found; `block` must not be 0.
-pub(super) fn runs<T: Eq + Hash>(former: &[T], new: &[T], block: usize) -> Vec<Run> {
+/// Describes `new` as runs, which use no former item twice. Between the common beginning and the common end, a match
+/// needs at least `min_length` items, which must not be 0.
+pub(super) fn runs<T: Eq + Hash>(former: &[T], new: &[T], min_length: usize) -> Vec<Run> {
+    let block = min_length.div_ceil(BLOCKS_PER_MATCH);
     // Most changes are in one place, and then nearly nothing is left to be hashed.
     let prefix = common_length(former.iter(), new.iter());
     let suffix = common_length(former[prefix..].iter().rev(), new[prefix..].iter().rev());
@@ -34,8 +38,14 @@ pub(super) fn runs<T: Eq + Hash>(former: &[T], new: &[T], block: usize) -> Vec<R
             position += 1;
             continue;
         };
-        let before = unused.take((0..found).rev(), new[described..position].iter().rev());
-        let after = unused.take(found..former_end - prefix, new[position..].iter());
+        let before = unused.matching((0..found).rev(), new[described..position].iter().rev());
+        let after = unused.matching(found..former_end - prefix, new[position..].iter());
+        if before + after < min_length {
+            // The windows inside this match would only find it again.
+            position += after.saturating_sub(block) + 1;
+            continue;
+        }
+        unused.take(found - before..found + after);
         runs.push(Run::Added(described..position - before));
         runs.push(Run::Kept(prefix + found - before..prefix + found + after));
         position += after;
@@ -74,26 +84,28 @@ impl<'a, T: Eq + Hash> UnusedItems<'a, T> {
         }
     }
 
-    /// The position of the first unused block with this content. Each block is looked at only once.
+    /// The position of the first unused block with this content.
     fn find(&mut self, content: &[T]) -> Option<usize> {
         let positions = self.blocks.get_mut(content)?;
-        std::iter::from_fn(|| positions.pop()).find(|position| !self.is_used[*position])
+        while self.is_used[*positions.last()?] {
+            positions.pop();
+        }
+        positions.last().copied()
     }
 
-    /// Takes the items at these positions as long as they are unused and equal to the wanted ones. Returns their number.
-    fn take(
-        &mut self,
+    /// Counts the items at these positions for as long as they are unused and equal to the wanted ones.
+    fn matching(
+        &self,
         positions: impl Iterator<Item = usize>,
         wanted: impl Iterator<Item = &'a T>,
     ) -> usize {
-        let mut count = 0;
-        for (position, item) in positions.zip(wanted) {
-            if self.is_used[position] || self.items[position] != *item {
-                break;
-            }
-            self.is_used[position] = true;
-            count += 1;
-        }
-        count
+        let unused = positions
+            .take_while(|position| !self.is_used[*position])
+            .map(|position| &self.items[position]);
+        common_length(unused, wanted)
+    }
+
+    fn take(&mut self, positions: Range<usize>) {
+        self.is_used[positions].fill(true);
     }
 }

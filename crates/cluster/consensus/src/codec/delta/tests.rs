@@ -147,7 +147,7 @@ fn random_small_changes_are_small_and_exact() {
         }
         let record = store(&mut catalog, &envelope([trunk(&spec)]));
         assert!(
-            record.bytes.len() < 600,
+            record.bytes.len() < 1_000,
             "round {round}: {}",
             record.bytes.len()
         );
@@ -156,16 +156,37 @@ fn random_small_changes_are_small_and_exact() {
 }
 
 #[test]
+fn scattered_edits_of_repetitive_text_are_small() {
+    let line = |index| {
+        format!("<Say voice='alice' language='en-GB'>Please hold the line, caller {index}</Say>")
+    };
+    let former = Vec::from_iter((0..500).map(line)).concat();
+    let new = former.replace("00<", "00, thank you<");
+    let [former, new] = [former, new].map(|text| {
+        trunk(&InboundTrunkSpec {
+            metadata: text.into(),
+            ..InboundTrunkSpec::default()
+        })
+    });
+    assert!(
+        store(&mut catalog_with(former), &envelope([new]))
+            .bytes
+            .len()
+            < 400
+    );
+}
+
+#[test]
 fn runs_rebuild_any_sequence_and_use_no_item_twice() {
     let mut random = StdRng::seed_from_u64(2);
     for round in 0..5_000 {
         let [former, new] = [(); 2].map(|()| {
             let length = random.random_range(0..30);
-            Vec::from_iter((0..length).map(|_| random.random_range(0..3_u8)))
+            Vec::from_iter((0..length).map(|_| random.random_range(0..2_u8)))
         });
         let mut unused = Vec::from_iter(former.iter().copied().map(Some));
         let mut built = Vec::new();
-        for run in runs(&former, &new, 1 + round % 4) {
+        for run in runs(&former, &new, 1 + round % 12) {
             match run {
                 Run::Kept(range) => built.extend(unused[range].iter_mut().filter_map(Option::take)),
                 Run::Added(range) => built.extend_from_slice(&new[range]),
