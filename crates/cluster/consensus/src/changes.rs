@@ -12,25 +12,29 @@ use tandem_catalog::Envelope;
 use tandem_model::Revision;
 use tokio::sync::watch;
 
-use crate::journal_error::{JournalError, decode};
+use crate::context::NodeContext;
+use crate::history::{EnvelopeReader, Index};
+use crate::journal_error::{JournalError, check_envelope_is_kept};
 use crate::state_machine::Published;
-use crate::store::blocking;
-use crate::store::{Cursor, Gaps, Journal};
+use crate::store::{Gaps, Journal, blocking};
 
 /// Envelopes that are read ahead of the consumer.
 const READ_AHEAD: usize = 256;
 
-/// Bytes that are read ahead from the journal; the last envelope may exceed the limit.
+/// Bytes of whole objects that are read ahead from the journal; the last envelope may exceed the limit.
 const READ_AHEAD_BYTES: usize = 1 << 20;
 
 /// Follows the log. Its references are weak, so that it does not delay the log's shutdown.
 pub(crate) struct ChangeReader {
     next: Revision,
+    /// The applied revision when the reader was made.
+    opened_at: Revision,
     ahead: VecDeque<Arc<Envelope>>,
     /// Position in the journal; `None` once the newest envelopes in memory are reached.
-    cursor: Option<Cursor>,
+    reader: Option<EnvelopeReader>,
     published: Weak<Published>,
     journal: Weak<Journal>,
+    index: Weak<Index>,
     revision: watch::Receiver<Revision>,
     gaps: watch::Receiver<Gaps>,
 }
@@ -39,14 +43,22 @@ pub(crate) struct ChangeReader {
 pub(crate) type Changes = BoxStream<'static, Result<(Revision, Arc<Envelope>), JournalError>>;
 
 impl ChangeReader {
-    pub(crate) fn new(from: Revision, published: &Arc<Published>, journal: &Arc<Journal>) -> Self {
+    pub(crate) fn new(from: Revision, context: &NodeContext) -> Self {
+        let NodeContext {
+            published,
+            journal,
+            index,
+            ..
+        } = context;
         Self {
             // Revision 0 is the empty catalog, and has no envelope.
             next: from.max(Revision(1)),
+            opened_at: published.catalog.load().revision(),
             ahead: VecDeque::new(),
-            cursor: None,
+            reader: None,
             published: Arc::downgrade(published),
             journal: Arc::downgrade(journal),
+            index: Arc::downgrade(index),
             revision: published.revision.subscribe(),
             gaps: journal.gaps(),
         }
@@ -87,38 +99,46 @@ impl ChangeReader {
 
     /// Reads ahead, from memory or from the journal. Returns false when the log was shut down.
     async fn read(&mut self) -> Result<bool, JournalError> {
-        let (Some(published), Some(journal)) = (self.published.upgrade(), self.journal.upgrade())
-        else {
+        let (Some(published), Some(journal), Some(index)) = (
+            self.published.upgrade(),
+            self.journal.upgrade(),
+            self.index.upgrade(),
+        ) else {
             return Ok(false);
         };
         // Memory and journal may already hold envelopes that are not yet in the catalog.
         let applied = (self.revision.borrow().0 + 1).saturating_sub(self.next.0);
         let limit = usize::try_from(applied).map_or(READ_AHEAD, |applied| applied.min(READ_AHEAD));
-        if let Some(envelopes) = published.envelopes(self.next, limit) {
+        let from = self.next;
+        let kept = check_envelope_is_kept(published.catalog.load().compaction().cut, from);
+        // A cut at the latest revision must not end the streams that follow the log a moment behind.
+        if (kept.is_ok() || from > self.opened_at)
+            && let Some(envelopes) = published.envelopes(from, limit)
+        {
             self.ahead = envelopes.into();
-            self.cursor = None;
+            self.reader = None;
             return Ok(true);
         }
-        let from = self.next;
-        let mut cursor = self.cursor.take().unwrap_or_else(|| Cursor::at(from));
+        kept?;
+        // The wait for missing revisions may be long, and must not keep the node's state alive.
+        drop(published);
+        let mut reader = self
+            .reader
+            .take()
+            .unwrap_or_else(|| EnvelopeReader::new(from));
         let read = move || {
-            let envelopes = cursor.read(&journal, limit, READ_AHEAD_BYTES)?;
-            Ok((cursor, envelopes))
+            let envelopes = reader.read(&journal, &index, limit, READ_AHEAD_BYTES);
+            Ok((reader, envelopes))
         };
-        let (cursor, envelopes) = blocking(read).await?;
-        if envelopes.is_empty() {
-            // The wait may be long, and must not keep the node's state alive.
-            drop(published);
-            // The revision is still being fetched from another node.
-            let there = self.gaps.wait_for(|gaps| gaps.at(from.0).is_none());
-            return Ok(there.await.is_ok());
+        self.gaps.mark_unchanged();
+        let (reader, envelopes) = blocking(read).await?;
+        if matches!(envelopes, Err(JournalError::Missing { .. })) {
+            // Revisions are still being fetched from another node.
+            return Ok(self.gaps.changed().await.is_ok());
         }
-        self.cursor = Some(cursor);
-        let envelopes = envelopes
-            .into_iter()
-            .map(|(revision, bytes)| decode(revision, bytes))
-            .map(|read| read.map(|(_, envelope)| Arc::new(envelope)));
-        self.ahead = envelopes.collect::<Result<_, _>>()?;
+        self.ahead = envelopes?.into();
+        // The reader finds nothing at the end of a file that a compaction has replaced.
+        self.reader = (!self.ahead.is_empty()).then_some(reader);
         Ok(true)
     }
 }

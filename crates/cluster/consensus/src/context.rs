@@ -10,6 +10,7 @@ use crate::findings::Findings;
 use crate::freshness::Freshness;
 use crate::generated::raft::LeaderReport;
 use crate::hashes::JournalHashes;
+use crate::history::Index;
 use crate::lead::{self, Lead};
 use crate::network::Network;
 use crate::own_state::OwnState;
@@ -44,6 +45,8 @@ pub(crate) struct NodeContext {
     /// The applied catalog and revision.
     pub(crate) published: Arc<Published>,
     pub(crate) journal: Arc<Journal>,
+    /// Locates the versions of objects in the journal.
+    pub(crate) index: Arc<Index>,
     pub(crate) hashes: Arc<JournalHashes>,
     pub(crate) snapshots: SnapshotDir,
     pub(crate) space: Arc<DiskSpace>,

@@ -19,13 +19,13 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until, timeout};
 
 use crate::batch::{Batch, Outcome, PendingBatch, Verdict};
-use crate::codec;
 use crate::codec::{MIN_DELTA_EVENT_BYTES, StoredEnvelope};
 use crate::context::NodeContext;
+use crate::history::EnvelopeReader;
+use crate::journal_error::{JournalError, check_envelope_is_kept};
 use crate::lead::{Lead, not_leader};
 use crate::schema::field_type;
-use crate::state_machine::Published;
-use crate::store::{Journal, blocking};
+use crate::store::blocking;
 use crate::submit::{Failure, NotApplied, Proposal, Recorded, Unknown};
 use crate::types::{Record, StoredMembership};
 
@@ -199,8 +199,7 @@ impl Decider {
         let published = &self.context.published;
         // Checked again, because the first try may have been applied while this one waited in the queue.
         if let Some(revision) = proposal.event_id().and_then(|id| published.recorded(id)) {
-            let journal = Arc::clone(&self.context.journal);
-            return proposal.answer(recorded(published, journal, revision).await);
+            return proposal.answer(recorded(&self.context, revision).await);
         }
         // The first try is not committed yet, so the retry must wait for its result.
         if let Some(pending) = proposal.event_id().and_then(|id| self.by_event.get(id)) {
@@ -367,22 +366,28 @@ impl Decider {
 
 /// Reads the envelope of an applied revision.
 pub(crate) async fn recorded(
-    published: &Published,
-    journal: Arc<Journal>,
+    context: &NodeContext,
     revision: Revision,
 ) -> Result<Recorded, Failure> {
-    let kept = published.envelopes(revision, 1);
-    if let Some(envelope) = kept.and_then(|mut kept| kept.pop()) {
-        return Ok(Recorded { revision, envelope });
+    match read_envelope(context, revision).await {
+        Ok(Some(envelope)) => Ok(Recorded { revision, envelope }),
+        Err(JournalError::Compacted { .. }) => Err(Failure::Unknown(Unknown::Compacted(revision))),
+        Ok(None) | Err(_) => Err(Failure::Unknown(Unknown::Fetching(revision))),
     }
-    let read = blocking(move || journal.read(revision, 1)).await;
-    let fetching = Failure::Unknown(Unknown::Fetching(revision));
-    let bytes = read.ok().and_then(|mut read| read.pop()).ok_or(fetching)?;
-    let envelope = codec::decode(bytes.1).map_err(|_| fetching)?;
-    Ok(Recorded {
-        revision,
-        envelope: Arc::new(envelope),
-    })
+}
+
+async fn read_envelope(
+    context: &NodeContext,
+    revision: Revision,
+) -> Result<Option<Arc<Envelope>>, JournalError> {
+    check_envelope_is_kept(context.published.catalog.load().compaction().cut, revision)?;
+    if let Some(mut in_memory) = context.published.envelopes(revision, 1) {
+        return Ok(in_memory.pop());
+    }
+    let journal = Arc::clone(&context.journal);
+    let index = Arc::clone(&context.index);
+    let read = move || Ok(EnvelopeReader::new(revision).read(&journal, &index, 1, usize::MAX));
+    Ok(blocking(read).await??.pop())
 }
 
 async fn until(time: Option<Instant>) {

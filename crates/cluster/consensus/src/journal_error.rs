@@ -2,8 +2,7 @@
 
 use std::io;
 
-use bytes::Bytes;
-use tandem_catalog::Envelope;
+use tandem_catalog::Cut;
 use tandem_model::Revision;
 
 use crate::codec;
@@ -24,9 +23,9 @@ pub enum JournalError {
         last: Revision,
     },
     /// A compaction has dropped the requested part of the history, on all nodes.
-    #[error("the history was compacted, and the oldest revision for this request is {oldest}")]
+    #[error("the history was compacted, and its oldest revision is {oldest}")]
     Compacted {
-        /// The oldest revision with which the same request succeeds.
+        /// The oldest revision whose objects can be read or, if an envelope was requested, whose envelope is kept.
         oldest: Revision,
     },
     /// This release cannot decode an envelope.
@@ -53,13 +52,11 @@ pub(crate) fn missing(gap: Gap) -> JournalError {
     }
 }
 
-/// Decodes an envelope of the journal.
-pub(crate) fn decode(
-    revision: Revision,
-    bytes: Bytes,
-) -> Result<(Revision, Envelope), JournalError> {
-    match codec::decode(bytes) {
-        Ok(envelope) => Ok((revision, envelope)),
-        Err(source) => Err(JournalError::Decode { revision, source }),
+/// Fails with [`JournalError::Compacted`] if the cut has dropped the envelope of this revision.
+pub(crate) fn check_envelope_is_kept(cut: Cut, revision: Revision) -> Result<(), JournalError> {
+    let oldest = cut.first_envelope();
+    if revision < oldest {
+        return Err(JournalError::Compacted { oldest });
     }
+    Ok(())
 }

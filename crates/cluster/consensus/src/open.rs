@@ -95,6 +95,7 @@ impl Opening {
             network,
             scope,
             pace,
+            index: Arc::default(),
             published,
             journal: storage.journal,
             hashes: Arc::new(JournalHashes::new()),

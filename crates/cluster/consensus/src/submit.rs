@@ -109,6 +109,9 @@ pub enum Unknown {
     /// The event was recorded, but this node is still fetching its envelope from another node.
     #[error("it was recorded as revision {0}, which this node has not fetched yet")]
     Fetching(Revision),
+    /// The event was recorded, but a compaction has dropped its envelope. Trying again gives the same result.
+    #[error("it was recorded as revision {0}, which a compaction of the history has dropped")]
+    Compacted(Revision),
     /// The node stopped before the entry was committed. After its next start, the log shows the result.
     #[error("the node stopped in the meantime")]
     Stopped,

@@ -23,12 +23,17 @@ pub struct Changes {
 
 impl Changes {
     pub(crate) fn new(consensus: &Consensus, projects: ProjectScope, from: Revision) -> Self {
+        // Revision zero is the empty catalog, which no envelope made.
+        let next = if from == Revision::ZERO {
+            consensus.catalog().compaction().cut.first_envelope()
+        } else {
+            from
+        };
         Self {
-            stream: consensus.changes(from),
+            stream: consensus.changes(next),
             applied: consensus.revisions(),
             projects,
-            // Revision zero is the empty catalog, which no envelope made.
-            next: from.max(Revision::ZERO.next()),
+            next,
         }
     }
 
@@ -47,7 +52,8 @@ impl Changes {
     /// Waits for the next envelope; `None` if the log is closed. This method is cancel safe.
     ///
     /// # Errors
-    /// [`JournalError`] if the disk fails or has data of a later release. The stream ends then.
+    /// [`JournalError`] if the disk fails or has data of a later release, or if a compaction has dropped the
+    /// envelope. The stream ends then.
     pub async fn next(&mut self) -> Option<Result<(Revision, Arc<Envelope>), JournalError>> {
         loop {
             let change = self.stream.next().await;

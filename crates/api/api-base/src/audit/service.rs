@@ -4,7 +4,7 @@
 //! log. `CopyAudit` asks any node to queue entries that could not be written yet.
 
 use tandem_catalog::{Command, Envelope};
-use tandem_control_plane::{ControlPlane, Request, decode_envelope};
+use tandem_control_plane::{ControlPlane, ExecuteError, Request, decode_envelope};
 use tandem_model::Revision;
 use tandem_wire::internal::{
     CopyAuditReply, CopyAuditRequest, RecordAuditReply, RecordAuditRequest,
@@ -80,5 +80,9 @@ pub(super) async fn submit(
         expected_revision: None,
         event_id: Some(envelope.event_id.clone()),
     };
-    Ok(plane.request(request).await?.revision)
+    match plane.request(request).await {
+        Ok(receipt) => Ok(receipt.revision),
+        Err(ExecuteError::ReceiptDropped(revision)) => Ok(revision),
+        Err(error) => Err(error.into()),
+    }
 }

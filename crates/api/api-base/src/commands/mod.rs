@@ -135,7 +135,11 @@ impl Commands {
         let receipt = self.plane.request(request).await;
         let outcome = match &receipt {
             Ok(_) => "recorded",
-            Err(ExecuteError::Refused(_) | ExecuteError::NameTaken(_)) => "refused",
+            Err(
+                ExecuteError::Refused(_)
+                | ExecuteError::NameTaken(_)
+                | ExecuteError::ReceiptDropped(_),
+            ) => "refused",
             Err(ExecuteError::NotApplied(_)) => "not-applied",
             Err(ExecuteError::Unknown(_)) => "unknown",
         };

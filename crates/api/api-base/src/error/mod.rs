@@ -233,6 +233,11 @@ impl From<ExecuteError> for ApiError {
             )
             .with("reason", "idempotency-key-used")
             .with("revision", revision.to_string()),
+            ExecuteError::ReceiptDropped(revision) => {
+                Self::new(Code::AlreadyExists, error.to_string())
+                    .with("reason", "idempotency-key-compacted")
+                    .with("revision", revision.to_string())
+            }
             ExecuteError::NotApplied(NotApplied::TooLarge { .. }) => {
                 Self::invalid(error.to_string()).with("applied", "no")
             }

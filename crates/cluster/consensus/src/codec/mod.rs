@@ -26,8 +26,8 @@ use tandem_catalog::{Catalog, Envelope, Event};
 use tandem_model::OutboundTrunkSpec;
 use tandem_settings::FieldError;
 
-pub(crate) use self::delta::{Delta, FieldType, Patchable, Subject};
-pub(crate) use self::outline::{Outline, Setting, take_field};
+pub(crate) use self::delta::{Delta, FieldType, Patchable};
+pub(crate) use self::outline::{EventOutline, Outline, Setting, take_field};
 pub(crate) use self::stored::{MIN_DELTA_EVENT_BYTES, StoredEnvelope};
 
 /// The version of the schema that this release writes and reads.

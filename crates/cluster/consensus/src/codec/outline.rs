@@ -48,6 +48,13 @@ pub(crate) struct EventOutline<'a> {
     pub(crate) is_delta: bool,
 }
 
+impl<'a> EventOutline<'a> {
+    /// The outline of an event that is stored alone, as in a snapshot.
+    pub(crate) fn from_event(bytes: &'a [u8]) -> Result<Self, DecodeError> {
+        event(bytes, bytes.len())
+    }
+}
+
 /// A subject of deltas that is not an object.
 #[derive(Clone, Copy)]
 pub(crate) enum Setting<'a> {

@@ -30,8 +30,8 @@ use crate::codec;
 use crate::config::{ConsensusConfig, OpenError, Start};
 use crate::context::NodeContext;
 use crate::decider::{Decider, SUBMISSION_QUEUE, recorded};
-use crate::history::{History, Index};
-use crate::journal_error::{JournalError, decode, missing};
+use crate::history::{EnvelopeReader, History};
+use crate::journal_error::{JournalError, check_envelope_is_kept, missing};
 use crate::lead::{self, Lead};
 use crate::members::Members;
 use crate::open::{Opening, Started, abstain_while_full, follow_regions};
@@ -60,7 +60,6 @@ pub struct Consensus {
     submissions: mpsc::Sender<Box<dyn Proposal>>,
     published: Arc<Published>,
     context: Arc<NodeContext>,
-    index: Arc<Index>,
     /// Raft allows one change of the membership at a time. The others wait here, in the order of their arrival.
     membership_turn: Arc<Mutex<()>>,
 }
@@ -150,7 +149,6 @@ impl Consensus {
             submissions,
             published: Arc::clone(&context.published),
             context: Arc::clone(&context),
-            index: Arc::default(),
             membership_turn: Arc::default(),
         };
         let journal = || Arc::clone(&context.journal);
@@ -165,7 +163,7 @@ impl Consensus {
         );
         tasks.spawn(
             "index of the history",
-            Arc::clone(&consensus.index).maintain(journal()),
+            Arc::clone(&context.index).maintain(journal()),
         );
         tasks.spawn(
             "writer of schema levels",
@@ -235,9 +233,7 @@ impl Consensus {
     {
         // Every node knows the recorded ids, so a repeat needs neither the leader nor a quorum.
         if let Some(revision) = self.published.recorded(&event_id) {
-            let journal = Arc::clone(&self.context.journal);
-            let recorded = recorded(&self.published, journal, revision).await;
-            return recorded.map_err(SubmitError::from);
+            return Ok(recorded(&self.context, revision).await?);
         }
         self.propose(Some(event_id), decide).await
     }
@@ -443,9 +439,9 @@ impl Consensus {
     /// is applied on this node. The stream ends after an error, and when the log is shut down.
     ///
     /// Reads at most 256 envelopes ahead of the consumer. The stream waits for revisions that are still being fetched
-    /// from another node.
+    /// from another node. It never skips a revision: at a dropped one, it ends with [`JournalError::Compacted`].
     pub fn changes(&self, from: Revision) -> Changes {
-        ChangeReader::new(from, &self.published, &self.context.journal).into_stream()
+        ChangeReader::new(from, &self.context).into_stream()
     }
 
     /// Serves the log to other nodes.
@@ -471,21 +467,21 @@ impl Consensus {
     /// Reads at most `limit` envelopes from the journal, in order, from a revision on. Reads the disk.
     ///
     /// # Errors
-    /// [`JournalError`] when the disk fails, an envelope cannot be decoded, or the first one is missing on this node. A
+    /// [`JournalError`] when the disk fails, an envelope cannot be decoded, or the first one is missing or dropped. A
     /// result with fewer than `limit` envelopes may not be the end: read on from the next revision.
     pub fn journal(
         &self,
         from: Revision,
         limit: usize,
     ) -> Result<Vec<(Revision, Envelope)>, JournalError> {
-        let journal = &self.context.journal;
-        if let Some(gap) = journal.gaps().borrow().at(from.0.max(1)) {
-            return Err(missing(gap));
-        }
-        let envelopes = journal.read(from, limit)?.into_iter();
-        envelopes
-            .map(|(revision, bytes)| decode(revision, bytes))
-            .collect()
+        let from = from.max(Revision(1));
+        check_envelope_is_kept(self.catalog().compaction().cut, from)?;
+        let NodeContext { journal, index, .. } = &*self.context;
+        let envelopes = EnvelopeReader::new(from).read(journal, index, limit, usize::MAX)?;
+        Ok((from.0..)
+            .map(Revision)
+            .zip(envelopes.into_iter().map(Arc::unwrap_or_clone))
+            .collect())
     }
 
     /// The history up to the applied revision. Reads the disk.
@@ -493,7 +489,9 @@ impl Consensus {
     /// # Errors
     /// [`JournalError`] when the disk fails, and while revisions are still being fetched from another node.
     pub fn history(&self) -> Result<History, JournalError> {
-        self.index.history(&self.context.journal, self.catalog())
+        self.context
+            .index
+            .history(&self.context.journal, self.catalog())
     }
 
     /// Starts a backup of the applied revision. Later writes are not part of it.

@@ -8,14 +8,17 @@ use std::io;
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use tandem_catalog::Catalog;
+use tandem_model::Revision;
 use tandem_tasks::lock;
 
 use super::History;
+use super::cache::StateCache;
 use super::segment::Segment;
+use super::versions::Versions;
 use crate::JournalError;
 use crate::journal_error::missing;
-use crate::store::blocking;
-use crate::store::journal::{Journal, files_of};
+use crate::store::journal::{Journal, files_of, path_of};
+use crate::store::{Base, blocking};
 
 /// Files that are indexed in the background without a pause. A shutdown waits for them.
 const FILES_A_STEP: usize = 2;
@@ -26,9 +29,13 @@ pub(crate) struct Index(Mutex<Segments>);
 
 #[derive(Default)]
 struct Segments {
+    /// The base with which the indexed files begin.
+    base: Base,
+    base_segment: Option<Arc<Segment>>,
     finished: Vec<Arc<Segment>>,
     /// The file that still grows, as far as queries have needed it.
     current: Option<Arc<Segment>>,
+    cache: Arc<Mutex<StateCache>>,
 }
 
 impl Index {
@@ -37,7 +44,7 @@ impl Index {
         loop {
             let index = Arc::clone(&self);
             let files = Arc::clone(&journal);
-            let step = move || match index.segments().add_finished(&files, FILES_A_STEP) {
+            let step = move || match index.add_finished(&files, FILES_A_STEP) {
                 // Not a fault: fetching the missing revisions wakes this task again.
                 Err(JournalError::Missing { .. }) => Ok(0),
                 added => added.map_err(io::Error::other),
@@ -53,7 +60,7 @@ impl Index {
 
     /// Writes the tables of all finished files.
     pub(crate) fn build(journal: &Journal) -> Result<(), JournalError> {
-        Segments::default().add_finished(journal, usize::MAX)?;
+        Self::default().add_finished(journal, usize::MAX)?;
         Ok(())
     }
 
@@ -63,18 +70,37 @@ impl Index {
         journal: &Journal,
         catalog: Arc<Catalog>,
     ) -> Result<History, JournalError> {
+        History::new(self.versions(journal, catalog.revision())?, catalog)
+    }
+
+    /// The versions up to at least this revision, which the journal must have.
+    pub(super) fn versions(
+        &self,
+        journal: &Journal,
+        needed: Revision,
+    ) -> Result<Versions, JournalError> {
+        // Each extension copies the last segment, so it takes all revisions and not only the needed ones.
+        let last = journal.last();
         // The flush comes first, because it may finish a file.
         journal.flush()?;
         let mut segments = self.segments();
-        segments.add_finished(journal, usize::MAX)?;
-        let first = segments.finished.last().map_or(1, |one| one.last() + 1);
-        let empty = || Arc::new(Segment::empty(journal.dir(), first));
-        let current = segments.current.get_or_insert_with(empty);
-        if current.last() < catalog.revision().0 {
-            *current = Arc::new(current.extended_to(catalog.revision().0)?);
+        let _pinned = journal.pin();
+        if segments.base.cut != journal.cut() || segments.last() < needed.0 {
+            segments.add_finished(journal, usize::MAX)?;
+            segments.extend_to(journal, last.0)?;
         }
-        let all = segments.finished.iter().chain(&segments.current);
-        Ok(History::new(all.cloned().collect(), catalog))
+        let all = segments.iter().cloned().collect();
+        Ok(Versions::new(
+            segments.base,
+            all,
+            Arc::clone(&segments.cache),
+        ))
+    }
+
+    fn add_finished(&self, journal: &Journal, limit: usize) -> Result<usize, JournalError> {
+        let mut segments = self.segments();
+        let _pinned = journal.pin();
+        segments.add_finished(journal, limit)
     }
 
     fn segments(&self) -> MutexGuard<'_, Segments> {
@@ -83,8 +109,49 @@ impl Index {
 }
 
 impl Segments {
+    fn iter(&self) -> impl Iterator<Item = &Arc<Segment>> {
+        self.base_segment
+            .iter()
+            .chain(&self.finished)
+            .chain(&self.current)
+    }
+
+    /// The revision before the first envelope that is not indexed.
+    fn last(&self) -> u64 {
+        match self.current.as_ref().or(self.finished.last()) {
+            Some(segment) => segment.last(),
+            None => self.base.first().0 - 1,
+        }
+    }
+
+    /// Starts over after a compaction, which closes the dropped files and frees their cached objects.
+    fn follow_base(&mut self, journal: &Journal) -> Result<(), JournalError> {
+        if let Some(base) = journal.base().filter(|base| self.base != *base) {
+            *self = Self::default();
+            let segment = Segment::base(&journal.base_path(), base.revision())?;
+            self.base_segment = Some(Arc::new(segment));
+            self.base = base;
+        }
+        Ok(())
+    }
+
+    /// Indexes the file that still grows up to revision `last`.
+    fn extend_to(&mut self, journal: &Journal, last: u64) -> Result<(), JournalError> {
+        let next = self.last() + 1;
+        if next > last {
+            return Ok(());
+        }
+        let extended = match &self.current {
+            Some(current) => current.extended_to(last),
+            None => Segment::empty(&path_of(journal.dir(), next), next)?.extended_to(last),
+        };
+        self.current = Some(Arc::new(extended?));
+        Ok(())
+    }
+
     /// Adds at most `limit` finished files, and returns their number.
     fn add_finished(&mut self, journal: &Journal, limit: usize) -> Result<usize, JournalError> {
+        self.follow_base(journal)?;
         // A file is taken to end where the next one begins, which is wrong across a gap.
         if let Some(gap) = journal.gaps().borrow().first() {
             return Err(missing(gap));

@@ -8,6 +8,12 @@ use sha2::{Digest as _, Sha256};
 use tandem_model::ProjectId;
 
 use super::ObjectKind;
+use crate::codec::{EventOutline, Setting};
+
+/// Projects and policy tests are not objects, but their deltas also need their earlier versions. Their keys have these
+/// numbers in place of an [`ObjectKind`], so that no filter selects them.
+const PROJECT: u8 = 0x80;
+const POLICY_TESTS: u8 = 0x81;
 
 /// The position of an object in lists: by project, kind and id. The default is before all objects.
 ///
@@ -22,9 +28,29 @@ impl ObjectKey {
     const HEAD: usize = ProjectId::TAG_LEN + 1;
 
     pub(super) fn new(project: ProjectId, kind: ObjectKind, id: &[u8]) -> Self {
+        Self::from_parts(project, kind as u8, id)
+    }
+
+    /// The key of a project's own settings, which belong to the cluster.
+    pub(super) fn from_project(id: &[u8]) -> Self {
+        Self::from_parts(ProjectId::DEFAULT, PROJECT, id)
+    }
+
+    /// The key of an event that was decided in `project`; `None` if the index keeps no versions of it.
+    pub(super) fn from_event(project: ProjectId, event: &EventOutline<'_>) -> Option<Self> {
+        if let Some((kind, id)) = event.object {
+            return Some(Self::new(project, kind, id));
+        }
+        Some(match event.setting.as_ref()? {
+            Setting::Project(id) => Self::from_project(id),
+            Setting::PolicyTests => Self::from_parts(project, POLICY_TESTS, b""),
+        })
+    }
+
+    fn from_parts(project: ProjectId, kind: u8, id: &[u8]) -> Self {
         let mut key = [0; Self::BYTES];
         key[..ProjectId::TAG_LEN].copy_from_slice(&project.to_bytes());
-        key[ProjectId::TAG_LEN] = kind as u8;
+        key[ProjectId::TAG_LEN] = kind;
         let kept = id.len().min(Self::BYTES - Self::HEAD);
         key[Self::HEAD..][..kept].copy_from_slice(&id[..kept]);
         // A final zero could not be distinguished from the padding.

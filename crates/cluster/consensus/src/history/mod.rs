@@ -7,9 +7,12 @@
 //! <first revision>.versions    (object, revision)  → position of the event
 //! ```
 //!
-//! An event contains its whole object. The object at a revision is thus its last *version* up to that revision, and no
-//! query replays the journal. The tables of the file that still grows are kept in memory.
+//! The object at a revision is its last *version* up to that revision, so no query replays the journal. A version that is
+//! stored as a delta also needs the earlier ones of its object. The tables of the file that still grows are kept in
+//! memory. A compacted journal begins with a *base*, the catalog at the cut, which is a segment without revisions.
 
+mod cache;
+mod envelopes;
 mod filter;
 mod index;
 mod key;
@@ -20,8 +23,10 @@ mod segment;
 mod table;
 #[cfg(test)]
 mod tests;
+mod versions;
 
 pub use crate::object_kind::ObjectKind;
+pub(crate) use envelopes::EnvelopeReader;
 pub use filter::Filter;
 pub(crate) use index::Index;
 pub use key::ObjectKey;

@@ -1,32 +1,37 @@
 //! Queries of the history: revisions, objects at a past revision, and the changes between two revisions.
 //!
 //! Each file of the journal has an index, a `Segment`, which locates its revisions and versions. A *version* is the
-//! event that changed one object in one revision, and contains the whole object. So the state of an object at a
-//! revision is its last version up to that revision.
+//! event that changed one object in one revision. So the state of an object at a revision is its last version up to that
+//! revision.
 
 use std::collections::{BTreeSet, HashSet};
 use std::io;
 use std::sync::Arc;
 
-use tandem_catalog::{Actor, Catalog, Change, Envelope, Object};
-use tandem_model::{ProjectId, ProjectScope, Revision, Timestamp};
+use tandem_catalog::{Actor, Catalog, Change, Cut, Envelope, Event, Object, ProjectEvent};
+use tandem_model::{ProjectId, ProjectScope, ProjectState, Revision, Timestamp};
 
 use super::last_versions::LastVersions;
-use super::rows::{RevisionRow, Version};
-use super::segment::Segment;
-use super::table::corrupt;
+use super::rows::{Form, RevisionRow, Version};
+use super::segment::BASE;
+use super::versions::Versions;
 use super::{Filter, ObjectKey};
 use crate::JournalError;
-use crate::codec::{Outline, decode_object};
+use crate::codec::Outline;
+use crate::journal_error::check_envelope_is_kept;
 
 type Result<T> = std::result::Result<T, JournalError>;
 
 /// The revisions of one project up to the present one. Later writes do not change it.
 ///
 /// The methods block while they read the disk, and fail with [`JournalError`] if it fails or has corrupt data. Revisions
-/// in their arguments must not be after [`Self::revision`].
+/// in their arguments must not be after [`Self::revision`]. For one before [`Self::cut`], the error is
+/// [`JournalError::Compacted`], even while the files still have it.
 pub struct History {
-    segments: Vec<Arc<Segment>>,
+    versions: Versions,
+    cut: Cut,
+    /// The time from which the revision of the cut was current.
+    oldest_time: Timestamp,
     catalog: Arc<Catalog>,
     /// The projects whose revisions are listed.
     listed: ProjectScope,
@@ -38,6 +43,9 @@ pub struct Entry {
     /// The envelope, with only those events that change no object, such as a new key for webhooks.
     pub envelope: Envelope,
     /// One change for each object, in the order of the events.
+    ///
+    /// In the revision of a cut, the former states are dropped. An update then has the new state twice, and a deletion
+    /// has no state.
     pub changes: Vec<Change>,
     /// The number of further changes.
     pub left_out: usize,
@@ -67,12 +75,30 @@ impl Order {
 }
 
 impl History {
-    pub(super) fn new(segments: Vec<Arc<Segment>>, catalog: Arc<Catalog>) -> Self {
-        Self {
-            segments,
+    pub(super) fn new(versions: Versions, catalog: Arc<Catalog>) -> Result<Self> {
+        let mut cut = catalog.compaction().cut;
+        let mut oldest_time = catalog.compaction().revision_time;
+        // After a restart, the files may have a cut that the catalog has not applied again yet.
+        let base = versions.base();
+        if base.cut.is_after(cut) {
+            cut = base.cut;
+            oldest_time = Timestamp {
+                unix_nanos: base.time,
+            };
+        }
+        if cut.revision > catalog.revision() {
+            return Err(JournalError::Missing {
+                first: catalog.revision().next(),
+                last: cut.revision,
+            });
+        }
+        Ok(Self {
+            versions,
+            cut,
+            oldest_time,
             listed: ProjectScope::One(catalog.project_id()),
             catalog,
-        }
+        })
     }
 
     /// The history of another project than the default one. In it, the revisions of all others have no changes.
@@ -90,7 +116,9 @@ impl History {
     #[must_use]
     pub fn listing(&self, listed: ProjectScope) -> Self {
         Self {
-            segments: self.segments.clone(),
+            versions: self.versions.clone(),
+            cut: self.cut,
+            oldest_time: self.oldest_time,
             catalog: Arc::clone(&self.catalog),
             listed,
         }
@@ -113,17 +141,50 @@ impl History {
         self.catalog.revision()
     }
 
-    /// The revision that was current at this time: the one before the first revision that was recorded later.
-    pub fn revision_at(&self, time: Timestamp) -> Result<Revision> {
-        let later = time.unix_nanos.saturating_add(1);
-        let tables = self.segments.iter().map(|segment| &segment.revisions);
-        let mut rows = tables.flat_map(|table| table.range(|row| row.time, later..=u64::MAX));
-        let before = rows.next().transpose()?.map(|row| row.revision - 1);
-        // The segments may already reach beyond the revision of this history.
-        Ok(self.revision().min(Revision(before.unwrap_or(u64::MAX))))
+    /// The beginning of the history; the default if it was never compacted.
+    #[must_use]
+    pub fn cut(&self) -> Cut {
+        self.cut
     }
 
-    /// At most `limit` revisions that changed a selected object, after `after` and up to `until`.
+    /// The revision that was current at this time: the one before the first revision that was recorded later.
+    pub fn revision_at(&self, time: Timestamp) -> Result<Revision> {
+        let oldest = self.cut.revision;
+        if time < self.oldest_time {
+            return Err(JournalError::Compacted { oldest });
+        }
+        let later = time.unix_nanos.saturating_add(1);
+        let before = self
+            .versions
+            .segments(oldest.0 + 1, u64::MAX)
+            .flat_map(|segment| segment.revisions.range(|row| row.time, later..=u64::MAX))
+            .next()
+            .transpose()?
+            .map_or(u64::MAX, |row| row.revision - 1);
+        // The segments may begin before this history, and reach beyond it.
+        Ok(Revision(before).clamp(oldest, self.revision()))
+    }
+
+    /// Whether a selected object existed at the cut, or has changed since.
+    pub fn had_object(&self, filter: &Filter) -> Result<bool> {
+        let changed = self.revisions(
+            filter,
+            Revision::ZERO,
+            self.revision(),
+            Order::LatestFirst,
+            1,
+        )?;
+        if !changed.is_empty() {
+            return Ok(true);
+        }
+        let first = self
+            .objects(filter, self.cut.revision, ObjectKey::default())?
+            .next();
+        Ok(first.transpose()?.is_some())
+    }
+
+    /// At most `limit` revisions that changed a selected object, after `after` and up to `until`. Dropped revisions are
+    /// left out without an error.
     pub fn revisions(
         &self,
         filter: &Filter,
@@ -132,13 +193,14 @@ impl History {
         order: Order,
         limit: usize,
     ) -> Result<Vec<Revision>> {
-        let first = after.0.saturating_add(1);
+        let first = after.0.saturating_add(1).max(self.cut.first_envelope().0);
         let last = until.0;
         if filter.id.is_none() {
             let is_selected =
                 |row: &RevisionRow| self.lists(row) && filter.selects_kinds(row.kinds);
             let rows = self
-                .segments_of(first, last)
+                .versions
+                .segments(first, last)
                 .flat_map(|segment| segment.revisions.range(|row| row.revision, first..=last))
                 .filter(|row| !matches!(row, Ok(row) if !is_selected(row)));
             return order.take(rows.map(|row| Ok(Revision(row?.revision))), limit);
@@ -147,7 +209,7 @@ impl History {
         let mut found = BTreeSet::new();
         for keys in filter.keys(self.project()) {
             let versions: io::Result<Vec<_>> =
-                order.take(self.versions_of(*keys.start(), first, last), limit);
+                order.take(self.versions.range(*keys.start(), first, last), limit);
             found.extend(versions?.iter().map(|version| Revision(version.revision)));
         }
         Ok(order.take(found.into_iter(), limit))
@@ -155,11 +217,8 @@ impl History {
 
     /// A revision with its first `limit` changes of selected objects. Revision 0 has no entry.
     pub fn entry(&self, revision: Revision, filter: &Filter, limit: usize) -> Result<Entry> {
-        let segment = self.segment_of(revision.0)?;
-        let mut rows = segment
-            .revisions
-            .range(|row| row.revision, revision.0..=revision.0);
-        let bytes = segment.read(rows.next().ok_or_else(corrupt)??.envelope)?;
+        check_envelope_is_kept(self.cut, revision)?;
+        let bytes = self.versions.stored_envelope(revision)?;
         let undecodable = JournalError::at(revision);
         let outline = Outline::of(&bytes).map_err(undecodable)?;
         let mut entry = Entry {
@@ -174,21 +233,24 @@ impl History {
             return Ok(entry);
         }
         let mut seen = HashSet::new();
-        for event in outline.events {
+        for event in &outline.events {
+            let decode = || self.versions.event_in(&bytes, event, project, revision);
             match event.object {
                 Some((kind, id)) if filter.selects(kind, id) => {
                     let key = ObjectKey::new(project, kind, id);
                     // Objects beyond the limit are still counted, for `left_out`.
-                    if seen.insert(key) && seen.len() <= limit {
-                        let before = self.object_at(key, revision.0 - 1)?;
-                        let after = self.object_at(key, revision.0)?;
-                        entry.changes.extend(Change::new(before, after));
+                    if !seen.insert(key) || seen.len() > limit {
+                        continue;
                     }
+                    let after = self.object_at(key, revision.0)?;
+                    let change = if revision == self.cut.revision {
+                        change_at_cut(&decode()?, after)
+                    } else {
+                        Change::new(self.object_at(key, revision.0 - 1)?, after)
+                    };
+                    entry.changes.extend(change);
                 }
-                None if filter.selects_all() => {
-                    let event = decode_object(&bytes[event.bytes]).map_err(undecodable)?;
-                    entry.envelope.events.push(event);
-                }
+                None if filter.selects_all() => entry.envelope.events.push(decode()?),
                 Some(_) | None => {}
             }
         }
@@ -203,11 +265,18 @@ impl History {
         at: Revision,
         start: ObjectKey,
     ) -> Result<impl Iterator<Item = Result<(ObjectKey, Object)>>> {
+        self.check_state_is_kept(at)?;
+        // Closing a project deletes its objects without events, so their last versions stay until the files are cut.
+        let first = if self.was_closed_at_cut()? {
+            self.cut.revision.0 + 1
+        } else {
+            BASE
+        };
         let read = move |version: io::Result<Version>| -> Result<_> {
             let version = version?;
             Ok(self.object(&version)?.map(|object| (version.key, object)))
         };
-        let versions = self.last_versions(filter, 1, at.0, start)?;
+        let versions = self.last_versions(filter, first, at.0, start)?;
         Ok(versions.map(read).filter_map(Result::transpose))
     }
 
@@ -220,6 +289,7 @@ impl History {
         to: Revision,
         start: ObjectKey,
     ) -> Result<impl Iterator<Item = Result<(ObjectKey, Change)>>> {
+        self.check_state_is_kept(from.min(to))?;
         let earlier = from.min(to).0;
         let later = from.max(to).0;
         let compare = move |version: io::Result<Version>| -> Result<_> {
@@ -249,7 +319,7 @@ impl History {
         last: u64,
         start: ObjectKey,
     ) -> io::Result<impl Iterator<Item = io::Result<Version>>> {
-        let sources = self.segments_of(first, last).map(move |segment| {
+        let sources = self.versions.segments(first, last).map(move |segment| {
             let ranges = filter
                 .keys(self.project())
                 .map(move |keys| start.max(*keys.start())..=*keys.end());
@@ -262,43 +332,48 @@ impl History {
         LastVersions::new(sources.collect())
     }
 
-    fn versions_of(
-        &self,
-        key: ObjectKey,
-        first: u64,
-        last: u64,
-    ) -> impl DoubleEndedIterator<Item = io::Result<Version>> {
-        self.segments_of(first, last)
-            .flat_map(move |segment| segment.versions_of(key, first, last))
+    fn check_state_is_kept(&self, revision: Revision) -> Result<()> {
+        let oldest = self.cut.revision;
+        if revision < oldest {
+            return Err(JournalError::Compacted { oldest });
+        }
+        Ok(())
+    }
+
+    fn was_closed_at_cut(&self) -> Result<bool> {
+        let key = ObjectKey::from_project(self.project().to_string().as_bytes());
+        Ok(matches!(
+            self.versions.event_at(key, self.cut.revision.0)?,
+            Some(Event::Project(ProjectEvent::Set(project))) if project.spec.state == ProjectState::Closed
+        ))
     }
 
     fn object_at(&self, key: ObjectKey, revision: u64) -> Result<Option<Object>> {
-        match self.versions_of(key, 1, revision).next_back() {
-            Some(version) => self.object(&version?),
-            None => Ok(None),
-        }
+        Ok(self
+            .versions
+            .event_at(key, revision)?
+            .and_then(|event| event.object()))
     }
 
     fn object(&self, version: &Version) -> Result<Option<Object>> {
-        if version.is_deletion {
+        if version.form == Form::Deletion {
             return Ok(None);
         }
-        let bytes = self.segment_of(version.revision)?.read(version.event)?;
-        let event = decode_object(&bytes).map_err(JournalError::at(Revision(version.revision)))?;
-        Ok(event.object())
+        Ok(self.versions.event(version)?.object())
     }
+}
 
-    fn segments_of(&self, first: u64, last: u64) -> impl DoubleEndedIterator<Item = &Segment> {
-        self.segments
-            .iter()
-            .map(Arc::as_ref)
-            .filter(move |segment| segment.first <= last && segment.last() >= first)
+/// The change of an object whose former state is dropped. Its `first` event in the envelope shows whether it existed.
+fn change_at_cut(first: &Event, after: Option<Object>) -> Option<Change> {
+    let is_creation = first
+        .object()
+        .is_some_and(|object| Event::updated(object) != *first);
+    if is_creation {
+        return Change::new(None, after);
     }
-
-    fn segment_of(&self, revision: u64) -> io::Result<&Segment> {
-        let unknown = || io::Error::other(format!("it has no revision {revision}"));
-        self.segments_of(revision, revision)
-            .next()
-            .ok_or_else(unknown)
-    }
+    Some(Change {
+        id: first.object_id()?,
+        before: after.clone(),
+        after,
+    })
 }

@@ -6,6 +6,7 @@ use tandem_model::ProjectId;
 
 use super::ObjectKey;
 use super::table::Row;
+use crate::codec::EventOutline;
 
 /// The position and time of one revision's envelope.
 #[derive(Clone, Copy, Debug)]
@@ -21,16 +22,36 @@ pub(super) struct RevisionRow {
 }
 
 /// The last event of one object in one envelope.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(super) struct Version {
     pub(super) key: ObjectKey,
     pub(super) revision: u64,
-    pub(super) is_deletion: bool,
+    pub(super) form: Form,
     pub(super) event: Extent,
 }
 
+/// The content of a version's event. The index stores these numbers.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub(super) enum Form {
+    Whole = 0,
+    Deletion = 1,
+    Delta = 2,
+}
+
+impl Form {
+    pub(super) fn from_event(event: &EventOutline<'_>) -> Self {
+        if event.is_deletion {
+            Self::Deletion
+        } else if event.is_delta {
+            Self::Delta
+        } else {
+            Self::Whole
+        }
+    }
+}
+
 /// Bytes in a file of the journal. They have their own checksum, so that an event can be read without its envelope.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(super) struct Extent {
     pub(super) offset: u64,
     pub(super) length: u32,
@@ -98,7 +119,11 @@ impl Row for Version {
         Self {
             key: ObjectKey::read(bytes),
             revision: bytes.get_u64(),
-            is_deletion: bytes.get_u8() != 0,
+            form: match bytes.get_u8() {
+                0 => Form::Whole,
+                1 => Form::Deletion,
+                _ => Form::Delta,
+            },
             event: Extent::read(bytes),
         }
     }
@@ -106,7 +131,7 @@ impl Row for Version {
     fn write(&self, bytes: &mut Vec<u8>) {
         self.key.write(bytes);
         bytes.put_u64(self.revision);
-        bytes.put_u8(self.is_deletion.into());
+        bytes.put_u8(self.form as u8);
         self.event.write(bytes);
     }
 }

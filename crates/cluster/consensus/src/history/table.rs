@@ -14,7 +14,7 @@ use std::ops::RangeInclusive;
 use std::os::unix::fs::FileExt as _;
 use std::path::Path;
 
-const MAGIC: [u8; 8] = *b"TNDMIDX1";
+const MAGIC: [u8; 8] = *b"TNDMIDX2";
 const HEAD_BYTES: usize = MAGIC.len() + 4;
 const CHECKSUM_BYTES: usize = 4;
 

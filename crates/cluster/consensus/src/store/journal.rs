@@ -424,6 +424,7 @@ impl Journal {
     }
 
     /// Reads at most `limit` envelopes from a revision on, in order, up to the first gap.
+    #[cfg(test)]
     pub(crate) fn read(&self, from: Revision, limit: usize) -> io::Result<Vec<(Revision, Bytes)>> {
         Cursor::at(from).read(self, limit, usize::MAX)
     }

@@ -50,6 +50,12 @@ pub enum ExecuteError {
     /// Another command was recorded with the same `event_id`. Nothing has changed: use another id.
     #[error("the request's event id was already used at revision {0}")]
     NameTaken(Revision),
+    /// A command with the same `event_id` was recorded, and a compaction has dropped it. It is not recorded again.
+    #[error(
+        "a request with this idempotency key was applied as revision {0}, and a compaction of the history has dropped \
+         its answer: read the current state"
+    )]
+    ReceiptDropped(Revision),
     /// Nothing has changed, and the command is valid: try again.
     #[error("not applied: {0}")]
     NotApplied(NotApplied),
@@ -152,6 +158,9 @@ impl ControlPlane {
                 }
                 SubmitError::Refused(Undecidable::NotApplied(reason))
                 | SubmitError::NotApplied(reason) => ExecuteError::NotApplied(reason),
+                SubmitError::Unknown(Unknown::Compacted(revision)) => {
+                    ExecuteError::ReceiptDropped(revision)
+                }
                 SubmitError::Unknown(reason) => ExecuteError::Unknown(reason),
             })?;
         // The log skips `decide` if it knows the event id, and returns the earlier envelope. That envelope may belong

@@ -86,7 +86,8 @@ impl ControlPlane {
         read.unwrap_or_else(|error| Err(JournalError::Disk(io::Error::other(error))))
     }
 
-    /// Streams the recorded envelopes of these projects from a revision on, which may be in the future.
+    /// Streams the recorded envelopes of these projects from a revision on, which may be in the future. Revision 0
+    /// stands for the oldest envelope that is kept.
     #[must_use]
     pub fn changes(&self, projects: ProjectScope, from: Revision) -> Changes {
         Changes::new(self.consensus(), projects, from)

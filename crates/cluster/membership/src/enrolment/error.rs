@@ -37,9 +37,10 @@ impl From<ExecuteError> for JoinError {
         match error {
             ExecuteError::Refused(refusal) => Self::Refused(refusal.to_string()),
             // Every step may be repeated, also one whose outcome is unknown.
-            ExecuteError::NameTaken(_) | ExecuteError::NotApplied(_) | ExecuteError::Unknown(_) => {
-                Self::unavailable(error)
-            }
+            ExecuteError::NameTaken(_)
+            | ExecuteError::ReceiptDropped(_)
+            | ExecuteError::NotApplied(_)
+            | ExecuteError::Unknown(_) => Self::unavailable(error),
         }
     }
 }

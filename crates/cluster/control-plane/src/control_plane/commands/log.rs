@@ -20,6 +20,9 @@ pub(super) fn outcome(event: &EventId, kind: &str, outcome: &Result<Receipt, Exe
         Err(ExecuteError::NameTaken(revision)) => {
             debug!(%event, kind, %revision, "event id belongs to another command");
         }
+        Err(ExecuteError::ReceiptDropped(revision)) => {
+            debug!(%event, kind, %revision, "event id belongs to a dropped revision");
+        }
         // The API forwards the request next, with the same event id.
         Err(ExecuteError::NotApplied(NotApplied::NotLeader { leader })) => {
             debug!(%event, kind, leader, "command left to the leader");
