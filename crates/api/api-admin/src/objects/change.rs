@@ -6,9 +6,11 @@ use serde_json::Value;
 use tandem_api_base::messages::url_tokens;
 use tandem_catalog::Object;
 use tandem_control_plane::Vault;
+use tandem_model::PhoneNumber;
 use tandem_wire::admin as wire;
 use tandem_wire::document::{self, child, is_secret};
 
+use super::number_lists;
 use super::to_wire::with_secrets;
 
 /// Shown in place of a secret.
@@ -64,8 +66,16 @@ fn shown(values: &Values, path: &str) -> String {
 
 fn values(vault: &Vault, object: Option<&Object>) -> Values {
     let mut values = Values::new();
-    let fields = object.and_then(|object| {
-        let mut message = with_secrets(vault, object);
+    let (rest, lists) = object.map(number_lists::split).unzip();
+    for (name, list) in lists.unwrap_or_default() {
+        let texts: Vec<_> = list.iter().map(PhoneNumber::as_str).collect();
+        values.insert(
+            name.to_owned(),
+            serde_json::to_string(&texts).expect("texts have a JSON form"),
+        );
+    }
+    let fields = rest.and_then(|rest| {
+        let mut message = with_secrets(vault, &rest);
         if let Some(wire::object::Kind::DispatchRule(rule)) = &mut message.kind {
             url_tokens::hide(rule);
         }

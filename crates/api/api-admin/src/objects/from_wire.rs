@@ -17,7 +17,7 @@ use tandem_wire::admin::object::Kind;
 
 use super::names::nearest;
 use super::problems::wrong;
-use super::{secrets, to_wire};
+use super::{number_lists, secrets, to_wire};
 use crate::regions::{policy, regions};
 
 /// Reads an object, and seals its secrets. Placeholders keep the secrets of `stored`.
@@ -29,7 +29,9 @@ pub(super) fn object(
 ) -> Result<Object, ApiError> {
     secrets::restore(
         &mut message,
-        stored.map(|stored| to_wire::with_secrets(vault, stored)),
+        stored
+            .map(number_lists::split)
+            .map(|(stored, _)| to_wire::with_secrets(vault, &stored)),
     )?;
     let reader = Reader(vault);
     let stamps = Stamps::default();
