@@ -4,18 +4,28 @@ use std::sync::Arc;
 
 use rand::Rng;
 use rand::rngs::StdRng;
-use tandem_catalog::{Actor, Catalog, Envelope, Event};
-use tandem_model::{EventId, InboundTrunk, InboundTrunkSpec, Stamps, Timestamp, TrunkId};
+use tandem_catalog::{Actor, Catalog, Cut, Envelope, Event};
+use tandem_model::{
+    EventId, InboundTrunk, InboundTrunkSpec, PhoneNumber, Stamps, Timestamp, TrunkId,
+};
 
 /// So few trunks and names that clients keep getting in each other's way.
 const TRUNKS: u64 = 6;
 const NAMES: u64 = 3;
+
+/// This trunk is just large enough for its changes to be stored as deltas.
+const LARGE_TRUNK: u64 = 0;
+const LARGE_TRUNK_NUMBERS: u64 = 63;
+
+/// Each envelope's comment is this text, its revision and a full stop, so that a search of the files finds it.
+pub(crate) const COMMENT_PREFIX: &str = "#revision ";
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Change {
     Create { trunk: u64, name: u64 },
     Rename { trunk: u64, name: u64 },
     Delete { trunk: u64 },
+    Compact(Cut),
 }
 
 impl Change {
@@ -46,7 +56,7 @@ impl Change {
                 event_id: EventId::from_random(0),
                 actor: Actor::new("sim"),
                 recorded_at: Timestamp { unix_nanos: 1 },
-                comment: "".into(),
+                comment: format!("{COMMENT_PREFIX}{}.", catalog.revision().next().0).into(),
                 expected_revision: None,
                 events: self.events(catalog)?,
             })
@@ -55,30 +65,48 @@ impl Change {
 
     /// The right answer to this change for a catalog.
     pub(crate) fn events(self, catalog: &Catalog) -> Result<Vec<Event>, &'static str> {
-        let (Self::Create { trunk, .. } | Self::Rename { trunk, .. } | Self::Delete { trunk }) =
-            self;
-        let id = TrunkId::try_new(format!("ST_{trunk:012}")).expect("an id");
-        match (self, catalog.inbound_trunk(&id)) {
-            (Self::Create { name, .. }, None) => {
-                Ok(vec![Event::InboundTrunkCreated(named(id, name))])
+        let stored = |trunk| {
+            catalog
+                .inbound_trunk(&trunk_id(trunk))
+                .ok_or("it does not exist")
+        };
+        let event = match self {
+            Self::Create { trunk, .. } if stored(trunk).is_ok() => return Err("it exists"),
+            Self::Create { trunk, name } => Some(Event::InboundTrunkCreated(named(trunk, name))),
+            Self::Rename { trunk, name } => {
+                let renamed = named(trunk, name);
+                (renamed != *stored(trunk)?).then_some(Event::InboundTrunkUpdated(renamed))
             }
-            (Self::Create { .. }, Some(_)) => Err("it exists"),
-            (Self::Rename { .. } | Self::Delete { .. }, None) => Err("it does not exist"),
-            (Self::Rename { name, .. }, Some(stored)) => {
-                let renamed = Some(named(id, name)).filter(|renamed| renamed != stored);
-                Ok(Vec::from_iter(renamed.map(Event::InboundTrunkUpdated)))
-            }
-            (Self::Delete { .. }, Some(_)) => Ok(vec![Event::InboundTrunkDeleted(id)]),
-        }
+            Self::Delete { trunk } => Some(Event::InboundTrunkDeleted(stored(trunk)?.id.clone())),
+            Self::Compact(cut) => cut
+                .is_after(catalog.cut().unwrap_or_default())
+                .then(|| Event::HistoryCompacted(Box::new(cut.into()))),
+        };
+        Ok(Vec::from_iter(event))
     }
 }
 
-fn named(id: TrunkId, name: u64) -> Arc<InboundTrunk> {
+fn trunk_id(trunk: u64) -> TrunkId {
+    TrunkId::try_new(format!("ST_{trunk:012}")).expect("an id")
+}
+
+/// Each name leaves out another number of the large trunk, so its deltas insert and remove.
+fn named(trunk: u64, name: u64) -> Arc<InboundTrunk> {
+    let count = if trunk == LARGE_TRUNK {
+        LARGE_TRUNK_NUMBERS
+    } else {
+        0
+    };
+    let numbers = (0..count)
+        .filter(|index| *index != name * LARGE_TRUNK_NUMBERS / NAMES)
+        .map(|index| PhoneNumber::new(&format!("+4930{index:011}")))
+        .collect();
     Arc::new(InboundTrunk {
-        id,
+        id: trunk_id(trunk),
         stamps: Stamps::default(),
         spec: InboundTrunkSpec {
             name: format!("name {name}").into(),
+            numbers,
             ..InboundTrunkSpec::default()
         },
     })

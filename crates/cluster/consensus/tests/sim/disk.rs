@@ -11,8 +11,11 @@ use futures::future::BoxFuture;
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 use tandem_consensus::SimulatedDisk;
+use tandem_model::Revision;
 use tokio::sync::watch;
 use tokio::time::sleep;
+
+use crate::change::COMMENT_PREFIX;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum State {
@@ -135,6 +138,24 @@ fn last_journal_file(dir: &Path) -> PathBuf {
     let paths = entries.map(|entry| entry.expect("readable").path());
     let files = paths.filter(|path| path.extension().is_some_and(|end| end == "journal"));
     files.max().expect("a journal has a file")
+}
+
+/// The oldest envelope in the files under a path, and its file. Damaged files that were set aside are the operator's.
+pub(crate) fn oldest_envelope(path: &Path) -> Option<(Revision, PathBuf)> {
+    if path.is_dir() {
+        return fs::read_dir(path)
+            .expect("readable")
+            .map(|entry| entry.expect("readable"))
+            .filter(|entry| !entry.file_name().to_string_lossy().starts_with("set-aside"))
+            .filter_map(|entry| oldest_envelope(&entry.path()))
+            .min();
+    }
+    let oldest = String::from_utf8_lossy(&fs::read(path).ok()?)
+        .split(COMMENT_PREFIX)
+        .skip(1)
+        .filter_map(|rest| rest.split_once('.')?.0.parse().ok())
+        .min()?;
+    Some((Revision(oldest), path.to_owned()))
 }
 
 /// Replaces a directory with a copy of another.

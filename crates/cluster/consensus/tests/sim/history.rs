@@ -70,12 +70,22 @@ pub(crate) struct Installed {
     pub(crate) digest: u64,
 }
 
+pub(crate) enum WatchAnswer {
+    Change(Revision, Arc<Envelope>),
+    Compacted {
+        oldest: Revision,
+        /// The highest revision that any node had applied by then.
+        committed: Revision,
+    },
+}
+
 /// All records of one schedule, in the order of time.
 #[derive(Default)]
 pub(crate) struct History {
     pub(crate) applied: Vec<Applied>,
     pub(crate) operations: Vec<Operation>,
-    pub(crate) watched: BTreeMap<usize, Vec<(Revision, EventId)>>,
+    /// The revision that a watcher expected next, and the answer that it got.
+    pub(crate) watched: Vec<(Revision, WatchAnswer)>,
     /// Samples of leaders: term and node.
     pub(crate) leads: Vec<(u64, NodeId)>,
     pub(crate) installed: Vec<Installed>,
@@ -86,16 +96,18 @@ pub(crate) struct History {
 }
 
 impl History {
+    pub(crate) fn envelopes(&self) -> BTreeMap<Revision, &Envelope> {
+        self.applied
+            .iter()
+            .map(|one| (one.revision, &*one.envelope))
+            .collect()
+    }
+
     /// The catalog at each revision, beginning with the empty one.
     pub(crate) fn catalogs(&self) -> Vec<Catalog> {
-        let envelopes: BTreeMap<_, _> = self
-            .applied
-            .iter()
-            .map(|one| (one.revision, &one.envelope))
-            .collect();
         let mut catalog = Catalog::default();
         let mut catalogs = vec![catalog.clone()];
-        for envelope in envelopes.into_values() {
+        for envelope in self.envelopes().into_values() {
             catalog.apply(envelope);
             catalogs.push(catalog.clone());
         }
@@ -190,9 +202,16 @@ impl Observer for RecordingObserver {
 pub(crate) fn digest(catalog: &Catalog) -> u64 {
     let mut hasher = DefaultHasher::new();
     catalog.revision().0.hash(&mut hasher);
+    catalog
+        .cut()
+        .map(|cut| cut.first_envelope().0)
+        .hash(&mut hasher);
     for trunk in catalog.inbound_trunks() {
         trunk.id.as_str().hash(&mut hasher);
         trunk.spec.name.hash(&mut hasher);
+        for number in &trunk.spec.numbers {
+            number.as_str().hash(&mut hasher);
+        }
     }
     hasher.finish()
 }

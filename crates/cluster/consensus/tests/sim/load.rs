@@ -1,4 +1,4 @@
-//! Clients that write through any node and retry, and watchers that follow the log.
+//! Clients that write through any node and retry, watchers that follow the log, and an operator who compacts it.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -6,12 +6,15 @@ use std::time::Duration;
 use futures::StreamExt;
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
-use tandem_consensus::{Decided, ForwardError, NodeId, SubmitError, Undecided};
+use tandem_catalog::Cut;
+use tandem_consensus::{
+    Consensus, Decided, ForwardError, JournalError, NodeId, SubmitError, Undecided,
+};
 use tandem_model::{EventId, Revision};
 use tokio::time::{sleep, timeout};
 
 use crate::change::Change;
-use crate::history::{Operation, Outcome};
+use crate::history::{Operation, Outcome, WatchAnswer};
 use crate::simulation::Simulation;
 
 /// The number of nodes at which a client tries one operation.
@@ -22,6 +25,12 @@ const FORWARD_TIMEOUT: Duration = Duration::from_millis(1_500);
 
 /// How long a watcher waits for a silent node.
 const SILENCE: Duration = Duration::from_secs(2);
+
+/// The most revisions that a cut leaves.
+const MAX_CUT_DISTANCE: u64 = 30;
+
+/// The longest pause between two cuts.
+const MAX_CUT_PAUSE_MILLIS: u64 = 15_000;
 
 pub(crate) async fn client(simulation: Arc<Simulation>, number: u64) {
     let mut rng = StdRng::seed_from_u64(simulation.seed ^ (number << 32));
@@ -146,17 +155,68 @@ pub(crate) async fn watcher(simulation: Arc<Simulation>, number: usize) {
         let Some(node) = simulation.any(&mut rng).and_then(|id| simulation.node(id)) else {
             continue;
         };
-        let mut changes = node.changes(next);
-        drop(node);
-        while let Ok(Some(Ok((revision, envelope)))) = timeout(SILENCE, changes.next()).await {
-            next = revision.next();
-            let seen = (revision, envelope.event_id.clone());
-            simulation
-                .recorder
-                .note(|history| history.watched.entry(number).or_default().push(seen));
-            if simulation.is_over() || rng.random_bool(0.01) {
-                break;
+        next = watch(&simulation, node, next, rng.random_range(1..200)).await;
+    }
+}
+
+/// Compacts the history at random moments, and then watches from the cut and from just before it.
+pub(crate) async fn operator(simulation: Arc<Simulation>) {
+    let mut rng = StdRng::seed_from_u64(!simulation.seed);
+    while !simulation.is_over() {
+        let back = rng.random_range(0..MAX_CUT_DISTANCE);
+        let cut = Cut {
+            revision: Revision(simulation.recorder.committed().0.saturating_sub(back)),
+            keeps_envelope: rng.random(),
+        };
+        if let Outcome::Recorded(_) = write(&simulation, &mut rng, Change::Compact(cut)).await {
+            let first = cut.first_envelope().0;
+            for from in [first, first.max(2) - 1, first] {
+                if let Some(node) = simulation.any(&mut rng).and_then(|id| simulation.node(id)) {
+                    watch(&simulation, node, Revision(from), 2).await;
+                }
+                sleep(Duration::from_millis(rng.random_range(0..300))).await;
             }
         }
+        // Some cuts arrive while the nodes still work on the one before.
+        if rng.random_bool(0.7) {
+            sleep(Duration::from_millis(
+                rng.random_range(0..MAX_CUT_PAUSE_MILLIS),
+            ))
+            .await;
+        }
     }
+}
+
+/// Records up to `count` answers to a watcher, and returns the revision at which it continues.
+async fn watch(
+    simulation: &Simulation,
+    node: Consensus,
+    mut next: Revision,
+    count: usize,
+) -> Revision {
+    let mut changes = node.changes(next).take(count);
+    drop(node);
+    while let Ok(Some(change)) = timeout(SILENCE, changes.next()).await {
+        let expected = next;
+        let answer = match change {
+            Ok((revision, envelope)) => {
+                next = revision.next();
+                WatchAnswer::Change(revision, envelope)
+            }
+            Err(JournalError::Compacted { oldest }) => {
+                next = oldest;
+                let committed = simulation.recorder.committed();
+                WatchAnswer::Compacted { oldest, committed }
+            }
+            // The node's files may have been wiped.
+            Err(_) => break,
+        };
+        simulation
+            .recorder
+            .note(|history| history.watched.push((expected, answer)));
+        if simulation.is_over() {
+            break;
+        }
+    }
+    next
 }

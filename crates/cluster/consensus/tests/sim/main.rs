@@ -100,6 +100,7 @@ fn invariants_hold_under_random_faults() {
     let first = first.unwrap_or(1);
     let next = AtomicU64::new(first);
     let snapshots = AtomicUsize::new(0);
+    let cuts = AtomicUsize::new(0);
     let failed: Vec<u64> = thread::scope(|scope| {
         let workers: Vec<_> = (0..THREADS)
             .map(|_| {
@@ -113,6 +114,7 @@ fn invariants_hold_under_random_faults() {
                         match std::panic::catch_unwind(|| run(seed)) {
                             Ok((statistics, _)) => {
                                 snapshots.fetch_add(statistics.snapshots, Ordering::Relaxed);
+                                cuts.fetch_add(statistics.cuts, Ordering::Relaxed);
                                 println!("seed {seed}: {statistics:?}");
                             }
                             Err(_) => {
@@ -133,6 +135,10 @@ fn invariants_hold_under_random_faults() {
     assert!(
         count < SCHEDULES || snapshots.into_inner() > 0,
         "no schedule met a snapshot of another node"
+    );
+    assert!(
+        count < SCHEDULES || cuts.into_inner() > 0,
+        "no schedule compacted its history"
     );
 }
 

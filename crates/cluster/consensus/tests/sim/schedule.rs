@@ -7,21 +7,25 @@ use std::time::Duration;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use rand::{Rng, SeedableRng};
-use tandem_consensus::{Consensus, Retention, Role};
+use tandem_consensus::{Consensus, NodeId, Retention, Role};
 use tandem_model::Revision;
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, timeout};
 
+use crate::change::Change;
 use crate::faults::Nemesis;
 use crate::history::{History, Outcome};
 use crate::net::Layout;
 use crate::simulation::{GATEWAY, Simulation};
-use crate::{invariants, load};
+use crate::{disk, invariants, load};
 
 const CLIENTS: u64 = 4;
 const WATCHERS: usize = 2;
 
 /// Time until all members must have the same journal after the load has ended.
 const EQUAL_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// Time until Raft's store must have let go of dropped envelopes.
+const FORGET_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Interval between samples of the nodes.
 const SAMPLE_EVERY: Duration = Duration::from_millis(100);
@@ -35,6 +39,7 @@ pub(crate) struct Statistics {
     without_events: usize,
     unanswered: usize,
     terms: usize,
+    pub(crate) cuts: usize,
     /// Snapshots installed from other nodes.
     pub(crate) snapshots: usize,
 }
@@ -57,7 +62,11 @@ pub(crate) async fn run(seed: u64) -> (Statistics, Vec<String>) {
         (1..=CLIENTS).map(|client| tokio::spawn(load::client(Arc::clone(&simulation), client)));
     let watchers =
         (0..WATCHERS).map(|watcher| tokio::spawn(load::watcher(Arc::clone(&simulation), watcher)));
-    let load: Vec<_> = clients.chain(watchers).collect();
+    // The other schedules keep the whole history, as a cluster does by default.
+    let operator = rng
+        .random_bool(0.7)
+        .then(|| tokio::spawn(load::operator(Arc::clone(&simulation))));
+    let load: Vec<_> = clients.chain(watchers).chain(operator).collect();
     Nemesis::new(&simulation, &mut rng).run().await;
     simulation.write_at_leader(0).await;
     simulation.end_load();
@@ -110,6 +119,7 @@ async fn await_equal_journals(simulation: &Simulation) {
         let status = node.status();
         node.has_log()
             && status.journal_missing.is_none()
+            && status.compacted == node.catalog().cut()
             && status.revision == simulation.recorder.committed()
     };
     let complete = timeout(EQUAL_TIMEOUT, async {
@@ -129,15 +139,39 @@ async fn await_equal_journals(simulation: &Simulation) {
             simulation.statuses()
         );
     };
-    let journal = |node: &Consensus| node.journal(Revision(1), usize::MAX).expect("readable");
-    let first = journal(&members[0]);
-    assert_eq!(first.len() as u64, simulation.recorder.committed().0);
     for node in &members {
+        let id = node.status().node_id;
+        let first = node.journal_cut().first_envelope();
+        let journal = node.journal(first, usize::MAX).expect("readable");
+        simulation.recorder.note(|history| {
+            let kept = history.envelopes().split_off(&first);
+            let is_equal = journal
+                .iter()
+                .map(|(revision, envelope)| (*revision, envelope))
+                .eq(kept);
+            assert!(is_equal, "node {id} has another journal");
+        });
+        if first > Revision(1) {
+            await_forgetting(simulation, id, first).await;
+        }
+    }
+}
+
+/// Waits until no file of a node has an envelope from before `first`.
+async fn await_forgetting(simulation: &Simulation, id: NodeId, first: Revision) {
+    let deadline = Instant::now() + FORGET_TIMEOUT;
+    loop {
+        let (oldest, file) =
+            disk::oldest_envelope(&simulation.dir(id)).expect("the cut's event stays");
+        if oldest >= first {
+            return;
+        }
         assert!(
-            journal(node) == first,
-            "node {} has another journal",
-            node.status().node_id
+            Instant::now() < deadline,
+            "{} has revision {oldest}, which is before {first}",
+            file.display()
         );
+        sleep(FORGET_TIMEOUT / 20).await;
     }
 }
 
@@ -186,6 +220,12 @@ fn statistics(layout: Layout, history: &History) -> Statistics {
         }),
         unanswered: count(|outcome| matches!(outcome, Outcome::Never | Outcome::Unknown)),
         terms: terms.len(),
+        cuts: history
+            .operations
+            .iter()
+            .filter(|operation| matches!(operation.change, Change::Compact(_)))
+            .filter(|operation| matches!(operation.outcome, Outcome::Recorded(_)))
+            .count(),
         snapshots: history.snapshots(),
     }
 }

@@ -10,7 +10,7 @@ use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use tandem_consensus::{
     Consensus, ConsensusConfig, ConsensusOwner, DiskId, Member, NodeId, Profile, Retention, Role,
-    Start, Status, Timing,
+    SchemaLevel, Start, Status, Timing,
 };
 use tandem_model::{EventId, Revision};
 use tempfile::TempDir;
@@ -144,6 +144,10 @@ impl Simulation {
         let opened =
             Consensus::open_simulated(config, observer, peers, Some(Arc::clone(&disk) as _)).await;
         let (consensus, owner) = opened.expect("it opens again");
+        // Real nodes learn the levels from heartbeats, which are not part of the log.
+        for member in 1..=GATEWAY {
+            consensus.set_schema_level(member, SchemaLevel::own());
+        }
         disk.opened(&self.dir(id));
         let status = consensus.status();
         self.recorder.trace(format_args!(

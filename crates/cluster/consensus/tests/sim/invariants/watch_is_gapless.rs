@@ -1,26 +1,24 @@
-//! A watcher receives every revision once and in order, even from different nodes.
+//! A watcher receives every revision once, in order and with whole objects, even from different nodes. It is told of a
+//! compaction only if a recorded cut has dropped its next revision.
 
-use std::collections::BTreeMap;
-
-use crate::history::History;
+use crate::history::{History, WatchAnswer};
 
 pub(crate) fn check(history: &History) {
-    let events: BTreeMap<_, _> = history
-        .applied
-        .iter()
-        .map(|one| (one.revision, one.event_id()))
-        .collect();
-    for (watcher, seen) in &history.watched {
-        for (expected, (revision, event_id)) in (1..).zip(seen) {
-            assert_eq!(
-                revision.0, expected,
-                "watcher {watcher} has a gap or a duplicate"
-            );
-            assert_eq!(
-                events.get(revision),
-                Some(&event_id),
-                "watcher {watcher} at {revision}"
-            );
+    let envelopes = history.envelopes();
+    let catalogs = history.catalogs();
+    for (expected, answer) in &history.watched {
+        match answer {
+            WatchAnswer::Change(revision, envelope) => {
+                assert_eq!(revision, expected, "a watcher has a gap or a duplicate");
+                assert_eq!(envelopes[revision], &**envelope, "a watcher at {revision}");
+            }
+            WatchAnswer::Compacted { oldest, committed } => {
+                let cut = catalogs[committed.0 as usize].cut().unwrap_or_default();
+                assert!(
+                    expected < oldest && *oldest <= cut.first_envelope(),
+                    "a watcher at {expected} is sent to {oldest} after {cut:?}"
+                );
+            }
         }
     }
 }
