@@ -12,6 +12,8 @@
 //! memory. A compacted journal begins with a *base*, the catalog at the cut, which is a segment without revisions.
 
 mod cache;
+#[cfg(test)]
+mod cut_tests;
 mod envelopes;
 mod filter;
 mod index;

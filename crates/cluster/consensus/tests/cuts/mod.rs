@@ -2,12 +2,13 @@
 
 use std::fs;
 
+use futures::StreamExt as _;
 use tandem_catalog::{Cut, Event};
-use tandem_consensus::{NodeId, Status};
-use tandem_model::Revision;
+use tandem_consensus::{JournalError, NodeId, Status, SubmitError, Unknown};
+use tandem_model::{EventId, Revision};
 
 use crate::support::cluster::Cluster;
-use crate::support::{envelope, trunk};
+use crate::support::{create_trunk, envelope, record_once, trunk};
 
 /// Records an event at node 1, the only voter.
 async fn record(cluster: &Cluster, event: Event) -> Revision {
@@ -109,5 +110,41 @@ async fn lost_or_corrupt_base_is_fetched_again() {
         until_compacted(&cluster, 2, cut).await;
         assert_eq!(base(&cluster, 2), base(&cluster, 1));
     }
+    cluster.stop_all().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn only_connected_watchers_get_dropped_envelopes() {
+    let cluster = Cluster::memory().with_voters(1).await;
+    let mut connected = cluster.node(1).changes(Revision(1));
+    cluster.record(1, 1..=2).await;
+    let cut = forget_trunk(&cluster, 1).await;
+
+    assert!(matches!(connected.next().await, Some(Ok((Revision(1), _)))));
+    let dropped = cluster.node(1).changes(Revision(2)).next().await;
+    assert!(
+        matches!(dropped, Some(Err(JournalError::Compacted { oldest })) if oldest == cut.revision)
+    );
+    let at_cut = cluster.node(1).changes(cut.revision).next().await;
+    let (_, deletion) = at_cut.expect("an envelope").expect("kept");
+    assert_eq!(
+        deletion.events,
+        [Event::InboundTrunkDeleted(trunk(1).id.clone())]
+    );
+    cluster.stop_all().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn repeat_of_a_dropped_change_is_not_recorded() {
+    let cluster = Cluster::memory().with_voters(1).await;
+    let id = EventId::from_random(1);
+    let first = record_once(cluster.node(1), &id, 1).await;
+    forget_trunk(&cluster, 1).await;
+
+    let repeat = cluster.node(1).submit_once(id, create_trunk(1)).await;
+    assert_eq!(
+        repeat,
+        Err(SubmitError::Unknown(Unknown::Compacted(first.revision)))
+    );
     cluster.stop_all().await;
 }
