@@ -81,6 +81,8 @@ pub struct Catalog {
     log_usage: LogUsage,
     /// Empty unless this is the root catalog.
     delta_chains: DeltaChains,
+    /// Zero unless this is the root catalog.
+    index_updates: u64,
 }
 
 impl Catalog {
@@ -397,9 +399,14 @@ impl Catalog {
     /// Applies a recorded envelope. Only the log's state machine calls this.
     pub fn apply(&mut self, envelope: &Envelope) {
         let project = envelope.actor.project;
+        let updates_before = self.objects_of(project).own_index_updates();
         for event in &envelope.events {
             self.fold_in(project, event);
         }
+        self.index_updates += self
+            .objects_of(project)
+            .own_index_updates()
+            .saturating_sub(updates_before);
         self.revision = self.revision.next();
         if !envelope.is_bookkeeping() {
             self.note_change_of(project, self.revision);
@@ -410,6 +417,21 @@ impl Catalog {
         } else {
             0
         };
+    }
+
+    /// The number of index entries that [`Self::apply`] has added or removed in all projects: a measure of its work.
+    /// Each process counts for itself, so only the difference between two revisions has a meaning.
+    #[must_use]
+    pub fn index_updates(&self) -> u64 {
+        self.index_updates
+    }
+
+    fn own_index_updates(&self) -> u64 {
+        self.trunk_claims.updates()
+            + self.rule_claims.updates()
+            + self.inbound_numbers.updates()
+            + self.outbound_numbers.updates()
+            + self.rule_numbers.updates()
     }
 
     /// Applies events without advancing the revision, to decide the next command of the same envelope.

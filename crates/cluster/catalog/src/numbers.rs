@@ -22,6 +22,10 @@ impl<I: Ord + Clone> NumberIndex<I> {
         }
     }
 
+    pub(crate) fn updates(&self) -> u64 {
+        self.entries.updates()
+    }
+
     /// Whether an object is among the [candidates](Self::candidates) of a number.
     pub(crate) fn is_candidate(&self, id: &I, number: &PhoneNumber) -> bool {
         self.entries.contains(hash(number), id)

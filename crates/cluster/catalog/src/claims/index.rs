@@ -52,6 +52,10 @@ impl<I: Ord + Clone> ClaimIndex<I> {
         });
     }
 
+    pub(crate) fn updates(&self) -> u64 {
+        self.entries.updates()
+    }
+
     /// Removes the claims that an object gives up.
     pub(crate) fn release<T: Claimant>(
         &mut self,
