@@ -18,6 +18,7 @@ mod egress;
 mod finder;
 pub mod hidden_numbers;
 mod lent_headers;
+mod losses;
 mod projects;
 pub mod records;
 

@@ -162,12 +162,12 @@ impl Outboxes {
         describe_losses(&self.current_reports(), since)
     }
 
-    /// Like [`Self::lost_records`], but any other node asks a voter. If no voter answers, the result says so.
-    pub async fn fetch_lost_records(&self, since: Timestamp) -> Vec<String> {
+    /// Like [`Self::lost_records`], but any other node asks a voter. `None` if no voter answers.
+    pub async fn fetch_lost_records(&self, since: Timestamp) -> Option<Vec<String>> {
         let plane = self.nodes.plane();
         let voters = plane.voters();
         if plane.cluster().is_none() || voters.contains_key(&plane.node_id()) {
-            return self.lost_records(since);
+            return Some(self.lost_records(since));
         }
         let running: Vec<_> = Candidates::of(&self.nodes)
             .running()
@@ -176,13 +176,10 @@ impl Outboxes {
             .collect();
         for voter in running {
             if let Some(reports) = self.fetch_reports(voter).await {
-                return describe_losses(&reports, since);
+                return Some(describe_losses(&reports, since));
             }
         }
-        vec![
-            "no voter has said whether call records are lost: send the request to a voter"
-                .to_owned(),
-        ]
+        None
     }
 
     async fn fetch_reports(&self, voter: NodeId) -> Option<Reports> {

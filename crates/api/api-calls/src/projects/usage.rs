@@ -1,34 +1,30 @@
 //! Sums the answered calls of a project for its bill, and finds out whether any may be missing.
 
 use std::collections::BTreeSet;
-use std::ops::Range;
 use std::sync::Arc;
 
 use tandem_api_base::Handles;
 use tandem_api_base::time::rfc3339;
 use tandem_call_log::{Direction, PeerKind};
-use tandem_call_store::{
-    CallStore, ClusterStats, Dimension, Gap, GapCause, Period, RecordPeers, Stats,
-};
+use tandem_call_store::{CallStore, ClusterStats, Dimension, Period, RecordPeers, Stats};
 use tandem_model::{ProjectId, Timestamp};
-use tandem_outbox::Outboxes;
 use tandem_wire::admin as wire;
 use tandem_wire::internal::{StatsRequest, StatsRow};
 
-use crate::records::postgres_loss;
+use crate::losses::LossFinder;
 
 /// Reads the statistics of all nodes.
 pub(super) struct UsageReader {
     store: CallStore,
     records: RecordPeers,
-    outboxes: Arc<Outboxes>,
+    losses: LossFinder,
 }
 
 impl UsageReader {
     pub(super) fn new(handles: &Handles, store: CallStore) -> Self {
         Self {
             records: RecordPeers::new(store.clone(), Arc::clone(&handles.membership.nodes)),
-            outboxes: Arc::clone(&handles.outboxes),
+            losses: LossFinder::new(handles, store.clone()),
             store,
         }
     }
@@ -52,7 +48,7 @@ impl UsageReader {
             &outbound.by_kind,
         ]
         .into_iter()
-        .flat_map(problems)
+        .flat_map(|stats| problems(&stats.missing_nodes, &stats.problems))
         .chain(losses)
         .collect();
         let part = |kind| wire::UsagePart {
@@ -108,16 +104,9 @@ impl UsageReader {
         if billed.is_empty() {
             return Vec::new();
         }
-        let lost_nodes = self.outboxes.fetch_lost_records(since).await;
-        let found = self.records.gaps_since(period.since).await;
-        found
-            .gaps()
-            .filter(|gap| overlaps(*gap, &billed))
-            .map(describe)
-            .chain(problems(&found))
-            .chain(lost_nodes)
-            .chain(postgres_loss(&self.store, since))
-            .collect()
+        let found = self.losses.find(billed).await;
+        let unknown = problems(&found.missing_nodes, &found.problems);
+        found.causes.into_iter().chain(unknown).collect()
     }
 }
 
@@ -180,29 +169,12 @@ fn combine(
     }
 }
 
-fn problems(stats: &ClusterStats) -> Vec<String> {
-    stats
-        .missing_nodes
+fn problems(missing_nodes: &BTreeSet<u64>, of_databases: &[String]) -> Vec<String> {
+    missing_nodes
         .iter()
         .map(|node| format!("node {node} has not answered"))
-        .chain(stats.problems.iter().cloned())
+        .chain(of_databases.iter().cloned())
         .collect()
-}
-
-fn overlaps(gap: Gap, period: &Range<Timestamp>) -> bool {
-    gap.since < period.end && period.start <= gap.until
-}
-
-fn describe(gap: Gap) -> String {
-    let cause = match gap.cause {
-        GapCause::Restored => "the cluster was restored or started without its call records",
-        GapCause::Damaged => "a node's file of call records was damaged",
-        GapCause::Dropped | GapCause::Unsaved => "a node could not write call records to its disk",
-    };
-    format!(
-        "{cause}, so calls from before {} may be missing: compare with your carrier's records",
-        rfc3339(Some(gap.until))
-    )
 }
 
 fn timestamp(unix_seconds: u64) -> Timestamp {
@@ -233,17 +205,5 @@ mod tests {
             assert_eq!(rows.total().calls, total);
             assert_eq!(rows.unclassified().calls, unclassified);
         }
-    }
-
-    #[test]
-    fn gap_concerns_only_its_periods() {
-        let gap = Gap {
-            cause: GapCause::Dropped,
-            since: timestamp(10),
-            until: timestamp(25),
-        };
-        let concerned =
-            [0, 10, 20, 30].map(|start| overlaps(gap, &(timestamp(start)..timestamp(start + 10))));
-        assert_eq!(concerned, [false, true, true, false]);
     }
 }
