@@ -3,9 +3,10 @@
 //! Results and errors quote callers, who must not move the cursor, change colours or reorder a line. So [`Terminal`]
 //! escapes all control characters, and only the sequences of [`control_sequence`] pass.
 
-use std::borrow::Cow;
 use std::io::{self, Stderr, StdoutLock, Write};
 use std::sync::LazyLock;
+
+use tandem_wire::escape_controls;
 
 /// Stands for the Control Sequence Introducer in our own texts. It is random, so that no peer can write it.
 static CSI_MARK: LazyLock<String> = LazyLock::new(|| format!("\x1b{:016x}", rand::random::<u64>()));
@@ -50,28 +51,6 @@ pub(crate) fn control_sequence(function: &str) -> String {
 /// Moves the cursor to the start of its line, and erases the line.
 pub(crate) fn clear_line() -> String {
     control_sequence("G") + &control_sequence("K")
-}
-
-/// Writes control characters as `\u001b`, which leaves the value of a JSON string as it is. Tabs and line ends stay.
-pub(crate) fn escape_controls(text: &str) -> Cow<'_, str> {
-    if !text.contains(is_control) {
-        return text.into();
-    }
-    let mut escaped = String::new();
-    for (at, letter) in text.char_indices() {
-        // CSV ends its lines with CRLF (RFC 4180 §2).
-        if is_control(letter) && !text[at..].starts_with("\r\n") {
-            escaped += &format!("\\u{:04x}", u32::from(letter));
-        } else {
-            escaped.push(letter);
-        }
-    }
-    escaped.into()
-}
-
-fn is_control(letter: char) -> bool {
-    let changes_direction = matches!(letter, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
-    changes_direction || (letter.is_control() && !matches!(letter, '\n' | '\t'))
 }
 
 #[cfg(test)]

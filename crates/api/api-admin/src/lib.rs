@@ -36,6 +36,7 @@ mod webhooks;
 pub use call_stream::{CallStream, CallStreams};
 pub use diagnosis::NodeDiagnosis;
 pub use gateways::{GatewayStream, GatewayStreams};
+pub use history::retention::compact_regularly;
 pub use methods::{AdminMethods, ClusterMethods};
 pub use objects::draft::check_objects;
 pub use readers::WatchBounds;

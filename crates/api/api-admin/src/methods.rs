@@ -19,6 +19,7 @@ use crate::explain::ExplainService;
 use crate::export::ExportService;
 use crate::gateways::GatewayService;
 use crate::history::HistoryService;
+use crate::history::compaction::CompactionService;
 use crate::join_tokens::JoinTokenService;
 use crate::keys::{KeyList, KeyService};
 use crate::media_streams::MediaStreamService;
@@ -175,6 +176,7 @@ method_table! {
 pub struct ClusterMethods {
     cluster: ClusterService,
     authority: AuthorityService,
+    compaction: CompactionService,
     diagnosis: DiagnosisService,
     gateways: GatewayService,
     join_tokens: JoinTokenService,
@@ -188,6 +190,7 @@ impl ClusterMethods {
         Self {
             cluster: ClusterService::new(handles),
             authority: AuthorityService::new(handles),
+            compaction: CompactionService::new(handles),
             diagnosis: DiagnosisService::new(handles, node),
             gateways: GatewayService::new(handles),
             join_tokens: JoinTokenService::new(handles),
@@ -201,6 +204,7 @@ method_table! { ClusterMethods;
         "Diagnose" => diagnosis.diagnose, AnyNode Reads;
         "GetVaultStatus" => vault.get_vault_status, AnyNode Reads;
         "RotateVaultKey" => vault.rotate_vault_key, Leader ChangesCatalog;
+        "CompactHistory" => compaction.compact_history, Leader ChangesCatalog { time_limit: Bulk };
         "ClusterStatus" => cluster.cluster_status, AnyNode Reads;
         "ListGateways" => gateways.list_gateways, AnyNode Reads;
         "ClusterInit" => cluster.cluster_init, AnyNode ChangesNodes;

@@ -11,7 +11,7 @@ use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
 use tandem_api_base::projects::{admit, read_scope};
 use tandem_api_base::{ApiError, Code, Handles};
-use tandem_control_plane::{Changes, ControlPlane};
+use tandem_control_plane::{Changes, ControlPlane, JournalError};
 use tandem_model::Revision;
 use tandem_tasks::CancellationToken;
 use tandem_wire::admin as wire;
@@ -37,7 +37,7 @@ pub enum Step {
     Change(Box<wire::Change>),
     /// Nothing has changed for the heartbeat interval.
     Heartbeat,
-    /// The stream ends. The error contains the revision to resume from.
+    /// The stream ends. The error contains the revision to resume from, or the oldest one that a compaction has left.
     End(ApiError),
 }
 
@@ -62,6 +62,11 @@ impl Watchers {
         context.caller.check(Grant::SipRead)?;
         admit(&self.plane, &context.caller)?;
         let projects = read_scope(&context.caller, request.all_projects)?;
+        let oldest = self.plane.catalog().compaction().cut.first_envelope();
+        // An error in the stream would make a browser reconnect for ever.
+        if (1..oldest.0).contains(&request.from) {
+            return Err(ApiError::from(JournalError::Compacted { oldest }).with("field", "from"));
+        }
         Ok(Watch {
             reader: self.readers.admit(context)?,
             plane: self.plane.clone(),
@@ -86,6 +91,7 @@ impl Watch {
                 Some(Ok((revision, envelope))) => {
                     Step::Change(Box::new(change(self.plane.vault(), revision, &envelope)))
                 }
+                Some(Err(error @ JournalError::Compacted { .. })) => Step::End(error.into()),
                 Some(Err(error)) => {
                     tracing::error!(%error, "a watch ended because the journal cannot be read");
                     Step::End(self.resumable(UNREADABLE))

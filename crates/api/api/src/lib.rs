@@ -32,7 +32,7 @@ pub use tandem_api_base::methods::{Effect, Method, ServedBy};
 pub use webhooks::notifier::NotifierOwner;
 
 pub use tandem_api_accounts::SipServers;
-pub use tandem_api_admin::{WatchBounds, check_objects};
+pub use tandem_api_admin::{WatchBounds, check_objects, compact_regularly};
 pub use tandem_api_base::auth::{Keys, PERSON_PREFIX};
 pub use tandem_api_base::forward::service::ForwardService;
 pub use tandem_api_calls::{CallLayout, LocalRecorder, RecordingsConfig};

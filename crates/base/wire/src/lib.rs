@@ -8,12 +8,15 @@ mod bounded;
 mod canonical;
 pub mod document;
 mod dtmf;
+mod escape;
+pub mod hash_chain;
 mod json;
 pub mod well_known;
 mod without_json;
 
 pub use bounded::{Bounded, Undecoded};
 pub use canonical::canonical_json;
+pub use escape::escape_controls;
 
 #[rustfmt::skip]
 #[allow(missing_docs, clippy::all, clippy::pedantic, unused_qualifications, unreachable_pub, clippy::wildcard_enum_match_arm, clippy::unwrap_used, rust_2018_idioms)]

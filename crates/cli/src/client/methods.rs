@@ -13,22 +13,22 @@ use tandem_wire::admin::{
     ApplyRequest, ApplyResponse, Call, CallTrace, ClusterAddLearnerRequest, ClusterDemoteRequest,
     ClusterInitRequest, ClusterPromoteRequest, ClusterRemoveRequest, ClusterRepairRequest,
     ClusterRepairResponse, ClusterStatusRequest, ClusterStatusResponse,
-    ClusterTransferLeaderRequest, CountryRoute, CreateSipAccountRequest, DeleteCountryRouteRequest,
-    DeleteSipAccountRequest, DeleteWebhookRequest, DeleteWebhookResponse, DiffRequest,
-    DiffResponse, DrainRequest, ExplainInviteRequest, ExplainInviteResponse,
-    ExplainPlacementRequest, ExplainPlacementResponse, ExplainRequest, ExplainResponse,
-    ExportRequest, ExportResponse, GetCallRequest, GetObjectsRequest, GetObjectsResponse,
-    GetSipAccountRequest, GetSipAccountResponse, HangUpCallRequest, HangUpCallResponse,
-    ListAgentsRequest, ListAgentsResponse, ListCallsRequest, ListCallsResponse,
-    ListCountryRoutesRequest, ListCountryRoutesResponse, ListGatewaysRequest, ListGatewaysResponse,
-    ListHistoryRequest, ListHistoryResponse, ListSipAccountRequest, ListSipAccountResponse,
-    ListSipPresenceRequest, ListSipPresenceResponse, ListSipServerRequest, ListSipServerResponse,
-    ListTrunkHealthRequest, ListTrunkHealthResponse, ListUsageRequest, ListUsageResponse,
-    ListWebhookEventsRequest, ListWebhookEventsResponse, PolicyTests, ResendWebhookEventsRequest,
-    ResendWebhookEventsResponse, RollbackRequest, RollbackResponse, RotateAuthorityRequest,
-    RotateAuthorityResponse, RunPolicyTestsRequest, RunPolicyTestsResponse, SetCountryRouteRequest,
-    SetMessageWaitingRequest, SipAccountInfo, SipPresence, TraceCallRequest,
-    UpdateSipAccountRequest, WhatIfRequest, WhatIfResponse,
+    ClusterTransferLeaderRequest, CompactHistoryRequest, CompactHistoryResponse, CountryRoute,
+    CreateSipAccountRequest, DeleteCountryRouteRequest, DeleteSipAccountRequest,
+    DeleteWebhookRequest, DeleteWebhookResponse, DiffRequest, DiffResponse, DrainRequest,
+    ExplainInviteRequest, ExplainInviteResponse, ExplainPlacementRequest, ExplainPlacementResponse,
+    ExplainRequest, ExplainResponse, ExportRequest, ExportResponse, GetCallRequest,
+    GetObjectsRequest, GetObjectsResponse, GetSipAccountRequest, GetSipAccountResponse,
+    HangUpCallRequest, HangUpCallResponse, ListAgentsRequest, ListAgentsResponse, ListCallsRequest,
+    ListCallsResponse, ListCountryRoutesRequest, ListCountryRoutesResponse, ListGatewaysRequest,
+    ListGatewaysResponse, ListHistoryRequest, ListHistoryResponse, ListSipAccountRequest,
+    ListSipAccountResponse, ListSipPresenceRequest, ListSipPresenceResponse, ListSipServerRequest,
+    ListSipServerResponse, ListTrunkHealthRequest, ListTrunkHealthResponse, ListUsageRequest,
+    ListUsageResponse, ListWebhookEventsRequest, ListWebhookEventsResponse, PolicyTests,
+    ResendWebhookEventsRequest, ResendWebhookEventsResponse, RollbackRequest, RollbackResponse,
+    RotateAuthorityRequest, RotateAuthorityResponse, RunPolicyTestsRequest, RunPolicyTestsResponse,
+    SetCountryRouteRequest, SetMessageWaitingRequest, SipAccountInfo, SipPresence,
+    TraceCallRequest, UpdateSipAccountRequest, WhatIfRequest, WhatIfResponse,
 };
 use tandem_wire::admin::{
     CarrierSettings, GetCarrierSettingsRequest, ListNumbersRequest, ListNumbersResponse,
@@ -214,6 +214,8 @@ pub(crate) const DELETE_WEBHOOK: Method<DeleteWebhookRequest, DeleteWebhookRespo
     Method::new(ADMIN, "DeleteWebhook");
 pub(crate) const LIST_HISTORY: Method<ListHistoryRequest, ListHistoryResponse> =
     Method::new(ADMIN, "ListHistory");
+pub(crate) const COMPACT_HISTORY: Method<CompactHistoryRequest, CompactHistoryResponse> =
+    Method::new(ADMIN, "CompactHistory");
 pub(crate) const GET_OBJECTS: Method<GetObjectsRequest, GetObjectsResponse> =
     Method::new(ADMIN, "GetObjects");
 pub(crate) const DIFF: Method<DiffRequest, DiffResponse> = Method::new(ADMIN, "Diff");

@@ -36,11 +36,12 @@ fn audited_verb(action: &str) -> Option<&'static str> {
     match action {
         "download" => Some("downloaded"),
         "erase" => Some("erased"),
+        "compact" => Some("compacted"),
         _ => None,
     }
 }
 
-/// A download or an erasure in the history. Its fields are facts, and so have no signs.
+/// A download, an erasure or a compaction in the history. Its fields are facts, and so have no signs.
 fn audit_entry(verb: &str, entry: &ObjectChange) -> String {
     let title = format!("{verb} {} {}", entry.kind, entry.id);
     let mut text = format!("* {}\n", Style::Bold.paint(title.trim_end()));

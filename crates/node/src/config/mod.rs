@@ -33,9 +33,9 @@ use self::mistakes::SettingErrors;
 pub use self::mistakes::{ConfigError, GivenKeys, Position, SettingError};
 use self::schema::Schema;
 use self::sections::{
-    Api, Capture, Cluster, Failover, Grpc, Http, Limits, Metrics, Node, Oidc, Public, Recordings,
-    Records, Rooms, Rtp, Secrets, Sip, Siprec, Speech, Storage, Streams, Telemetry, WebRtc,
-    Webhooks,
+    Api, Capture, Cluster, Failover, Grpc, History, Http, Limits, Metrics, Node, Oidc, Public,
+    Recordings, Records, Rooms, Rtp, Secrets, Sip, Siprec, Speech, Storage, Streams, Telemetry,
+    WebRtc, Webhooks,
 };
 pub use self::threads::Threads;
 pub use self::warnings::warnings;
@@ -159,6 +159,8 @@ pub struct Config {
     pub recordings: Recordings,
     /// Data storage.
     pub storage: Storage,
+    /// The history of changes.
+    pub history: History,
     /// The key that encrypts passwords and PINs: 32 bytes, the same on all nodes of a cluster.
     pub secrets: Secrets,
     /// Logging.

@@ -47,6 +47,10 @@ impl State {
         let membership = Membership::start(&plane, &tasks);
         let nodes = || Arc::clone(&membership.nodes);
         nodes().introduce(member::facts(config));
+        if !config.history.retention.is_zero() {
+            let compact = tandem_api::compact_regularly(plane.clone(), config.history.retention);
+            tasks.spawn("compaction of the history", compact);
+        }
         if config.secrets.accept_new_key {
             let replace =
                 tandem_node::secrets::replace_lost_key(plane, Arc::clone(&membership.vault_keys));

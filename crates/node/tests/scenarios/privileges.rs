@@ -29,7 +29,7 @@ const READS: [&str; 8] = [
 ];
 
 /// Parts of the names of methods that need the role admin.
-const OPERATIONS: [&str; 11] = [
+const OPERATIONS: [&str; 12] = [
     "Key",
     "CreateProject",
     "UpdateProject",
@@ -41,6 +41,7 @@ const OPERATIONS: [&str; 11] = [
     "Undrain",
     "MoveCall",
     "Erase",
+    "Compact",
 ];
 /// From the lowest to the highest.
 const ROLES: [&str; 4] = ["viewer", "application", "editor", "admin"];

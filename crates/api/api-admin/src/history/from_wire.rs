@@ -2,6 +2,7 @@
 
 use chrono::DateTime;
 use tandem_api_base::{ApiError, Code};
+use tandem_control_plane::JournalError;
 use tandem_control_plane::history::{Filter, History, ObjectKey, ObjectKind, Order};
 use tandem_model::{Revision, Timestamp};
 
@@ -21,11 +22,16 @@ pub(super) fn filter(history: &History, kind: &str, id: &str) -> Result<Filter, 
         kinds: kinds(kind)?,
         id: (!id.is_empty()).then(|| id.to_owned()),
     };
-    if id.is_empty() || last_change(history, &filter)?.is_some() {
+    if id.is_empty() || history.had_object(&filter)? {
         return Ok(filter);
     }
     let kind = if kind.is_empty() { "object" } else { kind };
-    let text = format!("no {kind} has ever had the id {id:?}");
+    let text = match history.cut().revision {
+        Revision::ZERO => format!("no {kind} has ever had the id {id:?}"),
+        oldest => format!(
+            "no {kind} has had the id {id:?} since revision {oldest}, before which the history was compacted"
+        ),
+    };
     Err(ApiError::new(Code::NotFound, text)
         .with("field", "id")
         .with(
@@ -80,6 +86,11 @@ pub(super) fn point(
     if let Ok(number) = text.parse() {
         return revision(history, field, number);
     }
+    Ok(history.revision_at(time(field, text)?)?)
+}
+
+/// Reads a point that is not a revision.
+pub(super) fn time(field: &'static str, text: &str) -> Result<Timestamp, ApiError> {
     let remedy = "write a revision such as 42, or a time such as 2026-03-01T14:00:00Z";
     let time = DateTime::parse_from_rfc3339(text).map_err(|_| invalid(field, text, remedy))?;
     // Times outside the range of a timestamp are clamped: they lie before or after all revisions.
@@ -88,7 +99,17 @@ pub(super) fn point(
         .max(DateTime::UNIX_EPOCH)
         .timestamp_nanos_opt();
     let unix_nanos = nanos.map_or(u64::MAX, i64::unsigned_abs);
-    Ok(history.revision_at(Timestamp { unix_nanos })?)
+    Ok(Timestamp { unix_nanos })
+}
+
+/// Fails if a compaction has dropped the entry of this revision, so that a list never has a silent gap.
+pub(super) fn check_listed(history: &History, revision: Revision) -> Result<(), JournalError> {
+    let oldest = history.cut().first_envelope();
+    // Revision 0 never had an entry.
+    if (1..oldest.0).contains(&revision.0) {
+        return Err(JournalError::Compacted { oldest });
+    }
+    Ok(())
 }
 
 pub(crate) fn revision(

@@ -1,6 +1,9 @@
-//! The operator's methods for past revisions: history, objects at a revision, differences and rollbacks.
+//! The operator's methods for past revisions: history, objects at a revision, differences, rollbacks and compaction.
 
+pub(crate) mod compaction;
+mod cut;
 pub(crate) mod from_wire;
+pub(crate) mod retention;
 mod rollback;
 pub(crate) mod to_wire;
 
@@ -19,7 +22,7 @@ use tandem_model::Revision;
 use tandem_wire::admin as wire;
 
 use crate::objects::to_wire::object;
-use from_wire::{filter, invalid_token, limit, point, start};
+use from_wire::{check_listed, filter, invalid_token, limit, point, start};
 
 /// How many changes of an *entry*, the history of one revision, are listed by default. One revision may change a
 /// hundred thousand objects.
@@ -112,6 +115,18 @@ fn entries(
         "" => None,
         token => Some(token.parse().map_err(|_| invalid_token(token))?),
     };
+    let oldest = history.cut().revision;
+    if until < oldest {
+        check_listed(history, until)?;
+    }
+    if let Some(start) = start {
+        check_listed(history, Revision(start))?;
+    }
+    // A later page in ascending order no longer needs the first revisions.
+    let is_past_beginning = request.oldest_first && start.is_some();
+    if !request.after.is_empty() && !is_past_beginning {
+        check_listed(history, after.next())?;
+    }
     let (order, (after, until)) = if request.oldest_first {
         // The token is the first revision of this page, and `after` is exclusive.
         let listed = Revision(start.unwrap_or(0).saturating_sub(1));
@@ -145,6 +160,8 @@ fn entries(
         entries,
         next_page_token,
         revision: until.0,
+        oldest_revision: (oldest > Revision::ZERO).then_some(oldest.0),
+        export_head: history.export_head().map(str::to_owned),
     })
 }
 

@@ -7,8 +7,8 @@ use tandem_api_base::context::Context;
 use tandem_api_base::time::rfc3339;
 use tandem_api_base::{Answer, ApiError, Outcome};
 use tandem_catalog::{Command, Event, Rollback, check_expected};
-use tandem_control_plane::Vault;
 use tandem_control_plane::history::{Filter, History, ObjectKey};
+use tandem_control_plane::{JournalError, Vault};
 use tandem_dispatch::policy_tests::check_change;
 use tandem_model::Revision;
 use tandem_wire::admin as wire;
@@ -165,10 +165,10 @@ impl Target {
         }
         // With only an id, the object's last change is undone.
         if !has_to && filter.id.is_some() {
-            return match last_change(history, filter)? {
-                Some(last) => Ok(Self::Undo(last)),
-                None => Self::to(history, &request.to),
-            };
+            // An object without a change is older than the history.
+            let last = last_change(history, filter)?.unwrap_or_default();
+            check_former_state(history, last)?;
+            return Ok(Self::Undo(last));
         }
         let text =
             "the rollback needs one target: set either to or undo, or only the id of an object";
@@ -177,6 +177,7 @@ impl Target {
 
     fn undo(history: &History, number: u64) -> Result<Self, ApiError> {
         let undone = revision(history, "undo", number)?;
+        check_former_state(history, undone)?;
         // Only the envelope is needed, and none of its changes.
         let max_changes = 0;
         let entry = history.entry(undone, &Filter::default(), max_changes)?;
@@ -184,6 +185,12 @@ impl Target {
         if entry.envelope.audit_entry().is_some() {
             let text = format!(
                 "revision {undone} is a download or an erasure, which cannot be undone: find the change with `tandem history`"
+            );
+            return Err(ApiError::invalid(text).with("field", "undo"));
+        }
+        if matches!(entry.envelope.events[..], [Event::HistoryCompacted(_)]) {
+            let text = format!(
+                "revision {undone} is a compaction, which cannot be undone: find the change with `tandem history`"
             );
             return Err(ApiError::invalid(text).with("field", "undo"));
         }
@@ -216,6 +223,21 @@ impl Target {
             Self::To(to) => format!("roll back to revision {to}"),
         }
     }
+}
+
+/// Fails if a compaction has dropped the state before a revision.
+fn check_former_state(history: &History, undone: Revision) -> Result<(), ApiError> {
+    let oldest = history.cut().revision;
+    if undone > oldest {
+        return Ok(());
+    }
+    let mut error = ApiError::from(JournalError::Compacted { oldest });
+    error.message =
+        format!("the state before this change was compacted, and the oldest revision is {oldest}");
+    Err(error.with(
+        "remedy",
+        "undo a later revision, or change the object by hand",
+    ))
 }
 
 /// The states that a request asks for, and a description for the history.

@@ -44,9 +44,15 @@ pub(super) fn change(vault: &Vault, change: &Change) -> Option<wire::ObjectChang
 }
 
 /// An update without changed fields. Such a write is recorded if it has a password, because encrypting the same
-/// password again gives other bytes.
+/// password again gives other bytes. In the oldest revision of a compacted history, neither updates nor deletions have fields.
 fn rewritten(change: &Change) -> wire::ObjectChange {
+    let action = if change.after.is_some() {
+        "update"
+    } else {
+        "delete"
+    };
     wire::ObjectChange {
+        action: action.to_owned(),
         id: change.id.as_str().to_owned(),
         ..update(change.id.kind())
     }

@@ -192,6 +192,8 @@ impl RegionService {
             disk_free_bytes: heartbeat.disk.map(|disk| disk.free_bytes),
             disk_total_bytes: heartbeat.disk.map(|disk| disk.total_bytes),
             schema_level: Some(heartbeat.schema_level.number()),
+            oldest_revision: Some(heartbeat.journal_cut.revision.0)
+                .filter(|revision| *revision > 0),
         })
     }
 

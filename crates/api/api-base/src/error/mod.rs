@@ -273,6 +273,13 @@ impl From<JournalError> for ApiError {
                 format!("{text}: try another node, or try again later"),
             )
             .with("reason", "journal-incomplete"),
+            JournalError::Compacted { oldest } => Self::new(Code::OutOfRange, text)
+                .with("reason", "compacted")
+                .with("oldest_revision", oldest.to_string())
+                .with(
+                    "remedy",
+                    format!("begin again with revision {oldest} or a later one"),
+                ),
             JournalError::Disk(_) | JournalError::Decode { .. } => Self::new(Code::Internal, text),
         }
     }

@@ -128,6 +128,7 @@ async fn metrics(State(http): State<Http>) -> Response {
         has_stopped: status.stopped.is_some(),
         term: status.term,
         revision_lag: status.revision_lag,
+        oldest_revision: http.plane.journal_cut().revision.0,
         can_write: http.readiness.write_obstacle().is_none(),
         voters: status
             .members

@@ -138,6 +138,7 @@ const ROWS: &[(Needs, &[&str])] = &[
             "ClusterRepair",
             "RotateVaultKey",
             "RotateAuthority",
+            "CompactHistory",
             "Drain",
             "Undrain",
             "MoveCall",

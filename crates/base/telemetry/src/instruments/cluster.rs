@@ -6,6 +6,7 @@ use metrics::{Unit, describe_gauge, gauge};
 
 const STALENESS: &str = "tandem_staleness_seconds";
 const REVISION_LAG: &str = "tandem_revision_lag";
+const OLDEST_REVISION: &str = "tandem_history_oldest_revision";
 const IS_LEADER: &str = "tandem_is_leader";
 const TERM: &str = "tandem_term";
 const LAG: &str = "tandem_apply_lag_entries";
@@ -29,6 +30,11 @@ pub(super) fn describe() {
         IS_LEADER,
         Unit::Count,
         "1 if this node is the leader, otherwise 0"
+    );
+    describe_gauge!(
+        OLDEST_REVISION,
+        Unit::Count,
+        "Revision up to which this node has compacted its journal; 0 before the first compaction"
     );
     describe_gauge!(TERM, Unit::Count, "Raft term of this node");
     describe_gauge!(
@@ -61,6 +67,8 @@ pub struct ClusterGauges {
     pub staleness: Option<Duration>,
     /// Revisions that the node is behind the leader.
     pub revision_lag: u64,
+    /// The revision up to which the node has compacted its journal.
+    pub oldest_revision: u64,
     /// Whether the node leads.
     pub is_leader: bool,
     /// Current term of the node.
@@ -82,6 +90,7 @@ pub fn cluster(gauges: &ClusterGauges) {
     let staleness = gauges.staleness.map(|since| since.as_secs_f64());
     gauge!(STALENESS).set(staleness.unwrap_or(f64::INFINITY));
     gauge!(REVISION_LAG).set(gauges.revision_lag as f64);
+    gauge!(OLDEST_REVISION).set(gauges.oldest_revision as f64);
     gauge!(IS_LEADER).set(f64::from(gauges.is_leader));
     gauge!(TERM).set(gauges.term as f64);
     gauge!(LAG).set(gauges.lag as f64);

@@ -7835,6 +7835,318 @@ impl<'de> serde::Deserialize<'de> for ClusterTransferLeaderRequest {
         deserializer.deserialize_struct("tandem.admin.v1.ClusterTransferLeaderRequest", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for CompactHistoryRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.CompactHistoryRequest", len)?;
+        if true {
+            struct_ser.serialize_field("before", &self.before)?;
+        }
+        if true {
+            struct_ser.serialize_field("dry_run", &self.dry_run)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for CompactHistoryRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "before",
+            "dry_run",
+            "dryRun",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Before,
+            DryRun,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "before" => Ok(GeneratedField::Before),
+                            "dryRun" | "dry_run" => Ok(GeneratedField::DryRun),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = CompactHistoryRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.CompactHistoryRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<CompactHistoryRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut before__ = None;
+                let mut dry_run__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Before => {
+                            if before__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("before"));
+                            }
+                            before__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::DryRun => {
+                            if dry_run__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("dryRun"));
+                            }
+                            dry_run__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(CompactHistoryRequest {
+                    before: before__.unwrap_or_default(),
+                    dry_run: dry_run__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.CompactHistoryRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for CompactHistoryResponse {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.CompactHistoryResponse", len)?;
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("oldest_revision", ToString::to_string(&self.oldest_revision).as_str())?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("dropped_revisions", ToString::to_string(&self.dropped_revisions).as_str())?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("revision", ToString::to_string(&self.revision).as_str())?;
+        }
+        if true {
+            struct_ser.serialize_field("applied", &self.applied)?;
+        }
+        if true {
+            struct_ser.serialize_field("has_more", &self.has_more)?;
+        }
+        if true {
+            struct_ser.serialize_field("unfinished_nodes", &self.unfinished_nodes.iter().map(ToString::to_string).collect::<Vec<_>>())?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for CompactHistoryResponse {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "oldest_revision",
+            "oldestRevision",
+            "dropped_revisions",
+            "droppedRevisions",
+            "revision",
+            "applied",
+            "has_more",
+            "hasMore",
+            "unfinished_nodes",
+            "unfinishedNodes",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            OldestRevision,
+            DroppedRevisions,
+            Revision,
+            Applied,
+            HasMore,
+            UnfinishedNodes,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "oldestRevision" | "oldest_revision" => Ok(GeneratedField::OldestRevision),
+                            "droppedRevisions" | "dropped_revisions" => Ok(GeneratedField::DroppedRevisions),
+                            "revision" => Ok(GeneratedField::Revision),
+                            "applied" => Ok(GeneratedField::Applied),
+                            "hasMore" | "has_more" => Ok(GeneratedField::HasMore),
+                            "unfinishedNodes" | "unfinished_nodes" => Ok(GeneratedField::UnfinishedNodes),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = CompactHistoryResponse;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.CompactHistoryResponse")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<CompactHistoryResponse, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut oldest_revision__ = None;
+                let mut dropped_revisions__ = None;
+                let mut revision__ = None;
+                let mut applied__ = None;
+                let mut has_more__ = None;
+                let mut unfinished_nodes__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::OldestRevision => {
+                            if oldest_revision__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("oldestRevision"));
+                            }
+                            oldest_revision__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::DroppedRevisions => {
+                            if dropped_revisions__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("droppedRevisions"));
+                            }
+                            dropped_revisions__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Revision => {
+                            if revision__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("revision"));
+                            }
+                            revision__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Applied => {
+                            if applied__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("applied"));
+                            }
+                            applied__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::HasMore => {
+                            if has_more__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("hasMore"));
+                            }
+                            has_more__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::UnfinishedNodes => {
+                            if unfinished_nodes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("unfinishedNodes"));
+                            }
+                            unfinished_nodes__ = 
+                                Some(map_.next_value::<Vec<::pbjson::private::NumberDeserialize<_>>>()?
+                                    .into_iter().map(|x| x.0).collect())
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(CompactHistoryResponse {
+                    oldest_revision: oldest_revision__.unwrap_or_default(),
+                    dropped_revisions: dropped_revisions__.unwrap_or_default(),
+                    revision: revision__.unwrap_or_default(),
+                    applied: applied__.unwrap_or_default(),
+                    has_more: has_more__.unwrap_or_default(),
+                    unfinished_nodes: unfinished_nodes__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.CompactHistoryResponse", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for Conversation {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -19619,6 +19931,12 @@ impl serde::Serialize for ListHistoryResponse {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListHistoryResponse", len)?;
         if true {
             struct_ser.serialize_field("entries", &self.entries)?;
@@ -19630,6 +19948,14 @@ impl serde::Serialize for ListHistoryResponse {
             #[allow(clippy::needless_borrow)]
             #[allow(clippy::needless_borrows_for_generic_args)]
             struct_ser.serialize_field("revision", ToString::to_string(&self.revision).as_str())?;
+        }
+        if let Some(v) = self.oldest_revision.as_ref() {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("oldest_revision", ToString::to_string(&v).as_str())?;
+        }
+        if let Some(v) = self.export_head.as_ref() {
+            struct_ser.serialize_field("export_head", v)?;
         }
         struct_ser.end()
     }
@@ -19645,6 +19971,10 @@ impl<'de> serde::Deserialize<'de> for ListHistoryResponse {
             "next_page_token",
             "nextPageToken",
             "revision",
+            "oldest_revision",
+            "oldestRevision",
+            "export_head",
+            "exportHead",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -19652,6 +19982,8 @@ impl<'de> serde::Deserialize<'de> for ListHistoryResponse {
             Entries,
             NextPageToken,
             Revision,
+            OldestRevision,
+            ExportHead,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -19677,6 +20009,8 @@ impl<'de> serde::Deserialize<'de> for ListHistoryResponse {
                             "entries" => Ok(GeneratedField::Entries),
                             "nextPageToken" | "next_page_token" => Ok(GeneratedField::NextPageToken),
                             "revision" => Ok(GeneratedField::Revision),
+                            "oldestRevision" | "oldest_revision" => Ok(GeneratedField::OldestRevision),
+                            "exportHead" | "export_head" => Ok(GeneratedField::ExportHead),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -19699,6 +20033,8 @@ impl<'de> serde::Deserialize<'de> for ListHistoryResponse {
                 let mut entries__ = None;
                 let mut next_page_token__ = None;
                 let mut revision__ = None;
+                let mut oldest_revision__ = None;
+                let mut export_head__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Entries => {
@@ -19721,6 +20057,20 @@ impl<'de> serde::Deserialize<'de> for ListHistoryResponse {
                                 Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
                             ;
                         }
+                        GeneratedField::OldestRevision => {
+                            if oldest_revision__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("oldestRevision"));
+                            }
+                            oldest_revision__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::ExportHead => {
+                            if export_head__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("exportHead"));
+                            }
+                            export_head__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -19730,6 +20080,8 @@ impl<'de> serde::Deserialize<'de> for ListHistoryResponse {
                     entries: entries__.unwrap_or_default(),
                     next_page_token: next_page_token__.unwrap_or_default(),
                     revision: revision__.unwrap_or_default(),
+                    oldest_revision: oldest_revision__,
+                    export_head: export_head__,
                 })
             }
         }
@@ -24223,6 +24575,9 @@ impl serde::Serialize for NodeLoad {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.NodeLoad", len)?;
         if true {
             struct_ser.serialize_field("state", &self.state)?;
@@ -24272,6 +24627,11 @@ impl serde::Serialize for NodeLoad {
         if let Some(v) = self.schema_level.as_ref() {
             struct_ser.serialize_field("schema_level", v)?;
         }
+        if let Some(v) = self.oldest_revision.as_ref() {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("oldest_revision", ToString::to_string(&v).as_str())?;
+        }
         struct_ser.end()
     }
 }
@@ -24302,6 +24662,8 @@ impl<'de> serde::Deserialize<'de> for NodeLoad {
             "diskTotalBytes",
             "schema_level",
             "schemaLevel",
+            "oldest_revision",
+            "oldestRevision",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -24318,6 +24680,7 @@ impl<'de> serde::Deserialize<'de> for NodeLoad {
             DiskFreeBytes,
             DiskTotalBytes,
             SchemaLevel,
+            OldestRevision,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -24352,6 +24715,7 @@ impl<'de> serde::Deserialize<'de> for NodeLoad {
                             "diskFreeBytes" | "disk_free_bytes" => Ok(GeneratedField::DiskFreeBytes),
                             "diskTotalBytes" | "disk_total_bytes" => Ok(GeneratedField::DiskTotalBytes),
                             "schemaLevel" | "schema_level" => Ok(GeneratedField::SchemaLevel),
+                            "oldestRevision" | "oldest_revision" => Ok(GeneratedField::OldestRevision),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -24383,6 +24747,7 @@ impl<'de> serde::Deserialize<'de> for NodeLoad {
                 let mut disk_free_bytes__ = None;
                 let mut disk_total_bytes__ = None;
                 let mut schema_level__ = None;
+                let mut oldest_revision__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::State => {
@@ -24477,6 +24842,14 @@ impl<'de> serde::Deserialize<'de> for NodeLoad {
                                 map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
                             ;
                         }
+                        GeneratedField::OldestRevision => {
+                            if oldest_revision__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("oldestRevision"));
+                            }
+                            oldest_revision__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -24495,6 +24868,7 @@ impl<'de> serde::Deserialize<'de> for NodeLoad {
                     disk_free_bytes: disk_free_bytes__,
                     disk_total_bytes: disk_total_bytes__,
                     schema_level: schema_level__,
+                    oldest_revision: oldest_revision__,
                 })
             }
         }

@@ -11395,6 +11395,11 @@ pub struct HeartbeatReply {
     /// The UDP ports of RTP, such as "10000-20000".
     #[prost(string, tag = "30")]
     pub rtp_ports: ::prost::alloc::string::String,
+    /// The last compaction that the node's journal has finished, as in tandem.events.v1.HistoryCompacted.
+    #[prost(uint64, tag = "31")]
+    pub cut_revision: u64,
+    #[prost(bool, tag = "32")]
+    pub cut_keeps_envelope: bool,
     /// Absent without TLS.
     #[prost(message, optional, tag = "140")]
     pub certificate: ::core::option::Option<CertificateReport>,

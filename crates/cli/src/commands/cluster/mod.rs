@@ -68,6 +68,9 @@ const WIDE: &[Column<ClusterMember>] = &[
     ("SCHEMA", |member| {
         load_cell(member, |load| load.schema_level)
     }),
+    ("COMPACTED", |member| {
+        load_cell(member, |load| load.oldest_revision)
+    }),
     ("CALL LIMIT", |member| {
         load_cell(member, |load| load.most_calls)
     }),

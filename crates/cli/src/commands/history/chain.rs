@@ -6,16 +6,14 @@
 //! ```
 //!
 //! The first record names the format, the last one marks the end, and those between are the revisions from 1 on.
+//!
+//! The export of a compacted history begins with `{"after":"REVISION","format":…}`. That line has the hash that the
+//! revision had in earlier exports, so all later lines stay the same.
 
 use std::io::{self, BufRead, Read as _, Write};
 
 use serde_json::{Value, json};
-use sha2::{Digest as _, Sha256};
-
-use crate::terminal::escape_controls;
-
-const FIRST: &[u8] = br#"{"format":"tandem-history/1"}"#;
-const LAST: &[u8] = br#"{"end":true}"#;
+use tandem_wire::hash_chain;
 
 const BEFORE_HASH: &[u8] = br#"{"hash":""#;
 const HASH_DIGITS: usize = 64;
@@ -31,6 +29,10 @@ pub(super) struct Chain {
     pub(super) revision: u64,
     /// The hash of that revision's line, which covers all lines before it.
     pub(super) head: String,
+    /// The revision after which the chain begins; 0 unless the history was compacted.
+    pub(super) after: u64,
+    /// The number of revisions in the chain.
+    length: u64,
 }
 
 /// Why a file is not an intact chain.
@@ -38,8 +40,10 @@ pub(super) struct Chain {
 pub(super) enum ChainError {
     #[error("line 1 is not the beginning of an exported history")]
     Beginning,
-    #[error("line {} does not continue the hash chain; the file is intact up to revision {intact}", .intact + 2)]
-    Altered { intact: u64 },
+    #[error(
+        "line {line} does not continue the hash chain; the file is intact up to revision {intact}"
+    )]
+    Altered { line: u64, intact: u64 },
     #[error("the file is cut off after revision {intact}")]
     Truncated { intact: u64 },
     #[error("the file continues after the end of the chain")]
@@ -49,23 +53,31 @@ pub(super) enum ChainError {
 }
 
 impl Chain {
-    pub(super) fn begin(out: &mut dyn Write) -> io::Result<Self> {
-        let (head, line) = Self::default().link(FIRST);
-        out.write_all(&line)?;
-        Ok(Self { revision: 0, head })
+    /// Begins after a revision. `head` is the hash up to there, or `None` if the project had no revision.
+    pub(super) fn begin(after: u64, head: Option<&str>, out: &mut dyn Write) -> io::Result<Self> {
+        let head = head.map_or_else(hash_chain::first_hash, str::to_owned);
+        let mut record: Value = serde_json::from_str(hash_chain::FIRST_RECORD)?;
+        if after > 0 {
+            record["after"] = after.to_string().into();
+        }
+        out.write_all(&line_of(&head, &hash_chain::record(&record)))?;
+        Ok(Self {
+            revision: after,
+            head,
+            after,
+            length: 0,
+        })
     }
 
     /// Takes the JSON that the node sent, so that the hash also covers fields that this release does not know.
     pub(super) fn append(&mut self, entry: &Value, out: &mut dyn Write) -> io::Result<()> {
-        // Standard output escapes control characters, and the hash must be that of the written line.
-        let (head, line) = self.link(escape_controls(&entry.to_string()).as_bytes());
-        self.revision = revision_of(entry);
-        self.head = head;
+        let (head, line) = self.link(&hash_chain::record(entry));
+        self.advance(revision_of(&entry["revision"]), head);
         out.write_all(&line)
     }
 
     pub(super) fn end(&self, out: &mut dyn Write) -> io::Result<()> {
-        out.write_all(&self.link(LAST).1)?;
+        out.write_all(&self.last_line())?;
         out.flush()
     }
 
@@ -81,11 +93,7 @@ impl Chain {
                 .read_until(b'\n', &mut line);
             read.map(|_| line)
         };
-        let mut beginning = Vec::new();
-        let mut chain = Self::begin(&mut beginning)?;
-        if next_line()? != beginning {
-            return Err(ChainError::Beginning);
-        }
+        let mut chain = Self::from_first_line(&next_line()?).ok_or(ChainError::Beginning)?;
         loop {
             visit(&chain);
             let line = next_line()?;
@@ -96,17 +104,21 @@ impl Chain {
             let record = record_of(&line).unwrap_or_default();
             // The whole line is rebuilt and compared, so that a change outside the record is found too.
             let (head, expected) = chain.link(record);
-            if line == expected && record == LAST {
+            if line == chain.last_line() {
                 return next_line()?
                     .is_empty()
                     .then_some(chain)
                     .ok_or(ChainError::Appended);
             }
-            let revision = revision_of(&serde_json::from_slice(record).unwrap_or_default());
-            if line != expected || revision != intact + 1 {
-                return Err(ChainError::Altered { intact });
+            let entry: Value = serde_json::from_slice(record).unwrap_or_default();
+            let revision = revision_of(&entry["revision"]);
+            if line != expected || revision <= intact {
+                return Err(ChainError::Altered {
+                    line: chain.length + 2,
+                    intact,
+                });
             }
-            chain = Self { revision, head };
+            chain.advance(revision, head);
         }
     }
 
@@ -114,26 +126,56 @@ impl Chain {
         json!({"revision": self.revision, "head": self.head})
     }
 
+    fn from_first_line(line: &[u8]) -> Option<Self> {
+        let parsed: Value = serde_json::from_slice(line).ok()?;
+        let after = revision_of(&parsed["record"]["after"]);
+        let head = parsed["hash"].as_str().filter(|_| after > 0);
+        let mut expected = Vec::new();
+        let chain = Self::begin(after, head, &mut expected).ok()?;
+        (line == expected).then_some(chain)
+    }
+
+    fn advance(&mut self, revision: u64, head: String) {
+        self.revision = revision;
+        self.head = head;
+        self.length += 1;
+    }
+
+    /// The end states how many revisions are absent, because they were dropped or belong to other projects.
+    fn last_line(&self) -> Vec<u8> {
+        let record = match self.revision.saturating_sub(self.length) {
+            0 => json!({"end": true}),
+            absent => json!({"absent": absent, "after": self.after.to_string(), "end": true}),
+        };
+        self.link(&hash_chain::record(&record)).1
+    }
+
     /// The hash and the line of the next record.
     fn link(&self, record: &[u8]) -> (String, Vec<u8>) {
-        let hash = Sha256::new_with_prefix(&self.head).chain_update(record);
-        let hash = format!("{:x}", hash.finalize());
-        let line = [
-            BEFORE_HASH,
-            hash.as_bytes(),
-            BEFORE_RECORD,
-            record,
-            AFTER_RECORD,
-        ]
-        .concat();
+        let hash = hash_chain::next_hash(&self.head, record);
+        let line = line_of(&hash, record);
         (hash, line)
     }
 }
 
-/// The revision of a record, or 0, which no record has. JSON has 64-bit numbers as strings.
-fn revision_of(record: &Value) -> u64 {
-    let text = record["revision"].as_str().unwrap_or_default();
-    text.parse().unwrap_or_default()
+fn line_of(hash: &str, record: &[u8]) -> Vec<u8> {
+    [
+        BEFORE_HASH,
+        hash.as_bytes(),
+        BEFORE_RECORD,
+        record,
+        AFTER_RECORD,
+    ]
+    .concat()
+}
+
+/// The revision in a field, or 0, which no record has. JSON has 64-bit numbers as strings.
+fn revision_of(field: &Value) -> u64 {
+    field
+        .as_str()
+        .unwrap_or_default()
+        .parse()
+        .unwrap_or_default()
 }
 
 fn record_of(line: &[u8]) -> Option<&[u8]> {
@@ -145,9 +187,9 @@ fn record_of(line: &[u8]) -> Option<&[u8]> {
 mod tests {
     use super::*;
 
-    fn export(revisions: &[&str]) -> (Chain, Vec<u8>) {
+    fn export(after: u64, revisions: &[&str]) -> (Chain, Vec<u8>) {
         let mut file = Vec::new();
-        let mut chain = Chain::begin(&mut file).unwrap();
+        let mut chain = Chain::begin(after, None, &mut file).unwrap();
         for revision in revisions {
             chain
                 .append(
@@ -166,7 +208,12 @@ mod tests {
 
     #[test]
     fn every_flipped_bit_and_every_cut_is_found() {
-        let (chain, file) = export(&["1", "2"]);
+        check_damage(0, &["1", "2"]);
+        check_damage(4, &["7", "9"]);
+    }
+
+    fn check_damage(after: u64, revisions: &[&str]) {
+        let (chain, file) = export(after, revisions);
         assert_eq!(verify(&file), Some(chain));
         for index in 0..file.len() {
             assert_eq!(verify(&file[..index]), None, "cut at {index}");
@@ -181,6 +228,9 @@ mod tests {
 
     #[test]
     fn missing_revision_with_new_hashes() {
-        assert_eq!(verify(&export(&["1", "3"]).1), None);
+        let (chain, mut file) = export(0, &["1", "3"]);
+        file.truncate(file.len() - chain.last_line().len());
+        file.extend(chain.link(br#"{"end":true}"#).1);
+        assert_eq!(verify(&file), None);
     }
 }

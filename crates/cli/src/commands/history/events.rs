@@ -46,7 +46,7 @@ const WIDE: &[Column<Event>] = &[
 pub(super) struct EventsArgs {
     #[command(flatten)]
     selector: Selector,
-    /// Begin with this revision; 0 or 1 for the whole log [default: the last 20 revisions]
+    /// Begin with this revision; 0 for the oldest that is kept [default: the last 20 revisions]
     #[arg(long, value_name = "REVISION", conflicts_with = "since")]
     from: Option<u64>,
     /// Begin after this revision, time or age
@@ -107,6 +107,7 @@ pub(super) fn run(args: &EventsArgs, out: &mut dyn Write) -> Result<(), CliError
         out,
     };
     let after = match (args.from, &args.since) {
+        (Some(0), _) => String::new(),
         // `--from` includes its revision, whereas the API's `after` excludes it.
         (Some(from), _) => from.saturating_sub(1).to_string(),
         (None, Some(since)) => since.clone(),
@@ -119,8 +120,10 @@ pub(super) fn run(args: &EventsArgs, out: &mut dyn Write) -> Result<(), CliError
 impl Feed<'_> {
     fn before_recent(&self) -> Result<u64, CliError> {
         let recent = pages::all(&self.common.connection, self.selection.clone(), RECENT)?;
-        let oldest = recent.entries.last().map_or(0, |entry| entry.revision);
-        Ok(oldest.saturating_sub(1))
+        Ok(recent
+            .entries
+            .last()
+            .map_or(recent.revision, |oldest| oldest.revision.saturating_sub(1)))
     }
 
     fn print_after(&mut self, point: &str) -> Result<(), CliError> {

@@ -10,7 +10,7 @@ use tandem_wire::admin::ListHistoryRequest;
 use super::chain::{Chain, ChainError};
 use crate::CliError;
 use crate::args::Common;
-use crate::client::Connection;
+use crate::client::{Client, Connection, methods};
 use crate::output::{Output, show};
 use crate::pages;
 use crate::private_file;
@@ -48,7 +48,7 @@ pub(super) fn run(command: &ExportCommand, out: &mut dyn Write) -> Result<(), Cl
         }
         ExportCommand::Export { file, common } => {
             let chain = Progress::during("exporting", || export_to(&common.connection, file))?;
-            let Chain { revision, head } = &chain;
+            let Chain { revision, head, .. } = &chain;
             show(&common.output, &chain.to_json(), out, |_| {
                 format!(
                     "Exported the history up to revision {revision}. Keep its head in another place:\n{head}\n"
@@ -61,8 +61,16 @@ pub(super) fn run(command: &ExportCommand, out: &mut dyn Write) -> Result<(), Cl
 
 fn export(connection: &Connection, out: &mut dyn Write) -> Result<Chain, CliError> {
     let mut out = BufWriter::new(out);
-    let mut chain = Chain::begin(&mut out)?;
+    let no_entries = ListHistoryRequest {
+        until: "0".to_owned(),
+        ..ListHistoryRequest::default()
+    };
+    let start = Client::new(connection)?.call(&methods::LIST_HISTORY, &no_entries)?;
+    let after = start.oldest_revision.unwrap_or_default();
+    let mut chain = Chain::begin(after, start.export_head.as_deref(), &mut out)?;
     let request = ListHistoryRequest {
+        // With an explicit beginning, a compaction during the export gives an error instead of a gap.
+        after: after.to_string(),
         oldest_first: true,
         all_changes: true,
         ..ListHistoryRequest::default()
@@ -131,19 +139,32 @@ fn verify(
         CliError::new(format!("{name}: {error}"), remedy)
     })?;
     if let (Some(known), None) = (known, confirmed) {
+        let remedy = match chain.after {
+            0 => distrust.to_owned(),
+            after => format!(
+                "check a head from before revision {after} with an export from before the compaction; otherwise {distrust}"
+            ),
+        };
         return Err(CliError::new(
             format!("{name}: no revision has the hash {known}"),
-            distrust,
+            remedy,
         ));
     }
     let mut result = chain.to_json();
     result["confirmed_revision"] = confirmed.into();
+    if chain.after > 0 {
+        result["after"] = chain.after.into();
+    }
     show(output, &result, out, |_| {
-        let Chain { revision, head } = chain;
+        let Chain { revision, head, .. } = chain;
         let confirmed =
             confirmed.map(|last| format!("--head confirms the revisions up to {last}.\n"));
+        let beginning = match chain.after {
+            0 => String::new(),
+            after => format!(", begins with a compaction at revision {after},"),
+        };
         format!(
-            "{name} is intact and ends at revision {revision}. Its head is\n{head}\n{}",
+            "{name} is intact{beginning} and ends at revision {revision}. Its head is\n{head}\n{}",
             confirmed.unwrap_or_default()
         )
     })

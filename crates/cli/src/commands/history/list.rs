@@ -8,7 +8,7 @@ use tandem_wire::admin::{HistoryEntry, ListHistoryRequest};
 
 use super::export::{self, ExportCommand};
 use super::selector::{Selection, Selector};
-use super::{events, get, parse_point};
+use super::{compact, events, get, parse_point};
 use crate::CliError;
 use crate::age::age;
 use crate::args::Common;
@@ -51,6 +51,8 @@ enum HistoryCommand {
     Watch(events::EventsArgs),
     #[command(flatten)]
     Export(ExportCommand),
+    /// Drop the older history on all nodes, for ever
+    Compact(compact::CompactArgs),
 }
 
 pub(crate) fn run(args: HistoryArgs, out: &mut dyn Write) -> Result<(), CliError> {
@@ -60,6 +62,7 @@ pub(crate) fn run(args: HistoryArgs, out: &mut dyn Write) -> Result<(), CliError
         Some(HistoryCommand::Events(args)) => events::run(&args, out),
         Some(HistoryCommand::Watch(args)) => events::watch(args, out),
         Some(HistoryCommand::Export(command)) => export::run(&command, out),
+        Some(HistoryCommand::Compact(args)) => compact::run(&args, out),
     }
 }
 
@@ -85,6 +88,9 @@ fn list(args: &HistoryArgs, out: &mut dyn Write) -> Result<(), CliError> {
         Style::Dim.report("more", "use --limit 0 to see all revisions");
     } else if last.entries.is_empty() {
         writeln!(out, "No changes.")?;
+    }
+    if let Some(oldest) = last.oldest_revision {
+        Style::Dim.report("compacted", format!("the oldest revision is {oldest}"));
     }
     Ok(())
 }

@@ -1,6 +1,7 @@
 //! Commands for past revisions: `history` with its subcommands, `diff` and `rollback`.
 
 mod chain;
+mod compact;
 pub(crate) mod diff;
 mod events;
 mod export;

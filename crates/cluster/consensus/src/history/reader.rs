@@ -8,7 +8,9 @@ use std::collections::{BTreeSet, HashSet};
 use std::io;
 use std::sync::Arc;
 
-use tandem_catalog::{Actor, Catalog, Change, Cut, Envelope, Event, Object, ProjectEvent};
+use tandem_catalog::{
+    Actor, Catalog, Change, Compaction, Cut, Envelope, Event, Object, ProjectEvent,
+};
 use tandem_model::{ProjectId, ProjectScope, ProjectState, Revision, Timestamp};
 
 use super::last_versions::LastVersions;
@@ -133,6 +135,21 @@ impl History {
 
     fn project(&self) -> ProjectId {
         self.catalog.project_id()
+    }
+
+    /// The facts that remain of the dropped revisions.
+    #[must_use]
+    pub fn compaction(&self) -> &Compaction {
+        self.catalog.compaction()
+    }
+
+    /// The hash of this project's export at the cut; `None` if the project had no revision until then.
+    #[must_use]
+    pub fn export_head(&self) -> Option<&str> {
+        self.compaction()
+            .export_heads
+            .get(&self.project())
+            .map(|hash| &**hash)
     }
 
     /// The present revision.

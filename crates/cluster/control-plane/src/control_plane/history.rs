@@ -3,7 +3,7 @@
 use std::io;
 use std::sync::Arc;
 
-use tandem_catalog::{Catalog, Envelope};
+use tandem_catalog::{Catalog, Cut, Envelope};
 use tandem_consensus::history::History;
 use tandem_consensus::{Backup, JournalError};
 use tandem_model::{EventId, ProjectScope, Revision};
@@ -13,6 +13,12 @@ use super::ControlPlane;
 use crate::Changes;
 
 impl ControlPlane {
+    /// The last cut that this node's journal has finished. It follows the catalog's cut with a delay.
+    #[must_use]
+    pub fn journal_cut(&self) -> Cut {
+        self.consensus().journal_cut()
+    }
+
     /// Runs a query on a thread that may wait for the disk.
     ///
     /// # Errors

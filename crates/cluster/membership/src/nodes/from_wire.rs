@@ -4,6 +4,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use tandem_catalog::Cut;
 use tandem_consensus::NodeId;
 use tandem_consensus::SchemaLevel;
 use tandem_dispatch::placement::Load;
@@ -97,6 +98,10 @@ fn heartbeat(heartbeat: &wire::HeartbeatReply) -> Option<Heartbeat> {
         incarnation: Incarnation(heartbeat.incarnation),
         schema_level: SchemaLevel::new(heartbeat.schema_level),
         uptime: Duration::from_secs(heartbeat.uptime_s),
+        journal_cut: Cut {
+            revision: Revision(heartbeat.cut_revision),
+            keeps_envelope: heartbeat.cut_keeps_envelope,
+        },
         disk: (heartbeat.disk_total_bytes > 0).then_some(DiskUsage {
             free_bytes: heartbeat.disk_free_bytes,
             total_bytes: heartbeat.disk_total_bytes,

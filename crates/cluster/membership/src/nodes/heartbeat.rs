@@ -6,6 +6,7 @@
 use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
+use tandem_catalog::Cut;
 use tandem_consensus::{NodeId, SchemaLevel};
 use tandem_dispatch::placement::{GatewayState, Load};
 use tandem_model::{CountryCode, Region, Revision};
@@ -82,6 +83,8 @@ pub struct Heartbeat {
     pub schema_level: SchemaLevel,
     /// The time since the start of the process.
     pub uptime: Duration,
+    /// The last compaction that its journal has finished.
+    pub journal_cut: Cut,
     /// `None` before the first measurement.
     pub disk: Option<DiskUsage>,
     /// `None` without TLS between the nodes.
@@ -170,6 +173,7 @@ pub(super) mod tests {
             incarnation: Incarnation(1),
             schema_level: SchemaLevel::own(),
             uptime: Duration::ZERO,
+            journal_cut: Cut::default(),
             disk: None,
             certificate: None,
         }

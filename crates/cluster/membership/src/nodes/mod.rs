@@ -303,6 +303,7 @@ impl Nodes {
             incarnation: self.process.incarnation,
             schema_level: SchemaLevel::own(),
             uptime: self.process.started_at.elapsed(),
+            journal_cut: self.plane().journal_cut(),
             disk: *lock(&self.disk),
             certificate: CertificateReport::own(&self.plane),
         }

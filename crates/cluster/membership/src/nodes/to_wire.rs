@@ -73,6 +73,8 @@ fn report(report: &Report) -> wire::HeartbeatReply {
         incarnation: heartbeat.incarnation.0,
         schema_level: heartbeat.schema_level.number(),
         uptime_s: heartbeat.uptime.as_secs(),
+        cut_revision: heartbeat.journal_cut.revision.0,
+        cut_keeps_envelope: heartbeat.journal_cut.keeps_envelope,
         disk_free_bytes: heartbeat.disk.map_or(0, |disk| disk.free_bytes),
         disk_total_bytes: heartbeat.disk.map_or(0, |disk| disk.total_bytes),
         report_version: report.version,

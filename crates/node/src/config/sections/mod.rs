@@ -49,7 +49,7 @@ pub use self::sip::{
 };
 pub use self::siprec::Siprec;
 pub use self::speech::Speech;
-pub use self::storage::{Secrets, Storage};
+pub use self::storage::{History, Secrets, Storage};
 pub use self::streams::Streams;
 pub use self::telemetry::{LogFormat, Telemetry};
 pub use self::webhooks::{ReceiverUrl, Webhooks};

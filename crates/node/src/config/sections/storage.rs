@@ -1,9 +1,12 @@
-//! The sections `[storage]` and `[secrets]`.
+//! The sections `[storage]`, `[history]` and `[secrets]`.
 
 use std::path::PathBuf;
+use std::time::Duration;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+
+use crate::config::duration::{Between, DAY};
 
 /// Data storage.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
@@ -28,6 +31,15 @@ impl Default for Storage {
             dir: PathBuf::from("./tandem-data"),
         }
     }
+}
+
+/// The history of changes.
+#[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct History {
+    /// Compacts the history regularly, and drops older revisions on all nodes; `0s` keeps all. The leader's value counts.
+    #[serde(with = "Between::<0, { 100 * 365 * DAY }>")]
+    pub retention: Duration,
 }
 
 /// The key that encrypts passwords and PINs: 32 bytes, the same on all nodes of a cluster.
