@@ -2,8 +2,8 @@
 
 use tandem_api_base::timeouts::TimeLimit::{Bulk, UntilAnswer};
 use tandem_api_base::{Code, Handles, method_table};
-use tandem_api_calls::ProjectService;
 use tandem_api_calls::records::Records;
+use tandem_api_calls::{FeedService, ProjectService};
 use tandem_call_store::CallStore;
 use tandem_webhooks::Webhooks;
 use tandem_wire::admin as wire;
@@ -42,6 +42,7 @@ pub struct AdminMethods {
     erasure: ErasureService,
     explain: ExplainService,
     export: ExportService,
+    feed: FeedService,
     history: HistoryService,
     key_list: KeyList,
     keys: KeyService,
@@ -88,6 +89,7 @@ impl AdminMethods {
             erasure: ErasureService::new(handles, records, stores),
             explain,
             export: ExportService::new(handles),
+            feed: FeedService::new(handles, store.clone()),
             history: HistoryService::new(handles),
             key_list: KeyList::new(handles),
             keys: KeyService::new(handles),
@@ -117,6 +119,7 @@ method_table! {
         "RunPolicyTests" => explain.run_policy_tests, AnyNode Reads;
         "RequirePolicyTests" => explain.require_policy_tests, Leader ChangesCatalog;
         "ListCalls" => calls.finder.list, AnyNode Reads;
+        "GetCallFeed" => feed.get_call_feed, AnyNode Reads;
         "GetRecentCall" => calls.finder.get_recent_call, Internal Reads;
         "GetCall" => calls.get_call, AnyNode Reads
             { call_id: |request| Some(request.peek::<wire::GetCallRequest>()?.call_id) };

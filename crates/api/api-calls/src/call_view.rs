@@ -4,6 +4,7 @@ use std::ops::Deref;
 
 use tandem_api_base::auth::Caller;
 use tandem_call_log::{CallRecord, CallState, Direction, Times};
+use tandem_call_store::{StoredCall, Table};
 use tandem_model::{ReasonCode, Timestamp};
 use tandem_wire::admin as wire;
 
@@ -82,6 +83,17 @@ impl Deref for CallView {
     fn deref(&self) -> &wire::Call {
         &self.0
     }
+}
+
+/// A stored call as lists and the feed show it to a requester.
+pub(crate) fn listed(call: &StoredCall, table: Table, caller: &Caller) -> wire::Call {
+    let listed = wire::Call {
+        node_id: call.node_id,
+        region: call.region.clone(),
+        refused_at_once: table == Table::Refused,
+        ..call_to_wire(&call.record)
+    };
+    as_seen_by(caller, listed)
 }
 
 /// Orders the records of one call that have the same defects, so that every node and the feed choose the same one.

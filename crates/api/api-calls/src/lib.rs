@@ -3,6 +3,7 @@
 //! | Type | Subject |
 //! |---|---|
 //! | [`CallFinder`] | Finds and lists the calls of all nodes |
+//! | [`FeedService`] | Ended calls, their corrections and their erasures, after a cursor |
 //! | [`CallService`] | Places, transfers and moves calls |
 //! | [`EgressService`] | Recordings |
 //! | [`ProjectService`] | Projects and their usage, which are Twilio's subaccounts |
@@ -15,6 +16,7 @@ pub mod call_to_wire;
 mod call_view;
 mod calls;
 mod egress;
+mod feed;
 mod finder;
 pub mod hidden_numbers;
 mod lent_headers;
@@ -28,6 +30,7 @@ pub use egress::EgressService;
 pub use egress::config::{CallLayout, RecordingsConfig};
 pub use egress::index::{CallRecordings, ClusterIndex, ErasedRecordings, recorded_call};
 pub use egress::local::LocalRecorder;
+pub use feed::FeedService;
 pub use finder::{CallFinder, MAX_SCANNED, Scan, is_page_token};
 pub use projects::to_wire::change as project_change;
 pub use projects::{ProjectService, today};

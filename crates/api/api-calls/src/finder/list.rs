@@ -12,7 +12,7 @@ use std::ops::RangeInclusive;
 
 use prost::Message as _;
 use serde::{Deserialize, Serialize};
-use tandem_api_base::auth::{Caller, Grant};
+use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
 use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::paging::{PageSize, read_token, write_token};
@@ -20,14 +20,14 @@ use tandem_api_base::projects::read_scope;
 use tandem_api_base::request::{ADMIN_SERVICE, Reply, Request};
 use tandem_api_base::{ApiError, Outcome};
 use tandem_call_log::{CallPosition, CallQuery, CallState, Direction};
-use tandem_call_store::{OLDER_NODE, StoredCall, Table};
+use tandem_call_store::{OLDER_NODE, Table};
 use tandem_model::{PhoneNumber, ReasonCode, Timestamp};
 use tandem_wire::admin as wire;
 
 use super::CallFinder;
-use crate::call_to_wire::{call_to_wire, time, upgraded};
-use crate::call_view::{CallView, Recency, RecordDefects};
-use crate::hidden_numbers::{as_seen_by, hides_numbers};
+use crate::call_to_wire::{time, upgraded};
+use crate::call_view::{CallView, Recency, RecordDefects, listed};
+use crate::hidden_numbers::hides_numbers;
 
 const PAGE_SIZE: PageSize = PageSize {
     default: 100,
@@ -241,16 +241,6 @@ fn sort_and_dedup(calls: &mut Vec<wire::Call>) {
         )
     });
     calls.dedup_by(|one, other| one.call_id == other.call_id && one.started_at == other.started_at);
-}
-
-fn listed(call: &StoredCall, table: Table, caller: &Caller) -> wire::Call {
-    let listed = wire::Call {
-        node_id: call.node_id,
-        region: call.region.clone(),
-        refused_at_once: table == Table::Refused,
-        ..call_to_wire(&call.record)
-    };
-    as_seen_by(caller, listed)
 }
 
 /// The last calls of earlier pages. Refused calls have their own position, because they get only half of each page.

@@ -55,6 +55,7 @@ const ROWS: &[(Needs, &[&str])] = &[
             "ExplainInvite",
             "ListCalls",
             "GetCall",
+            "GetCallFeed",
             "GetCallStats",
             "TraceCall",
             "Export",
