@@ -59,16 +59,16 @@ impl Gaps {
         ))
     }
 
-    /// Ends an export, whose rows cannot say that some are missing.
+    /// Ends an export or a feed, whose rows cannot say that some are missing.
     ///
     /// A problem is an error. A missing node is only a warning, because other nodes have copies of its records.
-    pub(crate) fn finish_export(&self) -> Result<(), CliError> {
+    pub(crate) fn finish(&self, subject: &str) -> Result<(), CliError> {
         if !self.problems.is_empty() {
-            return self.require_none("the export");
+            return self.require_none(subject);
         }
         if let Some(causes) = self.causes() {
             let text = format!(
-                "the export may be incomplete: {causes}, and only the copies of their records are included"
+                "{subject} may be incomplete: {causes}, and only the copies of their records are included"
             );
             Style::Warn.report("warning", text);
         }

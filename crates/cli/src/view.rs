@@ -138,7 +138,7 @@ impl View {
 }
 
 /// Fetches after [`POLL_INTERVAL`]. While the node is away, as in a restart, this repeats until the user ends the command.
-pub(crate) fn poll<T>(fetch: impl Fn() -> Result<T, CliError>) -> Result<T, CliError> {
+pub(crate) fn poll<T>(mut fetch: impl FnMut() -> Result<T, CliError>) -> Result<T, CliError> {
     let mut has_warned = false;
     loop {
         std::thread::sleep(POLL_INTERVAL);

@@ -31,7 +31,8 @@ use tandem_wire::admin::{
     TraceCallRequest, UpdateSipAccountRequest, WhatIfRequest, WhatIfResponse,
 };
 use tandem_wire::admin::{
-    CarrierSettings, GetCarrierSettingsRequest, ListNumbersRequest, ListNumbersResponse,
+    CarrierSettings, GetCallFeedRequest, GetCallFeedResponse, GetCarrierSettingsRequest,
+    ListNumbersRequest, ListNumbersResponse,
 };
 use tandem_wire::admin::{
     CreateJoinTokenRequest, CreateJoinTokenResponse, CreateKeyRequest, CreateKeyResponse,
@@ -116,6 +117,8 @@ pub(crate) const REQUIRE_POLICY_TESTS: Method<PolicyTests, PolicyTests> =
 pub(crate) const LIST_CALLS: Method<ListCallsRequest, ListCallsResponse> =
     Method::new(ADMIN, "ListCalls");
 pub(crate) const GET_CALL: Method<GetCallRequest, Call> = Method::new(ADMIN, "GetCall");
+pub(crate) const GET_CALL_FEED: Method<GetCallFeedRequest, GetCallFeedResponse> =
+    Method::new(ADMIN, "GetCallFeed");
 pub(crate) const GET_CALL_STATS: Method<GetCallStatsRequest, GetCallStatsResponse> =
     Method::new(ADMIN, "GetCallStats");
 pub(crate) const ERASE_CALLS: Method<EraseCallsRequest, EraseCallsResponse> =

@@ -5,6 +5,7 @@ pub(crate) mod contexts;
 mod error;
 pub(crate) mod methods;
 mod received;
+pub(crate) mod renewing;
 pub(crate) mod session;
 pub(crate) mod token;
 

@@ -20,7 +20,12 @@ use crate::style::Style;
 use crate::terminal::Terminal;
 
 /// The commands that have the formats `csv` and `jsonl`.
-const COMMANDS_WITH_ROWS: [&str; 3] = ["tandem call list", "tandem stats", "tandem project usage"];
+const COMMANDS_WITH_ROWS: [&str; 4] = [
+    "tandem call list",
+    "tandem call feed",
+    "tandem stats",
+    "tandem project usage",
+];
 
 /// The format of results and errors.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug, ValueEnum)]

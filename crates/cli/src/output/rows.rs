@@ -36,16 +36,25 @@ impl<'a, Row> RowWriter<'a, Row> {
         columns: &'a [CsvColumn<Row>],
         out: &'a mut dyn Write,
     ) -> io::Result<Self> {
+        let mut rows = Self::resume(format, columns, out);
+        if let Sink::Csv(writer) = &mut rows.sink {
+            let titles = columns.iter().map(|(title, _)| title);
+            writer.write_record(titles).map_err(to_io_error)?;
+        }
+        Ok(rows)
+    }
+
+    /// Continues a file that has its titles.
+    pub(crate) fn resume(
+        format: RowFormat,
+        columns: &'a [CsvColumn<Row>],
+        out: &'a mut dyn Write,
+    ) -> Self {
         let sink = match format {
-            RowFormat::Csv => {
-                let mut writer = csv::Writer::from_writer(out);
-                let titles = columns.iter().map(|(title, _)| title);
-                writer.write_record(titles).map_err(to_io_error)?;
-                Sink::Csv(Box::new(writer))
-            }
+            RowFormat::Csv => Sink::Csv(Box::new(csv::Writer::from_writer(out))),
             RowFormat::Jsonl => Sink::Jsonl(BufWriter::new(out)),
         };
-        Ok(Self { columns, sink })
+        Self { columns, sink }
     }
 
     /// Writes the columns of `row`, or `json` as one line.

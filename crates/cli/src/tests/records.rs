@@ -302,3 +302,21 @@ fn what_if_needs_calls() {
     assert!(what_if("", json!({"replayed": 3})).lines()[0].starts_with("0 of 3 calls"));
     std::fs::remove_file(path).expect("the file is there");
 }
+
+#[test]
+fn incomplete_feed_keeps_its_rows_and_its_cursor() {
+    for cause in ["problems", "losses"] {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("cursor");
+        let items = json!([{"kind": "ended", "call": ended_call()}]);
+        let first = json!({"items": items, "cursor": "one", "has_more": true});
+        let empty = json!({"cursor": "two", "has_more": true});
+        let last = json!({"items": items, "cursor": "three", cause: ["a file is damaged"]});
+        let line = format!("call feed --cursor {} -o csv", path.display());
+        let ran = Ran::with(&line, &[first, empty, last]);
+        assert_eq!(ran.sent("cursor"), json!(["", "one", "two"]));
+        assert_eq!(ran.printed.lines().count(), 3);
+        assert!(ran.failure().contains("the feed is incomplete"));
+        assert_eq!(std::fs::read_to_string(path).unwrap(), "three\n");
+    }
+}

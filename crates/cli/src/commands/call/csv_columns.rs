@@ -15,7 +15,7 @@ use crate::output::rows::{CsvColumn, decimal};
 use crate::output::table::plain;
 
 /// A cell is empty if the call has no such value.
-pub(super) const COLUMNS: &[CsvColumn<Call>] = &[
+const COLUMNS: &[CsvColumn<Call>] = &[
     ("call_id", |call| call.call_id.clone()),
     ("sip_call_id", |call| call.sip_call_id.clone()),
     ("direction", |call| call.direction.clone()),
@@ -66,7 +66,13 @@ pub(super) const COLUMNS: &[CsvColumn<Call>] = &[
 ];
 
 /// The last column of an export of all projects.
-pub(super) const PROJECT: CsvColumn<Call> = ("project", |call| call.project.clone());
+const PROJECT: CsvColumn<Call> = ("project", |call| call.project.clone());
+
+pub(super) fn columns(all_projects: bool) -> Vec<CsvColumn<Call>> {
+    let mut columns = COLUMNS.to_vec();
+    columns.extend(all_projects.then_some(PROJECT));
+    columns
+}
 
 /// All times have the same length, so that they sort as texts.
 fn time(time: Option<DateTime<Utc>>) -> String {

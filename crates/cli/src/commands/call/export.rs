@@ -2,24 +2,19 @@
 
 use std::io::Write;
 use std::num::NonZeroU32;
-use std::time::{Duration, Instant};
 
 use tandem_wire::admin::{ListCallsRequest, ListCallsResponse};
 
-use super::csv_columns::{COLUMNS, PROJECT};
+use super::csv_columns;
 use crate::CliError;
-use crate::client::{Client, Connection, Received, field, methods};
+use crate::client::renewing::RenewingClient;
+use crate::client::{Connection, Received, field, methods};
 use crate::gaps::Gaps;
 use crate::output::rows::{RowFormat, RowWriter};
 
-/// A client's token lasts ten minutes, and an export to a slow reader may take longer.
-const MAX_CLIENT_AGE: Duration = Duration::from_secs(300);
-
 /// The pages of a search that are not read yet.
 pub(super) struct Pages<'a> {
-    connection: &'a Connection,
-    client: Client,
-    signed_at: Instant,
+    client: RenewingClient<'a>,
     request: ListCallsRequest,
     /// The number of calls that may still be read; `None` for all, and 0 after the last page.
     remaining: Option<u32>,
@@ -33,9 +28,7 @@ impl<'a> Pages<'a> {
         limit: Option<NonZeroU32>,
     ) -> Result<Self, CliError> {
         Ok(Self {
-            connection,
-            client: Client::new(connection)?,
-            signed_at: Instant::now(),
+            client: RenewingClient::new(connection)?,
             request,
             remaining: limit.map(NonZeroU32::get),
         })
@@ -48,11 +41,10 @@ impl<'a> Pages<'a> {
             Some(remaining) => self.request.limit = self.request.limit.min(remaining),
             None => {}
         }
-        if self.signed_at.elapsed() > MAX_CLIENT_AGE {
-            self.client = Client::new(self.connection)?;
-            self.signed_at = Instant::now();
-        }
-        let page = self.client.call(&methods::LIST_CALLS, &self.request)?;
+        let page = self
+            .client
+            .current()?
+            .call(&methods::LIST_CALLS, &self.request)?;
         self.advance(&page);
         Ok(Some(page))
     }
@@ -75,8 +67,7 @@ pub(super) fn write(
 ) -> Result<(), CliError> {
     // Read before the titles are written, so that a refused search prints nothing.
     let mut next = pages.read()?;
-    let mut columns = COLUMNS.to_vec();
-    columns.extend(pages.request.all_projects.then_some(PROJECT));
+    let columns = csv_columns::columns(pages.request.all_projects);
     let mut writer = RowWriter::begin(format, &columns, out)?;
     let mut gaps = Gaps::default();
     let mut written = 0;
@@ -89,7 +80,7 @@ pub(super) fn write(
         gaps.add(Gaps::new(page.unreachable_nodes, &page.problems));
         next = pages.read().map_err(|error| broken_off(written, &error))?;
     }
-    gaps.finish_export()
+    gaps.finish("the export")
 }
 
 fn broken_off(written: usize, cause: &CliError) -> CliError {

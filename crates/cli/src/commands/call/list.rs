@@ -45,7 +45,7 @@ const COLUMNS: &[Column<Call>] = &[
 const PROJECT: Column<Call> = ("PROJECT", |call| Cell::text(&call.project));
 
 /// Widths that fit the first columns of most calls, so that `--follow` rarely has to widen them and repeat the titles.
-const USUAL_WIDTHS: &[usize] = &[16, 7, 13, 13, 12, 6, 18];
+pub(super) const USUAL_WIDTHS: &[usize] = &[16, 7, 13, 13, 12, 6, 18];
 
 const WIDE: &[Column<Call>] = &[
     ("DIRECTION", |call| Cell::text(&call.direction)),
@@ -116,7 +116,7 @@ pub(super) fn run(args: &ListArgs, out: &mut dyn Write) -> Result<(), CliError> 
         return follow(view, fetch()?, bulk, out);
     }
     let last = view.show_and_return(fetch, out, |output, page| {
-        table(output, &request).render(&page.calls)
+        table(output, request.all_projects).render(&page.calls)
     })?;
     let token = &last.next_page_token;
     if !token.is_empty() && view.common.output.is_text() {
@@ -125,8 +125,8 @@ pub(super) fn run(args: &ListArgs, out: &mut dyn Write) -> Result<(), CliError> 
     Ok(())
 }
 
-fn table(output: &Output, request: &ListCallsRequest) -> Table<Call> {
-    Table::new(output.format(), COLUMNS, WIDE).with_column(request.all_projects.then_some(PROJECT))
+pub(super) fn table(output: &Output, all_projects: bool) -> Table<Call> {
+    Table::new(output.format(), COLUMNS, WIDE).with_column(all_projects.then_some(PROJECT))
 }
 
 /// Joins all pages into one response.
@@ -166,7 +166,7 @@ fn follow(
     out: &mut dyn Write,
 ) -> Result<(), CliError> {
     let output = &view.common.output;
-    let mut table = table(output, &request).with_widths(USUAL_WIDTHS);
+    let mut table = table(output, request.all_projects).with_widths(USUAL_WIDTHS);
     let key = |call: &Call| (call.call_id.clone(), call.state.clone());
     let began = page.listed_at.and_then(from_timestamp);
     let mut known = HashSet::new();

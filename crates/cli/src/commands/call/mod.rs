@@ -2,9 +2,11 @@
 
 mod create;
 mod csv_columns;
+mod cursor_file;
 mod details;
 mod erase;
 mod export;
+mod feed;
 mod filter;
 mod list;
 mod move_call;
@@ -89,6 +91,11 @@ pub enum CallCommand {
     Trace(trace::TraceArgs),
     /// Print the events of the calls of all nodes as they happen
     Watch(watch::WatchArgs),
+    /// Print the calls that have ended, been corrected or been erased since the last run, as for billing
+    ///
+    /// Each call comes at least once, and its latest line replaces the earlier ones. The position is stored after the
+    /// calls are printed, and works at any node. The exit code is 1 if a database fails or records are lost.
+    Feed(feed::FeedArgs),
 }
 
 /// Arguments of `call transfer`.
@@ -134,6 +141,7 @@ pub(crate) fn run(command: &CallCommand, out: &mut dyn Write) -> Result<(), CliE
         CallCommand::Erase(args) => erase::run(args, out),
         CallCommand::Hangup { ids, common } => hang_up(ids, common, out),
         CallCommand::Trace(args) => trace::run(args, out),
+        CallCommand::Feed(args) => feed::run(args, out),
         CallCommand::Watch(args) => watch::run(args, out),
     }
 }

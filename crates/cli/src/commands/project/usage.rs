@@ -153,7 +153,7 @@ fn export(items: &[ProjectUsage], format: RowFormat, out: &mut dyn Write) -> Res
         gaps.add(Gaps::new(0, &usage.problems));
     }
     writer.flush()?;
-    gaps.finish_export()
+    gaps.finish("the export")
 }
 
 fn to_rows(usage: &ProjectUsage) -> Vec<Row> {

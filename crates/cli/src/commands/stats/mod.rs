@@ -101,7 +101,7 @@ fn export(
     if let Some(text) = table::left_out(stats) {
         Style::Warn.report("warning", text);
     }
-    Gaps::new(stats.unreachable_nodes, &stats.problems).finish_export()
+    Gaps::new(stats.unreachable_nodes, &stats.problems).finish("the export")
 }
 
 /// Returns seconds.
