@@ -2,6 +2,7 @@
 
 mod cluster;
 mod export;
+mod feed;
 mod privacy;
 mod restarts;
 

@@ -112,6 +112,28 @@ fn id_is_enough_to_reach_a_call() {
 }
 
 #[test]
+fn feed_has_one_project_or_all() {
+    let (_data, node) = start();
+    let (ann, bob, _) = customers(&node);
+    complete_call(&node, &ann, ANNS_NUMBER);
+    complete_call(&node, &bob, BOBS_NUMBER);
+    let called = |requester: &Customer, all_projects: bool| {
+        let page = requester.call(ADMIN, "GetCallFeed", &json!({"all_projects": all_projects}));
+        let items = page["items"].as_array().expect("a list");
+        Vec::from_iter(items.iter().map(|item| text(&item["call"]["to"])))
+    };
+    let operator = Customer::operator(node.http);
+    assert_eq!(called(&ann, false), [ANNS_NUMBER]);
+    assert_eq!(called(&bob, false), [BOBS_NUMBER]);
+    assert!(called(&operator, false).is_empty());
+    assert_eq!(called(&operator, true).len(), 2);
+
+    let page = ann.call(ADMIN, "GetCallFeed", &json!({}));
+    let (status, _) = bob.ask(ADMIN, "GetCallFeed", &json!({"cursor": page["cursor"]}));
+    assert_eq!(status, 400);
+}
+
+#[test]
 fn only_the_operator_sees_all_projects() {
     let (_data, node) = start();
     let created = operate(node.http, "CreateKey", &json!({"role": "editor"}));
@@ -122,7 +144,7 @@ fn only_the_operator_sees_all_projects() {
     };
     let ann = Customer::create(node.http, "mark-of-ann", &json!({})).promoted();
     for requester in [ann, editor] {
-        for method in ["ListCalls", "GetCallStats", "ListHistory"] {
+        for method in ["ListCalls", "GetCallFeed", "GetCallStats", "ListHistory"] {
             let (status, _) = requester.ask(ADMIN, method, &json!({"all_projects": true}));
             assert_eq!(status, 403, "{method}");
         }

@@ -1,8 +1,9 @@
 //! Records on three nodes, without a shared database.
 
+use std::path::Path;
 use std::time::Duration;
 
-use serde_json::json;
+use serde_json::{Value, json};
 use tandem_test_kit::{until, wait_until};
 
 use super::{ANNA, ANSWERED, answered_call, column, counts, json_lines};
@@ -23,6 +24,9 @@ fn record_survives_its_node_and_counts_once() {
     );
     let rule = json!({"rule": {"dispatchRuleDirect": {"roomName": "desk"}}});
     create_rule_everywhere(&cluster, &json!({ "dispatch_rule": rule }));
+    let folder = tempfile::tempdir().expect("a folder");
+    let cursor = folder.path().join("cursor");
+    assert_eq!(feed(&cluster, 2, &cursor), json!([]));
     answered_call(cluster.sip(2), ANNA, "");
     let id = until("the call has ended", || listed(&cluster, 2).pop());
     // No method shows a copy while its original exists, and the time itself is the promise.
@@ -31,6 +35,11 @@ fn record_survives_its_node_and_counts_once() {
 
     cluster.kill(2);
     check_once(&cluster, &[0, 1], &id);
+    assert_eq!(
+        column(&feed(&cluster, 0, &cursor), "call_id"),
+        [id.as_str()]
+    );
+    assert_eq!(feed(&cluster, 1, &cursor), json!([]));
     let export = cluster.try_tandem(0, &["call", "list", "-o", "csv"]);
     let warnings = String::from_utf8_lossy(&export.stderr);
     assert!(
@@ -53,6 +62,7 @@ fn record_survives_its_node_and_counts_once() {
     assert!(listed(&cluster, 2).is_empty());
     cluster.kill(2);
     assert!(listed(&cluster, 0).is_empty());
+    assert_eq!(column(&feed(&cluster, 1, &cursor), "kind"), ["erased"]);
     assert_eq!(cluster.try_tandem(0, &erase).status.code(), Some(1));
 }
 
@@ -60,6 +70,12 @@ fn record_survives_its_node_and_counts_once() {
 fn listed(cluster: &Cluster, node: usize) -> Vec<String> {
     let printed = cluster.tandem(node, &["call", "list", "--state", "ended", "-o", "jsonl"]);
     column(&json_lines(&printed), "call_id")
+}
+
+/// The new items of the feed, as one node delivers them.
+fn feed(cluster: &Cluster, node: usize, cursor: &Path) -> Value {
+    let cursor = cursor.to_str().expect("a path in UTF-8");
+    json_lines(&cluster.tandem(node, &["call", "feed", "--cursor", cursor, "-o", "jsonl"]))
 }
 
 fn check_once(cluster: &Cluster, nodes: &[usize], id: &str) {

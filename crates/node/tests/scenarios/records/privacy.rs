@@ -181,6 +181,7 @@ fn check_hidden(user: &User, id: &str) {
     let admin = Holder::of(user, "--sip-admin");
     for (method, request) in [
         ("ListCalls", json!({})),
+        ("GetCallFeed", json!({})),
         ("GetCall", json!({"call_id": id})),
         ("TraceCall", json!({"call": id})),
         ("Explain", json!({"call_id": id})),
