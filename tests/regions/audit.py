@@ -1,4 +1,4 @@
-"""Compares the books of carriers with a cluster's records, stats and webhooks."""
+"""Compares the books of carriers with a cluster's records, feed, stats and webhooks."""
 import collections
 import json
 import threading
@@ -111,7 +111,7 @@ class Audit:
         legs = [leg for leg in self.legs() if leg.caller == caller and leg.is_live()]
         return any(leg.destination != leg.signalled_address and self.deaf_seconds[leg] <= MAX_DEAF_SECONDS for leg in legs)
 
-    def conclude(self):
+    def conclude(self, feed):
         """Ends the remaining calls, prints what does not agree, and returns how much that is. All faults must be mended."""
         self.settle("the overdue legs end", lambda: all(self.overstays[leg] > MAX_OVERSTAY_SECONDS for leg in self.overdue()))
         overdue = self.overdue()
@@ -126,6 +126,7 @@ class Audit:
         for leg in self.legs():
             self.check_leg(leg, records.get(leg.dialog.call_id))
         self.check_stats(list(records.values()))
+        self.check_feed(feed)
         reasons = collections.Counter(record.get("reason") for record in records.values())
         print(f"{len(self.legs())} answered legs: {dict(reasons)}")
         moved = collections.Counter(leg.quirk.value for leg in self.legs() if leg.has_moved)
@@ -178,6 +179,19 @@ class Audit:
             print(f"{name}: {float(stats[name]):.1f} in the stats, {value:.1f} in the records")
             if abs(float(stats[name]) - value) > MAX_FIGURE_DEVIATION * value:
                 self.report(f"the figure `{name}` differs from the records")
+
+    def check_feed(self, feed):
+        def has_caught_up():
+            # An estimated end may be written late, so the records must be the same before and after the last page.
+            before = self.world.nodes[0].calls("ended")
+            return feed.read_page() and before == self.world.nodes[0].calls("ended") and before
+
+        records = until("the feed is complete", has_caught_up, SETTLE_SECONDS)
+        print(f"feed: {feed}")
+        for loss in feed.losses:
+            print(f"the feed has reported a loss: {loss}")
+        for difference in feed.differences(records):
+            self.report(difference)
 
     def report(self, violation, leg=None):
         self.violations += 1
