@@ -8,6 +8,7 @@ import {Page, Pager} from "../ui/layout";
 import {CallSearch, requestOf} from "./CallSearch";
 import {CallTable} from "./CallTable";
 import {useExport} from "./Export";
+import {FeedCommand} from "./FeedCommand";
 
 const PAGE_SIZE = 50;
 const LIVE_STATES = ["live", "ringing", "active"];
@@ -41,6 +42,7 @@ export function CallsPage() {
         <Loaded query={query}>{({calls}) => <CallTable calls={calls} empty={empty} />}</Loaded>
       </Card>
       <Pager next={query.data?.next_page_token} />
+      <FeedCommand />
     </Page>
   );
 }
