@@ -231,6 +231,7 @@ pub(crate) fn nightly(_: &[&str]) -> bool {
                 "env RUSTDOCFLAGS=-Dwarnings cargo doc --workspace --no-deps --quiet",
             ),
             Step::new("fuzzers", "tests/fuzz/run 60"),
+            Step::new("feed", "tests/feed/run"),
             Step::new("more seeds", "tests/cluster/simulation"),
             // Only a release build has jemalloc.
             Step::new("release build", "cluster/packages/build"),

@@ -173,6 +173,11 @@ const GROUPS: &[Group] = &[
                 "Dead gateways leave a zone at Knot, and Kamailio stops calling them; needs knot and bind9-dnsutils",
             ),
             Task::script(
+                "long feed",
+                "tests/feed/run",
+                "examples/nats copies the feed of calls into a NATS server while a node fails",
+            ),
+            Task::script(
                 "long soak",
                 "loadtest/soak",
                 "An hour of calls with audio on three nodes, at half of their limit; --help lists the options",
