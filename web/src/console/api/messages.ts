@@ -261,8 +261,8 @@ export type Settings = Record<string, any>;
 export type CatalogObject = Record<string, Settings>;
 
 export interface ObjectChange {
-  /** Only the history has "download" and "erase", for its audit entries. */
-  action: "create" | "update" | "delete" | "download" | "erase";
+  /** Only the history has "download", "erase" and "compact", for its audit entries. */
+  action: "create" | "update" | "delete" | "download" | "erase" | "compact";
   kind: string;
   id: string;
   name: string;
@@ -641,7 +641,7 @@ export interface AdminResponses {
   ListAgents: {workers: AgentWorker[]; jobs: Job[]} & Gaps;
   GetVaultStatus: VaultStatus;
   ListCalls: {calls: Call[]; next_page_token: string} & Gaps;
-  ListHistory: {entries: HistoryEntry[]; next_page_token: string; revision: Uint64};
+  ListHistory: {entries: HistoryEntry[]; next_page_token: string; revision: Uint64; oldest_revision?: Uint64};
   ListNumbers: {items: NumberRouting[]; next_page_token: string};
   ListSIPPresence: {items: Presence[]; next_page?: {after_id: string}};
   ListSIPServer: {items: SipServer[]; domain: string};

@@ -10,14 +10,15 @@ const ACTIONS = {
   delete: {tone: "danger", planned: "Delete", done: "Deleted"},
   download: {tone: "secondary", planned: "Download", done: "Downloaded"},
   erase: {tone: "warning", planned: "Erase", done: "Erased"},
+  compact: {tone: "warning", planned: "Compact", done: "Compacted"},
 } as const;
 /** A rollback may change every object of the catalog. */
 const MAX_SHOWN_CHANGES = 100;
 
 const kindOf = (change: ObjectChange) => change.kind.replaceAll("_", " ");
 
-/** Whether a change is a download or an erasure, which changes no setting and cannot be undone. */
-export const isAuditEntry = ({action}: ObjectChange) => action === "download" || action === "erase";
+/** Whether a change is a download, an erasure or a compaction, which changes no setting and cannot be undone. */
+export const isAuditEntry = ({action}: ObjectChange) => ["download", "erase", "compact"].includes(action);
 
 /** Only the actor of a person has this prefix. Any token can claim an identity, so its API key is shown too. */
 const PERSON_PREFIX = "oidc:";

@@ -51,7 +51,7 @@ function RangeForm(initial: {from: string; to: string}) {
   const [to, setTo] = useState(initial.to);
   return (
     <Form layout="filters" onSubmit={() => setParameters({from, to})}>
-      <Field label="From" required value={from} onValue={setFrom} />
+      <Field label="From" placeholder="Oldest" value={from} onValue={setFrom} />
       <Field label="To" placeholder="Now" value={to} onValue={setTo} />
       <Button type="submit" look="primary">
         Compare
@@ -60,10 +60,14 @@ function RangeForm(initial: {from: string; to: string}) {
   );
 }
 
+const oldestRevision = async () => (await admin("ListHistory", {limit: 1})).oldest_revision ?? "0";
+
 export function DiffPage() {
-  const {from = "0", to = "", kind, id, page} = route.value.parameters;
+  const {from = "", to = "", kind, id, page} = route.value.parameters;
   const request = {from, to, kind, id, page_token: page};
-  const query = useQuery("revision", () => admin("Diff", request), [request]);
+  const query = useQuery("revision", async () => admin("Diff", {...request, from: from || (await oldestRevision())}), [
+    request,
+  ]);
   return (
     <Page title="Compare revisions" summary="Enter two revisions, or times such as 2030-01-31T08:00:00Z.">
       <RangeForm from={from} to={to} />

@@ -21,16 +21,18 @@ type Rollback = {title: string; request: object};
 interface EntryProps {
   entry: HistoryEntry;
   scope: Scope;
+  /** The state before the oldest revision is compacted, so that revision cannot be undone. */
+  isOldest: boolean;
   onRollback(rollback: Rollback): void;
 }
 
-function EntryBody({entry: {revision, changes, changes_left_out}, scope, onRollback}: EntryProps) {
+function EntryBody({entry: {revision, changes, changes_left_out}, scope, isOldest, onRollback}: EntryProps) {
   const undo = {title: `Undo revision ${revision}?`, request: {...scope, undo: revision}};
   const restore = {title: `Restore revision ${revision}?`, request: {...scope, to: revision}};
   return (
     <div class="vstack gap-2 pt-3 pb-1">
       {changes.length > 0 && <Changes changes={changes} />}
-      {changes_left_out > 0 && (
+      {changes_left_out > 0 && !isOldest && (
         <a href={link("history/diff", {...scope, from: String(Number(revision) - 1), to: revision})}>
           Show {count(changes_left_out, "more object")}
         </a>
@@ -42,7 +44,7 @@ function EntryBody({entry: {revision, changes, changes_left_out}, scope, onRollb
         </a>
         {may.value.write && !changes.some((change) => isAuditEntry(change) || change.kind === "api_key") && (
           <>
-            <Button icon={Undo2} onClick={() => onRollback(undo)}>
+            <Button icon={Undo2} disabled={isOldest} onClick={() => onRollback(undo)}>
               Undo
             </Button>
             <Button icon={RotateCcw} onClick={() => onRollback(restore)}>
@@ -82,9 +84,16 @@ export function Timeline({title, scope}: {title: string; scope: Scope}) {
   const request = {...scope, until, page_token: page, limit: PAGE_SIZE};
   const query = useQuery("revision", () => admin("ListHistory", request), [request]);
   const [rollback, setRollback] = useState<Rollback>();
+  const oldest = query.data?.oldest_revision;
   const row = (entry: HistoryEntry, index: number) => (
     <li key={entry.revision} class="list-group-item">
-      <Entry entry={entry} scope={scope} isFirst={index === 0} onRollback={setRollback} />
+      <Entry
+        entry={entry}
+        scope={scope}
+        isFirst={index === 0}
+        isOldest={entry.revision === oldest}
+        onRollback={setRollback}
+      />
     </li>
   );
   return (
@@ -100,6 +109,7 @@ export function Timeline({title, scope}: {title: string; scope: Scope}) {
           }
         </Loaded>
       </Card>
+      {oldest && <small>The history was compacted. The oldest state that you can restore is revision {oldest}.</small>}
       <Pager next={query.data?.next_page_token} />
       {rollback && <RollbackDialog {...rollback} onClose={() => setRollback(undefined)} />}
     </div>
