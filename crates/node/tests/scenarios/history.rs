@@ -1,5 +1,7 @@
 //! History, past revisions and rollbacks, through the command line.
 
+mod compaction;
+
 use std::fs;
 use std::io::{BufRead as _, BufReader};
 use std::net::SocketAddr;
