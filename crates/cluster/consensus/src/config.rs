@@ -89,19 +89,17 @@ impl Timing {
 /// When snapshots are written, and how much of the log is kept after one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Retention {
-    /// Number of entries between checks whether a snapshot is due. Default 100.
-    pub check_interval: u64,
     /// Number of envelopes after which a snapshot is due. If a quarter of the number of objects in the catalog is
-    /// larger, that applies instead. Default 10,000.
+    /// larger, that applies instead. Costly envelopes make it due earlier. Default 10,000.
     pub snapshot_after: u64,
-    /// Entries that are kept after a snapshot, for peers that are slightly behind; at least 1. Default 1,000.
+    /// Entries that are kept after a snapshot, for peers that are slightly behind. Fewer stay if they exceed both 4 MiB
+    /// and the size of the snapshot, and none after a cut of the history. Default 1,000.
     pub kept: u64,
 }
 
 impl Default for Retention {
     fn default() -> Self {
         Self {
-            check_interval: 100,
             snapshot_after: 10_000,
             kept: 1_000,
         }

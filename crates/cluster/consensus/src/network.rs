@@ -23,7 +23,7 @@ use openraft::raft::{
 use openraft::{OptionalSend, RaftNetworkFactory, RaftNetworkV2};
 use prost::Message as _;
 use tandem_tasks::lock;
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use crate::heartbeat::LearnerHeartbeats;
@@ -66,6 +66,7 @@ pub(crate) struct Network {
     node: NodeId,
     pace: Arc<Pace>,
     tie_break: Arc<TieBreak>,
+    interruptions: watch::Sender<()>,
     /// Contains the members' current addresses, as openraft's tasks only know the address from their start. Set once
     /// Raft exists.
     metrics: Arc<OnceLock<Metrics>>,
@@ -87,12 +88,18 @@ impl Network {
             node,
             pace,
             tie_break: Arc::default(),
+            interruptions: watch::Sender::new(()),
             metrics: Arc::default(),
         }
     }
 
     pub(crate) fn tie_break(&self) -> &TieBreak {
         &self.tie_break
+    }
+
+    /// Fails all open streams of entries. Raft then decides anew whether a member gets entries or a snapshot.
+    pub(crate) fn interrupt_replication(&self) {
+        self.interruptions.send_replace(());
     }
 
     pub(crate) fn follow_members(&self, metrics: Metrics) {
@@ -189,6 +196,7 @@ impl RaftNetworkV2<TypeConfig> for Connection {
                     request.entries.is_empty() && request.prev_log_id < request.leader_commit;
                 std::future::ready((!std::mem::replace(is_over, is_stuck)).then_some(request))
             });
+            let interruptions = self.network.interruptions.subscribe();
             let opened = append(
                 self.peer(self.purpose),
                 Arc::clone(&self.network.pace),
@@ -199,7 +207,7 @@ impl RaftNetworkV2<TypeConfig> for Connection {
                 // openraft applies its backoff only while `input` is read, and would try again at once.
                 sleep(RETRIES[RETRIES.len() - 1]).await;
             }
-            opened
+            Ok(interruptible(opened?, interruptions))
         })
     }
 
@@ -507,6 +515,24 @@ fn answers(
         }
     });
     answers.boxed()
+}
+
+/// Ends the answers with an error at the next interruption.
+fn interruptible(
+    answers: AppendAnswers<'static>,
+    interruptions: watch::Receiver<()>,
+) -> AppendAnswers<'static> {
+    stream::unfold(Some((answers, interruptions)), |state| async {
+        let (mut answers, mut interruptions) = state?;
+        tokio::select! {
+            answer = answers.next() => Some((answer?, Some((answers, interruptions)))),
+            _ = interruptions.changed() => {
+                let error = PeerError::Failed("the log is being purged".to_owned());
+                Some((Err(rpc_error(&error)), None))
+            }
+        }
+    })
+    .boxed()
 }
 
 pub(crate) async fn within<T>(

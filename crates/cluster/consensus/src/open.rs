@@ -13,7 +13,7 @@ use openraft::async_runtime::watch::WatchReceiver;
 use openraft::{Config, ReadPolicy, SnapshotPolicy};
 use tokio::sync::watch;
 
-use crate::config::{ConsensusConfig, OpenError, Retention, Start, Timing};
+use crate::config::{ConsensusConfig, OpenError, Start, Timing};
 use crate::context::NodeContext;
 use crate::findings::Findings;
 use crate::freshness::Freshness;
@@ -25,9 +25,12 @@ use crate::pace::Pace;
 use crate::peers::Transport;
 use crate::runtime::Scope;
 use crate::schema::MemberLevels;
+use crate::snapshot_schedule::SnapshotSchedule;
 use crate::state_machine::{Observer, Published, Raft, Snapshots, StateMachine};
 use crate::storage::Storage;
-use crate::store::{MAX_ENTRIES_A_SYNC, OpenGuard, SimulatedDisk, Watermark, WriterHandle};
+use crate::store::{
+    LogFiles, MAX_ENTRIES_A_SYNC, OpenGuard, SimulatedDisk, Watermark, WriterHandle,
+};
 use crate::types::RaftId;
 
 /// Timeout from opening the log until this node leads. Replaying the log is not included.
@@ -47,6 +50,7 @@ pub(crate) struct Started {
     pub(crate) context: Arc<NodeContext>,
     pub(crate) watermark: Arc<Watermark>,
     pub(crate) writer: WriterHandle,
+    pub(crate) log_files: LogFiles,
     /// Closes when Raft has stopped.
     pub(crate) raft_stopped: watch::Receiver<()>,
 }
@@ -67,8 +71,9 @@ impl Opening {
         let state_machine = self.state_machine(&storage, &published);
         let network = Network::new(self.peers, &config.cluster, id.node, Arc::clone(&pace));
         let space = storage.log.space();
+        let log_files = storage.log.files();
         let raft_stopped = storage.log.dropped();
-        let settings = raft_config(&config.timing, &config.retention)?;
+        let settings = raft_config(&config.timing)?;
         let raft = Raft::build(id, settings, network.clone(), storage.log, state_machine).await;
         let raft = raft.map_err(raft_error)?;
         // Building Raft has replayed the log. The observer gets the result once, instead of each old change.
@@ -110,6 +115,7 @@ impl Opening {
             context: Arc::new(context),
             watermark: storage.watermark,
             writer: storage.writer,
+            log_files,
             raft_stopped,
         })
     }
@@ -119,8 +125,6 @@ impl Opening {
         let snapshots = Snapshots {
             dir: storage.snapshots.clone(),
             space: storage.log.space(),
-            after: config.retention.snapshot_after,
-            node: config.node_id,
             simulated_disk: self.simulated_disk.clone(),
         };
         // A member that routes calls applies an entry only when its own disk has it marked as committed, so that a
@@ -133,12 +137,13 @@ impl Opening {
             Arc::clone(published),
             Arc::clone(&self.observer),
             snapshots,
+            SnapshotSchedule::new(config.node_id, config.retention.snapshot_after),
         )
         .behind(must_wait.then(|| Arc::clone(&storage.watermark)))
     }
 }
 
-fn raft_config(timing: &Timing, retention: &Retention) -> Result<Arc<Config>, OpenError> {
+fn raft_config(timing: &Timing) -> Result<Arc<Config>, OpenError> {
     let millis = |time: Duration| u64::try_from(time.as_millis()).unwrap_or(u64::MAX);
     let config = Config {
         cluster_name: "tandem".to_owned(),
@@ -147,9 +152,9 @@ fn raft_config(timing: &Timing, retention: &Retention) -> Result<Arc<Config>, Op
         election_timeout_max: millis(timing.election_max),
         max_payload_entries: MAX_ENTRIES_A_SYNC as u64,
         max_append_entries: Some(MAX_ENTRIES_A_SYNC as u64),
-        snapshot_policy: SnapshotPolicy::LogsSinceLast(retention.check_interval),
-        max_in_snapshot_log_to_keep: retention.kept,
-        purge_batch_size: retention.kept,
+        // `log_upkeep.rs` asks for snapshots and purges, because openraft would only count entries.
+        snapshot_policy: SnapshotPolicy::Never,
+        max_in_snapshot_log_to_keep: u64::MAX,
         // A gateway may come back with an older copy of its directory, and must get the entries again.
         allow_log_reversion: Some(true),
         // `timers.rs` sends them.

@@ -32,6 +32,8 @@ pub(crate) struct SnapshotDir {
     dir: Arc<Path>,
     /// Number of snapshots received from other nodes since the start, used for file names.
     incoming: Arc<AtomicU64>,
+    /// The size of the current snapshot.
+    bytes: Arc<AtomicU64>,
     /// Held while the current snapshot is replaced.
     adopting: Arc<Mutex<()>>,
 }
@@ -43,6 +45,7 @@ impl SnapshotDir {
         let opened = Self {
             dir: dir.into(),
             incoming: Arc::default(),
+            bytes: Arc::default(),
             adopting: Arc::default(),
         };
         for entry in fs::read_dir(&opened.dir)? {
@@ -53,7 +56,18 @@ impl SnapshotDir {
         }
         sync_dir(&opened.dir)?;
         opened.dir.parent().map_or(Ok(()), sync_dir)?;
+        opened.measure();
         Ok(opened)
+    }
+
+    /// The size of the current snapshot; 0 without one. Does not read the disk.
+    pub(crate) fn bytes(&self) -> u64 {
+        self.bytes.load(Ordering::Relaxed)
+    }
+
+    fn measure(&self) {
+        let bytes = fs::metadata(self.file().path).map_or(0, |file| file.len());
+        self.bytes.store(bytes, Ordering::Relaxed);
     }
 
     /// The last complete snapshot, with the metadata from its head.
@@ -125,11 +139,12 @@ impl SnapshotDir {
     }
 
     /// Removes all partly received snapshots except `kept`.
-    pub(crate) fn remove_other_partials(&self, kept: &Path) -> io::Result<()> {
+    pub(crate) fn remove_partials_except(&self, kept: Option<&Path>) -> io::Result<()> {
         for entry in fs::read_dir(&self.dir)? {
             let path = entry?.path();
-            if path != kept && path.extension().is_some_and(|end| end == PARTIAL) {
+            if Some(path.as_path()) != kept && path.extension().is_some_and(|end| end == PARTIAL) {
                 fs::remove_file(path)?;
+                sync_dir(&self.dir)?;
             }
         }
         Ok(())
@@ -156,6 +171,7 @@ impl SnapshotDir {
             return Ok(file);
         }
         fs::rename(next, &file.path)?;
+        self.measure();
         sync_dir(&self.dir)?;
         Ok(file)
     }

@@ -21,10 +21,10 @@ use tokio::sync::watch;
 
 use crate::recent::{Envelopes, EventIds};
 use crate::snapshot::{Content, SnapshotDir, SnapshotFile};
+use crate::snapshot_schedule::{ReplayCost, SnapshotSchedule};
 use crate::store::{DiskSpace, Journal, SimulatedDisk, Watermark, blocking};
 use crate::types::{
-    Applied, Entry, Group, LogId, NodeId, RaftId, Record, SnapshotMeta, StoredMembership,
-    TypeConfig,
+    Applied, Entry, Group, LogId, RaftId, Record, SnapshotMeta, StoredMembership, TypeConfig,
 };
 
 /// openraft with the types and the state machine of this crate.
@@ -57,8 +57,8 @@ pub(crate) struct Published {
     pub(crate) catalog: ArcSwap<Catalog>,
     /// Whether the observer is notified. False while a restart replays the log.
     pub(crate) live: AtomicBool,
-    /// Whether to write the next snapshot regardless of the log's growth.
-    pub(crate) snapshot_wanted: AtomicBool,
+    /// The entry that a snapshot should include; see `log_upkeep.rs`.
+    pub(crate) snapshot_wanted: watch::Sender<Option<LogId>>,
     /// The applied revision.
     pub(crate) revision: watch::Sender<Revision>,
     /// The applied catalog's cut of the history.
@@ -81,7 +81,7 @@ impl Published {
         Self {
             catalog: ArcSwap::default(),
             live: AtomicBool::new(false),
-            snapshot_wanted: AtomicBool::new(false),
+            snapshot_wanted: watch::Sender::new(None),
             revision: watch::Sender::new(Revision::default()),
             cut: watch::Sender::default(),
             recent: Mutex::default(),
@@ -94,6 +94,12 @@ impl Published {
     /// from before the node was added.
     pub(crate) fn is_member(&self) -> bool {
         self.is_member.load(Ordering::Acquire)
+    }
+
+    /// Asks for a snapshot that includes an applied entry.
+    pub(crate) fn want_snapshot(&self, applied: Option<LogId>) {
+        self.snapshot_wanted
+            .send_modify(|wanted| *wanted = applied.max(*wanted));
     }
 
     fn set_membership(&self, membership: &StoredMembership) {
@@ -116,38 +122,19 @@ impl Published {
     }
 }
 
-/// A snapshot is due when the envelopes after the last one exceed a quarter of the catalog's objects. This bounds the
-/// bytes written for snapshots per envelope, and the part of the log that a restart replays.
-const SNAPSHOT_AFTER_SHARE: usize = 4;
-
-/// Number of different snapshot intervals. Writing a snapshot takes processor and disk time, so that voters should not
-/// do it at the same revision.
-const SNAPSHOT_INTERVALS: u64 = 8;
-
 /// Maximum number of log entries that are applied, published and written to the journal together.
 const MAX_APPLIED_TOGETHER: usize = 64;
 
-/// The directory of snapshots, and when the next one is due.
+/// The directory of snapshots, and its disk.
 #[derive(Clone)]
 pub(crate) struct Snapshots {
     pub(crate) dir: SnapshotDir,
     pub(crate) space: Arc<DiskSpace>,
-    /// Minimum number of envelopes between two snapshots, for small catalogs.
-    pub(crate) after: u64,
-    /// This node's id, which selects its snapshot interval.
-    pub(crate) node: NodeId,
     /// Timing of the simulated disk, if there is one.
     pub(crate) simulated_disk: Option<Arc<dyn SimulatedDisk>>,
 }
 
 impl Snapshots {
-    /// Number of envelopes between two snapshots for a catalog of this size. Differs between nodes by less than a
-    /// factor of two.
-    fn due(&self, objects: usize) -> u64 {
-        let due = self.after.max((objects / SNAPSHOT_AFTER_SHARE) as u64);
-        due + due * (self.node % SNAPSHOT_INTERVALS) / SNAPSHOT_INTERVALS
-    }
-
     /// Runs a closure that writes a snapshot, again while the disk is full.
     async fn write<T: Send + 'static>(
         &self,
@@ -173,8 +160,7 @@ pub(crate) struct StateMachine {
     applied: Option<LogId>,
     membership: StoredMembership,
     snapshots: Snapshots,
-    /// The revision of the last snapshot, written here or received from another node.
-    snapshot_revision: Revision,
+    schedule: SnapshotSchedule,
     journal: Arc<Journal>,
     published: Arc<Published>,
     observer: Arc<dyn Observer>,
@@ -188,13 +174,14 @@ impl StateMachine {
         published: Arc<Published>,
         observer: Arc<dyn Observer>,
         snapshots: Snapshots,
+        schedule: SnapshotSchedule,
     ) -> Self {
         Self {
             catalog: Catalog::default(),
             applied: None,
             membership: StoredMembership::default(),
             snapshots,
-            snapshot_revision: Revision::ZERO,
+            schedule,
             journal,
             published,
             observer,
@@ -245,11 +232,18 @@ impl StateMachine {
         applied: &mut Vec<(Revision, Arc<Envelope>)>,
     ) -> io::Result<()> {
         let revisions = (self.catalog.revision().next().0..).map(Revision);
+        let index_updates = self.catalog.index_updates();
         let envelopes = group.apply_to(&mut self.catalog).map_err(|error| {
             let text = format!("revision {}: {error}", self.catalog.revision().next());
             io::Error::new(io::ErrorKind::InvalidData, text)
         })?;
         applied.extend(revisions.zip(envelopes));
+        self.schedule.count(ReplayCost {
+            envelopes: group.records().len() as u64,
+            stored_bytes: group.bytes() as u64,
+            whole_bytes: group.whole_bytes() as u64,
+            index_updates: self.catalog.index_updates().saturating_sub(index_updates),
+        });
         Ok(())
     }
 
@@ -271,6 +265,13 @@ impl StateMachine {
         let catalog = Arc::new(self.catalog.clone());
         self.published.catalog.store(Arc::clone(&catalog));
         let cut = catalog.compaction().cut;
+        let is_due = self
+            .schedule
+            .is_due(catalog.object_count(), self.snapshots.dir.bytes());
+        // A snapshot from before a cut may have objects that the cut drops.
+        if is_due || cut != *self.published.cut.borrow() {
+            self.published.want_snapshot(self.applied);
+        }
         self.published
             .cut
             .send_if_modified(|known| std::mem::replace(known, cut) != cut);
@@ -343,20 +344,8 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
         Ok(())
     }
 
-    async fn try_create_snapshot_builder(&mut self, force: bool) -> Option<Builder> {
-        let revision = self.catalog.revision();
-        let behind = revision.0 - self.snapshot_revision.0;
-        let due = self.snapshots.due(self.catalog.object_count());
-        let wanted = self.published.snapshot_wanted.swap(false, Ordering::AcqRel);
-        // openraft asks by the number of entries, but an entry may hold one envelope or hundreds.
-        if !force && !wanted && behind < due {
-            return None;
-        }
-        self.snapshot_revision = revision;
-        Some(self.get_snapshot_builder().await)
-    }
-
     async fn get_snapshot_builder(&mut self) -> Builder {
+        self.schedule.reset();
         Builder {
             meta: SnapshotMeta {
                 last_log_id: self.applied,
@@ -393,7 +382,7 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
         self.applied = stored.last_log_id;
         self.membership = stored.last_membership;
         let revision = self.catalog.revision();
-        self.snapshot_revision = revision;
+        self.schedule.reset();
         self.published.recent().event_ids = EventIds::restored(revision, event_ids);
         let catalog = self.publish();
         self.published.revision.send_replace(revision);
@@ -454,34 +443,4 @@ fn install(file: &SnapshotFile, snapshots: &SnapshotDir, journal: &Journal) -> i
         snapshots.install(file)?;
     }
     Ok(content)
-}
-
-#[cfg(test)]
-mod tests {
-    use tempfile::tempdir;
-
-    use super::*;
-
-    #[test]
-    fn snapshot_intervals_differ_between_voters() {
-        let dir = tempdir().expect("a directory");
-        let due = |node, objects| {
-            let snapshots = Snapshots {
-                dir: SnapshotDir::open(dir.path().to_owned()).expect("a directory"),
-                space: Arc::new(DiskSpace::new(dir.path())),
-                after: 10_000,
-                node,
-                simulated_disk: None,
-            };
-            snapshots.due(objects)
-        };
-        for (objects, expected) in [
-            (0, [11_250, 12_500, 13_750]),
-            (40_000, [11_250, 12_500, 13_750]),
-            (800_000, [225_000, 250_000, 275_000]),
-        ] {
-            assert_eq!([1, 2, 3].map(|node| due(node, objects)), expected);
-        }
-        assert_eq!(due(8, 0), 10_000);
-    }
 }

@@ -16,7 +16,7 @@ use crate::repair::{self, Repair};
 use crate::snapshot::SnapshotDir;
 use crate::store::{
     DiskSpace, Identity, Journal, Log, OpenGuard, SimulatedDisk, Watermark, WriterHandle,
-    await_close, lacks_room,
+    await_close, lacks_room, recover_replacement,
 };
 use crate::types::{DiskId, LogId, RaftId};
 
@@ -47,6 +47,7 @@ impl Storage {
         let starting = File::open(dir).map_err(disk("the directory"))?;
         starting.lock().map_err(disk("the directory"))?;
         await_close(&dir.join("log")).map_err(disk("the log"))?;
+        recover_replacement(&dir.join("log")).map_err(disk("the log"))?;
         repair::make_pending(config)
             .await
             .map_err(disk("the repair"))?;

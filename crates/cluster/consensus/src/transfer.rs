@@ -135,7 +135,7 @@ impl Incoming {
                 return Err(broken("the beginning of a snapshot is missing"));
             }
             let path = snapshots.partial(&offer.checksum);
-            snapshots.remove_other_partials(&path)?;
+            snapshots.remove_partials_except(Some(&path))?;
             let mut options = OpenOptions::new();
             let options = options.write(true).create(true).truncate(false);
             Ok(Self {

@@ -12,7 +12,6 @@ mod supervisor;
 use std::convert::Infallible;
 use std::fmt;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
@@ -33,6 +32,7 @@ use crate::decider::{Decider, SUBMISSION_QUEUE, recorded};
 use crate::history::{EnvelopeReader, History};
 use crate::journal_error::{JournalError, check_envelope_is_kept, missing};
 use crate::lead::{self, Lead};
+use crate::log_upkeep::LogUpkeep;
 use crate::members::Members;
 use crate::open::{Opening, Started, abstain_while_full, follow_regions};
 use crate::peers::Transport;
@@ -120,6 +120,7 @@ impl Consensus {
             run_blocking_inline();
         }
         let start = config.start;
+        let kept_entries = config.retention.kept;
         let (open, mut closed) = mpsc::channel(1);
         let opening = Opening {
             config,
@@ -132,6 +133,7 @@ impl Consensus {
             context,
             watermark,
             writer,
+            log_files,
             raft_stopped,
         } = match opening.start().await {
             Ok(started) => started,
@@ -172,6 +174,10 @@ impl Consensus {
         tasks.spawn(
             "abstention on a full disk",
             abstain_while_full(Arc::clone(&context)),
+        );
+        tasks.spawn(
+            "upkeep of the log",
+            LogUpkeep::new(Arc::clone(&context), log_files, kept_entries).run(),
         );
         tasks.spawn("timers of Raft", drive_timers(Arc::clone(&context)));
         tasks.spawn("writer of the watermark", watermark.keep_synced());
@@ -533,12 +539,8 @@ impl ConsensusOwner {
     pub async fn snapshot(&self) {
         let mut metrics = self.raft.metrics();
         let applied = metrics.borrow_watched().last_applied;
-        // Without the flag, the state machine declines a snapshot that is not due.
-        self.published
-            .snapshot_wanted
-            .store(true, Ordering::Release);
         // If the log has stopped, no snapshot is written. The cause is reported by `stopped`.
-        let _ = self.raft.trigger().snapshot().await;
+        self.published.want_snapshot(applied);
         loop {
             let (stopped, written) = {
                 let metrics = metrics.borrow_and_update();

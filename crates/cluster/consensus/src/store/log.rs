@@ -5,6 +5,8 @@
 //! *watermark* is a file outside sled with the last vote, the last entry id and the committed id; it shows at a start
 //! whether sled has lost data.
 
+mod files;
+mod replacement;
 mod writer;
 
 use std::fmt::Debug;
@@ -32,9 +34,14 @@ use super::{DiskSpace, Journal};
 use super::{LOG_CACHE_BYTES, WRITER_QUEUE, entry};
 use crate::types::{Entry, LogId, TypeConfig, Vote};
 
+pub(crate) use self::files::LogFiles;
+pub(crate) use self::replacement::recover_replacement;
+
 const ENTRIES: Kind = Kind(b'e');
 const VOTE_KEY: &[u8] = b"vote";
 const PURGED_KEY: &[u8] = b"purged";
+/// The last cut of the history for which the database was rewritten.
+const CUT_KEY: &[u8] = b"cut";
 
 /// Bytes of envelopes in one message to a follower; the envelope that reaches the limit is the last. Messages are
 /// pipelined, so small ones cost no time, and a broken connection loses little.
@@ -152,6 +159,10 @@ impl Log {
         Ok((log, running))
     }
 
+    pub(crate) fn files(&self) -> LogFiles {
+        LogFiles::new(Arc::clone(&self.shared), self.ops.downgrade())
+    }
+
     pub(crate) fn space(&self) -> Arc<DiskSpace> {
         Arc::clone(&self.shared.space)
     }
@@ -247,14 +258,22 @@ fn recover(dir: &Path, open: OpenGuard) -> io::Result<Arc<Durable>> {
     Ok(Arc::new(durable))
 }
 
+fn read_value(durable: &Durable, key: &[u8]) -> io::Result<Option<Bytes>> {
+    let value = durable.tree().get(key)?;
+    Ok(value.map(|value| Bytes::copy_from_slice(&value)))
+}
+
+fn read_purged(durable: &Durable) -> io::Result<Option<LogId>> {
+    read_value(durable, PURGED_KEY)?
+        .map(entry::decode_log_id)
+        .transpose()
+}
+
 fn read_tail(durable: &Durable) -> io::Result<Tail> {
-    let tree = durable.tree();
-    let value = |key| -> io::Result<Option<Bytes>> {
-        let value = tree.get(key)?;
-        Ok(value.map(|value| Bytes::copy_from_slice(&value)))
-    };
-    let vote = value(VOTE_KEY)?.map(entry::decode_vote).transpose()?;
-    let purged = value(PURGED_KEY)?.map(entry::decode_log_id).transpose()?;
+    let vote = read_value(durable, VOTE_KEY)?
+        .map(entry::decode_vote)
+        .transpose()?;
+    let purged = read_purged(durable)?;
     let last = last_of_unbroken(durable, purged)?;
     Ok(Tail::new(purged, last, vote))
 }

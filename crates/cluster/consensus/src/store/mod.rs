@@ -5,6 +5,7 @@
 //! <dir>/watermark         the vote, the last and the committed log id: the evidence for lost entries
 //! <dir>/schema-levels     the schema level that each member reported last
 //! <dir>/log/              sled: the Raft log, the vote and the purged log id
+//! <dir>/log.{new,old}/    its next and its former database, while it is rewritten
 //! <dir>/journal/          the envelopes by revision, their index, and after a cut the catalog at the cut
 //! <dir>/snapshot/catalog  the catalog at one log id, with a checksum
 //! <dir>/repair            a repair that the next start makes
@@ -32,7 +33,7 @@ pub(crate) use durable::{OpenGuard, await_close, remove_path, replace_file};
 pub(crate) use gaps::{Gap, Gaps};
 pub(crate) use identity::Identity;
 pub(crate) use journal::{Base, Cursor, Journal};
-pub(crate) use log::{Log, WriterHandle};
+pub(crate) use log::{Log, LogFiles, WriterHandle, recover_replacement};
 pub use simulated_disk::SimulatedDisk;
 pub(crate) use simulated_disk::{blocking, run_blocking_inline};
 pub(crate) use space::{DiskSpace, lacks_room};

@@ -87,6 +87,25 @@ impl Kind {
         }
     }
 
+    /// Adds up the sizes of the values from `to` down to `from`, and returns the number at which they exceed `max_bytes`.
+    pub(super) fn last_beyond(
+        self,
+        tree: &Tree,
+        from: u64,
+        to: u64,
+        max_bytes: u64,
+    ) -> sled::Result<Option<u64>> {
+        let mut bytes = 0;
+        for piece in tree.range(self.key(from, 0)..=self.key(to, u32::MAX)).rev() {
+            let (key, value) = piece?;
+            bytes += value.len() as u64;
+            if bytes > max_bytes {
+                return Ok(Some(number_of(&key)));
+            }
+        }
+        Ok(None)
+    }
+
     /// The lowest number.
     pub(super) fn first(self, tree: &Tree) -> sled::Result<Option<u64>> {
         let mut keys = tree.range(self.key(0, 0)..=self.key(u64::MAX, u32::MAX));

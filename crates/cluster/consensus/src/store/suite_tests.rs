@@ -11,6 +11,7 @@ use tokio::sync::mpsc;
 
 use super::{Journal, Log, Watermark};
 use crate::snapshot::SnapshotDir;
+use crate::snapshot_schedule::SnapshotSchedule;
 use crate::state_machine::{Observer, Published, Snapshots, StateMachine};
 use crate::types::TypeConfig;
 
@@ -34,8 +35,6 @@ impl StoreBuilder<TypeConfig, Log, StateMachine, TempDir> for Builder {
         let snapshots = Snapshots {
             dir: SnapshotDir::open(dir.path().join("snapshot")).expect("a directory"),
             space: log.space(),
-            after: 0,
-            node: 1,
             simulated_disk: None,
         };
         let published = Published::new(1.into());
@@ -44,6 +43,7 @@ impl StoreBuilder<TypeConfig, Log, StateMachine, TempDir> for Builder {
             Arc::new(published),
             Arc::new(NullObserver),
             snapshots,
+            SnapshotSchedule::new(1, 0),
         );
         Ok((dir, log, state_machine))
     }

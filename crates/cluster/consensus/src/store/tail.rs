@@ -96,6 +96,13 @@ impl Tail {
         self.last = self.last.max(self.purged);
     }
 
+    /// Entries before this index are committed and on disk, so only a purge changes them.
+    pub(super) fn stable_end(&self) -> u64 {
+        self.committed
+            .map_or(0, |id| id.index + 1)
+            .min(self.unwritten_from)
+    }
+
     /// The first index that was not purged.
     pub(super) fn first_index(&self) -> u64 {
         self.purged.map_or(0, |purged| purged.index + 1)

@@ -89,7 +89,6 @@ pub(crate) async fn run(seed: u64) -> (Statistics, Vec<String>) {
 /// node.
 fn retention(rng: &mut StdRng) -> Retention {
     Retention {
-        check_interval: rng.random_range(1..10),
         snapshot_after: rng.random_range(5..60),
         kept: rng.random_range(1..10),
     }

@@ -13,8 +13,9 @@ use openraft::storage::IOFlushed;
 use tokio::sync::mpsc::error::TryRecvError;
 use tokio::sync::{mpsc, oneshot};
 
-use super::{ENTRIES, PURGED_KEY, Shared, VOTE_KEY};
-use crate::store::durable::Changes;
+use super::replacement::{self, Replacement};
+use super::{ENTRIES, PURGED_KEY, Shared, VOTE_KEY, recover};
+use crate::store::durable::{Changes, Durable};
 use crate::store::simulated_disk::SimulatedDisk;
 use crate::store::watermark::Mark;
 use crate::store::{MAX_ENTRIES_A_SYNC, PURGE_CHUNK_KEYS, entry};
@@ -41,6 +42,14 @@ pub(super) enum Op {
         upto: LogId,
         done: Done,
     },
+    Exchange(Box<Exchange>),
+}
+
+/// A request to complete a copy of the database, and to continue in it.
+pub(super) struct Exchange {
+    pub(super) replacement: Replacement,
+    /// Receives the former database.
+    pub(super) done: oneshot::Sender<io::Result<Arc<Durable>>>,
 }
 
 pub(super) type Done = oneshot::Sender<io::Result<()>>;
@@ -52,6 +61,8 @@ pub(super) struct Writer {
     purge_upto: Option<u64>,
     /// The state of the log on disk.
     mark: Mark,
+    /// An exchange that follows the present batch.
+    exchange: Option<Box<Exchange>>,
 }
 
 impl Writer {
@@ -66,6 +77,7 @@ impl Writer {
             ops,
             purge_upto,
             mark,
+            exchange: None,
         }
     }
 
@@ -121,6 +133,7 @@ impl Writer {
             }
             written?;
             self.flush_journal();
+            self.exchange_database()?;
         }
         Ok(())
     }
@@ -137,8 +150,31 @@ impl Writer {
             // Only after the answers, so that each operation of the batch learns of the error.
             written?;
             self.flush_journal();
+            self.exchange_database()?;
         }
         self.shared.watermark.sync()
+    }
+
+    /// Makes a requested exchange. A copy that cannot be completed only fails its request.
+    fn exchange_database(&mut self) -> io::Result<()> {
+        let Some(exchange) = self.exchange.take() else {
+            return Ok(());
+        };
+        let Exchange { replacement, done } = *exchange;
+        let shared = &self.shared;
+        let former = shared.durable()?;
+        let finished = catch_panic(|| replacement.finish(&former));
+        if finished.is_ok() {
+            replacement::exchange(&shared.dir)?;
+            // sled remembers its path, so the copy is opened again. Readers use the former database until then.
+            let opened = shared
+                .space
+                .retry(|| catch_panic(|| recover(&shared.dir, shared.open.clone())))?;
+            shared.durable.store(Some(opened));
+        }
+        // The receiver may be gone when the node stops.
+        let _ = done.send(finished.map(|()| former));
+        Ok(())
     }
 
     /// Repeats a write until the disk has room for it. Writing the same keys again does no harm.
@@ -229,6 +265,7 @@ impl Writer {
                 Op::Commit { committed } => mark.committed = *committed,
                 Op::TruncateAfter { last, .. } => mark.last = mark.last.min(*last),
                 Op::Purge { upto, .. } => mark.last = mark.last.max(Some(*upto)),
+                Op::Exchange(_) => {}
             }
         }
         self.shared.watermark.write(mark)?;
@@ -258,7 +295,7 @@ impl Writer {
                 }
             }
             Op::SaveVote { vote, .. } => changes.insert(VOTE_KEY, entry::encode_vote(vote)),
-            Op::Commit { .. } => {}
+            Op::Commit { .. } | Op::Exchange(_) => {}
             Op::TruncateAfter { last, .. } => {
                 self.lower_mark(*last)?;
                 // Earlier appends must be in the tree, so that they are found and removed.
@@ -292,7 +329,7 @@ impl Writer {
         self.shared.durable()?.sync()
     }
 
-    fn answer(&self, op: Op, written: &io::Result<()>) {
+    fn answer(&mut self, op: Op, written: &io::Result<()>) {
         match op {
             Op::Append { entries, flushed } => {
                 if let (Ok(()), Some(last)) = (written, entries.last()) {
@@ -301,6 +338,7 @@ impl Writer {
                 flushed.io_completed(copy(written));
             }
             Op::Commit { .. } => {}
+            Op::Exchange(exchange) => self.exchange = Some(exchange),
             Op::SaveVote { done, .. } | Op::TruncateAfter { done, .. } | Op::Purge { done, .. } => {
                 // The receiver may be gone when the node stops.
                 let _ = done.send(copy(written));
@@ -313,7 +351,7 @@ impl Op {
     fn entries(&self) -> usize {
         match self {
             Self::Append { entries, .. } => entries.len(),
-            Self::Commit { .. } => 0,
+            Self::Commit { .. } | Self::Exchange(_) => 0,
             Self::SaveVote { .. } | Self::TruncateAfter { .. } | Self::Purge { .. } => 1,
         }
     }
