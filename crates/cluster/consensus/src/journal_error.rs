@@ -22,6 +22,9 @@ pub enum JournalError {
         /// The last missing revision.
         last: Revision,
     },
+    /// The journal still has revisions that a compaction drops; ask another node, or try again later.
+    #[error("this node has not finished compacting its history yet")]
+    Compacting,
     /// A compaction has dropped the requested part of the history, on all nodes.
     #[error("the history was compacted, and its oldest revision is {oldest}")]
     Compacted {

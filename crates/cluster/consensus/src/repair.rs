@@ -12,7 +12,6 @@ use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 
 use prost::Message as _;
 use tandem_model::Revision;
@@ -119,13 +118,14 @@ pub(crate) async fn make_pending(config: &ConsensusConfig) -> io::Result<()> {
 /// A file cannot be read or written, or the journal is damaged.
 pub fn save_journal(dir: &Path, cluster: &str) -> io::Result<SavedJournal> {
     let (open, _) = mpsc::channel(1);
-    let journal = Arc::new(Journal::open(&dir.join("journal"), open)?);
+    let journal = Journal::open(&dir.join("journal"), open)?;
     let gap = journal.gaps().borrow().first();
-    // A backup has every revision from 1 on, so it ends before the first gap.
+    // A backup cannot skip a revision, so it ends before the first gap.
     let last = gap.map_or(journal.last(), |gap| Revision(gap.first.saturating_sub(1)));
+    let backup = Backup::open(&journal, last, cluster, None)?;
     let path = dir.join(BACKUP);
     let mut file = File::create(&path)?;
-    let written = Backup::new(&journal, last, cluster, None).write_to(&mut file);
+    let written = backup.write_to(&mut file);
     if let Err(error) = written.and_then(|()| file.sync_all()) {
         fs::remove_file(&path)?;
         return Err(error);

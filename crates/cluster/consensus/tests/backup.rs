@@ -7,8 +7,11 @@ use std::path::Path;
 use std::sync::Arc;
 
 use support::cluster::Cluster;
-use support::{CLUSTER, RecordingObserver, create_trunk, envelope, open, open_as, record, trunk};
-use tandem_catalog::{Catalog, Envelope, Event};
+use support::{
+    CLUSTER, RecordingObserver, create_trunk, envelope, open, open_as, record, record_event,
+    set_numbers, trunk,
+};
+use tandem_catalog::{Catalog, Cut, Envelope, Event};
 use tandem_consensus::{
     BackupError, Consensus, ConsensusOwner, JournalError, Member, RestoreError, Summary, restore,
     verify,
@@ -37,12 +40,13 @@ async fn restored_node_has_catalog_history_and_secrets() {
         Revision(SECRET_AT)
     );
     record(&consensus, 302..=310).await;
-    let backup = BackupFile::of(&consensus);
+    let backup = BackupFile::of(&consensus).await;
     let (catalog, history) = (consensus.catalog(), journal(&consensus));
     close(consensus, owner).await;
     let expected = Summary {
         vault_key: Some(tandem_model::VaultKeyId(0)),
         cluster: CLUSTER.to_owned(),
+        cut: Cut::default(),
         revision: Revision(310),
         bytes: backup.bytes().len() as u64,
     };
@@ -77,7 +81,7 @@ async fn other_nodes_join_a_restored_cluster() {
     let dir = tempdir().expect("a directory");
     let (consensus, owner) = open(dir.path(), Arc::default()).await.expect("opens");
     record(&consensus, 1..=500).await;
-    let backup = BackupFile::of(&consensus);
+    let backup = BackupFile::of(&consensus).await;
     close(consensus, owner).await;
 
     let dir = tempdir().expect("a directory");
@@ -112,7 +116,7 @@ async fn backup_during_writes() {
     let dir = tempdir().expect("a directory");
     let (consensus, owner) = open(dir.path(), Arc::default()).await.expect("opens");
     record(&consensus, 1..=6_000).await;
-    let mut backup = consensus.backup().expect("whole");
+    let mut backup = consensus.backup().await.expect("whole");
     let revision = backup.revision();
     assert_eq!(revision, Revision(6_000));
     let mut bytes = Vec::new();
@@ -138,10 +142,117 @@ async fn backup_during_writes() {
 }
 
 #[tokio::test]
+async fn backup_after_cut_begins_with_base() {
+    for keeps_envelope in [false, true] {
+        let dir = tempdir().expect("a directory");
+        let (consensus, owner) = open(dir.path(), Arc::default()).await.expect("opens");
+        let cut = Cut {
+            revision: record_deltas(&consensus).await,
+            keeps_envelope,
+        };
+        compact(&consensus, cut).await;
+        let backup = BackupFile::of(&consensus).await;
+        let catalog = consensus.catalog();
+        let history = consensus
+            .journal(cut.first_envelope(), 9)
+            .expect("readable");
+        close(consensus, owner).await;
+        assert!(!String::from_utf8_lossy(&backup.bytes()).contains("trunk 1"));
+
+        let dir = tempdir().expect("a directory");
+        let summary = restored(&backup.path(), dir.path())
+            .await
+            .expect("restored");
+        assert_eq!(summary.cut, cut);
+        assert_eq!(summary.envelopes(), history.len() as u64);
+        let mut cluster = Cluster::memory();
+        cluster.adopt(RESTORED, dir);
+        cluster.start(RESTORED).await;
+        cluster.leader().await;
+        let member = cluster.start(6).await;
+        cluster
+            .change(|| cluster.node(RESTORED).add_learner(6, member.clone()))
+            .await;
+        for id in [RESTORED, 6] {
+            cluster
+                .until(id, "has the history", |status| {
+                    status.compacted == Some(cut) && status.journal_missing.is_none()
+                })
+                .await;
+            let node = cluster.node(id);
+            assert!(node.catalog().inbound_trunks().eq(catalog.inbound_trunks()));
+            assert_eq!(
+                node.journal(cut.first_envelope(), 9).expect("readable"),
+                history
+            );
+        }
+        cluster.stop_all().await;
+    }
+}
+
+#[tokio::test]
+async fn backup_outlasts_a_cut() {
+    let dir = tempdir().expect("a directory");
+    let (consensus, owner) = open(dir.path(), Arc::default()).await.expect("opens");
+    let revision = record_deltas(&consensus).await;
+    // The second cut replaces a base too.
+    for revision in [revision, revision.next()] {
+        let expected = BackupFile::of(&consensus).await.bytes();
+        let running = consensus.backup().await.expect("whole");
+        let cut = Cut {
+            revision,
+            keeps_envelope: false,
+        };
+        compact(&consensus, cut).await;
+        consensus
+            .status_when(|status| status.compacted == Some(cut))
+            .await;
+        let mut bytes = Vec::new();
+        running.write_to(&mut bytes).expect("written");
+        assert_eq!(bytes, expected);
+    }
+    close(consensus, owner).await;
+}
+
+#[tokio::test]
+async fn damage_in_backup_with_base_is_found() {
+    let dir = tempdir().expect("a directory");
+    let (consensus, owner) = open(dir.path(), Arc::default()).await.expect("opens");
+    record(&consensus, 1..=2).await;
+    compact(
+        &consensus,
+        Cut {
+            revision: Revision(1),
+            keeps_envelope: true,
+        },
+    )
+    .await;
+    let whole = BackupFile::of(&consensus).await.bytes();
+    for at in 0..whole.len() {
+        let mut flipped = whole.clone();
+        flipped[at] ^= 0x80;
+        for bytes in [&flipped[..], &whole[..at]] {
+            assert!(
+                verify(&BackupFile::with(bytes).path()).is_err(),
+                "byte {at}"
+            );
+        }
+    }
+
+    // The backup's own checksum is right if the base was damaged on the node's disk.
+    let path = dir.path().join("journal/base");
+    let mut base = fs::read(&path).expect("a base");
+    *base.last_mut().expect("a checksum") ^= 1;
+    fs::write(&path, base).expect("writable");
+    assert!(verify(&BackupFile::of(&consensus).await.path()).is_err());
+    close(consensus, owner).await;
+}
+
+#[tokio::test]
 async fn empty_backup() {
     let dir = tempdir().expect("a directory");
     let (consensus, owner) = open(dir.path(), Arc::default()).await.expect("opens");
-    let backup = BackupFile::of(&consensus);
+    let backup = BackupFile::of(&consensus).await;
     close(consensus, owner).await;
     let dir = tempdir().expect("a directory");
     let summary = restored(&backup.path(), dir.path()).await;
@@ -158,7 +269,7 @@ async fn invalid_backups_are_refused() {
     let dir = tempdir().expect("a directory");
     let (consensus, owner) = open(dir.path(), Arc::default()).await.expect("opens");
     record(&consensus, 1..=20).await;
-    let whole = BackupFile::of(&consensus).bytes();
+    let whole = BackupFile::of(&consensus).await.bytes();
     close(consensus, owner).await;
 
     let changed = |at: usize, byte: u8| {
@@ -168,7 +279,7 @@ async fn invalid_backups_are_refused() {
     };
     let mut cases: Vec<(&str, Vec<u8>)> = vec![
         ("not a backup", changed(0, b'X')),
-        ("format 2", changed(8, 2)),
+        ("format 4", changed(8, 4)),
         ("checksum", changed(HEAD_BYTES - 1, b'?')),
         ("checksum", changed(HEAD_BYTES + 20, 0xFF)),
         (
@@ -199,7 +310,7 @@ async fn event_of_later_release_is_refused() {
     let dir = tempdir().expect("a directory");
     let (consensus, owner) = open(dir.path(), Arc::default()).await.expect("opens");
     record(&consensus, 1..=2).await;
-    let mut bytes = BackupFile::of(&consensus).bytes();
+    let mut bytes = BackupFile::of(&consensus).await.bytes();
     close(consensus, owner).await;
     // Adds an unknown field to the first envelope, and corrects the checksum.
     let length = HEAD_BYTES..HEAD_BYTES + 4;
@@ -229,7 +340,7 @@ async fn restore_keeps_existing_directory() {
     let dir = tempdir().expect("a directory");
     let (consensus, owner) = open(dir.path(), Arc::default()).await.expect("opens");
     record(&consensus, 1..=3).await;
-    let backup = BackupFile::of(&consensus);
+    let backup = BackupFile::of(&consensus).await;
     record(&consensus, 4..=4).await;
     close(consensus, owner).await;
     let refused = restored(&backup.path(), dir.path()).await;
@@ -244,7 +355,7 @@ async fn files_of_killed_restore_are_removed() {
     let dir = tempdir().expect("a directory");
     let (consensus, owner) = open(dir.path(), Arc::default()).await.expect("opens");
     record(&consensus, 1..=3).await;
-    let backup = BackupFile::of(&consensus);
+    let backup = BackupFile::of(&consensus).await;
     close(consensus, owner).await;
     let place = tempdir().expect("a directory");
     let aside = place.path().join("log.restoring/journal");
@@ -267,7 +378,7 @@ async fn backup_needs_complete_journal() {
     )
     .expect("written");
     let (consensus, owner) = open(dir.path(), Arc::default()).await.expect("opens");
-    let refused = consensus.backup().err().expect("refused");
+    let refused = consensus.backup().await.err().expect("refused");
     assert!(matches!(
         refused,
         JournalError::Missing {
@@ -276,6 +387,20 @@ async fn backup_needs_complete_journal() {
         }
     ));
     close(consensus, owner).await;
+}
+
+/// Creates and deletes trunk 1, and then lets trunk 2 grow. Returns the revision of the first of two deltas.
+async fn record_deltas(consensus: &Consensus) -> Revision {
+    record(consensus, 1..=2).await;
+    record_event(consensus, Event::InboundTrunkDeleted(trunk(1).id.clone())).await;
+    for count in 500..503 {
+        record_event(consensus, set_numbers(2, 0..count)).await;
+    }
+    Revision(5)
+}
+
+async fn compact(consensus: &Consensus, cut: Cut) {
+    record_event(consensus, Event::HistoryCompacted(Box::new(cut.into()))).await;
 }
 
 /// The revision at which a test records [`create_secret`].
@@ -295,9 +420,9 @@ fn create_secret(_: &Catalog) -> Result<Envelope, &'static str> {
 struct BackupFile(TempDir);
 
 impl BackupFile {
-    fn of(consensus: &Consensus) -> Self {
+    async fn of(consensus: &Consensus) -> Self {
         let mut bytes = Vec::new();
-        let backup = consensus.backup().expect("the journal is whole");
+        let backup = consensus.backup().await.expect("the journal is whole");
         backup.write_to(&mut bytes).expect("written");
         Self::with(&bytes)
     }

@@ -96,7 +96,7 @@ async fn main() -> anyhow::Result<()> {
     }
     drop(recorded);
     let mut file = BufWriter::new(File::create(&path)?);
-    plane.backup()?.write_to(&mut file)?;
+    plane.backup().await?.write_to(&mut file)?;
     file.into_inner()?.sync_all()?;
     drop(plane);
     owner.shutdown().await;

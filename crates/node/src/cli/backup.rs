@@ -280,14 +280,18 @@ fn sync_folder(file: &Path) -> io::Result<()> {
 }
 
 fn summary_json(backup: &BackupFile, summary: &Summary) -> Value {
-    json!({
+    let mut shown = json!({
         "cluster": summary.cluster,
         "vault_key_id": summary.vault_key.map(|key| key.to_string()),
         "revision": summary.revision.0,
-        "envelopes": summary.revision.0,
+        "envelopes": summary.envelopes(),
         "recordings": backup.recordings(),
         "bytes": backup.bytes(),
-    })
+    });
+    if summary.cut.revision.0 > 0 {
+        shown["oldest_revision"] = summary.cut.revision.0.into();
+    }
+    shown
 }
 
 fn file_error(file: &Path, error: &dyn std::fmt::Display) -> CliError {

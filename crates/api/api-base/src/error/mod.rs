@@ -268,7 +268,7 @@ impl From<JournalError> for ApiError {
     fn from(error: JournalError) -> Self {
         let text = error.to_string();
         match error {
-            JournalError::Missing { .. } => Self::new(
+            JournalError::Missing { .. } | JournalError::Compacting => Self::new(
                 Code::Unavailable,
                 format!("{text}: try another node, or try again later"),
             )

@@ -50,7 +50,7 @@ pub(crate) async fn backup(State(http): State<Http>, request: Request) -> Respon
 }
 
 async fn audited_file(http: &Http, actor: Actor, lease: KeyLease) -> Result<Response, ApiError> {
-    let backup = http.plane.backup()?;
+    let backup = http.plane.backup().await?;
     let action = AuditedAction::BackupDownloaded(backup.revision());
     http.audit.record(actor, action).await?;
     Ok(file(http.egress.index().backup(), backup, lease))

@@ -2,7 +2,8 @@
 //!
 //! ```text
 //! "TNDMBACK"  format (u32)  revision (u64)  length of the name (u16)  cluster's name
-//! record…     one for each envelope, from revision 1 on: length (u32), the envelope as it is recorded
+//! base        only in format 3: its revision (u64), whether it has that envelope (u8), length (u64), the journal's base
+//! record…     one for each envelope after the base, or from revision 1 on: length (u32), the envelope as it is recorded
 //! SHA-256     of all bytes before it
 //! ```
 //!
@@ -20,8 +21,11 @@ pub use write::Backup;
 
 const MAGIC: &[u8; 8] = b"TNDMBACK";
 
-/// The format version that this release writes, and the highest that it reads.
-const FORMAT: u32 = 1;
+/// The format of a history that was never compacted.
+const FORMAT_WHOLE: u32 = 1;
+
+/// The format that begins with a base, and the highest that this release reads. 2 marks the index of recordings.
+const FORMAT_WITH_BASE: u32 = 3;
 
 const CHECKSUM_BYTES: usize = 32;
 

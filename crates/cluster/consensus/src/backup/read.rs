@@ -1,15 +1,18 @@
 //! Reads and verifies backups.
 
 use std::fs::File;
-use std::io::{self, BufReader, Read};
+use std::io::{self, BufReader, Read, Seek as _, Write};
+use std::ops::Range;
 use std::path::Path;
 
 use bytes::Bytes;
 use sha2::{Digest, Sha256};
+use tandem_catalog::Cut;
 use tandem_model::{Revision, VaultKeyId};
 
-use super::{CHECKSUM_BYTES, FORMAT, MAGIC};
-use crate::codec::{self, DecodeError};
+use super::{CHECKSUM_BYTES, FORMAT_WHOLE, FORMAT_WITH_BASE, MAGIC};
+use crate::codec::{self, DecodeError, StoredEnvelope};
+use crate::store::record_file;
 
 /// Longer records are rejected as corrupt, as in the journal.
 const MAX_ENVELOPE_BYTES: u32 = 64 << 20;
@@ -23,10 +26,20 @@ pub struct Summary {
     pub cluster: String,
     /// The key that opens its secrets. `None` in saved journals.
     pub vault_key: Option<VaultKeyId>,
-    /// The last revision, which is also the number of envelopes.
+    /// The beginning of its history; the default if that was never compacted.
+    pub cut: Cut,
+    /// The last revision.
     pub revision: Revision,
     /// The length of the file, in bytes.
     pub bytes: u64,
+}
+
+impl Summary {
+    /// The number of revisions that the restored history lists.
+    #[must_use]
+    pub fn envelopes(&self) -> u64 {
+        self.revision.0 - self.cut.revision.0 + u64::from(self.cut.keeps_envelope)
+    }
 }
 
 /// Why a file cannot be used as a backup.
@@ -70,17 +83,37 @@ pub enum BackupError {
 /// [`BackupError`]
 pub fn verify(file: &Path) -> Result<Summary, BackupError> {
     let mut reader = Reader::open(file)?;
+    let base = reader.copy_base(&mut io::sink())?;
     let mut unread = Ok(());
     while let Some((revision, envelope)) = reader.next()? {
         if unread.is_ok()
-            && let Err(source) = codec::decode(envelope)
+            && let Err(source) = StoredEnvelope::decode(envelope)
         {
             unread = Err(BackupError::Decode { revision, source });
         }
     }
     let summary = reader.finish()?;
     // Reported only if the checksum is right: otherwise the envelope itself may be corrupt.
-    unread.map(|()| summary)
+    unread?;
+    if !base.is_empty() {
+        verify_base(file, base, summary.cut)?;
+    }
+    Ok(summary)
+}
+
+/// Checks the base by its own checksum, which shows damage from before the backup, and decodes its objects.
+fn verify_base(file: &Path, part: Range<u64>, cut: Cut) -> Result<(), BackupError> {
+    let revision = cut.revision;
+    let mut reader = record_file::Reader::open_part(file, part)?;
+    let head = reader.head()?;
+    let keeps_envelope = head.base.map(|base| !base.envelope.is_empty());
+    if head.revision != revision.0 || keeps_envelope != Some(cut.keeps_envelope) {
+        return Err(BackupError::Broken);
+    }
+    while let Some(object) = reader.next_record()? {
+        codec::decode_object(object).map_err(|source| BackupError::Decode { revision, source })?;
+    }
+    Ok(reader.verify_checksum()?)
 }
 
 /// Reads a backup from its start.
@@ -88,6 +121,8 @@ pub(super) struct Reader {
     file: BufReader<File>,
     hash: Sha256,
     summary: Summary,
+    /// The length of the base; 0 without one.
+    base_bytes: u64,
     done: u64,
 }
 
@@ -97,6 +132,7 @@ impl Reader {
         let summary = Summary {
             cluster: String::new(),
             vault_key: None,
+            cut: Cut::default(),
             revision: Revision::ZERO,
             bytes: file.metadata()?.len(),
         };
@@ -104,14 +140,15 @@ impl Reader {
             file: BufReader::with_capacity(BUFFER_BYTES, file),
             hash: Sha256::new(),
             summary,
+            base_bytes: 0,
             done: 0,
         };
         if reader.array()? != *MAGIC {
             return Err(BackupError::Foreign);
         }
         let found = u32::from_le_bytes(reader.array()?);
-        if found != FORMAT {
-            let known = FORMAT;
+        if ![FORMAT_WHOLE, FORMAT_WITH_BASE].contains(&found) {
+            let known = FORMAT_WITH_BASE;
             return Err(BackupError::Newer { found, known });
         }
         reader.summary.revision = Revision(u64::from_le_bytes(reader.array()?));
@@ -121,7 +158,42 @@ impl Reader {
         let (cluster, key) = lines.split_once('\n').unwrap_or((&lines, ""));
         reader.summary.cluster = cluster.to_owned();
         reader.summary.vault_key = key.parse().ok();
+        if found == FORMAT_WITH_BASE {
+            reader.read_base_head()?;
+        }
         Ok(reader)
+    }
+
+    fn read_base_head(&mut self) -> Result<(), BackupError> {
+        self.done = u64::from_le_bytes(self.array()?);
+        self.summary.cut = Cut {
+            revision: Revision(self.done),
+            keeps_envelope: u8::from_le_bytes(self.array()?) != 0,
+        };
+        self.base_bytes = u64::from_le_bytes(self.array()?);
+        if self.done > self.summary.revision.0 || self.base_bytes == 0 {
+            return Err(BackupError::Broken);
+        }
+        Ok(())
+    }
+
+    pub(super) fn has_base(&self) -> bool {
+        self.base_bytes > 0
+    }
+
+    /// Copies the base, and returns its place in the file. A base must be read before the first envelope.
+    pub(super) fn copy_base(&mut self, to: &mut impl Write) -> Result<Range<u64>, BackupError> {
+        if !self.has_base() {
+            return Ok(Range::default());
+        }
+        let start = self.file.stream_position()?;
+        let mut left = self.base_bytes;
+        while left > 0 {
+            let part = self.bytes(left.min(BUFFER_BYTES as u64) as usize)?;
+            to.write_all(&part)?;
+            left -= part.len() as u64;
+        }
+        Ok(start..start + self.base_bytes)
     }
 
     /// The next envelope; `None` after the last.

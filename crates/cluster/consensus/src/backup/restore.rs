@@ -15,14 +15,13 @@ use tokio::sync::mpsc;
 
 use super::read::Reader;
 use super::{BackupError, PART_BYTES, PART_ENVELOPES, Summary, verify};
-use crate::codec;
 use crate::history::Index;
 use crate::member::Member;
 use crate::recent::EventIds;
-use crate::snapshot::SnapshotDir;
+use crate::snapshot::{SnapshotDir, SnapshotFile};
 use crate::store::{Identity, Journal, Log, Watermark, remove_path, sync_dir};
 use crate::types::{
-    DiskId, LogId, Membership, NodeId, RaftId, SnapshotMeta, StoredMembership, Vote, log_id,
+    DiskId, LogId, Membership, NodeId, RaftId, Record, SnapshotMeta, StoredMembership, Vote, log_id,
 };
 
 /// The term that the restored node appears to have led.
@@ -59,7 +58,7 @@ pub enum RestoreError {
     },
 }
 
-/// Creates the directory of a new cluster's first voter from a backup, with its catalog and its whole history.
+/// Creates the directory of a new cluster's first voter from a backup, with its catalog and its history.
 ///
 /// `dir` becomes [`crate::ConsensusConfig::dir`]; it must be empty or absent. Give the cluster another name than the
 /// lost one, so that nodes of the lost cluster are refused if they come back. Sealed secrets need the key that sealed
@@ -203,16 +202,16 @@ fn write_journal(file: &Path, dir: &Path) -> Result<(Summary, Catalog, EventIds)
     // No shutdown waits for this journal to close, so the guard needs no receiver.
     let (open, _) = mpsc::channel(1);
     let journal = Journal::open(&dir.join("journal"), open)?;
-    let mut catalog = Catalog::default();
-    let mut event_ids = EventIds::default();
     let mut reader = Reader::open(file)?;
+    let mut catalog = write_base(&mut reader, &journal)?;
+    let mut event_ids = EventIds::restored(catalog.revision(), []);
     let mut part = Vec::new();
     let mut bytes = 0;
     while let Some((revision, envelope)) = reader.next()? {
-        let decoded = codec::decode(envelope.clone());
-        let decoded = decoded.map_err(|source| BackupError::Decode { revision, source })?;
-        catalog.apply(&decoded);
-        event_ids.push(decoded.event_id);
+        let applied = Record::decode(envelope.clone())
+            .and_then(|record| record.apply_to(&mut catalog))
+            .map_err(|source| BackupError::Decode { revision, source })?;
+        event_ids.push(applied.event_id.clone());
         bytes += envelope.len();
         part.push(envelope);
         if bytes >= PART_BYTES || part.len() == PART_ENVELOPES {
@@ -225,6 +224,18 @@ fn write_journal(file: &Path, dir: &Path) -> Result<(Summary, Catalog, EventIds)
     journal.sync()?;
     Index::build(&journal).map_err(io::Error::other)?;
     Ok((reader.finish()?, catalog, event_ids))
+}
+
+/// Begins the journal with the backup's base, and returns its catalog. Without a base, the catalog is empty.
+fn write_base(reader: &mut Reader, journal: &Journal) -> Result<Catalog, Failure> {
+    if !reader.has_base() {
+        return Ok(Catalog::default());
+    }
+    let mut base = File::create(journal.incoming_base_path())?;
+    reader.copy_base(&mut base)?;
+    base.sync_all()?;
+    journal.adopt_base()?;
+    Ok(SnapshotFile::at(journal.base_path()).read()?.catalog)
 }
 
 /// Creates a log that was purged up to `last`.

@@ -40,7 +40,7 @@ use crate::schema::SchemaLevel;
 use crate::service::Service;
 use crate::state_machine::{Observer, Published, Raft};
 use crate::status::Status;
-use crate::store::{DiskSpace, SimulatedDisk, WriterHandle, run_blocking_inline};
+use crate::store::{DiskSpace, SimulatedDisk, WriterHandle, blocking, run_blocking_inline};
 use crate::submit::{NotApplied, Proposal, Recorded, SubmitError, Unknown, proposal};
 use crate::timers::drive_timers;
 use crate::types::NodeId;
@@ -53,6 +53,9 @@ use supervisor::Supervisor;
 
 /// How long a shutdown waits until the last handle is dropped.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// How long a backup waits until the journal has carried out the last cut.
+const CUT_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// A handle to the replicated log. Clones share the same log.
 #[derive(Clone)]
@@ -500,24 +503,32 @@ impl Consensus {
             .history(&self.context.journal, self.catalog())
     }
 
-    /// Starts a backup of the applied revision. Later writes are not part of it.
+    /// Starts a backup of the applied revision. Later writes are not part of it, nor is the history before a cut.
     ///
     /// # Errors
     /// [`JournalError::Missing`] while revisions are still being fetched from another node.
-    pub fn backup(&self) -> Result<Backup, JournalError> {
-        let NodeContext {
-            journal, cluster, ..
-        } = &*self.context;
+    /// [`JournalError::Compacting`] if the journal does not carry out the last cut within 8 s.
+    pub async fn backup(&self) -> Result<Backup, JournalError> {
+        let journal = Arc::clone(&self.context.journal);
+        let cluster = Arc::clone(&self.context.cluster);
+        let cut = self.catalog().compaction().cut;
+        let mut bases = journal.bases();
+        let compacted = bases.wait_for(|base| !cut.is_after(base.unwrap_or_default().cut));
+        if timeout(CUT_TIMEOUT, compacted).await.is_err() {
+            return Err(JournalError::Compacting);
+        }
         // The node's key is read before the catalog. In the other order, a key rotation between the two reads would put
         // the new key's id into the backup of an earlier revision.
         let own_key = self.context.observer.vault_key();
-        let catalog = self.published.catalog.load();
+        let catalog = self.catalog();
         let revision = catalog.revision();
         let key = catalog.rotations().key().unwrap_or(own_key);
         let gap = journal.gaps().borrow().first();
         match gap.filter(|gap| gap.first <= revision.0) {
             Some(gap) => Err(missing(gap)),
-            None => Ok(Backup::new(journal, revision, cluster, Some(key))),
+            None => {
+                Ok(blocking(move || Backup::open(&journal, revision, &cluster, Some(key))).await?)
+            }
         }
     }
 }

@@ -554,9 +554,17 @@ impl Records {
         let mut file = File::open(path)?;
         file.seek(SeekFrom::Start(offset))?;
         Ok(Self {
-            file: BufReader::with_capacity(1 << 18, file),
             offset,
+            ..Self::from_file(file)
         })
+    }
+
+    /// Reads a file that was just opened.
+    pub(crate) fn from_file(file: File) -> Self {
+        Self {
+            file: BufReader::with_capacity(1 << 18, file),
+            offset: 0,
+        }
     }
 
     pub(crate) fn offset(&self) -> u64 {

@@ -6,7 +6,8 @@
 //! ```
 
 use std::fs::File;
-use std::io::{self, BufReader, BufWriter, Read, Write};
+use std::io::{self, BufReader, BufWriter, Read, Seek as _, SeekFrom, Take, Write};
+use std::ops::Range;
 use std::path::Path;
 
 use prost::Message as _;
@@ -66,7 +67,7 @@ impl Writer {
 }
 
 pub(crate) struct Reader {
-    file: BufReader<File>,
+    file: BufReader<Take<File>>,
     hash: Sha256,
     record: Vec<u8>,
     offset: u64,
@@ -74,8 +75,15 @@ pub(crate) struct Reader {
 
 impl Reader {
     pub(crate) fn open(path: &Path) -> io::Result<Self> {
+        Self::open_part(path, 0..u64::MAX)
+    }
+
+    /// Reads a file that is embedded in another, as the base is in a backup.
+    pub(crate) fn open_part(path: &Path, part: Range<u64>) -> io::Result<Self> {
+        let mut file = File::open(path)?;
+        file.seek(SeekFrom::Start(part.start))?;
         let mut reader = Self {
-            file: BufReader::with_capacity(BUFFER_BYTES, File::open(path)?),
+            file: BufReader::with_capacity(BUFFER_BYTES, file.take(part.end - part.start)),
             hash: Sha256::new(),
             record: Vec::new(),
             offset: 0,

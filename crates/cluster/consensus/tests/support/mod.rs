@@ -5,6 +5,7 @@ pub(crate) mod cluster;
 pub(crate) mod memory;
 pub(crate) mod writer;
 
+use std::ops::Range;
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::Mutex;
@@ -117,6 +118,21 @@ pub(crate) fn create_trunk(
         }
         Ok(envelope(vec![Event::InboundTrunkCreated(trunk)]))
     }
+}
+
+/// The event that gives a trunk a range of phone numbers.
+pub(crate) fn set_numbers(id: u64, numbers: Range<u64>) -> Event {
+    let mut changed = InboundTrunk::clone(&trunk(id));
+    changed.spec.numbers = numbers
+        .map(|number| PhoneNumber::new(&format!("+49401{number:08}")))
+        .collect();
+    Event::InboundTrunkUpdated(changed.into())
+}
+
+/// Records an event at the only voter.
+pub(crate) async fn record_event(consensus: &Consensus, event: Event) -> Revision {
+    let recorded = consensus.submit(|_| Ok::<_, String>(envelope(vec![event])));
+    recorded.await.expect("recorded").revision
 }
 
 /// Records trunks at a leading node, all of them concurrently.

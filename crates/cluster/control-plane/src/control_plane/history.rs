@@ -102,8 +102,9 @@ impl ControlPlane {
     /// Makes a backup of the log up to the applied revision. Secrets stay sealed.
     ///
     /// # Errors
-    /// [`JournalError::Missing`] while this node has not fetched the whole journal yet. Use another node then.
-    pub fn backup(&self) -> Result<Backup, JournalError> {
-        self.consensus().backup()
+    /// [`JournalError::Missing`] while this node has not fetched the whole journal yet, and
+    /// [`JournalError::Compacting`] while it carries out a long compaction. Use another node then.
+    pub async fn backup(&self) -> Result<Backup, JournalError> {
+        self.consensus().backup().await
     }
 }
