@@ -6,7 +6,7 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
-use support::{RecordingObserver, envelope, open, record};
+use support::{RecordingObserver, envelope, open, record, record_event, set_numbers};
 use tandem_catalog::{AuditEntry, AuditedAction, Catalog, Event};
 use tandem_consensus::{Consensus, ConsensusOwner, OpenError};
 use tandem_model::{
@@ -15,6 +15,7 @@ use tandem_model::{
     RouteSet, RouteSetSpec, RouteTarget, Sealed, Stamps, Timestamp, Webhook, WebhookEvent,
     WebhookId, WebhookKey, WebhookSpec, WebhookUrl,
 };
+use tandem_test_kit::wait_until_async;
 use tempfile::tempdir;
 
 #[tokio::test]
@@ -64,6 +65,20 @@ async fn catalog_from_snapshot_and_log() {
         assert_eq!(journal.len() as u64, expected + 1);
         close(consensus, owner).await;
     }
+}
+
+#[tokio::test]
+async fn few_costly_changes_cause_a_snapshot() {
+    let dir = tempdir().expect("a directory");
+    let (consensus, owner) = open(dir.path(), Arc::default()).await.expect("opens");
+    record(&consensus, 1..=1).await;
+    // The bytes of these changes alone are far below the limit.
+    for first in (0..80_000).step_by(10_000) {
+        record_event(&consensus, set_numbers(1, first..first + 10_000)).await;
+    }
+    let snapshot = dir.path().join("snapshot/catalog");
+    wait_until_async("a snapshot is written", || snapshot.exists()).await;
+    close(consensus, owner).await;
 }
 
 #[tokio::test]

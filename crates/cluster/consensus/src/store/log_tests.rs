@@ -1,16 +1,17 @@
 //! Tests the log after truncating, purging and reopening it.
 
+use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
 use openraft::entry::RaftEntry;
 use openraft::storage::{RaftLogReader, RaftLogStorage, RaftLogStorageExt};
-use tandem_catalog::{Actor, Envelope, Event};
-use tandem_model::{EventId, InboundTrunk, InboundTrunkSpec, Stamps, Timestamp, TrunkId};
+use tandem_catalog::{Actor, Cut, Envelope, Event};
+use tandem_model::{EventId, InboundTrunk, InboundTrunkSpec, Revision, Stamps, Timestamp, TrunkId};
 use tempfile::tempdir;
 use tokio::sync::mpsc;
 
-use super::{Log, Watermark};
+use super::{Log, Watermark, recover_replacement};
 use crate::types::{Entry, Group, Record, Vote, log_id};
 
 struct Opened {
@@ -22,7 +23,7 @@ impl Opened {
     fn new(dir: &Path) -> Self {
         let (open, closed) = mpsc::channel(1);
         let watermark = Watermark::open(dir, None).expect("opens");
-        let (log, _writer) = Log::open(dir, watermark, open, None).expect("opens");
+        let (log, _writer) = Log::open(&dir.join("log"), watermark, open, None).expect("opens");
         Self { log, closed }
     }
 
@@ -190,6 +191,88 @@ async fn purged_entries_are_not_skipped_for_a_follower() {
     let mut reader = opened.log.get_log_reader().await;
     let found = reader.limited_get_log_entries(3, 10).await;
     assert_eq!(found.expect("readable").len(), 0);
+}
+
+#[tokio::test]
+async fn kept_entries_are_limited_by_count_and_size() {
+    let dir = tempdir().expect("a directory");
+    let mut opened = Opened::new(dir.path());
+    opened
+        .append((0..12).map(|index| large((10_000, index))).collect())
+        .await;
+    opened.log.purge(log_id(1, 1)).await.expect("purged");
+    let files = opened.log.files();
+    for (entries, bytes, expected) in [
+        (8, 90_000, None),
+        (7, 90_000, Some(2)),
+        (7, 35_000, Some(6)),
+        (7, 5_000, Some(9)),
+    ] {
+        let surplus = files.last_surplus(9, entries, bytes).await;
+        assert_eq!(surplus.expect("readable"), expected, "{entries} {bytes}");
+    }
+}
+
+#[tokio::test]
+async fn rewrite_keeps_concurrent_writes() {
+    let dir = tempdir().expect("a directory");
+    let mut opened = Opened::new(dir.path());
+    // The committed entries take two steps.
+    opened
+        .append((0..8).map(|index| large((400_000, index))).collect())
+        .await;
+    opened
+        .log
+        .save_committed(Some(log_id(1, 5)))
+        .await
+        .expect("saved");
+    opened.log.purge(log_id(1, 1)).await.expect("purged");
+    let cut = Cut {
+        revision: Revision(1),
+        keeps_envelope: true,
+    };
+    let vote = Vote::new_committed(2, 1.into());
+    let files = opened.log.files();
+    assert!(!files.is_rewritten_for(cut).expect("readable"));
+
+    let rewrite = tokio::spawn(async move { files.rewrite(cut).await });
+    opened.log.save_vote(&vote).await.expect("saved");
+    opened
+        .log
+        .truncate_after(Some(log_id(1, 5)))
+        .await
+        .expect("truncated");
+    let mut end = 6;
+    while !rewrite.is_finished() {
+        opened.append(blanks(2, end..end + 1)).await;
+        end += 1;
+    }
+    rewrite.await.expect("no panic").expect("rewritten");
+    opened.close().await;
+
+    let mut opened = Opened::new(dir.path());
+    let expected: Vec<_> = (2..end)
+        .map(|index| (if index < 6 { 1 } else { 2 }, index))
+        .collect();
+    assert_eq!(opened.indexes().await, expected);
+    assert_eq!(opened.log.vote(), Some(vote));
+    assert!(opened.log.files().is_rewritten_for(cut).expect("readable"));
+}
+
+#[test]
+fn interrupted_rewrite_leaves_one_valid_database() {
+    for [valid, other] in [
+        ["log", "log.new"],
+        ["log.old", "log.new"],
+        ["log", "log.old"],
+    ] {
+        let dir = tempdir().expect("a directory");
+        fs::create_dir_all(dir.path().join(valid).join("valid")).expect("made");
+        fs::create_dir(dir.path().join(other)).expect("made");
+        recover_replacement(&dir.path().join("log")).expect("recovered");
+        assert!(dir.path().join("log/valid").exists(), "{valid} {other}");
+        assert_eq!(fs::read_dir(&dir).expect("readable").count(), 1);
+    }
 }
 
 fn large((bytes, index): (usize, u64)) -> Entry {

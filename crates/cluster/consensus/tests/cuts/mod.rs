@@ -1,21 +1,20 @@
 //! Cuts of the history on the disks of a cluster.
 
 use std::fs;
+use std::path::Path;
 
 use futures::StreamExt as _;
 use tandem_catalog::{Cut, Event};
 use tandem_consensus::{JournalError, NodeId, Status, SubmitError, Unknown};
 use tandem_model::{EventId, Revision};
+use tandem_test_kit::wait_until_async;
 
 use crate::support::cluster::Cluster;
-use crate::support::{create_trunk, envelope, record_once, trunk};
+use crate::support::{create_trunk, record_event, record_once, trunk};
 
 /// Records an event at node 1, the only voter.
 async fn record(cluster: &Cluster, event: Event) -> Revision {
-    let recorded = cluster
-        .node(1)
-        .submit(|_| Ok::<_, String>(envelope(vec![event])));
-    recorded.await.expect("recorded").revision
+    record_event(cluster.node(1), event).await
 }
 
 /// Deletes a trunk, and cuts at that deletion.
@@ -50,11 +49,26 @@ async fn join(cluster: &mut Cluster, id: NodeId) {
 
 /// Whether a file of a node's journal has the phone number of a trunk.
 fn has_trunk(cluster: &Cluster, id: NodeId, number: u64) -> bool {
-    let number = format!("+49301{number:08}");
-    fs::read_dir(cluster.dir(id).join("journal"))
-        .expect("readable")
-        .filter_map(|entry| fs::read(entry.ok()?.path()).ok())
-        .any(|bytes| String::from_utf8_lossy(&bytes).contains(&number))
+    contains_trunk(&cluster.dir(id).join("journal"), number)
+}
+
+/// Searches a file, or all files below a directory. They may disappear meanwhile.
+fn contains_trunk(path: &Path, number: u64) -> bool {
+    match fs::read_dir(path) {
+        Ok(entries) => entries
+            .flatten()
+            .any(|entry| contains_trunk(&entry.path(), number)),
+        Err(_) => fs::read(path).is_ok_and(|bytes| {
+            String::from_utf8_lossy(&bytes).contains(&format!("+49301{number:08}"))
+        }),
+    }
+}
+
+async fn until_forgotten(cluster: &Cluster, id: NodeId, number: u64) {
+    wait_until_async("no file has the trunk", || {
+        !contains_trunk(cluster.dir(id), number)
+    })
+    .await;
 }
 
 fn base(cluster: &Cluster, id: NodeId) -> Vec<u8> {
@@ -146,5 +160,44 @@ async fn repeat_of_a_dropped_change_is_not_recorded() {
         repeat,
         Err(SubmitError::Unknown(Unknown::Compacted(first.revision)))
     );
+    cluster.stop_all().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn no_file_keeps_dropped_data() {
+    let mut cluster = Cluster::memory().with_voters(1).await;
+    join(&mut cluster, 2).await;
+    join(&mut cluster, 3).await;
+    cluster.record(1, 1..=3).await;
+    cluster.assert_equal(Revision(3)).await;
+    cluster.nodes[&1].owner.snapshot().await;
+    let snapshot = cluster.dir(1).join("snapshot/catalog");
+    fs::copy(snapshot, cluster.dir(2).join("snapshot/0.part")).expect("copied");
+    cluster.stop(3).await;
+
+    forget_trunk(&cluster, 1).await;
+    until_forgotten(&cluster, 1, 1).await;
+    until_forgotten(&cluster, 2, 1).await;
+    assert!(contains_trunk(&cluster.dir(3).join("log"), 1));
+    cluster.start(3).await;
+    until_forgotten(&cluster, 3, 1).await;
+    cluster.stop_all().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn restart_completes_the_rewrite_of_the_log() {
+    let mut cluster = Cluster::memory().with_voters(1).await;
+    cluster.record(1, 1..=2).await;
+    // A file in the place of the copy makes the rewrite fail.
+    let obstacle = cluster.dir(1).join("log.new");
+    fs::write(&obstacle, "").expect("writable");
+    forget_trunk(&cluster, 1).await;
+    cluster.nodes[&1].owner.snapshot().await;
+    cluster.stop(1).await;
+    assert!(contains_trunk(&cluster.dir(1).join("log"), 1));
+
+    fs::remove_file(obstacle).expect("removable");
+    cluster.start(1).await;
+    until_forgotten(&cluster, 1, 1).await;
     cluster.stop_all().await;
 }
