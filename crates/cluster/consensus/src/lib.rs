@@ -22,6 +22,7 @@ mod hashes;
 mod heartbeat;
 pub mod history;
 mod journal_error;
+mod journal_upkeep;
 mod lead;
 mod log_upkeep;
 mod member;
@@ -50,7 +51,6 @@ mod tie_break;
 mod timers;
 mod transfer;
 mod types;
-mod upkeep;
 
 pub use backup::{Backup, BackupError, RestoreError, Summary, restore, verify};
 pub use codec::{

@@ -31,6 +31,7 @@ use crate::context::NodeContext;
 use crate::decider::{Decider, SUBMISSION_QUEUE, recorded};
 use crate::history::{EnvelopeReader, History};
 use crate::journal_error::{JournalError, check_envelope_is_kept, missing};
+use crate::journal_upkeep::JournalUpkeep;
 use crate::lead::{self, Lead};
 use crate::log_upkeep::LogUpkeep;
 use crate::members::Members;
@@ -44,7 +45,6 @@ use crate::store::{DiskSpace, SimulatedDisk, WriterHandle, blocking, run_blockin
 use crate::submit::{NotApplied, Proposal, Recorded, SubmitError, Unknown, proposal};
 use crate::timers::drive_timers;
 use crate::types::NodeId;
-use crate::upkeep::JournalUpkeep;
 
 pub use forward::{Decided, ForwardError, Forwarding, Leader, Undecided};
 pub use membership::MembershipError;
