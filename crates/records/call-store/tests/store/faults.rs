@@ -59,7 +59,9 @@ async fn records_wait_while_the_file_is_locked() {
 async fn damaged_page_costs_only_its_own_records() {
     let node = Node::start(None).await;
     (0..1_000).for_each(|number| node.end(&call(number)));
-    node.store().erase("49300000001".to_owned()).await.unwrap();
+    // The database is written at a low priority, so it may lag on a busy machine.
+    let erased = async || node.store().erase("49300000001".to_owned()).await.ok();
+    until_async("the erasure is applied", erased).await;
     let origin = node.store().origin();
     let path = node.file("calls.db");
     let node = node.restart_after(|_| {
