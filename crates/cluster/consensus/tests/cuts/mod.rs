@@ -5,7 +5,7 @@ use std::path::Path;
 
 use futures::StreamExt as _;
 use tandem_catalog::{Cut, Event};
-use tandem_consensus::{JournalError, NodeId, Status, SubmitError, Unknown};
+use tandem_consensus::{JournalError, NodeId, SchemaLevel, Status, SubmitError, Unknown};
 use tandem_model::{EventId, Revision};
 use tandem_test_kit::wait_until_async;
 
@@ -42,6 +42,7 @@ async fn until_compacted(cluster: &Cluster, id: NodeId, cut: Cut) {
 
 async fn join(cluster: &mut Cluster, id: NodeId) {
     let member = cluster.start(id).await;
+    cluster.node(1).set_schema_level(id, SchemaLevel::own());
     cluster
         .change(|| cluster.node(1).add_learner(id, member.clone()))
         .await;
