@@ -50,6 +50,10 @@ const FETCHED: &str = "fetched.new";
 /// Bytes of records that may be buffered; an append that exceeds the limit writes them.
 const PENDING_BYTES: usize = 1 << 20;
 
+/// An envelope of this size is written at once, so that the files' growth shows the cost of the right change. Such
+/// envelopes are rare, and usually take longer to apply than to write.
+const UNBUFFERED_ENVELOPE_BYTES: usize = 64 << 10;
+
 /// Stores the bytes of every recorded envelope.
 ///
 /// Appends are buffered in memory, because writing may block: a file system that syncs the log's file delays writes to
@@ -203,7 +207,10 @@ impl Journal {
             }
             pending.bytes.len()
         };
-        if waiting < PENDING_BYTES && !self.is_broken.load(Ordering::Acquire) {
+        let are_small = envelopes
+            .iter()
+            .all(|envelope| envelope.len() < UNBUFFERED_ENVELOPE_BYTES);
+        if are_small && waiting < PENDING_BYTES && !self.is_broken.load(Ordering::Acquire) {
             return Ok(());
         }
         // On a full disk, the log's writer repeats the flush, and takes no entries until then.
