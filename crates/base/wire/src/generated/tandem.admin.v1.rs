@@ -1263,7 +1263,7 @@ pub struct ListHistoryRequest {
     /// "route_set", "country_route" or "webhook". Empty for all.
     #[prost(string, tag = "2")]
     pub kind: ::prost::alloc::string::String,
-    /// Only revisions after this point.
+    /// Only revisions after this point. Empty for all that are kept.
     #[prost(string, tag = "3")]
     pub after: ::prost::alloc::string::String,
     /// Only revisions up to and including this point.
@@ -1294,6 +1294,12 @@ pub struct ListHistoryResponse {
     /// The revision of `until`, or the present one.
     #[prost(uint64, tag = "3")]
     pub revision: u64,
+    /// The oldest revision whose objects can be read. Absent before the first compaction.
+    #[prost(uint64, optional, tag = "4")]
+    pub oldest_revision: ::core::option::Option<u64>,
+    /// The hash that the project's export had at that revision. Absent if the project had no revision until then.
+    #[prost(string, optional, tag = "5")]
+    pub export_head: ::core::option::Option<::prost::alloc::string::String>,
 }
 /// One revision.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -1415,6 +1421,36 @@ pub struct RollbackResponse {
     pub revision: u64,
     #[prost(bool, tag = "3")]
     pub applied: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CompactHistoryRequest {
+    /// A point, whose state becomes the oldest one. A revision keeps its own entry, whereas a time drops all entries up to
+    /// it. A point that is dropped already succeeds without a change.
+    #[prost(string, tag = "1")]
+    pub before: ::prost::alloc::string::String,
+    /// Returns the result without dropping anything.
+    #[prost(bool, tag = "2")]
+    pub dry_run: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CompactHistoryResponse {
+    /// The oldest revision whose objects can be read afterwards.
+    #[prost(uint64, tag = "1")]
+    pub oldest_revision: u64,
+    /// The number of entries that this request drops.
+    #[prost(uint64, tag = "2")]
+    pub dropped_revisions: u64,
+    /// The revision of the compaction itself; the present one if nothing was recorded.
+    #[prost(uint64, tag = "3")]
+    pub revision: u64,
+    #[prost(bool, tag = "4")]
+    pub applied: bool,
+    /// A long history is dropped in several steps. Repeat the request until this is false.
+    #[prost(bool, tag = "5")]
+    pub has_more: bool,
+    /// The members whose journals may still have dropped revisions. Each finishes by itself once it runs.
+    #[prost(uint64, repeated, tag = "6")]
+    pub unfinished_nodes: ::prost::alloc::vec::Vec<u64>,
 }
 /// A join token without its secret.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2601,7 +2637,7 @@ pub struct GetCallFeedRequest {
     /// `cursor` of the last response that the client has handled, from any node. Empty to begin with the oldest record.
     #[prost(string, tag = "1")]
     pub cursor: ::prost::alloc::string::String,
-    /// The most items of the response: 500 by default, and at most 2,000.
+    /// The most items of the response: 500 by default, and at most 1,000.
     #[prost(uint32, tag = "2")]
     pub limit: u32,
     /// Includes the calls of all projects. Only for admins of the default project. A cursor works only for the projects
@@ -2635,7 +2671,7 @@ pub struct CallFeedItem {
     /// "ended" for the record of a call and for each correction of it, or "erased". Later releases may add kinds.
     #[prost(string, tag = "1")]
     pub kind: ::prost::alloc::string::String,
-    /// The call as ListCalls shows it. An erased one has only its id, its project and its start.
+    /// The call as ListCalls shows it. An erased one has only its id, its project, its start and the state "erased".
     #[prost(message, optional, tag = "2")]
     pub call: ::core::option::Option<Call>,
 }
@@ -3232,7 +3268,8 @@ pub struct Media {
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct WatchRequest {
-    /// The first revision to send. 0 and 1 mean the first recorded one. The stream waits for a future revision.
+    /// The first revision to send. 0 means the oldest one that is kept. The stream waits for a future revision.
+    /// For a revision that a compaction has dropped, the error is OUT_OF_RANGE with `oldest_revision`.
     #[prost(uint64, tag = "1")]
     pub from: u64,
     /// Includes the changes of all projects. Only for admins of the default project.
@@ -3552,6 +3589,9 @@ pub struct NodeLoad {
     /// Grows with each new kind of stored setting. A setting can be used once every member has reached its level.
     #[prost(uint32, optional, tag = "12")]
     pub schema_level: ::core::option::Option<u32>,
+    /// The revision up to which the node has compacted its journal. Absent before the first compaction.
+    #[prost(uint64, optional, tag = "13")]
+    pub oldest_revision: ::core::option::Option<u64>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DrainRequest {
@@ -5361,6 +5401,31 @@ pub mod admin_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "Rollback"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Drops the older history of all projects on all nodes, for ever.
+        pub async fn compact_history(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CompactHistoryRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CompactHistoryResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/CompactHistory",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "CompactHistory"));
             self.inner.unary(req, path, codec).await
         }
         /// Streams every recorded change once, in order: first past changes, then each new one when this node applies it.

@@ -133,6 +133,17 @@ pub struct SnapshotHead {
     /// Release 0.2.0 ignores this field.
     #[prost(message, repeated, tag = "111")]
     pub project_writes: ::prost::alloc::vec::Vec<ProjectWrites>,
+    #[prost(message, repeated, tag = "112")]
+    pub delta_chains: ::prost::alloc::vec::Vec<DeltaChain>,
+}
+/// The number of deltas since an object was last stored whole.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DeltaChain {
+    /// A hash of the object's project, kind and id.
+    #[prost(fixed32, tag = "1")]
+    pub key: u32,
+    #[prost(uint32, tag = "2")]
+    pub length: u32,
 }
 /// The facts that a compacted journal keeps about the envelopes up to its base.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
