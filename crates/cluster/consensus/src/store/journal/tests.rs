@@ -123,25 +123,30 @@ fn appends_are_buffered() {
     let dir = tempdir().expect("a directory");
     let journal = open(dir.path());
     let file_bytes = || fs::metadata(path_of(dir.path(), 1)).expect("a file").len();
-    let written = envelopes(2, PENDING_BYTES / 2);
+    let half_buffer = envelopes(16, PENDING_BYTES / 32);
+    journal.append(Revision(1), &half_buffer).expect("appended");
+    assert_eq!((journal.last(), file_bytes()), (Revision(16), 0));
     journal
-        .append(Revision(1), &written[..1])
-        .expect("appended");
-    assert_eq!((journal.last(), file_bytes()), (Revision(1), 0));
-    journal
-        .append(Revision(2), &written[1..])
+        .append(Revision(17), &half_buffer)
         .expect("appended");
     assert!(file_bytes() > PENDING_BYTES as u64);
-    journal
-        .append(Revision(3), &written[..1])
-        .expect("appended");
-    let found = journal.read(Revision(3), 9).expect("readable");
-    assert_eq!(found, [(Revision(3), written[0].clone())]);
-    journal
-        .append(Revision(4), &written[..1])
-        .expect("appended");
+    let one = &half_buffer[..1];
+    journal.append(Revision(33), one).expect("appended");
+    let found = journal.read(Revision(33), 9).expect("readable");
+    assert_eq!(found, [(Revision(33), one[0].clone())]);
+    journal.append(Revision(34), one).expect("appended");
     drop(journal);
-    assert_eq!(open(dir.path()).last(), Revision(4));
+    assert_eq!(open(dir.path()).last(), Revision(34));
+}
+
+#[test]
+fn large_envelope_is_written_at_once() {
+    let dir = tempdir().expect("a directory");
+    let journal = open(dir.path());
+    let large = envelopes(1, UNBUFFERED_ENVELOPE_BYTES);
+    journal.append(Revision(1), &large).expect("appended");
+    let file = fs::metadata(path_of(dir.path(), 1)).expect("a file");
+    assert_eq!(file.len(), (HEAD_BYTES + UNBUFFERED_ENVELOPE_BYTES) as u64);
 }
 
 #[test]
