@@ -1,5 +1,6 @@
 //! A SIP phone that sends a tone and measures the audio that it receives.
 
+use std::collections::VecDeque;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::time::{Duration, Instant};
 
@@ -7,7 +8,7 @@ use tandem_audio::{ComfortNoise, Signal, SignalTone};
 use tandem_rtp_proto::{Codec, RtpPacket};
 use tandem_sip_proto::{HeaderName, Limits, Message, Method};
 
-use crate::{RtpPeer, SipSocket, TIMEOUT, response, until};
+use crate::{RtpPeer, SipSocket, TIMEOUT, response, until, vowel};
 
 /// A phone with one call.
 pub struct Phone {
@@ -23,6 +24,8 @@ pub struct Phone {
     timestamp: u32,
     /// Sent instead of the tone.
     key: Option<SignalTone>,
+    /// Sent instead of the tone and the noise, and followed by silence.
+    speech: Option<VecDeque<i16>>,
     /// Sent instead of the tone.
     pub noise: Option<ComfortNoise>,
     /// The code of the last telephone event that has arrived.
@@ -45,6 +48,7 @@ impl Phone {
             remote_cseq: 0,
             timestamp: 0,
             key: None,
+            speech: None,
             noise: None,
             last_key: None,
         }
@@ -318,12 +322,38 @@ impl Phone {
         self.rtp.set_tone(hertz);
     }
 
+    /// Sends silence instead of the tone from now on.
+    pub fn mute(&mut self) {
+        self.speech = Some(VecDeque::new());
+    }
+
+    /// Sends samples at the codec's rate in real time, and leaves the phone muted.
+    pub fn play(&mut self, samples: &[i16]) {
+        self.speech = Some(samples.iter().copied().collect());
+        while self.speech.as_ref().is_some_and(|rest| !rest.is_empty()) {
+            talk(&mut [&mut *self], Duration::from_millis(100));
+        }
+    }
+
+    /// Sends 200 ms of silence and 600 ms of a [`vowel()`], and leaves the phone muted.
+    pub fn speak(&mut self) {
+        self.mute();
+        talk(&mut [&mut *self], Duration::from_millis(200));
+        let rate = self.rtp.codec().sample_rate();
+        self.play(&vowel(rate, Duration::from_millis(600)));
+    }
+
     fn send_audio(&mut self) {
         let timestamp = self.timestamp;
-        let packet = match (&mut self.key, &mut self.noise) {
-            (Some(key), _) => self.rtp.audio_packet(timestamp, |frame| key.fill(frame)),
-            (None, Some(noise)) => self.rtp.audio_packet(timestamp, |frame| noise.fill(frame)),
-            (None, None) => self.rtp.tone_packet(timestamp),
+        let packet = match (&mut self.key, &mut self.speech, &mut self.noise) {
+            (Some(key), _, _) => self.rtp.audio_packet(timestamp, |frame| key.fill(frame)),
+            (None, Some(speech), _) => self.rtp.audio_packet(timestamp, |frame| {
+                frame.fill_with(|| speech.pop_front().unwrap_or(0));
+            }),
+            (None, None, Some(noise)) => {
+                self.rtp.audio_packet(timestamp, |frame| noise.fill(frame))
+            }
+            (None, None, None) => self.rtp.tone_packet(timestamp),
         };
         self.rtp.send(&packet, self.media_target());
         self.timestamp += u32::from(self.rtp.codec().frame_ticks());
