@@ -52,6 +52,7 @@ mod signing_key;
 mod socket_url;
 mod text;
 mod timeline;
+mod transcript;
 mod trunk;
 mod url_attribute;
 mod usage_limits;
@@ -131,6 +132,7 @@ pub use signing_key::SigningKey;
 pub use socket_url::{InvalidSocketUrl, SocketUrl};
 pub use text::{Attributes, Headers};
 pub use timeline::{ApplicationStep, Digits, StepError, StepKind};
+pub use transcript::Transcript;
 pub use trunk::{
     Auth, CallLimits, InboundTrunk, InboundTrunkSpec, OutboundTrunk, OutboundTrunkSpec,
     SipTransport,

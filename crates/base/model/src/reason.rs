@@ -333,6 +333,16 @@ reasons! {
     MetadataLimit = "metadata-limit", Application, "The metadata and attributes in the project's rooms have reached its limit.", "Shorten them or delete unused rooms, or ask the operator to raise metadata_megabytes.";
     /// A limit of the project has prevented or ended a recording.
     RecordingLimit = "recording-limit", Node, "A recording did not begin, or ended early, because the project has too many at once or has used its disk space.", "Delete recordings, or ask the operator to raise concurrent_recordings or recording_megabytes, or to free disk space.";
+    /// The call's TwiML needs speech recognition, but the gateway has no `transcription.url`.
+    TranscriptionNotConfigured = "transcription-not-configured", Node, "The call's TwiML needs speech recognition, but the gateway has no transcription.url.", "Set transcription.url on each gateway to a server in the form of OpenAI's transcription API, or start tandem dev with --transcription-url.";
+    /// The speech recogniser could not be reached, or has responded with an error.
+    TranscriptionFailed = "transcription-failed", Node, "The speech recogniser could not be reached, or has responded with an error.", "Ask the operator to check transcription.url, transcription.model and transcription.api_key, and that the server knows the language. The gateway's log has the error.";
+    /// The speech recogniser did not respond in time.
+    TranscriptionTimeout = "transcription-timeout", Node, "The speech recogniser did not respond in time.", "Ask the operator to use a faster server or model, or to raise transcription.timeout.";
+    /// Speech was not recognised, because the project had its whole share of the requests to the recogniser.
+    TranscriptionBusy = "transcription-busy", Node, "Speech was not recognised, because the project had its whole share of the requests to the recogniser.", "Ask the operator to raise transcription.max_requests, or to use a faster server.";
+    /// Speech was not recognised, because the recogniser is not known to be in the regions that the call must never leave.
+    TranscriptionOutsideRegions = "transcription-outside-regions", Node, "Speech was not recognised, because the recogniser is not known to be in the regions that the call must never leave.", "Ask the operator to run a recogniser in these regions, and to name its region in transcription.location.";
 }
 
 impl ReasonCode {

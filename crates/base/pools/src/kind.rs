@@ -28,6 +28,8 @@ kinds! {
         Retries = "Status callbacks that wait for their next attempt", "The API key; for the request of a rule, the server's host and port", "4,096", "The callback is not repeated";
         PromptLoads = "Files and speech of prompts that are being fetched or decoded", "The API key, or else the rule", "128", "The prompt waits for 15 s, and then has `prompt-failed`";
         PromptMemory = "Memory of long prompts and of their files, in MiB", "The API key, or else the rule", "512", "`prompt-failed`";
+        Transcriptions = "Requests to the speech recogniser", "The API key, or else the rule", "`transcription.max_requests`", "The request waits for `transcription.timeout`, and then has `transcription-busy`";
+        TranscribedMessages = "Recorded messages that wait for their transcription", "The API key, or else the rule", "1,024. They use at most a quarter of `transcription.max_requests`", "`transcription-busy`";
         Watchers = "Readers of `Watch`, of `WatchCalls`, and of `WatchGateways`", "The API key or person", "256 each", "`resource_exhausted`";
         SignIns = "Requests to the identity provider", "The client's address, with the step of the sign-in", "128", "429";
         SipLookups = "DNS look-ups of SIP servers", "The name; the API key if its request has chosen the name", "1,024", "The call is not placed";

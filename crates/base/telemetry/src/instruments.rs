@@ -28,6 +28,7 @@ mod route_sets;
 mod routing;
 mod streams;
 mod threads;
+mod transcriptions;
 mod trunks;
 mod webhook;
 
@@ -57,6 +58,7 @@ pub use route_sets::{failing_trunks, route_set_failover};
 pub use routing::route_callback;
 pub use streams::{ActiveStream, stream_ended};
 pub use threads::thread_load;
+pub use transcriptions::transcription;
 pub use trunks::{DEFAULT_MAX_TRUNKS, TrunkCall, TrunkSeries, limit_trunks};
 pub use webhook::{
     WebhookOutcome, webhook_backlog, webhook_copies, webhook_storage_failed, webhooks,
@@ -159,6 +161,7 @@ pub fn install() -> Result<MetricsPage, BuildError> {
         .set_buckets_for_metric(name(CALL_LEVEL), &LEVEL_BUCKETS)?
         .set_buckets_for_metric(name(api::DURATION), &api::DURATION_BUCKETS)?
         .set_buckets_for_metric(name(routing::DURATION), &routing::DURATION_BUCKETS)?
+        .set_buckets_for_metric(name(transcriptions::DURATION), &transcriptions::BUCKETS)?
         .set_buckets_for_metric(name(trunks::PDD), &trunks::PDD_BUCKETS)?
         .set_buckets_for_metric(name(trunks::DURATION), &trunks::DURATION_BUCKETS)?
         .set_buckets_for_metric(name(trunks::MOS), &MOS_BUCKETS)?
@@ -198,6 +201,7 @@ fn describe() {
     process::describe();
     streams::describe();
     threads::describe();
+    transcriptions::describe();
     trunks::describe();
     route_sets::describe();
     describe_counter!(
