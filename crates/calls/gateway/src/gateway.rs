@@ -567,6 +567,7 @@ impl TransactionUser for Gateway {
         self.byes.handle_timeout(endpoint, now);
         let cx = &mut self.context(endpoint, now);
         revocation::end_revoked(cx);
+        ringing::refuse_loops(cx);
         save::save_due(cx);
         cx.failover.end_unanswered(cx.services, cx.endpoint, cx.now);
         cx.siprec.handle_timeout(cx.endpoint, now);
@@ -592,6 +593,7 @@ impl TransactionUser for Gateway {
             // A thread without calls has nothing to revoke, and need not wake up for the check.
             (!self.calls.is_empty()).then(|| self.revocations.due_at()),
             self.failover.poll_timeout(),
+            self.ringing.poll_timeout(),
             self.siprec.poll_timeout(),
             self.delayed.poll_timeout(),
             self.own_trunk_monitor()

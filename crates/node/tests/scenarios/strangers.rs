@@ -14,7 +14,7 @@ use crate::hostile::{SDP, ScriptedAgent, ended};
 use crate::reason;
 use crate::receiver::Receiver;
 use crate::sip_threads::await_metric;
-use crate::support::{Node, write_node_config};
+use crate::support::{Node, reserve_rtp_ports, write_node_config};
 
 const OPEN: &str = "100";
 /// Only for the host [`CARRIER`].
@@ -26,6 +26,10 @@ const CARRIER: u8 = 77;
 /// Starts a node with further lines of `[sip]` and further sections.
 fn start(sip: &str, sections: &str) -> (TempDir, Node) {
     let data = tempfile::tempdir().expect("a folder");
+    start_in(data, sip, sections)
+}
+
+fn start_in(data: TempDir, sip: &str, sections: &str) -> (TempDir, Node) {
     let node = Node::serve(&write_node_config(
         data.path(),
         &format!("threads = 1\n{sip}"),
@@ -334,6 +338,68 @@ fn loop_between_two_nodes_ends() {
     let invite = caller.request("INVITE", "<sip:400@node>", "");
     caller.send(&invite.replace("Max-Forwards: 70", "Max-Forwards: 2"));
     assert_eq!(ended(&second, 1)["final_status"], 483);
+}
+
+/// The number of calls from one caller that ring before one is answered.
+const RINGING_LIMIT: usize = 32;
+
+/// Starts a node with the RTP ports for both legs of more than [`RINGING_LIMIT`] calls.
+fn start_forwarder() -> (TempDir, Node) {
+    let data = tempfile::tempdir().expect("a folder");
+    reserve_rtp_ports(data.path(), 256);
+    start_in(data, "", "")
+}
+
+/// Calls a forwarded number, and again for each INVITE that the node sends, as a carrier in a loop does. Returns the
+/// first of these INVITEs.
+fn exceed_ringing_limit(
+    node: &Node,
+    caller: &SpoofingHost,
+    callee: &ScriptedAgent,
+) -> (Message, SocketAddr) {
+    let attributes = json!({
+        "tandem.route.forward": "number:+4930222",
+        "tandem.route.trunk": outbound_trunk(node, callee.address, &Value::Null),
+    });
+    let rule = json!({"rule": {"dispatchRuleIndividual": {}}, "attributes": attributes});
+    node.sip_api("CreateSIPDispatchRule", &json!({"dispatch_rule": rule}));
+    let call = || caller.send(&caller.request("INVITE", "<sip:400@node>", ""));
+    let mut invites = Vec::new();
+    for _ in 0..RINGING_LIMIT {
+        call();
+        let invite = callee.expect("INVITE");
+        callee.answer(&invite, 180, "t", "");
+        invites.push(invite);
+    }
+    call();
+    invites.remove(0)
+}
+
+#[test]
+fn loop_through_a_carrier_ends() {
+    let (_data, node) = start_forwarder();
+    let caller = SpoofingHost::new(&node, CARRIER);
+    let callee = ScriptedAgent::new();
+    exceed_ringing_limit(&node, &caller, &callee);
+    let refusal = caller
+        .socket
+        .expect("a final response", |message| message.status() >= 200);
+    assert_eq!(refusal.status(), 482);
+    assert_eq!(refusal.call_id(), Ok(caller.call_id().as_bytes()));
+}
+
+#[test]
+fn burst_from_one_caller_is_no_loop() {
+    let (_data, node) = start_forwarder();
+    let caller = SpoofingHost::new(&node, CARRIER);
+    let callee = ScriptedAgent::new();
+    let first = exceed_ringing_limit(&node, &caller, &callee);
+    callee.answer(&first, 200, "t", SDP);
+    callee.answer(&callee.expect("INVITE"), 200, "t", SDP);
+    let answer = caller.socket.expect("a final response", |message| {
+        message.status() >= 200 && message.call_id() == Ok(caller.call_id().as_bytes())
+    });
+    assert_eq!(answer.status(), 200);
 }
 
 #[test]

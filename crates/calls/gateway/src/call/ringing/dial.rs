@@ -38,7 +38,6 @@ pub(in crate::call) fn begin(
     bridge::join(&id, &mut call.participant, &mut call.info, cx.services);
     let owner = call.script.owner(call.profile());
     let requests = Callees::of(call.profile(), cx.node())
-        .filter(|_| !cx.ringing.is_looping(call.profile(), cx.calls))
         .map(|callees| callees.dialled(dial, &owner))
         .unwrap_or_default();
     if requests.is_empty() {
@@ -65,8 +64,14 @@ pub(in crate::call) fn begin(
     } else {
         vec![RingStep::All(requests)]
     };
-    cx.ringing
-        .start(call.profile(), steps, Purpose::Dial, cx.node());
+    if !cx
+        .ringing
+        .start_unless_looping(call.profile(), steps, Purpose::Dial, cx.node(), cx.now)
+    {
+        cx.services.notice(&call.id, ReasonCode::LoopDetected);
+        script::dial::handle_failure(call, ReasonCode::LoopDetected, cx);
+        return None;
+    }
     // Before the answer, the caller's own network plays the ringback.
     set_ringback(call, call.is_answered(), cx);
     Some(Input::SuspendWait(true))

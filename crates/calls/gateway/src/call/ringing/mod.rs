@@ -10,8 +10,11 @@ mod callees;
 pub(super) mod dial;
 mod dial_callees;
 pub(super) mod emergency;
+mod loop_guard;
 pub(crate) mod revocation;
 pub(super) mod transfer;
+
+use std::time::Instant;
 
 use slotmap::SparseSecondaryMap;
 use tandem_audio::Sound;
@@ -19,33 +22,34 @@ use tandem_call::{Input, RingOutcome};
 use tandem_dispatch::BuiltInRule;
 use tandem_model::{Fallback, ParticipantSid, ReasonCode, RoomName};
 use tandem_outbound::{
-    Branch, OutboundRequest, PlaceError, PlacedCall, RingHandle, RingStep, RingSteps, Settlement,
-    TransferError, Transferred,
+    Branch, CallFailed, OutboundRequest, PlaceError, PlacedCall, RingHandle, RingStep, RingSteps,
+    Settlement, TransferError, Transferred,
 };
 use tandem_rtp_io::Music;
 use tandem_telemetry::spans;
 use tokio::sync::oneshot;
 
 use self::callees::Callees;
+use self::loop_guard::{Admission, LoopGuard, Parties, Response};
 use super::media::CallMedia;
 use super::node::LocalNode;
 use super::options::CallProfile;
 use super::room::move_room;
-use super::table::CallTable;
 use super::{CallContext, LiveCall, Side};
 use crate::command::RingCommand;
 use crate::services::Services;
 use crate::sip::headers;
 use crate::slot::Slot;
 
-/// The most calls of a thread from one caller to one number that ring callees at once. This ends a loop through a
-/// provider, which no header field survives.
-const MAX_ALIKE: usize = 32;
+const LOOP_DETECTED: RingOutcome = RingOutcome::Failed(482, ReasonCode::LoopDetected);
 
 /// The calls of one SIP thread that wait for callees, or for their room.
 #[derive(Default)]
 pub(crate) struct Ringing {
     callers: SparseSecondaryMap<Slot, PendingRing>,
+    /// The rings that `loop_guard` has queued.
+    queued: SparseSecondaryMap<Slot, (RingSteps, Purpose)>,
+    loop_guard: LoopGuard,
     /// Branches that have won, with the requester that waits until they are in their room.
     connecting: SparseSecondaryMap<Slot, oneshot::Sender<PlacedCall>>,
     /// Transferred calls that are not yet in the room of their target. Until then, the room cannot end the target with them.
@@ -57,9 +61,20 @@ pub(crate) struct Ringing {
 impl Ringing {
     /// Whether a call waits for callees, or for its room.
     pub(super) fn involves(&self, slot: Slot) -> bool {
-        self.callers.contains_key(slot)
+        self.purpose(slot).is_some()
             || self.connecting.contains_key(slot)
             || self.moving.contains_key(slot)
+    }
+
+    /// The purpose of a call's ring, also of a queued one.
+    fn purpose(&self, slot: Slot) -> Option<&Purpose> {
+        let ringing = self.callers.get(slot).map(|ring| &ring.purpose);
+        ringing.or_else(|| self.queued.get(slot).map(|(_, purpose)| purpose))
+    }
+
+    /// The time at which [`refuse_loops`] is due.
+    pub(crate) fn poll_timeout(&self) -> Option<Instant> {
+        self.loop_guard.poll_timeout()
     }
 
     /// Notes that a call has entered its room.
@@ -83,10 +98,15 @@ impl Ringing {
 
     /// Stops the callee of a `<Dial>`, if it still rings.
     fn stop_dial(&mut self, slot: Slot) {
-        let ring = self.callers.get(slot);
-        if ring.is_some_and(|ring| matches!(ring.purpose, Purpose::Dial)) {
-            self.callers.remove(slot);
+        if matches!(self.purpose(slot), Some(Purpose::Dial)) {
+            self.stop(slot);
         }
+    }
+
+    fn stop(&mut self, slot: Slot) {
+        self.callers.remove(slot);
+        self.queued.remove(slot);
+        self.loop_guard.abandon(slot);
     }
 
     /// Reports that the branch that has won is in its room. Does nothing for other calls.
@@ -107,6 +127,45 @@ impl Ringing {
 
     /// Rings callees for a call. An earlier ring of the call stops.
     fn start(
+        &mut self,
+        call: CallProfile<'_>,
+        steps: RingSteps,
+        purpose: Purpose,
+        node: LocalNode<'_>,
+    ) {
+        self.stop(call.slot);
+        self.spawn(call, steps, purpose, node);
+    }
+
+    /// Like [`Self::start`], for callees that may lead straight back here. Returns `false` if the call is part of a loop.
+    fn start_unless_looping(
+        &mut self,
+        call: CallProfile<'_>,
+        steps: RingSteps,
+        purpose: Purpose,
+        node: LocalNode<'_>,
+        now: Instant,
+    ) -> bool {
+        self.stop(call.slot);
+        let parties = Parties {
+            project: call.id.project(),
+            caller: call.info.caller.clone(),
+            called: call.info.called.clone(),
+        };
+        // A wait policy may answer the calls of a loop meanwhile, which would look like the answer of a callee.
+        let may_queue = matches!(purpose, Purpose::Dial) || call.wait_policy().is_none();
+        match self.loop_guard.admit(call.slot, parties, may_queue, now) {
+            Admission::Ring => self.spawn(call, steps, purpose, node),
+            Admission::Queue => {
+                tracing::debug!(call = %call.id, "call is queued, as it may be part of a loop");
+                self.queued.insert(call.slot, (steps, purpose));
+            }
+            Admission::Refuse => return false,
+        }
+        true
+    }
+
+    fn spawn(
         &mut self,
         call: CallProfile<'_>,
         steps: RingSteps,
@@ -144,18 +203,6 @@ impl Ringing {
             .get(slot)
             .filter(|ring| ring.sequence == sequence)?;
         self.callers.remove(slot)
-    }
-
-    fn is_looping(&self, call: CallProfile<'_>, calls: &CallTable) -> bool {
-        let is_alike = |other: &LiveCall| {
-            other.info.caller == call.info.caller && other.info.called == call.info.called
-        };
-        // `calls` does not return the call that is lent out, so that one is matched by its slot.
-        let alike = self
-            .callers
-            .keys()
-            .filter(|slot| *slot == call.slot || calls.get(*slot).is_some_and(is_alike));
-        alike.count() >= MAX_ALIKE
     }
 }
 
@@ -201,12 +248,6 @@ fn is_emergency(call: &LiveCall) -> bool {
 }
 
 fn start_rule(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Option<Input> {
-    if cx.ringing.is_looping(call.profile(), cx.calls) {
-        return Some(Input::Rung(RingOutcome::Failed(
-            482,
-            ReasonCode::LoopDetected,
-        )));
-    }
     bridge::join(
         call.id.as_str(),
         &mut call.participant,
@@ -216,8 +257,12 @@ fn start_rule(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Option<Input> {
     let Some(steps) = Callees::of(call.profile(), cx.node()).and_then(Callees::of_rule) else {
         return Some(Input::Rung(RingOutcome::Failed(404, ReasonCode::NoRule)));
     };
-    cx.ringing
-        .start(call.profile(), steps, Purpose::Rule, cx.node());
+    if !cx
+        .ringing
+        .start_unless_looping(call.profile(), steps, Purpose::Rule, cx.node(), cx.now)
+    {
+        return Some(Input::Rung(LOOP_DETECTED));
+    }
     set_rule_ringback(call.profile(), true, &call.media, cx.services);
     None
 }
@@ -297,6 +342,7 @@ pub(crate) fn handle_command(command: RingCommand, cx: &mut CallContext<'_>) {
         } => {
             let slot = Slot::of(slot);
             if let Some(ring) = cx.ringing.finish(slot, sequence) {
+                release_queued(slot, &result, cx);
                 cx.with_call(slot, |call, cx| {
                     handle_outcome(call, ring.purpose, result, cx)
                 });
@@ -305,6 +351,42 @@ pub(crate) fn handle_command(command: RingCommand, cx: &mut CallContext<'_>) {
                 cx.services.ringer.dismiss(branch);
             }
         }
+    }
+}
+
+/// Starts the queued rings that the outcome of this call's ring has shown to be no loop.
+fn release_queued(slot: Slot, outcome: &Result<Branch, PlaceError>, cx: &mut CallContext<'_>) {
+    let response = match outcome.as_ref().map_err(PlaceError::reason) {
+        Ok(_) => Response::Answer,
+        Err(ReasonCode::NoAnswer | ReasonCode::Cancelled) => {
+            return cx.ringing.loop_guard.abandon(slot);
+        }
+        Err(_) => Response::Rejection,
+    };
+    for released in cx.ringing.loop_guard.finish(slot, response, cx.now) {
+        cx.with_call(released, |call, cx| {
+            if let Some((steps, purpose)) = cx.ringing.queued.remove(released) {
+                cx.ringing.spawn(call.profile(), steps, purpose, cx.node());
+            }
+        });
+    }
+}
+
+/// Fails the rings that have been queued in vain.
+pub(crate) fn refuse_loops(cx: &mut CallContext<'_>) {
+    for slot in cx.ringing.loop_guard.expire(cx.now) {
+        cx.with_call(slot, |call, cx| {
+            tracing::debug!(call = %call.id, "call is taken for part of a loop");
+            if let Some((_, Purpose::Dial)) = cx.ringing.queued.remove(slot) {
+                cx.services.notice(&call.id, ReasonCode::LoopDetected);
+                let failure = CallFailed::unavailable(ReasonCode::LoopDetected);
+                return dial::handle_outcome(call, &Err(failure.into()), cx);
+            }
+            if is_emergency(call) {
+                emergency::report_failed(&call.id, ReasonCode::LoopDetected);
+            }
+            call.feed(Input::Rung(LOOP_DETECTED), cx);
+        });
     }
 }
 
@@ -398,7 +480,7 @@ fn after_no_answer(
 /// Stops the callees of an ended call, and lets the room end its other party.
 pub(super) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<'_>) {
     cx.ringing.connecting.remove(call.slot);
-    cx.ringing.callers.remove(call.slot);
+    cx.ringing.stop(call.slot);
     if let Some(target) = cx.ringing.moving.remove(call.slot) {
         cx.services.ringer.dismiss(target);
     }

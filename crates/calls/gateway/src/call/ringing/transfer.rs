@@ -197,7 +197,7 @@ pub(in crate::call) fn take_order(
         return Some(order);
     };
     let TransferOrder { request, requester } = order;
-    if cx.ringing.callers.contains_key(call.slot) {
+    if cx.ringing.purpose(call.slot).is_some() {
         // The requester may have disconnected.
         let _ = requester.send(Err(TransferError::Elsewhere));
         return None;
