@@ -7164,6 +7164,27 @@ pub struct ListRoomsRequest {
     #[prost(string, tag = "2")]
     pub project: ::prost::alloc::string::String,
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ConsultationQuery {
+    /// The room of the caller who waits.
+    #[prost(string, tag = "1")]
+    pub room: ::prost::alloc::string::String,
+    /// The identities of its agents.
+    #[prost(string, repeated, tag = "2")]
+    pub agents: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Calls that have joined their room before this time do not count.
+    #[prost(uint64, tag = "3")]
+    pub since_unix_nanos: u64,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ConsultationCount {
+    /// Rooms that are named after the caller's room.
+    #[prost(uint32, tag = "1")]
+    pub by_name: u32,
+    /// Rooms that one of the agents has joined too.
+    #[prost(uint32, tag = "2")]
+    pub by_agent: u32,
+}
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RoomList {
     #[prost(message, repeated, tag = "1")]
@@ -7698,6 +7719,33 @@ pub mod rooms_client {
                 .insert(GrpcMethod::new("tandem.internal.v1.Rooms", "ListParticipants"));
             self.inner.unary(req, path, codec).await
         }
+        /// Counts the rooms in which the agent of another room may be briefing a callee, as in a warm transfer.
+        pub async fn count_consultations(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ConsultationQuery>,
+        ) -> std::result::Result<
+            tonic::Response<super::ConsultationCount>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Rooms/CountConsultations",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("tandem.internal.v1.Rooms", "CountConsultations"),
+                );
+            self.inner.unary(req, path, codec).await
+        }
         pub async fn remove_participant(
             &mut self,
             request: impl tonic::IntoRequest<super::ParticipantQuery>,
@@ -7887,6 +7935,14 @@ pub mod rooms_server {
             &self,
             request: tonic::Request<super::ParticipantQuery>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<super::ParticipantList>, tonic::Status>> + Send;
+        /// Counts the rooms in which the agent of another room may be briefing a callee, as in a warm transfer.
+        fn count_consultations(
+            &self,
+            request: tonic::Request<super::ConsultationQuery>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<super::ConsultationCount>,
+            tonic::Status,
+        >> + Send;
         fn remove_participant(
             &self,
             request: tonic::Request<super::ParticipantQuery>,
@@ -8495,6 +8551,49 @@ pub mod rooms_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListParticipantsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Rooms/CountConsultations" => {
+                    #[allow(non_camel_case_types)]
+                    struct CountConsultationsSvc<T: Rooms>(pub Arc<T>);
+                    impl<T: Rooms> tonic::server::UnaryService<super::ConsultationQuery>
+                    for CountConsultationsSvc<T> {
+                        type Response = super::ConsultationCount;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ConsultationQuery>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Rooms>::count_consultations(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = CountConsultationsSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
