@@ -279,6 +279,20 @@ async def bandwidth_of_an_agent_follows_its_listeners(world):
 
 
 @test
+async def only_the_recording_of_a_room_widens_the_band(world):
+    call, person = await answered_caller(world)
+    caller = await person.phone()
+    await world.twirp("RoomService/UpdateParticipant", {"room": call.room, "identity": caller.identity, "attributes": {"sip.recording": "true"}})
+    agent = await Client.join(call, "bot", kind="agent")
+    await agent.publish()
+    await until("the call is recorded", lambda: agent.room.is_recording)
+    await person.room.disconnect()
+    await agent.await_playback_rate("8000")
+    await world.twirp("Egress/StartRoomCompositeEgress", {"room_name": call.room, "audio_only": True, "file_outputs": [{"filepath": "{room_name}.wav"}]})
+    await agent.await_playback_rate(None)
+
+
+@test
 async def hold_by_the_application(world):
     call, client = await answered_caller(world)
     caller = await client.phone()

@@ -25,7 +25,7 @@ const call = await ended("desk");
 assert.match(call.callId, /^SCL_/);
 const file = await fetch(call.file.fileUrl);
 assert.deepEqual([file.headers.get("content-type"), (await file.arrayBuffer()).byteLength], ["audio/wav", call.file.size]);
-assert.equal(call.file.size, 44 + Math.floor(call.file.meta.duration * 50) * 1280);
+assert.equal(call.file.size, 44 + Math.floor(call.file.meta.duration * 50) * 640);
 
 const { roomId } = await rooms.create();
 const handle = await recordings.start(roomId, { dirPath: "meetings" });

@@ -11,6 +11,7 @@ use tandem_dns::ResolvedAddress;
 use tandem_node::config::sections::Role;
 use tandem_node::config::values::Network;
 use tandem_node::config::{Config, DEV_KEY, Threads};
+use tandem_recorder::SampleRate;
 use tandem_rooms::{Bridge, Cluster, Engines, RoomDefaults, Rooms, Rtc, RtcConfig, RtcOwner};
 use tandem_rtp_io::{Media, Relay, RelayConfig, RelayOwner};
 use tandem_sip_io::Tls;
@@ -224,7 +225,7 @@ fn open_rooms(config: &Config, media: &Media, webrtc: Option<&WebRtc>) -> Rooms 
     let defaults = RoomDefaults {
         empty_timeout: config.rooms.empty_timeout,
         departure_timeout: config.rooms.departure_timeout,
-        recording_rate: config.recordings.sample_rate.hertz(),
+        recording_rate: config.recordings.sample_rate.map(SampleRate::hertz),
     };
     let media = media.clone();
     let bridge: Arc<dyn Bridge> = match webrtc.map(|webrtc| webrtc.rtc.clone()) {

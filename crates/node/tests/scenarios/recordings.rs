@@ -229,6 +229,25 @@ fn tones_keep_their_second_and_channel_over_pauses() {
 }
 
 #[test]
+fn file_has_the_rate_of_its_call_unless_one_is_configured() {
+    for (lines, codec, hertz) in [
+        ("", Codec::Pcmu, 8_000_u32),
+        ("", Codec::G722, 16_000),
+        ("sample_rate = 48000", Codec::Pcmu, 48_000),
+    ] {
+        let dir = tempdir().expect("a folder");
+        let node = recording_node(dir.path(), "meeting", lines);
+        let anna = call(node.sip, "anna", "100", codec);
+        recording_with(node.http, "status", "EGRESS_ACTIVE");
+        anna.bye();
+
+        let info = recording_with(node.http, "status", "EGRESS_COMPLETE");
+        let file = std::fs::read(text(&info["file"]["location"])).expect("a file");
+        assert_eq!(file[24..28], hertz.to_le_bytes(), "{codec:?} {lines}");
+    }
+}
+
+#[test]
 fn encrypted_file_and_link_survive_vault_rotations() {
     let dir = tempdir().expect("a folder");
     let node = recording_node(dir.path(), "meeting", "encrypt = true\n");

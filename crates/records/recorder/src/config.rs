@@ -4,7 +4,7 @@ use std::time::Duration;
 use tandem_http_client::Networks;
 use tandem_model::Region;
 
-use crate::Bucket;
+use crate::{Bucket, SampleRate};
 
 /// The most recordings in progress on a node.
 pub(crate) const MAX_RECORDINGS: usize = 4_096;
@@ -22,6 +22,8 @@ pub struct RecorderConfig {
     pub bucket_location: Option<Region>,
     /// The networks that the buckets of requests may be in. `bucket` may be in any.
     pub networks: Networks,
+    /// The rate of the recordings of calls; `None` for [`SampleRate::for_call`]. `Egress` requests have their own.
+    pub sample_rate: Option<SampleRate>,
     /// Whether new files are encrypted.
     pub encrypts: bool,
     /// Recordings are deleted this long after their end; `None` keeps them.
@@ -30,6 +32,13 @@ pub struct RecorderConfig {
 }
 
 impl RecorderConfig {
+    /// The rate for the recording of a call whose codec has this rate in hertz, if that is known.
+    #[must_use]
+    pub fn call_rate(&self, codec_rate: Option<u32>) -> SampleRate {
+        self.sample_rate
+            .unwrap_or_else(|| SampleRate::for_call(codec_rate))
+    }
+
     /// Whether a requested bucket is the node's own, which all projects share.
     pub(crate) fn is_own(&self, requested: &Bucket) -> bool {
         self.bucket
@@ -78,6 +87,7 @@ mod tests {
             bucket: Some(bucket("calls", "eu-central-1")),
             bucket_location: eu.clone(),
             networks: Networks::public_and(Vec::new()),
+            sample_rate: None,
             encrypts: false,
             retention: None,
             pause_keys: PauseKeys::default(),

@@ -15,11 +15,11 @@ use tandem_tasks::lock;
 use crate::participant::Participant;
 use crate::route::Channels;
 use crate::timeline::MEDIA_DELAY;
-use crate::{Labels, RecordingId};
+use crate::{Labels, RecordingId, SampleRate};
 
 const FRAME: Duration = Duration::from_millis(20);
-const AUDIO: StreamAudio = StreamAudio::Linear(16_000);
-const FRAME_SAMPLES: usize = 320;
+/// 20 ms at 16 kHz.
+const MAX_FRAME_SAMPLES: usize = 320;
 
 /// A request to record a leg as WAV.
 pub struct LegRequest {
@@ -27,6 +27,8 @@ pub struct LegRequest {
     pub call: CallId,
     /// Its leg.
     pub leg: LegId,
+    /// The sample rate of its codec in hertz; `None` before the codec is agreed.
+    pub codec_rate: Option<u32>,
     /// Its present room, under which the recording is listed.
     pub room: RoomName,
     /// The regions that may keep the recording.
@@ -70,8 +72,10 @@ impl LegRecording {
         id: RecordingId,
         participant: Arc<Participant>,
         request: &LegRequest,
+        rate: SampleRate,
         media: &Media,
     ) -> Self {
+        let audio = StreamAudio::Linear(rate.hertz());
         let tap = |side, channels, left_out_by| {
             let tap = Arc::new(Tap {
                 participant: Arc::clone(&participant),
@@ -83,7 +87,7 @@ impl LegRecording {
                 state: Mutex::default(),
             });
             if request.sides != left_out_by {
-                media.tap(request.leg, side, AUDIO, Arc::<Tap>::downgrade(&tap));
+                media.tap(request.leg, side, audio, Arc::<Tap>::downgrade(&tap));
             }
             tap
         };
@@ -138,19 +142,20 @@ impl Drop for LegRecording {
 
 impl FrameSink for Tap {
     fn frame(&self, audio: &[u8]) {
-        let mut samples = [0; FRAME_SAMPLES];
-        for (sample, octets) in samples.iter_mut().zip(audio.as_chunks().0) {
+        let mut buffer = [0; MAX_FRAME_SAMPLES];
+        for (sample, octets) in buffer.iter_mut().zip(audio.as_chunks().0) {
             *sample = i16::from_le_bytes(*octets);
         }
+        let samples = &buffer[..audio.len() / size_of::<i16>()];
         let now = Instant::now();
         let mut state = lock(&self.state);
         // Frames come with the jitter of their packets, so they are counted. A clock that has drifted too far is set again.
         let is_on_time = |at: &Instant| now - *at < MEDIA_DELAY / 2 && *at - now < MEDIA_DELAY;
         let at = state.next_at.filter(is_on_time).unwrap_or(now);
         state.next_at = Some(at + FRAME);
-        if state.detector.hears_voice(level_below(&samples)) {
+        if state.detector.hears_voice(level_below(samples)) {
             state.last_speech_at = Some(now);
         }
-        self.participant.add(self.channels, at, &samples);
+        self.participant.add(self.channels, at, samples);
     }
 }

@@ -118,6 +118,12 @@ impl Recorder {
         leg: &LegRequest,
         media: &Media,
     ) -> Result<LegRecording, RecordingError> {
+        // The tap of a leg has no full band.
+        let sample_rate = self
+            .archive
+            .config
+            .call_rate(leg.codec_rate)
+            .min(SampleRate::WIDEBAND);
         let request = Request {
             room: leg.room.clone(),
             subject: Subject::Room,
@@ -128,14 +134,14 @@ impl Recorder {
             },
             // Applications for Twilio expect WAV.
             format: Format::Wav,
-            sample_rate: SampleRate::WIDEBAND,
+            sample_rate,
             stem: format!("calls/{}", leg.call),
             bucket: None,
             socket: None,
             labels: leg.labels.clone(),
         };
         let (id, participant) = self.begin(request, leg.is_paused, Some(leg))?;
-        Ok(LegRecording::new(id, participant, leg, media))
+        Ok(LegRecording::new(id, participant, leg, sample_rate, media))
     }
 
     /// With `leg`, the recording does not join its room.

@@ -21,6 +21,16 @@ impl SampleRate {
             .find(|rate| i64::from(rate.0) == hertz)
     }
 
+    /// The default for a call whose codec has this rate in hertz: the same, but at most 16 kHz. An unknown codec gets 16 kHz.
+    #[must_use]
+    pub fn for_call(codec_rate: Option<u32>) -> Self {
+        if codec_rate == Some(Self::NARROWBAND.hertz()) {
+            Self::NARROWBAND
+        } else {
+            Self::WIDEBAND
+        }
+    }
+
     /// The samples in a second.
     #[must_use]
     pub fn hertz(self) -> u32 {

@@ -83,6 +83,14 @@ impl Recorders {
         self.list.load().is_empty()
     }
 
+    /// Whether the subject of a recorder is anything other than a call.
+    pub(crate) fn has_egress(&self) -> bool {
+        self.list
+            .load()
+            .iter()
+            .any(|one| !matches!(one.subject, Subject::Call(_) | Subject::CallSpeaker(_)))
+    }
+
     pub(crate) fn has_paused(&self) -> bool {
         self.list.load().iter().any(|one| one.sink.is_paused())
     }

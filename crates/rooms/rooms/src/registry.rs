@@ -78,8 +78,8 @@ pub struct RoomDefaults {
     pub empty_timeout: Duration,
     /// How long a room stays after the last participant has left. Default: 20 seconds.
     pub departure_timeout: Duration,
-    /// The sample rate of recordings in Hz. Default: 16,000.
-    pub recording_rate: u32,
+    /// The configured sample rate of recordings in Hz. Default: none, so that a call is recorded at its own rate.
+    pub recording_rate: Option<u32>,
 }
 
 impl Default for RoomDefaults {
@@ -87,7 +87,7 @@ impl Default for RoomDefaults {
         Self {
             empty_timeout: Duration::from_secs(300),
             departure_timeout: Duration::from_secs(20),
-            recording_rate: 16_000,
+            recording_rate: None,
         }
     }
 }
@@ -333,8 +333,9 @@ room.show_to(&handle.participant, &moved)
     /// [`Room::playback_rate`] for the audio of this participant.
     #[must_use]
     pub fn playback_rate(&self, handle: &ParticipantHandle) -> Option<PlaybackRate> {
-        let recording_rate = self.shared.defaults.recording_rate;
+        let configured = self.shared.defaults.recording_rate;
         self.change_of(handle, |room| {
+            let recording_rate = configured.or_else(|| room.egress_rate());
             room.state()
                 .playback_rate(&handle.participant, recording_rate)
         })?

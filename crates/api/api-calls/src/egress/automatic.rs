@@ -7,7 +7,7 @@
 use prost::Message as _;
 use tandem_api_base::endpoints::Endpoints;
 use tandem_control_plane::Vault;
-use tandem_model::ReasonCode;
+use tandem_model::{ReasonCode, attribute};
 use tandem_recorder::{Layout, Recorder, RecordingError};
 use tandem_rooms::{
     ECHO_ROOM, NewSubjects, ParticipantInfo, RecordingRequest, RoomInfo, RoomSnapshot, Rooms,
@@ -175,33 +175,50 @@ impl Automatic {
                 };
                 Plan::of_track(&room.info, find(sid)?, track, &request)
             }
-            Subject::Call(sid) if !has_speakers => self.plan_call(&room.info, find(sid)?, subject),
-            Subject::CallSpeaker(sid) if has_speakers => {
-                self.plan_call(&room.info, find(sid)?, subject)
-            }
+            Subject::Call(sid) if !has_speakers => self.plan_call(room, find(sid)?, subject),
+            Subject::CallSpeaker(sid) if has_speakers => self.plan_call(room, find(sid)?, subject),
             Subject::Call(_) | Subject::CallSpeaker(_) | Subject::RecordedCaller(_) => return None,
         })
     }
 
     /// The names of these files have ids only, because rooms and identities contain phone numbers.
-    fn plan_call(&self, room: &RoomInfo, participant: &ParticipantInfo, subject: &Subject) -> Plan {
+    fn plan_call(
+        &self,
+        room: &RoomSnapshot,
+        participant: &ParticipantInfo,
+        subject: &Subject,
+    ) -> Plan {
         let sid = participant.sid.clone();
         let template = match self.config.layout {
             CallLayout::Stereo | CallLayout::Mix => "{date}/{call_id}".to_owned(),
             CallLayout::Speakers => format!("{{date}}/{{room_id}}-{sid}"),
         };
         // Callers in the room `echo` do not hear each other.
-        let layout = match (self.config.layout, room.name.as_str() == ECHO_ROOM) {
+        let layout = match (self.config.layout, room.info.name.as_str() == ECHO_ROOM) {
             (CallLayout::Stereo, false) => Layout::ParticipantLeft(sid),
             (CallLayout::Stereo, true) => Layout::OnlyLeft(sid),
             (CallLayout::Mix, false) => Layout::Mix,
             (CallLayout::Mix, true) | (CallLayout::Speakers, _) => Layout::Participant(sid),
         };
-        let mut plan = Plan::new(room, subject.clone(), layout, &template).about(participant);
+        let hertz = match self.config.layout {
+            CallLayout::Stereo | CallLayout::Mix => codec_rate(participant),
+            // Agents have no codec of their own here, and are recorded as the phones hear them.
+            CallLayout::Speakers => room.participants.iter().filter_map(codec_rate).max(),
+        };
+        let mut plan = Plan::new(&room.info, subject.clone(), layout, &template).about(participant);
         plan.request.format = self.config.format;
-        plan.request.sample_rate = self.config.sample_rate;
+        plan.request.sample_rate = self.config.recorder.call_rate(hertz);
         plan
     }
+}
+
+/// In hertz; `None` unless the participant is a phone whose codec is agreed.
+fn codec_rate(participant: &ParticipantInfo) -> Option<u32> {
+    participant
+        .attributes
+        .get(attribute::SAMPLE_RATE)?
+        .parse()
+        .ok()
 }
 
 fn participant_options(options: AutoOptions) -> ParticipantOptions {

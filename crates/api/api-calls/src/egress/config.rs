@@ -1,18 +1,16 @@
 //! Settings of recordings.
 
 use serde::Serialize;
-use tandem_recorder::{Format, RecorderConfig, SampleRate};
+use tandem_recorder::{Format, RecorderConfig};
 
 /// Settings of recordings.
 #[derive(Clone)]
 pub struct RecordingsConfig {
     pub recorder: RecorderConfig,
-    /// `layout`, `format` and `sample_rate` apply to calls that are recorded because of their rule or trunk. `Egress`
+    /// `layout` and `format` apply to calls that are recorded because of their rule or trunk. `Egress`
     /// requests have their own settings.
     pub layout: CallLayout,
     pub format: Format,
-    pub sample_rate: SampleRate,
-
     /// The beginning of links to recordings; `None` for the address of the HTTP server.
     pub public_url: Option<String>,
 }

@@ -27,7 +27,7 @@ use tandem_membership::nodes::Nodes;
 use tandem_model::{IdSuffix, Residency, RoomName};
 use tandem_outbound::{Outbound, Ringer};
 use tandem_outbox::Outboxes;
-use tandem_recorder::{Format, PauseKeys, RecorderConfig, SampleRate};
+use tandem_recorder::{Format, PauseKeys, RecorderConfig};
 use tandem_registrar_io::phones::PhoneRegistry;
 use tandem_rooms::{
     Bridge, Cluster, Join, Joined, ParticipantKind, ParticipantSink, Replaces, RoomDefaults,
@@ -171,13 +171,13 @@ impl Servers {
                     bucket: None,
                     bucket_location: None,
                     networks,
+                    sample_rate: None,
                     encrypts: false,
                     retention: None,
                     pause_keys: PauseKeys::default(),
                 },
                 layout: CallLayout::Stereo,
                 format: Format::Wav,
-                sample_rate: SampleRate::WIDEBAND,
 
                 public_url: None,
             },

@@ -35,11 +35,11 @@ pub struct Recordings {
     #[serde(deserialize_with = "file_format")]
     #[schemars(with = "String", extend("enum" = ["wav", "ogg"]))]
     pub format: Format,
-    /// Sample rate of the files in hertz.
+    /// Sample rate of recorded calls in hertz; by default that of the call's codec, at most 16000.
     #[serde(deserialize_with = "sample_rate")]
-    #[schemars(with = "u32", extend("enum" = [8_000, 16_000, 48_000]))]
+    #[schemars(with = "Option<u32>", extend("enum" = [8_000, 16_000, 48_000]))]
     #[schemars(range(min = 8_000, max = 48_000))]
-    pub sample_rate: SampleRate,
+    pub sample_rate: Option<SampleRate>,
     /// Whether new files are encrypted with the key of `[secrets]`.
     pub encrypt: bool,
     /// Recordings are deleted this long after their end; `0s` keeps them.
@@ -66,7 +66,7 @@ impl Default for Recordings {
             dir: None,
             layout: CallLayout::Stereo,
             format: Format::Wav,
-            sample_rate: SampleRate::WIDEBAND,
+            sample_rate: None,
             encrypt: false,
             retention: Duration::ZERO,
             announcement: String::new(),
@@ -92,6 +92,7 @@ impl Recordings {
                 bucket: self.s3.as_ref().map(S3::to_bucket),
                 bucket_location: Some(location.expect("checked when it was read")),
                 networks,
+                sample_rate: self.sample_rate,
                 encrypts: self.encrypt,
                 retention: Some(self.retention).filter(|time| !time.is_zero()),
                 pause_keys: PauseKeys {
@@ -101,7 +102,6 @@ impl Recordings {
             },
             layout: self.layout,
             format: self.format,
-            sample_rate: self.sample_rate,
             public_url: self.public_url.clone(),
         }
     }
@@ -160,9 +160,9 @@ fn file_format<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Format, D::
     })
 }
 
-fn sample_rate<'de, D: Deserializer<'de>>(deserializer: D) -> Result<SampleRate, D::Error> {
+fn sample_rate<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<SampleRate>, D::Error> {
     let hertz = Deserialize::deserialize(deserializer)?;
-    SampleRate::new(hertz).ok_or_else(|| {
+    SampleRate::new(hertz).map(Some).ok_or_else(|| {
         D::Error::custom(format!(
             "{hertz} is not supported: write 8000, 16000 or 48000"
         ))

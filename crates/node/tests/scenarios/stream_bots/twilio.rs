@@ -237,8 +237,8 @@ fn recording_has_caller_and_bot() {
     let samples = decode_linear(&file[44..]);
     for (channel, wanted, unwanted) in [(0, CALLER_TONE, BOT_TONE), (1, BOT_TONE, CALLER_TONE)] {
         let side = Vec::from_iter(samples.iter().copied().skip(channel).step_by(2));
-        let has_tone = |part| super::ends_with_tone(part, wanted, unwanted, 16_000);
-        assert!(side.chunks_exact(3_200).any(has_tone), "channel {channel}");
+        let has_tone = |part| super::ends_with_tone(part, wanted, unwanted, 8_000);
+        assert!(side.chunks_exact(1_600).any(has_tone), "channel {channel}");
     }
 }
 

@@ -100,12 +100,13 @@ impl Room {
     }
 
     /// The highest rate at which the other participants play the audio of `speaker`; `None` if it has no listener.
-    /// A room that is recorded at a higher `recording_rate`, in Hz, gets the full band.
+    /// A room that is recorded at a higher `recording_rate`, in Hz, gets the full band. With `None`, its recordings take
+    /// the audio as it is.
     #[must_use]
     pub fn playback_rate(
         &self,
         speaker: &ParticipantSid,
-        recording_rate: u32,
+        recording_rate: Option<u32>,
     ) -> Option<PlaybackRate> {
         let rate = self
             .participants
@@ -119,7 +120,7 @@ impl Room {
                 .participants
                 .iter()
                 .any(Participant::requests_recording);
-        if is_recorded && rate.limit().is_some_and(|hertz| hertz < recording_rate) {
+        if is_recorded && recording_rate.is_some_and(|hertz| rate < PlaybackRate::Limited(hertz)) {
             return Some(PlaybackRate::Full);
         }
         Some(rate)

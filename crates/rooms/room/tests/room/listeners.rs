@@ -34,7 +34,7 @@ impl Observed {
     }
 
     fn playback_rate(&self, recording_rate: u32) -> Option<PlaybackRate> {
-        self.room.playback_rate(&sid(AGENT), recording_rate)
+        self.room.playback_rate(&sid(AGENT), Some(recording_rate))
     }
 
     fn greetings(&mut self) -> usize {
@@ -225,6 +225,10 @@ fn rule_or_wider_recording_lifts_the_playback_rate() {
     assert_eq!(room.playback_rate(16_000), Some(PlaybackRate::Full));
     assert_eq!(
         room.playback_rate(8_000),
+        Some(PlaybackRate::Limited(8_000))
+    );
+    assert_eq!(
+        room.room.playback_rate(&sid(AGENT), None),
         Some(PlaybackRate::Limited(8_000))
     );
 

@@ -1,11 +1,23 @@
 //! Keeps the pauses and stops of automatic recordings in the state of the room, which outlives this node.
+//! Also tells which band the recordings need.
 
 use tandem_room::Halt;
 
 use super::HostedRoom;
 use crate::recorders::Recorders;
 
+/// The least sample rate in Hz at which an agent speaks into a recording of its room.
+const EGRESS_RATE: u32 = 16_000;
+
 impl HostedRoom {
+    /// The sample rate that recordings of the room, its participants or its tracks need, in Hz. `None` if at most its calls
+    /// are recorded.
+    pub(crate) fn egress_rate(&self) -> Option<u32> {
+        let has_egress = self.state.egress().is_some()
+            || self.recorders.as_ref().is_some_and(Recorders::has_egress);
+        has_egress.then_some(EGRESS_RATE)
+    }
+
     /// Notes that the recorder with this identity is paused or stopped, or runs again. `None` means that it runs.
     /// Returns whether the recording is an automatic one, whose state must reach the failover copies of the room's
     /// calls.

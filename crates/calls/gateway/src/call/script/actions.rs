@@ -183,12 +183,14 @@ fn start_recording(
         .clone()
         .filter(|_| recordings::is_announced(&spec));
     let leg = call.media.leg();
+    let codec_rate = call.media.stream().map(|stream| stream.codec.sample_rate());
     let started = lend(call, |script, call| {
+        let request = recordings::leg_request(&spec, leg?, codec_rate, call, cx.services)?;
         let application = script.application(call, cx.services);
         script
             .running()
             .recordings
-            .start(scope, spec, leg?, application, call, cx.node())
+            .start(scope, spec, &request, application, call, cx.node())
     });
     if started.is_none() {
         note(call, ReasonCode::RecordingFailed, cx);

@@ -52,15 +52,14 @@ impl CallRecordings {
         &mut self,
         scope: RecordingScope,
         spec: RecordingSpec,
-        leg: LegId,
+        request: &LegRequest,
         application: Application,
         call: CallProfile<'_>,
         node: LocalNode<'_>,
     ) -> Option<()> {
         let Recordings { recorder, base_url } = node.services.recordings.as_ref()?;
-        let request = leg_request(&spec, leg, call, node.services)?;
         let leg = recorder
-            .start_leg(&request, &node.services.media)
+            .start_leg(request, &node.services.media)
             .inspect_err(|error| {
                 if matches!(error, RecordingError::Limit(_)) {
                     node.services.notice(call.id, ReasonCode::RecordingLimit);
@@ -181,9 +180,11 @@ fn seconds(length: Duration) -> f64 {
     length.as_secs_f64().round()
 }
 
-fn leg_request(
+/// `None` if the call has no room under which the recording could be listed.
+pub(super) fn leg_request(
     spec: &RecordingSpec,
     leg: LegId,
+    codec_rate: Option<u32>,
     call: CallProfile<'_>,
     services: &Services,
 ) -> Option<LegRequest> {
@@ -192,6 +193,7 @@ fn leg_request(
     Some(LegRequest {
         call: call.id.clone(),
         leg,
+        codec_rate,
         room: record.room?,
         residency: call.residency(),
         sides: spec.sides,
