@@ -20,6 +20,7 @@ use tandem_model::ProjectId;
 use tandem_tasks::lock;
 use tokio::sync::OnceCell;
 
+use crate::batcher::Batcher;
 use crate::bucket::OpenBucket;
 use crate::budget::{Budget, LimitsOf};
 use crate::cipher::{Cipher, PREAMBLE, RecordingKeys, decrypt, encrypt};
@@ -53,6 +54,9 @@ pub(crate) struct Archive {
     pub(crate) keys: RecordingKeys,
     pub(crate) publisher: Publisher,
     pub(crate) budget: Arc<Budget>,
+    pub(crate) writes: Batcher,
+    /// Apart from `writes`, so that a slow sync keeps no audio in this process.
+    pub(crate) syncs: Batcher,
     folders: Arc<Folders>,
     index: Arc<Index>,
     events: Arc<dyn RecordingEvents>,
@@ -85,6 +89,8 @@ impl Archive {
         Self {
             publisher: Publisher::new(Arc::clone(&index), shared),
             budget: Arc::new(Budget::new(config.dir.clone(), limits_of)),
+            writes: Batcher::default(),
+            syncs: Batcher::default(),
             folders: Arc::new(Folders::new(config.dir.clone())),
             index,
             config,

@@ -1,12 +1,14 @@
 //! Writes the audio file of one recording: encodes frames, encrypts them if wanted, and appends them.
 //!
 //! The file has the preamble of the encryption, if any, then the header of the format, and then the audio. The header
-//! has a fixed length, and is overwritten by each flush.
+//! has a fixed length, and is overwritten whenever it changes.
 
 use std::fs::File;
 use std::io;
 use std::os::unix::fs::FileExt as _;
 use std::sync::Arc;
+
+use tandem_disk::Space;
 
 use crate::cipher::{Cipher, RecordingKeys};
 use crate::format::FileEncoder;
@@ -26,6 +28,8 @@ pub(crate) struct AudioFile {
     cipher: Option<Cipher>,
     /// The offset of the format's header: after the preamble of an encrypted file, and else 0.
     header_position: u64,
+    /// The header as it was last written, before its encryption. That of Ogg never changes.
+    header: Vec<u8>,
     /// The bytes in the file so far, and so the offset at which `pending` is written.
     written: u64,
     /// Encoded and encrypted bytes that are not in the file yet.
@@ -45,16 +49,18 @@ impl AudioFile {
     ) -> Self {
         let (cipher, preamble) = keys.map(Cipher::create).unzip();
         let pending = preamble.unwrap_or_default();
+        let encoder = format.encoder(channels, rate);
         let mut file = Self {
             file,
-            encoder: format.encoder(channels, rate),
+            header: encoder.header(),
+            encoder,
             cipher,
             header_position: pending.len() as u64,
             written: 0,
             has_ended: false,
             pending,
         };
-        file.append(file.encoder.header());
+        file.append(file.header.clone());
         file
     }
 
@@ -63,17 +69,28 @@ impl AudioFile {
     }
 
     /// Writes the added audio, then the header that states its length. After an error, the next flush writes both.
-    pub(crate) fn flush(&mut self, is_last: bool) -> io::Result<()> {
+    /// `disk` is the space on the file's disk, if that is known.
+    pub(crate) fn flush(&mut self, is_last: bool, disk: Option<Space>) -> io::Result<()> {
         // The last flush may be repeated after an error, but the encoder must end its stream only once.
         if !std::mem::replace(&mut self.has_ended, is_last) {
             let octets = self.encoder.take(is_last);
             self.append(octets);
         }
-        check_space(&self.file)?;
+        if disk.is_some_and(is_full) {
+            return Err(io::Error::new(
+                io::ErrorKind::StorageFull,
+                "the disk is full",
+            ));
+        }
         self.file.write_all_at(&self.pending, self.written)?;
         self.written += std::mem::take(&mut self.pending).len() as u64;
-        let header = self.seal_if_encrypted(self.header_position, self.encoder.header());
-        self.file.write_all_at(&header, self.header_position)
+        let header = self.encoder.header();
+        if header != self.header {
+            let sealed = self.seal_if_encrypted(self.header_position, header.clone());
+            self.file.write_all_at(&sealed, self.header_position)?;
+            self.header = header;
+        }
+        Ok(())
     }
 
     /// The bytes in the file.
@@ -100,17 +117,8 @@ impl AudioFile {
     }
 }
 
-fn check_space(file: &File) -> io::Result<()> {
-    let disk = nix::sys::statvfs::fstatvfs(file)?;
-    let [free, all] = [disk.blocks_available(), disk.blocks()]
-        .map(|blocks| blocks.saturating_mul(disk.fragment_size()));
-    if free < RESERVED_OCTETS.min(all / 20) {
-        return Err(io::Error::new(
-            io::ErrorKind::StorageFull,
-            "the disk is full",
-        ));
-    }
-    Ok(())
+fn is_full(disk: Space) -> bool {
+    disk.free_bytes < RESERVED_OCTETS.min(disk.total_bytes / 20)
 }
 
 #[cfg(test)]
@@ -126,10 +134,15 @@ mod tests {
         let full = File::create("/dev/full").expect("a device that takes nothing");
         let mut file = AudioFile::new(Arc::new(full), Format::Wav, 2, SampleRate::FULLBAND, None);
         file.add(&[voice(&[1; 960]), voice(&[2; 960])]);
-        assert!(file.flush(false).is_err());
+        assert!(file.flush(false, None).is_err());
         file.file = Arc::clone(&disk);
+        let nearly_full = Space {
+            free_bytes: RESERVED_OCTETS - 1,
+            total_bytes: 1 << 40,
+        };
+        assert!(file.flush(false, Some(nearly_full)).is_err());
         file.add(&[voice(&[3; 960]), voice(&[4; 960])]);
-        file.flush(false).expect("written");
+        file.flush(false, None).expect("written");
         let mut octets = Vec::new();
         (&*disk).read_to_end(&mut octets).expect("read");
         assert_eq!(octets[40..44], 7_680_u32.to_le_bytes());

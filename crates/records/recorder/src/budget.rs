@@ -4,6 +4,7 @@ use std::collections::HashMap;
 use std::fs;
 use std::path::PathBuf;
 use std::sync::Mutex;
+use std::time::{Duration, Instant};
 
 use tandem_disk::Space;
 use tandem_model::{ProjectId, ProjectLimits};
@@ -14,6 +15,8 @@ use crate::{Recording, RecordingId};
 
 /// The least that a file or a folder takes on common file systems.
 const BLOCK_BYTES: u64 = 4 << 10;
+/// Writes within this time share one measurement of the disk.
+const MAX_SPACE_AGE: Duration = Duration::from_millis(100);
 
 /// Returns the present limits of a project; `None` for the default project.
 pub type LimitsOf = dyn Fn(ProjectId) -> Option<ProjectLimits> + Send + Sync;
@@ -44,6 +47,7 @@ pub(crate) struct Budget {
     dir: PathBuf,
     /// The disk of `dir` at the last measurement.
     space: Mutex<Option<Space>>,
+    measured_at: Mutex<Option<Instant>>,
     usage_by_project: Mutex<HashMap<ProjectId, Usage>>,
     exceeded: Notify,
 }
@@ -81,6 +85,7 @@ impl Budget {
             limits_of,
             dir: std::path::absolute(&dir).unwrap_or(dir),
             space: Mutex::default(),
+            measured_at: Mutex::default(),
             usage_by_project: Mutex::default(),
             exceeded: Notify::new(),
         }
@@ -121,7 +126,7 @@ impl Budget {
         });
     }
 
-    /// Notes the new length of a running recording's file, and checks that it may go on. Blocks.
+    /// Notes the new length of a running recording's file, and checks that it may go on.
     pub(crate) fn grow(
         &self,
         project: ProjectId,
@@ -132,7 +137,6 @@ impl Budget {
             return Ok(());
         }
         self.change(project, id, |footprint| footprint.audio = len);
-        self.measure_disk();
         self.check_space(project)
     }
 
@@ -151,6 +155,16 @@ impl Budget {
             .ancestors()
             .find_map(|dir| Space::measure(dir).ok());
         *lock(&self.space) = space;
+        *lock(&self.measured_at) = Some(Instant::now());
+    }
+
+    /// The disk as it was at most [`MAX_SPACE_AGE`] ago; `None` if it cannot be measured. Blocks.
+    pub(crate) fn recent_space(&self) -> Option<Space> {
+        let measured_at = *lock(&self.measured_at);
+        if measured_at.is_none_or(|at| at.elapsed() > MAX_SPACE_AGE) {
+            self.measure_disk();
+        }
+        *lock(&self.space)
     }
 
     /// Whether a project has ever had a file at this node. Blocks.

@@ -12,6 +12,7 @@
 mod archive;
 mod audio_file;
 mod backup;
+mod batcher;
 mod bucket;
 mod budget;
 mod cipher;

@@ -9,11 +9,11 @@ use std::time::{Duration, Instant};
 use futures::FutureExt as _;
 use tandem_model::{ReasonCode, Region, Residency, RoomName, SocketUrl};
 use tandem_rooms::{ParticipantHandle, RecorderSink as _, Rooms};
+use tandem_tasks::coarse_deadline;
 use tokio::sync::watch;
 
 use crate::archive::{Archive, Claim};
 use crate::audio_file::AudioFile;
-use crate::error::blocking;
 use crate::participant::Participant;
 use crate::recording::Store;
 use crate::timeline::MEDIA_DELAY;
@@ -149,19 +149,20 @@ impl Session {
         let project = self.room.project();
         let mut exceeded = None;
         loop {
-            let next_at = tokio::time::Instant::now() + WRITE_INTERVAL;
+            // Recordings wake together, so that their writes form batches.
+            let next_at = coarse_deadline(WRITE_INTERVAL);
             let ended_at = self.participant.state().ended_at;
-            let until = ended_at.unwrap_or_else(|| Instant::now() - MEDIA_DELAY);
             let participant = Arc::clone(&self.participant);
             let budget = Arc::clone(&self.archive.budget);
-            let (flushed, counted, returned) = blocking(move || {
+            let write = move || {
+                let until = ended_at.unwrap_or_else(|| Instant::now() - MEDIA_DELAY);
                 for frame in std::iter::from_fn(|| participant.state().timeline.pop(until)) {
                     audio.add(&frame);
                 }
-                let flushed = audio.flush(ended_at.is_some());
+                let flushed = audio.flush(ended_at.is_some(), budget.recent_space());
                 (flushed, budget.grow(project, id, audio.written()), audio)
-            })
-            .await;
+            };
+            let (flushed, counted, returned) = self.archive.writes.run(write).await;
             audio = returned;
             let is_written = flushed.is_ok();
             written.send_modify(|last| *last = flushed.map_err(Arc::new));
@@ -195,9 +196,8 @@ impl Session {
             let written = writes.borrow_and_update().clone();
             self.keep_within_regions(recording);
             let file = Arc::clone(file);
-            let error = written
-                .and(blocking(move || file.sync_data()).await.map_err(Arc::new))
-                .err();
+            let synced = self.archive.syncs.run(move || file.sync_data()).await;
+            let error = written.and(synced.map_err(Arc::new)).err();
             if let (Some(error), None) = (&error, &recording.error) {
                 recording.report_fault("write", error);
             }
