@@ -2,12 +2,16 @@
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use tandem_limits::units_to_leave;
 use tandem_model::PoolOwner;
 use tandem_tasks::lock;
 
 use crate::PoolKind;
+
+/// How often a waiting owner asks for a unit. A queue would let an owner that has its share block the others.
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// A number of units, such as streams or requests. Clones share them.
 ///
@@ -49,6 +53,21 @@ impl Pool {
             size,
             counts: Mutex::new(counts),
         }))
+    }
+
+    /// Waits until the owner gets a unit. The requester limits the time.
+    pub async fn acquire(&self, owner: &PoolOwner) -> Permit {
+        self.acquire_up_to(owner, usize::MAX).await
+    }
+
+    /// Like [`Self::acquire`], but also waits while the owner has `max_units`.
+    pub async fn acquire_up_to(&self, owner: &PoolOwner, max_units: usize) -> Permit {
+        loop {
+            if let Some(permit) = self.try_acquire_up_to(owner, max_units) {
+                return permit;
+            }
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
     }
 
     /// Takes a unit without waiting. `None` if the owner has its share.
