@@ -23,6 +23,7 @@ mod sound;
 mod speech;
 pub mod tone;
 mod utterance;
+mod wav_header;
 
 pub use beep::BeepDetector;
 pub use codec::{Decoder, Encoder};
@@ -41,6 +42,7 @@ pub use signal::{Ringback, Signal, SignalTone};
 pub use sound::{Sound, SoundError};
 pub use speech::SpeechDetector;
 pub use utterance::{UtteranceDetector, UtteranceEdge};
+pub use wav_header::wav_header;
 
 /// The highest sample rate of a room's mix, in hertz.
 pub const ROOM_RATE: u32 = 48_000;

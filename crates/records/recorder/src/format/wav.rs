@@ -3,12 +3,6 @@ use crate::SampleRate;
 use crate::timeline::Frame;
 use crate::voices::Mixdown;
 
-/// The bytes of the header that the size of the RIFF chunk includes.
-const HEADER_REST: u32 = 36;
-const FORMAT_OCTETS: u32 = 16;
-const FORMAT_PCM: u16 = 1;
-const SAMPLE_BITS: u16 = 16;
-
 /// Encodes RIFF/WAVE with 16-bit PCM.
 pub(super) struct Wav {
     channels: u16,
@@ -52,23 +46,6 @@ impl FileEncoder for Wav {
     }
 
     fn header(&self) -> Vec<u8> {
-        // The format cannot state more than 4 GiB. FFmpeg reads the highest value as "until the end of the file".
-        let data_octets = u32::try_from(self.taken_octets).unwrap_or(u32::MAX);
-        let block_octets = self.channels * SAMPLE_BITS / 8;
-        [
-            &b"RIFF"[..],
-            &data_octets.saturating_add(HEADER_REST).to_le_bytes(),
-            b"WAVEfmt ",
-            &FORMAT_OCTETS.to_le_bytes(),
-            &FORMAT_PCM.to_le_bytes(),
-            &self.channels.to_le_bytes(),
-            &self.rate.hertz().to_le_bytes(),
-            &(self.rate.hertz() * u32::from(block_octets)).to_le_bytes(),
-            &block_octets.to_le_bytes(),
-            &SAMPLE_BITS.to_le_bytes(),
-            b"data",
-            &data_octets.to_le_bytes(),
-        ]
-        .concat()
+        tandem_audio::wav_header(self.channels, self.rate.hertz(), self.taken_octets)
     }
 }
