@@ -26,6 +26,8 @@ pub struct ConversationMeter {
     is_agent_engaged: bool,
     /// Whether the present silence has been reported.
     has_reported: bool,
+    /// The time of the latest [`Self::handle_timeout`].
+    checked_at: Instant,
     /// The ends of the first two turns without a reply.
     unanswered: [Option<Instant>; 2],
     /// The end of the peer's latest utterance, unless it has a reply or the peer goes on.
@@ -44,6 +46,7 @@ impl ConversationMeter {
             is_other_speaking: false,
             is_agent_engaged: !so_far.agent_talk_time.is_zero(),
             has_reported: false,
+            checked_at: answered_at,
             unanswered: [None; 2],
             question: None,
         }
@@ -95,12 +98,26 @@ impl ConversationMeter {
         self.excuse_agent();
     }
 
+    /// The next time to look for a transfer that excuses the agent, and then to call [`Self::handle_timeout`].
+    ///
+    /// That is when the agent would count as silent, and a quarter of the timeout before. So an agent whose transfer has just
+    /// failed has time to say so.
+    #[must_use]
+    pub fn poll_timeout(&self) -> Option<Instant> {
+        let silent_at = self.silent_at()?;
+        let early = silent_at - self.silence_timeout / 4;
+        Some(if self.checked_at < early {
+            early
+        } else {
+            silent_at
+        })
+    }
+
     /// The instant at which the agent counts as silent, unless somebody speaks before.
     ///
     /// That is when two turns have no reply, and the first has waited for the timeout. The second gets half of it, because the
     /// first may have needed no reply.
-    #[must_use]
-    pub fn poll_timeout(&self) -> Option<Instant> {
+    fn silent_at(&self) -> Option<Instant> {
         if !self.is_agent_engaged
             || self.has_reported
             || self.agent_since.is_some()
@@ -116,7 +133,8 @@ impl ConversationMeter {
 
     /// Returns `true` when the agent has fallen silent, and then not again before it has spoken.
     pub fn handle_timeout(&mut self, conversation: &mut Conversation, now: Instant) -> bool {
-        let is_silent = self.poll_timeout().is_some_and(|at| at <= now);
+        self.checked_at = now;
+        let is_silent = self.silent_at().is_some_and(|at| at <= now);
         if is_silent {
             self.note_wait(now, conversation);
             self.has_reported = true;

@@ -458,6 +458,12 @@ impl TransactionUser for Gateway {
             GatewayCommand::NextTrunk(slot, found) => cx.with_call(Slot::of(slot), |call, cx| {
                 reroute::handle_found(call, found, cx)
             }),
+            GatewayCommand::SilenceChecked {
+                slot,
+                is_transferring,
+            } => cx.with_call(Slot::of(slot), |call, cx| {
+                call.handle_silence_check(is_transferring, cx)
+            }),
             GatewayCommand::MediaHost(slot, name, found) => {
                 route::media_host(Slot::of(slot), &name, &found, cx)
             }

@@ -105,6 +105,14 @@ impl Backend for LiveKit {
         Ok(none_if_not_found(info)?.and_then(from_wire::participant))
     }
 
+    async fn participants(&self, room: &RoomName) -> Result<Vec<ParticipantInfo>, BackendError> {
+        let listed = self.shared.server.participants(room).await?;
+        Ok(listed
+            .into_iter()
+            .filter_map(from_wire::participant)
+            .collect())
+    }
+
     async fn remove_participant(
         &self,
         room: &RoomName,

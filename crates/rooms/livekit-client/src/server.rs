@@ -136,14 +136,22 @@ impl Server {
             .room(room)
             .await?
             .map_or(0, |room| room.max_participants as usize);
+        let count = self.participants(room).await?.len();
+        // A maximum of 0 means no limit.
+        Ok((1..=count).contains(&most))
+    }
+
+    pub(crate) async fn participants(
+        &self,
+        room: &RoomName,
+    ) -> Result<Vec<wire::ParticipantInfo>, ServerError> {
         let request = wire::ListParticipantsRequest {
             room: room.to_string(),
         };
         let listed: wire::ListParticipantsResponse = self
             .call("RoomService/ListParticipants", room, &request)
             .await?;
-        // A maximum of 0 means no limit.
-        Ok((1..=listed.participants.len()).contains(&most))
+        Ok(listed.participants)
     }
 
     /// Removing a missing participant succeeds.

@@ -9,6 +9,7 @@ mod changed_call;
 mod changed_rooms;
 mod checkpoint;
 mod cluster;
+mod consultation;
 mod entry_node;
 mod hosted_room;
 mod instance;

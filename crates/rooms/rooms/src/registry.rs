@@ -31,6 +31,7 @@ use tandem_room::{
 use tandem_rtp_io::LegId;
 use tandem_tasks::lock;
 
+use crate::consultation::{ConsultationCount, ConsultationQuery};
 use crate::hosted_room::HostedRoom;
 use crate::join::{Join, Joined, ParticipantHandle};
 use crate::metadata_budget::MetadataBudget;
@@ -447,6 +448,24 @@ room.show_to(&handle.participant, &moved)
                 .keys()
                 .filter(|name| name.project() == project)
                 .count()
+        };
+        self.shared.shards.iter().map(count).sum()
+    }
+
+    pub(crate) fn count_consultations(&self, query: &ConsultationQuery) -> ConsultationCount {
+        let count = |shard| -> ConsultationCount {
+            locked(shard)
+                .rooms_by_name
+                .iter()
+                .map(|(name, room)| {
+                    let room = room.state();
+                    query.count(
+                        name,
+                        |identity| room.participant(identity).is_some(),
+                        || room.participants(),
+                    )
+                })
+                .sum()
         };
         self.shared.shards.iter().map(count).sum()
     }

@@ -142,3 +142,29 @@ fn healthy_silences() {
     );
     assert_eq!(silences(&[&[(Agent, 0, 20)], &dictation[..]].concat()), []);
 }
+
+#[test]
+fn transfer_is_looked_for_before_the_agent_counts_as_silent() {
+    let start = Instant::now();
+    let mut conversation = Conversation::default();
+    let mut meter = ConversationMeter::new(start, TIMEOUT, &conversation);
+    for (speaker, end) in [(Agent, 10), (Peer, 30), (Peer, 60)] {
+        let length = tenths(10);
+        let began = SpeechEvent::Began {
+            speaker,
+            age: length,
+        };
+        let ended = SpeechEvent::Ended {
+            speaker,
+            age: Duration::ZERO,
+            length,
+        };
+        for event in [began, ended] {
+            meter.handle_event(event, &mut conversation, start + tenths(end));
+        }
+    }
+
+    assert_eq!(meter.poll_timeout(), Some(start + tenths(180)));
+    assert!(!meter.handle_timeout(&mut conversation, start + tenths(180)));
+    assert_eq!(meter.poll_timeout(), Some(start + tenths(230)));
+}

@@ -10,7 +10,10 @@ use tandem_telemetry::instruments::AgentSeries;
 use super::details::since_answer;
 use super::node::LocalNode;
 use super::options::CallProfile;
+use super::silence_check;
+use crate::callbacks::PendingCallback;
 use crate::services::Services;
+use crate::slot::Slot;
 
 /// A caller who hangs up sooner has not waited for an agent, unless it is known that none was coming.
 const MIN_WAIT: Duration = Duration::from_secs(5);
@@ -33,6 +36,8 @@ pub(super) struct AgentMonitor {
 struct Measured {
     meter: ConversationMeter,
     saved_at: Instant,
+    /// Set while the rooms are asked whether the agent is placing a transfer.
+    check: Option<PendingCallback>,
 }
 
 impl AgentMonitor {
@@ -79,6 +84,7 @@ impl AgentMonitor {
                 Box::new(Measured {
                     meter,
                     saved_at: now,
+                    check: None,
                 })
             });
             if let Some(time) = measured.meter.handle_event(event, conversation, now) {
@@ -104,12 +110,32 @@ impl AgentMonitor {
     }
 
     pub(super) fn poll_timeout(&self) -> Option<Instant> {
-        self.conversation.as_ref()?.meter.poll_timeout()
+        self.conversation
+            .as_ref()
+            .filter(|measured| measured.check.is_none())?
+            .meter
+            .poll_timeout()
+    }
+
+    /// Asks whether an agent that seems silent is placing a transfer. [`Self::handle_check`] takes the answer.
+    pub(super) fn handle_timeout(
+        &mut self,
+        call: &CallId,
+        slot: Slot,
+        node: LocalNode<'_>,
+        now: Instant,
+    ) {
+        if self.poll_timeout().is_some_and(|at| at <= now)
+            && let Some(measured) = &mut self.conversation
+        {
+            measured.check = Some(silence_check::begin(call, slot, node));
+        }
     }
 
     /// Reports an agent that has fallen silent. Returns whether it has.
-    pub(super) fn handle_timeout(
+    pub(super) fn handle_check(
         &mut self,
+        is_transferring: bool,
         call: &CallId,
         services: &Services,
         now: Instant,
@@ -117,6 +143,10 @@ impl AgentMonitor {
         let Some(measured) = &mut self.conversation else {
             return false;
         };
+        measured.check = None;
+        if is_transferring {
+            measured.meter.excuse_agent();
+        }
         let calls = services.plane.calls();
         let mut is_silent = false;
         calls.update(call, |record| {

@@ -78,14 +78,8 @@ impl LiveCall {
             self.participant
                 .set_attributes(&[(attribute::ANNOUNCEMENT_PENDING, "")], cx.services);
         }
-        if self.agent.handle_timeout(&self.id, cx.services, cx.now)
-            && self
-                .profile()
-                .wait_policy()
-                .is_some_and(|policy| policy.silence.is_some())
-        {
-            self.handle_input(Input::AgentSilent, cx.now);
-        }
+        self.agent
+            .handle_timeout(&self.id, self.slot, cx.node(), cx.now);
         match &mut self.side {
             Side::Inbound(inbound) => {
                 let timed_out = inbound.handle_timeout(self.peer.flow(), cx.endpoint, cx.now);
@@ -214,6 +208,21 @@ impl LiveCall {
         if self.deadline.is_some() {
             self.set_timer(cx);
         }
+    }
+
+    /// Takes the result of the check whether an agent that seems silent is placing a transfer.
+    pub(crate) fn handle_silence_check(&mut self, is_transferring: bool, cx: &mut CallContext<'_>) {
+        if self
+            .agent
+            .handle_check(is_transferring, &self.id, cx.services, cx.now)
+            && self
+                .profile()
+                .wait_policy()
+                .is_some_and(|policy| policy.silence.is_some())
+        {
+            self.handle_input(Input::AgentSilent, cx.now);
+        }
+        self.drive(cx);
     }
 
     fn set_timer(&mut self, cx: &mut CallContext<'_>) {

@@ -40,6 +40,7 @@ pub(crate) mod route;
 mod script;
 mod sensitive_input;
 mod session_timer;
+mod silence_check;
 mod spans;
 pub(crate) mod table;
 pub(crate) mod transfer;

@@ -72,6 +72,8 @@ pub enum GatewayCommand {
     Redirected(u64, Box<[u8]>, LookupResult),
     /// The next trunk of a call's route set; `None` if no trunk can take the call.
     NextTrunk(u64, Option<Box<FoundTrunk>>),
+    /// Whether the agent of a call, which seems silent, is placing a transfer.
+    SilenceChecked { slot: u64, is_transferring: bool },
     /// The looked-up address of a host name in a peer's SDP.
     MediaHost(u64, Box<str>, LookupResult),
     /// The looked-up addresses of host names in the dialog of a call.

@@ -26,6 +26,9 @@ pub trait Backend: Send + Sync + 'static {
         identity: &str,
     ) -> Result<Option<ParticipantInfo>, BackendError>;
 
+    /// The participants of a room, without their tracks and permissions.
+    async fn participants(&self, room: &RoomName) -> Result<Vec<ParticipantInfo>, BackendError>;
+
     /// Removes a participant. Removing a missing one succeeds.
     async fn remove_participant(&self, room: &RoomName, identity: &str)
     -> Result<(), BackendError>;

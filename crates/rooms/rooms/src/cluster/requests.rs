@@ -18,6 +18,7 @@ use tracing::Instrument as _;
 use super::locator::{Goal, Location, Purpose, RoomNode};
 use super::service::ELSEWHERE;
 use super::{Cluster, LocalNode, REQUEST_TIMEOUT, from_wire, to_wire};
+use crate::consultation::{ConsultationCount, ConsultationQuery};
 use crate::{
     ChangedCalls, MetadataLimit, NoSuchRoom, ParticipantInfo, RoomInfo, UnknownParticipant,
 };
@@ -177,6 +178,38 @@ impl Cluster {
             .map_err(|status| node_unreachable(&node, &status))
     }
 
+    /// Whether the agent of `room` is placing a transfer: a call that has begun after `since` rings there, or is in a second
+    /// room that belongs to it. Nodes that do not answer count as having no such call.
+    pub async fn is_placing_transfer(&self, room: RoomName, since: Timestamp) -> bool {
+        let participants = self.known_participants(&room).await;
+        let query = ConsultationQuery::new(room, &participants, since);
+        if query.is_dialling(&participants) {
+            return true;
+        }
+        // An external server and a node of 0.2.0 cannot search their rooms, but can be asked for one by name.
+        if let Some(usual) = query.usual_room()
+            && query.has_callee(&self.known_participants(&usual).await)
+        {
+            return true;
+        }
+        let mut counts = vec![self.rooms.count_consultations(&query)];
+        if let Some(local) = &self.local {
+            counts.extend(local.count_consultations_elsewhere(&query).await);
+        }
+        counts
+            .into_iter()
+            .sum::<ConsultationCount>()
+            .shows_transfer()
+    }
+
+    /// The participants of a room, also on an external server. Empty if its host does not answer.
+    async fn known_participants(&self, room: &RoomName) -> Vec<ParticipantInfo> {
+        match self.backend() {
+            Some(backend) => backend.participants(room).await.unwrap_or_default(),
+            None => self.list_participants(room).await.unwrap_or_default(),
+        }
+    }
+
     /// The participant with this identity.
     ///
     /// # Errors
@@ -312,6 +345,45 @@ impl LocalNode {
             client.list_rooms(request).await
         });
         list.await?.rooms.into_iter().map(from_wire::room).collect()
+    }
+
+    /// The counts of the other nodes that answer.
+    async fn count_consultations_elsewhere(
+        self: &Arc<Self>,
+        query: &ConsultationQuery,
+    ) -> Vec<ConsultationCount> {
+        let view = self.view();
+        let mut asking = JoinSet::new();
+        for node in view
+            .room_nodes()
+            .filter(|node| node.id != self.id && node.is_reachable())
+        {
+            let local = Arc::clone(self);
+            let node = node.clone();
+            let message = wire::ConsultationQuery {
+                room: query.room.qualified().into_owned(),
+                agents: query.agents.clone(),
+                since_unix_nanos: query.since.unix_nanos,
+            };
+            asking.spawn(async move {
+                let count = local.ask(&node, message, |mut client, request| async move {
+                    client.count_consultations(request).await
+                });
+                count.await
+            });
+        }
+        asking
+            .join_all()
+            .await
+            .into_iter()
+            .flatten()
+            .map(
+                |wire::ConsultationCount { by_name, by_agent }| ConsultationCount {
+                    by_name,
+                    by_agent,
+                },
+            )
+            .collect()
     }
 
     async fn create_at(

@@ -20,6 +20,7 @@ use tonic::{Request, Response, Status};
 use super::locator::{Goal, Location, Purpose};
 use super::relayed::{Entry, NOTICE_BOUND, RelayedParticipant};
 use super::{LocalNode, from_wire, moves, to_wire};
+use crate::consultation::{ConsultationCount, ConsultationQuery};
 use crate::{Data, Key, ParticipantHandle, Rooms};
 
 /// Metadata key of a redirect, with the id of the node to ask instead.
@@ -293,6 +294,22 @@ impl wire::rooms_server::Rooms for Service {
         Ok(Response::new(wire::ParticipantList {
             participants: participants.iter().map(to_wire::participant).collect(),
         }))
+    }
+
+    async fn count_consultations(
+        &self,
+        request: Request<wire::ConsultationQuery>,
+    ) -> Result<Response<wire::ConsultationCount>, Status> {
+        let request = request.into_inner();
+        let query = ConsultationQuery {
+            room: from_wire::name(&request.room)?,
+            agents: request.agents,
+            since: Timestamp {
+                unix_nanos: request.since_unix_nanos,
+            },
+        };
+        let ConsultationCount { by_name, by_agent } = self.rooms.count_consultations(&query);
+        Ok(Response::new(wire::ConsultationCount { by_name, by_agent }))
     }
 
     async fn remove_participant(
