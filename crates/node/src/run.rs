@@ -43,6 +43,7 @@ use tandem_sip_proto::OwnPort;
 use tandem_streams::Streams;
 use tandem_tasks::{TaskGroup, coarse_interval, count_panics, critical_panic, supervise};
 use tandem_telemetry::{LogConfig, LogFormat, TraceExport, instruments};
+use tandem_transcriber::Transcriber;
 
 use self::certificates::Certificates;
 use self::joining::Joining;
@@ -62,6 +63,8 @@ use crate::periodic::{NodeParts, PERIOD, run_periodic_tasks};
 
 /// How long the last BYEs and requests may take at shutdown.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);
+/// How long a stopping node waits for the texts of its last voicemails.
+const TRANSCRIPTION_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a stopping node may copy data whose replica is down. If that is not enough, `cluster remove` refuses the node.
 const HAND_OVER_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long the node may take to shut down after a critical task has panicked.
@@ -144,6 +147,7 @@ struct Node {
     signalling: Signalling,
     /// The callbacks and media streams of calls.
     call_tasks: TaskGroup,
+    transcriber: Transcriber,
     certificates: Certificates,
     capture: SipCapture,
     media: MediaEngine,
@@ -258,6 +262,8 @@ impl Node {
             gateway.recording_announcement = Some(sound.clone());
         }
         gateway.sounds.extend(spoken);
+        let recogniser = config.transcription.recogniser(&config.node.region);
+        let transcriber = Transcriber::new(Arc::clone(callbacks.http()), recogniser);
         // With port 0 in the configuration, the ports of the API are known only now.
         let api_ports = [api.http, api.grpc].map(OwnPort::not_sip);
         let services = Services {
@@ -274,6 +280,7 @@ impl Node {
             callbacks,
             streams,
             prompts,
+            transcriber: transcriber.clone(),
             recordings: Some(Recordings {
                 recorder: outputs.recorder.handle().clone(),
                 base_url: outputs.recorder.base_url().into(),
@@ -327,6 +334,7 @@ impl Node {
             outputs,
             signalling,
             call_tasks,
+            transcriber,
             certificates,
             capture,
             media,
@@ -437,6 +445,8 @@ impl Node {
     /// Deals with the remaining calls, and stops all parts.
     async fn shut_down(mut self, last_calls: LastCalls) -> Result<()> {
         self.signalling.finish_calls(&self.state, last_calls).await;
+        // Before the recorder stops, which has the files of the messages.
+        self.transcriber.shutdown(TRANSCRIPTION_TIMEOUT).await;
 
         tracing::debug!("stopping the servers");
         self.periodic_tasks.finish().await;

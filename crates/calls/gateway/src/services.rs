@@ -22,6 +22,7 @@ use tandem_rtp_io::Media;
 use tandem_sip_proto::{Flow, Message, RefusedNetworks};
 use tandem_sip_trace::Capture;
 use tandem_streams::Streams;
+use tandem_transcriber::Transcriber;
 use tandem_usage::Usage;
 
 use crate::callbacks::Callbacks;
@@ -59,6 +60,8 @@ pub struct Services {
     pub streams: Streams,
     /// Speech and files for callers.
     pub prompts: Prompts,
+    /// Speech recognition.
+    pub transcriber: Transcriber,
     /// The recordings that scripts ask for; `None` for a gateway without an API.
     pub recordings: Option<Recordings>,
     /// Traces of calls.

@@ -106,6 +106,7 @@ impl Node {
         let services = Services {
             guard: DestinationGuard::new(plane.clone(), RefusedNetworks::default(), Vec::new()),
             prompts: tandem_prompts::Prompts::new(callbacks.http().clone(), None),
+            transcriber: tandem_transcriber::Transcriber::default(),
             recordings: None,
             callbacks,
             streams,

@@ -89,6 +89,12 @@ pub struct DevArgs {
     /// Speak with the server at this URL, in the form of OpenAI's speech API, in place of the built-in voice
     #[arg(long, value_name = "URL")]
     pub speech_url: Option<ReceiverUrl>,
+    /// Recognise speech with the server at this URL, in the form of OpenAI's transcription API
+    #[arg(long, value_name = "URL")]
+    pub transcription_url: Option<ReceiverUrl>,
+    /// Ask that server for this model, in place of whisper-1
+    #[arg(long, value_name = "NAME", requires = "transcription_url")]
+    pub transcription_model: Option<String>,
 }
 
 impl DevArgs {
@@ -140,6 +146,10 @@ impl DevArgs {
             config.sounds.insert(name.into_owned(), file.clone());
         }
         config.speech.url.clone_from(&self.speech_url);
+        config.transcription.url.clone_from(&self.transcription_url);
+        if let Some(model) = &self.transcription_model {
+            config.transcription.model.clone_from(model);
+        }
         config.storage.dir.clone_from(&self.data_dir);
         config.checked()
     }

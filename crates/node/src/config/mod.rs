@@ -35,7 +35,7 @@ use self::schema::Schema;
 use self::sections::{
     Api, Capture, Cluster, Failover, Grpc, History, Http, Limits, Metrics, Node, Oidc, Public,
     Recordings, Records, Rooms, Rtp, Secrets, Sip, Siprec, Speech, Storage, Streams, Telemetry,
-    WebRtc, Webhooks,
+    Transcription, WebRtc, Webhooks,
 };
 pub use self::threads::Threads;
 pub use self::warnings::warnings;
@@ -149,6 +149,8 @@ pub struct Config {
     pub sounds: BTreeMap<String, PathBuf>,
     /// The voice of `<Say>` and of spoken announcements.
     pub speech: Speech,
+    /// Speech recognition for `<Gather input="speech">`, `<ConversationRelay>` and `<Record transcribe>`.
+    pub transcription: Transcription,
     /// Limits of the node as a whole.
     pub limits: Limits,
     /// Recorded SIP messages and media events, for `tandem call trace` and Homer.

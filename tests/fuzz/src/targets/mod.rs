@@ -18,6 +18,7 @@ mod sdp;
 mod sound;
 mod srtp;
 mod stream;
+mod transcript;
 mod turn;
 mod twiml;
 mod uri;
@@ -47,6 +48,7 @@ pub const TARGETS: &[(&str, Target)] = &[
     ("sound", sound::run),
     ("srtp", srtp::run),
     ("stream", stream::run),
+    ("transcript", transcript::run),
     ("turn", turn::run),
     ("twiml", twiml::run),
     ("uri", uri::run),

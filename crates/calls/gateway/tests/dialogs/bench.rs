@@ -182,6 +182,7 @@ impl Bench {
         let services = Services {
             guard: DestinationGuard::new(plane.clone(), RefusedNetworks::default(), Vec::new()),
             prompts: tandem_prompts::Prompts::new(callbacks.http().clone(), None),
+            transcriber: tandem_transcriber::Transcriber::default(),
             recordings: None,
             callbacks,
             streams,

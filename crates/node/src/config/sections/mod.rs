@@ -25,6 +25,7 @@ mod speech;
 mod storage;
 mod streams;
 mod telemetry;
+mod transcription;
 mod webhooks;
 mod webrtc;
 
@@ -52,6 +53,7 @@ pub use self::speech::Speech;
 pub use self::storage::{History, Secrets, Storage};
 pub use self::streams::Streams;
 pub use self::telemetry::{LogFormat, Telemetry};
+pub use self::transcription::Transcription;
 pub use self::webhooks::{ReceiverUrl, Webhooks};
 pub use self::webrtc::{Turn, WebRtc};
 

@@ -1,0 +1,15 @@
+//! Turns the speech of callers into text, with a server in the form of OpenAI's transcription API: the *recogniser*.
+//!
+//! A caller waits for the text of an *utterance*. A *message* is the recording of a `<Record>`, whose text may come later.
+//! Neither audio nor words are stored or logged here. Read [`Transcriber`] first.
+
+mod error;
+mod form;
+mod recogniser;
+mod response;
+mod transcriber;
+
+pub use error::TranscriptionError;
+pub use recogniser::Recogniser;
+pub use response::parse_response;
+pub use transcriber::{PendingMessage, Transcriber, TranscriptionRequest};

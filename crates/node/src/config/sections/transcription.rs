@@ -1,0 +1,102 @@
+//! The section `[transcription]`.
+
+use std::net::IpAddr;
+use std::time::Duration;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_model::{Region, WebhookUrl};
+use tandem_transcriber::Recogniser;
+
+use super::ReceiverUrl;
+use crate::config::duration::{Between, MINUTE, SECOND};
+use crate::config::syntax::region_name;
+use crate::config::values::Secret;
+
+/// Speech recognition for `<Gather input="speech">`, `<ConversationRelay>` and `<Record transcribe>`.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct Transcription {
+    /// A server in the form of OpenAI's transcription API, such as `https://api.openai.com/v1/audio/transcriptions`. Without
+    /// it, calls that need one get the notice `transcription-not-configured`.
+    pub url: Option<ReceiverUrl>,
+    /// The model that the server is asked for; empty to let the server choose.
+    pub model: String,
+    /// The bearer token for the server.
+    pub api_key: Option<Secret>,
+    /// The `node.region` that the server is in; by default this node's for a server on the loopback, and else none. Calls
+    /// that are bound to regions are transcribed only if this is one of them.
+    #[serde(deserialize_with = "region_name")]
+    pub location: Option<String>,
+    /// Whether the server is asked for `verbose_json`, from which `Confidence` is computed. Not every model offers it.
+    pub confidence: bool,
+    /// Time that a caller waits for the server; after that, the call gets `transcription-timeout`. A recorded message may
+    /// take its own length in addition.
+    #[serde(with = "Between::<{ SECOND / 10 }, { 2 * MINUTE }>")]
+    pub timeout: Duration,
+    /// Maximum concurrent requests of this node; further ones wait. One project gets at most seven eighths.
+    #[schemars(range(min = 1, max = 4_096))]
+    pub max_requests: usize,
+}
+
+impl Default for Transcription {
+    fn default() -> Self {
+        Self {
+            url: None,
+            model: "whisper-1".to_owned(),
+            api_key: None,
+            location: None,
+            confidence: false,
+            timeout: Duration::from_secs(10),
+            max_requests: 64,
+        }
+    }
+}
+
+impl Transcription {
+    /// Returns the recogniser of a node in this region; `None` without a URL.
+    #[must_use]
+    pub fn recogniser(&self, node_region: &str) -> Option<Recogniser> {
+        let url = WebhookUrl::from(self.url.clone()?);
+        let assumed = is_loopback(&url).then_some(node_region);
+        let location = self.location.as_deref().or(assumed);
+        Some(Recogniser {
+            url,
+            model: self.model.clone(),
+            api_key: self.api_key.as_ref().map(|key| key.reveal().to_owned()),
+            location: location.and_then(|name| Region::try_new(name).ok()),
+            reports_confidence: self.confidence,
+            timeout: self.timeout,
+            max_requests: self.max_requests,
+        })
+    }
+}
+
+fn is_loopback(url: &WebhookUrl) -> bool {
+    let uri: http::Uri = url.as_str().parse().unwrap_or_default();
+    let host = uri.host().unwrap_or_default().trim_matches(['[', ']']);
+    host == "localhost" || host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_local_server_has_the_region_of_its_node() {
+        for (url, location, expected) in [
+            ("http://127.0.0.1:8099/v1", None, Some("eu")),
+            ("http://[::1]/v1", None, Some("eu")),
+            ("http://localhost/v1", Some("us"), Some("us")),
+            ("https://localhost.example.com/v1", None, None),
+        ] {
+            let section = Transcription {
+                url: url.parse().ok(),
+                location: location.map(str::to_owned),
+                ..Transcription::default()
+            };
+            let region = section.recogniser("eu").expect("a URL").location;
+            assert_eq!(region.as_ref().map(Region::as_str), expected, "{url}");
+        }
+    }
+}
