@@ -13,6 +13,7 @@ const KINDS: Record<string, string> = {
   "bot-connect": "Bot handshake",
   "bot-message": "Bot message",
   "bot-close": "Bot disconnected",
+  transcription: "Speech recognition",
   verb: "Verb",
 };
 
@@ -62,6 +63,7 @@ function Step({step}: {step: ApplicationStep}) {
 export function ApplicationTimeline({trace}: {trace: CallTrace}) {
   const steps = trace.entries.flatMap(({at, application}) => (application ? [{at, application}] : []));
   if (steps.length === 0) return null;
+  const hasSpeech = steps.some(({application}) => application.kind === "transcription" && !application.error);
   return (
     <Card title="Application" flush>
       <ol class="list-group list-group-flush application-timeline" aria-label="Application timeline">
@@ -72,6 +74,11 @@ export function ApplicationTimeline({trace}: {trace: CallTrace}) {
           </li>
         ))}
       </ol>
+      {hasSpeech && (
+        <small class="d-block border-top px-3 py-2">
+          The caller's words are not kept. Responses and queries after them are left out, because they may repeat them.
+        </small>
+      )}
     </Card>
   );
 }

@@ -206,6 +206,7 @@ fn sentence(step: &ApplicationStep) -> String {
         StepKind::BotConnect => "The WebSocket to the bot could not be opened",
         StepKind::BotMessage => "The bot sent an invalid message",
         StepKind::BotClose => "The WebSocket to the bot ended with an error",
+        StepKind::Transcription => return format!("Speech was not recognised: {}.", step.detail),
         StepKind::Verb => "A verb failed",
         StepKind::Skipped => "A part of the TwiML was skipped",
     };
@@ -219,7 +220,7 @@ fn remedy(step: &ApplicationStep) -> Option<&'static str> {
         StepError::Closed if is_connected_bot => {
             "Check whether the bot has crashed, or a proxy has cut its connection. A bot that has finished must close its WebSocket with the code 1000."
         }
-        _ if is_connected_bot => return None,
+        _ if is_connected_bot || step.kind == StepKind::Transcription => return None,
         StepError::Dns => "Correct the host name in the URL, or add the name to your DNS.",
         StepError::Refused => "Start your server, or correct the host and the port in the URL.",
         StepError::Unreachable => {

@@ -207,6 +207,7 @@ attributes! {
     EARLY_MEDIA_FOR = "sip.earlyMediaFor", ID, Reserved,
         "On a callee that sends early media: the bridge that it joins when it answers.";
     ACCEPTED = "sip.accepted", FLAG, Reserved, "The callee of a `<Dial>` has passed its screening, or needs none.";
+    AFTER_SPEECH = "sip.afterSpeech", FLAG, Reserved, "The caller of this `<Dial>` has given speech input, so the callee's timeline omits documents too.";
     CONFERENCE = "sip.conference", TEXT, Reserved, "The role of the call in its `<Conference>`.";
     CONFERENCE_STATUS = "sip.conferenceStatus", TEXT, Reserved,
         "The state, size and first call of that conference, and this call's duties.";

@@ -83,6 +83,8 @@ named_enum! {
         BotMessage = "bot-message";
         /// The end of a bot's WebSocket.
         BotClose = "bot-close";
+        /// The recognition of one utterance of the caller.
+        Transcription = "transcription";
         /// A verb begins.
         Verb = "verb";
         /// A part of a document has no effect.

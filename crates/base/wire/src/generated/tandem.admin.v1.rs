@@ -2383,13 +2383,14 @@ pub struct MediaStream {
 pub struct ApplicationStep {
     /// A request: "voice-url" (also an action, a <Redirect> or a waitUrl), "fallback-url", "status-callback", "routing-callback"
     /// or "audio-file". A bot: "bot-connect" (the handshake), "bot-message" (one that was dropped) or "bot-close". TwiML: "verb"
-    /// (it begins) or "skipped". Later releases may add kinds.
+    /// (it begins) or "skipped". Speech input: "transcription" (one utterance). Later releases may add kinds.
     #[prost(string, tag = "1")]
     pub kind: ::prost::alloc::string::String,
     /// "GET" or "POST" for a request.
     #[prost(string, tag = "2")]
     pub method: ::prost::alloc::string::String,
-    /// With asterisks in place of credentials, tokens, phone numbers and the values of its query.
+    /// With asterisks in place of credentials, tokens, phone numbers and the values of its query. After speech input it has
+    /// no query, and asterisks in place of the caller's words.
     #[prost(string, tag = "3")]
     pub url: ::prost::alloc::string::String,
     /// The HTTP status; for "bot-close" the close code (RFC 6455 §7.4). 0 without one.
@@ -2407,7 +2408,7 @@ pub struct ApplicationStep {
     #[prost(string, tag = "7")]
     pub detail: ::prost::alloc::string::String,
     /// The first 8 KiB of the response's body. Secrets are masked, and so are all digits once the caller may have entered a
-    /// secret. Empty for roles below editor, and for the older steps of a long call.
+    /// secret. Empty for roles below editor, after speech input, and for the older steps of a long call.
     #[prost(string, tag = "8")]
     pub document: ::prost::alloc::string::String,
     /// The length of the whole body.

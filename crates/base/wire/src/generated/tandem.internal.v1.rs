@@ -3950,6 +3950,9 @@ pub struct SavedScript {
     /// The cookies that the application has set: its origin, a blank, and name=value.
     #[prost(string, repeated, tag = "3")]
     pub cookies: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The application may know words of the caller, which the timeline must not show.
+    #[prost(bool, tag = "4")]
+    pub has_listened: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SavedPhone {

@@ -119,6 +119,7 @@ fn script(saved: wire::SavedScript) -> Option<SavedScript> {
     Some(SavedScript {
         verbs: tandem_twiml::parse_saved(&saved.twiml)?,
         cookies: tandem_twiml::Cookies::resumed(&saved.cookies),
+        has_listened: saved.has_listened,
         owner: optional(saved.owner, CallOwner::decode)?,
     })
 }

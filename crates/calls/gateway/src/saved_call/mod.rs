@@ -80,6 +80,8 @@ pub(crate) struct SavedScript {
     /// The API client that has last replaced the verbs.
     pub(crate) owner: Option<CallOwner>,
     pub(crate) cookies: Cookies,
+    /// Whether the application may know words of the caller.
+    pub(crate) has_listened: bool,
 }
 
 impl SavedCall {

@@ -113,6 +113,7 @@ pub(crate) fn call(call: SavedCall) -> Bytes {
             twiml: tandem_twiml::write(&script.verbs),
             owner: script.owner.map(|owner| owner.encode()),
             cookies: script.cookies.save(),
+            has_listened: script.has_listened,
         }),
     };
     message.encode_to_vec().into()

@@ -11,6 +11,7 @@ use tandem_outbound::OutboundRequest;
 pub(crate) use self::form::{number_fields, optional_fields};
 use crate::callbacks::{CallbackQueue, Fields};
 use crate::services::Services;
+use crate::timeline::SpokenWords;
 
 /// Sends the status callbacks of one call.
 #[derive(Default)]
@@ -18,12 +19,19 @@ pub(crate) struct StatusCallbacks {
     last: Option<StatusEvent>,
     queue: CallbackQueue,
     recording: Fields,
+    /// `None` for a call without a script.
+    words: Option<SpokenWords>,
 }
 
 impl StatusCallbacks {
     /// Adds the fields of the call's recording to the next callback.
     pub(crate) fn set_recording(&mut self, fields: Fields) {
         self.recording = fields;
+    }
+
+    /// Keeps the caller's words out of the timeline, because an error page of the application may repeat them.
+    pub(crate) fn set_words(&mut self, words: SpokenWords) {
+        self.words = Some(words);
     }
 
     /// Reports an event that `record` already shows, if the policy asks for it. A repeated event is ignored.
@@ -41,6 +49,9 @@ impl StatusCallbacks {
             return;
         };
         request.fields.append(&mut self.recording);
+        if let Some(words) = &self.words {
+            request.timeline = request.timeline.with_words(words.clone());
+        }
         tracing::debug!(call = %record.id, ?event, "a call sends a status callback");
         self.queue.push(request, &services.callbacks);
     }
@@ -72,7 +83,9 @@ pub(crate) fn report_loss(
         None => None,
     };
     if let Some(policy) = policy {
-        StatusCallbacks::default().report(StatusEvent::Completed, &policy, ended, services);
+        let mut callbacks = StatusCallbacks::default();
+        callbacks.set_words(SpokenWords::unknown());
+        callbacks.report(StatusEvent::Completed, &policy, ended, services);
     }
 }
 

@@ -37,7 +37,7 @@ pub(in crate::call) fn begin(
         .set_attributes(&[(attribute::OUTLASTS_BRIDGE, "true")], cx.services);
     bridge::join(&id, &mut call.participant, &mut call.info, cx.services);
     let owner = call.script.owner(call.profile());
-    let requests = Callees::of(call.profile(), cx.node())
+    let mut requests = Callees::of(call.profile(), cx.node())
         .map(|callees| callees.dialled(dial, &owner))
         .unwrap_or_default();
     if requests.is_empty() {
@@ -47,6 +47,15 @@ pub(in crate::call) fn begin(
     }
     if requests.len() < dial.callees.len() {
         cx.services.notice(&call.id, ReasonCode::DialFailed);
+    }
+    // A screening often tells the callee what the caller has said.
+    if dial.is_screened() && call.script.has_speech_input() {
+        for request in &mut requests {
+            request
+                .participant
+                .attributes
+                .insert(attribute::AFTER_SPEECH.into(), "true".into());
+        }
     }
     // The caller's recording will have the callee's voice.
     cx.services.plane.calls().update(&call.id, |record| {

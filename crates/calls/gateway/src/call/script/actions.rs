@@ -219,13 +219,14 @@ fn note(call: &LiveCall, reason: ReasonCode, cx: &CallContext<'_>) {
 }
 
 fn note_skipped(call: &LiveCall, part: &Skipped, cx: &CallContext<'_>) {
-    let name = Box::<str>::from(part.to_string());
-    tracing::debug!(call = %call.id, %name, "a part of the TwiML is skipped");
     let step = ApplicationStep {
         line: part.line(),
-        ..verb_step(StepKind::Skipped, &name, part.cause())
+        ..verb_step(StepKind::Skipped, &part.to_string(), part.cause())
     };
-    note_step(call, step, cx);
+    let timeline = call.script.timeline(call.profile(), cx.services);
+    let name = timeline.redacted(step.clone()).element;
+    tracing::debug!(call = %call.id, %name, "a part of the TwiML is skipped");
+    timeline.add(step);
     cx.services.plane.calls().update(&call.id, |record| {
         record.details.application.add_skipped(name)
     });

@@ -18,7 +18,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Instant;
 
 use tandem_audio::Sound;
-use tandem_model::{AllowedDestinations, Digits, ReasonCode, VoicePolicy};
+use tandem_model::{AllowedDestinations, Digits, ReasonCode, VoicePolicy, attribute};
 use tandem_outbound::ScriptState;
 use tandem_tasks::lock;
 use tandem_twiml::{
@@ -38,7 +38,7 @@ use super::{CallContext, LiveCall, Side};
 use crate::command::ScriptEvent;
 use crate::saved_call::SavedScript;
 use crate::services::Services;
-use crate::timeline::Timeline;
+use crate::timeline::{SpokenWords, Timeline};
 
 /// Refuses verbs that cannot run with the limits of their owner.
 pub(super) type DocumentCheck =
@@ -63,6 +63,7 @@ struct Running {
     /// The owner of the verbs that go on while their replacement is fetched, and after it has failed.
     former_owner: Option<CallOwner>,
     cookies: Arc<Mutex<Cookies>>,
+    words: SpokenWords,
     webhook: VoiceWebhook,
     streams: CallStreams,
     prompter: Prompter,
@@ -78,6 +79,11 @@ impl CallScript {
     /// The script of a call that another process has answered. `has_begun` if the call's rule must not be read again.
     pub(super) fn resumed(saved: Option<SavedScript>, has_begun: bool) -> Self {
         let running = saved.map(|saved| Running {
+            words: if saved.has_listened {
+                SpokenWords::unknown()
+            } else {
+                SpokenWords::default()
+            },
             script: Script::resumed(saved.verbs),
             owner: saved.owner,
             cookies: Arc::new(Mutex::new(saved.cookies)),
@@ -99,6 +105,7 @@ impl CallScript {
             verbs: running.script.save(now),
             owner: running.owner.clone(),
             cookies: lock(&running.cookies).clone(),
+            has_listened: !running.words.is_empty(),
         })
     }
 
@@ -165,6 +172,13 @@ impl CallScript {
         true
     }
 
+    /// Whether the application may know words of the caller.
+    pub(super) fn has_speech_input(&self) -> bool {
+        self.running
+            .as_ref()
+            .is_some_and(|running| !running.words.is_empty())
+    }
+
     pub(super) fn is_screening(&self) -> bool {
         self.running
             .as_ref()
@@ -188,6 +202,15 @@ impl CallScript {
     /// Takes the verbs and the listener of a rule or a request.
     fn begin(&mut self, call: CallProfile<'_>) {
         self.has_begun = true;
+        if let Side::Outbound(outbound) = call.side
+            && outbound
+                .request()
+                .participant
+                .attributes
+                .contains_key(attribute::AFTER_SPEECH)
+        {
+            self.running().words = SpokenWords::unknown();
+        }
         let mut verbs = Vec::new();
         match call.stream() {
             // The first stream of a call is never refused.
@@ -238,9 +261,11 @@ impl CallScript {
     }
 
     fn timeline(&self, call: CallProfile<'_>, services: &Services) -> Timeline {
+        let words = self.running.as_ref().map(|running| running.words.clone());
         services
             .timeline(call.id, call.side.sip_call_id())
             .with_digits(self.digits)
+            .with_words(words.unwrap_or_default())
     }
 
     fn application(&self, call: CallProfile<'_>, services: &Services) -> Application {
@@ -433,6 +458,8 @@ pub(super) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<
         }
         let recording = call.script.running().recordings.take_result_of_call();
         call.status_callbacks.set_recording(recording);
+        call.status_callbacks
+            .set_words(call.script.running().words.clone());
     }
     call.script.running = None;
 }

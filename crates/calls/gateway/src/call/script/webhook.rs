@@ -199,10 +199,11 @@ fn read(
         return Ok(Document::default());
     }
     tandem_twiml::parse(&String::from_utf8_lossy(response.body()), Some(&url)).map_err(|error| {
-        tracing::warn!(%call, ?url, %error, "the voice URL has sent invalid TwiML");
         step.fail(StepError::Invalid, error.problem);
         step.line = error.line;
         step.element = error.element.unwrap_or_default().into();
+        let ApplicationStep { detail, element, line, .. } = request.timeline.redacted(step.clone());
+        tracing::warn!(%call, ?url, error = %detail, %element, line, "the voice URL has sent invalid TwiML");
         ReasonCode::TwimlInvalid
     })
 }

@@ -1,10 +1,14 @@
 //! Records the steps of a call's application: all of them in its trace, and the failures also in its record.
 
+mod spoken_words;
+
 use std::time::Instant;
 
 use tandem_call_log::CallLog;
-use tandem_model::{ApplicationStep, CallId, Digits, HttpMethod, StepKind, WebhookUrl};
+use tandem_model::{ApplicationStep, CallId, Digits, HttpMethod, StepKind, Transcript, WebhookUrl};
 use tandem_sip_trace::{Capture, TimelineWriter};
+
+pub(crate) use self::spoken_words::SpokenWords;
 
 /// The timeline of one call. It works on any thread, and may outlive the call.
 #[derive(Clone)]
@@ -14,6 +18,7 @@ pub(crate) struct Timeline {
     /// `None` if the call has no trace.
     trace: Option<TimelineWriter>,
     digits: Digits,
+    words: SpokenWords,
 }
 
 /// A request that is under way. If it is dropped, as when the caller hangs up on a slow server, it is recorded as abandoned.
@@ -36,6 +41,7 @@ impl Timeline {
             calls: calls.clone(),
             trace: capture.timeline(sip_call_id, call.project()),
             digits: Digits::Shown,
+            words: SpokenWords::default(),
         }
     }
 
@@ -43,9 +49,23 @@ impl Timeline {
         Self { digits, ..self }
     }
 
+    pub(crate) fn with_words(self, words: SpokenWords) -> Self {
+        Self { words, ..self }
+    }
+
+    /// Keeps these words out of all later steps of the call. Call it before the application learns them.
+    pub(crate) fn hide(&self, transcript: &Transcript) {
+        self.words.add(transcript);
+    }
+
+    /// The step as it may be stored or logged.
+    pub(crate) fn redacted(&self, step: ApplicationStep) -> ApplicationStep {
+        self.words.removed_from(step).redacted(self.digits)
+    }
+
     /// Stores a step without its secrets.
     pub(crate) fn add(&self, step: ApplicationStep) {
-        let step = step.redacted(self.digits);
+        let step = self.redacted(step);
         self.update_record(&step);
         if let Some(trace) = &self.trace {
             trace.add(step, Instant::now());
@@ -54,7 +74,7 @@ impl Timeline {
 
     /// Adds a failure only to the record. An abandoned request adds itself to the trace, but too late for the record.
     pub(crate) fn add_to_record(&self, step: ApplicationStep) {
-        self.update_record(&step.redacted(self.digits));
+        self.update_record(&self.redacted(step));
     }
 
     fn update_record(&self, redacted: &ApplicationStep) {
@@ -77,13 +97,18 @@ impl Timeline {
         method: HttpMethod,
         url: &WebhookUrl,
     ) -> PendingStep {
+        self.begin_step(ApplicationStep {
+            method: Some(method),
+            url: url.as_str().into(),
+            ..ApplicationStep::new(kind)
+        })
+    }
+
+    /// Begins to time any step.
+    pub(crate) fn begin_step(&self, step: ApplicationStep) -> PendingStep {
         PendingStep {
             timeline: self.clone(),
-            step: ApplicationStep {
-                method: Some(method),
-                url: url.as_str().into(),
-                ..ApplicationStep::new(kind)
-            },
+            step,
             since: Instant::now(),
             is_finished: false,
         }
