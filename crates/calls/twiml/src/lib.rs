@@ -4,6 +4,7 @@
 //! [`Action`]s. [`form`] makes the signed requests that ask an application for a document. Read [`Script`] first.
 
 mod cookies;
+mod listening;
 mod parse;
 mod request;
 mod retry;
@@ -13,6 +14,7 @@ mod verb;
 mod write;
 
 pub use cookies::Cookies;
+pub use listening::{ListenEvent, ListenSpec};
 pub use parse::{
     Document, InvalidTwiml, MAX_DOCUMENT_LEN, Skipped, check_inline, parse, parse_saved, resolve,
 };
@@ -25,6 +27,7 @@ pub use script::{
 pub use status::{end_status, rfc2822};
 pub use verb::{
     Address, Callee, Conference, Cue, Dial, DialAnswer, DialOptions, Gather, Play, Prompt, Record,
-    RecordingEvent, RecordingSource, RecordingSpec, StatusCallback, Target, Verb, WaitAudio,
+    RecordingEvent, RecordingSource, RecordingSpec, SpeechInput, StatusCallback, Target, Verb,
+    WaitAudio,
 };
 pub use write::write;

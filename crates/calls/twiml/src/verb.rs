@@ -7,6 +7,8 @@ use tandem_model::{
     PhoneNumber, StatusEvent, StreamSides, StreamSpec, Timestamp,
 };
 
+use crate::ListenSpec;
+
 /// One instruction of a document.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Verb {
@@ -29,7 +31,7 @@ pub enum Verb {
     Play(Play),
     /// `<Play digits>`: sends these keys. `w` is a pause of half a second.
     SendKeys(Box<str>),
-    /// `<Gather>`: takes the caller's keys.
+    /// `<Gather>`: takes the caller's keys or speech.
     Gather(Box<Gather>),
     /// `<Record>`: takes a voicemail.
     Record(Box<Record>),
@@ -107,16 +109,29 @@ pub enum Cue {
 pub struct Gather {
     /// The nested verbs. The first key stops them.
     pub cues: Vec<Cue>,
-    /// Gets the keys. `None` in a document without a URL of its own, which then goes on with its next verb.
+    /// Gets the input. `None` in a document without a URL of its own, which then goes on with its next verb.
     pub action: Option<Target>,
     /// `numDigits`; 1 to [`Self::MAX_KEYS`], which is the default.
     pub max_keys: usize,
     /// `finishOnKey`; `#` by default, and empty for none.
     pub finish_keys: Box<str>,
-    /// The time for the first key after the last cue, and for each further one; 5 s by default.
+    /// The time for the first key or word after the last cue, and for each further key; 5 s by default.
     pub timeout: Duration,
     /// `actionOnEmptyResult`.
     pub reports_empty: bool,
+    /// `None` unless `input` names `speech`.
+    pub speech: Option<SpeechInput>,
+}
+
+/// The settings of a `<Gather>` that takes speech.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct SpeechInput {
+    /// `language`, `hints`, `speechTimeout` and `maxSpeechTime`.
+    pub listen: ListenSpec,
+    /// `bargeIn`: speech stops the nested verbs. Otherwise the caller is only heard after them.
+    pub barges_in: bool,
+    /// Whether `input` names `dtmf` too.
+    pub accepts_keys: bool,
 }
 
 /// The settings of `<Record>`.

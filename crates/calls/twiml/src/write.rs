@@ -11,7 +11,7 @@ use tandem_model::{
 
 use crate::{
     Address, Callee, Conference, Dial, DialOptions, Gather, Play, Prompt, Record, RecordingEvent,
-    RecordingSource, RecordingSpec, StatusCallback, Target, Verb, WaitAudio,
+    RecordingSource, RecordingSpec, SpeechInput, StatusCallback, Target, Verb, WaitAudio,
 };
 
 /// The document from which [`parse_saved`](crate::parse_saved) reads these verbs again. All its URLs are absolute.
@@ -91,13 +91,31 @@ fn play(play: &Play) -> String {
 
 fn gather(gather: &Gather) -> String {
     let cues = gather.cues.iter().map(|cue| verb(&cue.clone().into()));
-    Tag::new("Gather")
+    gather
+        .speech
+        .as_ref()
+        .map_or_else(|| Tag::new("Gather"), speech_gather_tag)
         .with_action(gather.action.as_ref())
         .with("numDigits", gather.max_keys)
         .with("finishOnKey", &gather.finish_keys)
         .with_seconds("timeout", gather.timeout)
         .with("actionOnEmptyResult", gather.reports_empty)
         .around(&String::from_iter(cues))
+}
+
+fn speech_gather_tag(speech: &SpeechInput) -> Tag {
+    let input = if speech.accepts_keys {
+        "dtmf speech"
+    } else {
+        "speech"
+    };
+    Tag::new("Gather")
+        .with("input", input)
+        .with("bargeIn", speech.barges_in)
+        .with("language", &speech.listen.language)
+        .with("hints", &speech.listen.hints)
+        .with("speechTimeout", speech.listen.pause.as_secs_f64())
+        .with_seconds("maxSpeechTime", speech.listen.max_length)
 }
 
 fn record(record: &Record) -> String {

@@ -6,7 +6,7 @@ use std::time::Duration;
 use serde_json::json;
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::Method;
-use tandem_test_kit::{Phone, talk, talk_until};
+use tandem_test_kit::{Phone, Recogniser, talk, talk_until};
 
 use crate::failover::expect_copies;
 use crate::support::Node;
@@ -172,5 +172,45 @@ fn failed_status_callback_is_repeated() {
     assert_eq!(
         application.expect("/missing"),
         application.expect("/missing")
+    );
+}
+
+#[test]
+fn spoken_answer_is_asked_again_after_a_crash_and_never_kept() {
+    let data = tempfile::tempdir().expect("a folder");
+    let recogniser = Recogniser::start();
+    let options = ["--transcription-url", recogniser.url()];
+    let question = |action: &str| {
+        format!("<Gather input='speech' speechTimeout='auto' timeout='60' action='{action}'/>")
+    };
+    let application = Application::start(&[
+        ("/voice", question("/rhubarb?rhubarb=1").as_str()),
+        ("/rhubarb", "<Say>You have said &rhubarb;</Say>"),
+    ]);
+    let node = Node::start(data.path(), &options);
+    add_number(&node, "100", &application.url("/voice"));
+    let mut anna = call(&node, "100", ANNA_TONE);
+    application.expect("/voice");
+    let _unanswered = recogniser.hear(&mut anna);
+    expect_copies(node.http, "owner", 1);
+
+    drop(node);
+    let node = Node::start(data.path(), &options);
+    anna.follow_reinvite();
+    // The recogniser responds to the later utterance first.
+    let first = recogniser.hear(&mut anna);
+    recogniser.hear(&mut anna).answer("please");
+    first.answer("Rhubarb");
+
+    assert_eq!(application.expect("/rhubarb")["SpeechResult"], "Rhubarb");
+    let record = crate::waiting::expect_application_failure(node.http, "twiml-invalid");
+    let (_, trace) = node.post(
+        "/twirp/tandem.admin.v1.Admin/TraceCall",
+        &json!({"call": record["call_id"]}),
+    );
+    let kept = format!("{record} {trace}");
+    assert!(
+        kept.contains("transcription") && !kept.contains("hubarb"),
+        "{kept}"
     );
 }

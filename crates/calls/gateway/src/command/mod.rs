@@ -13,6 +13,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use http::Response;
+use tandem_audio::VoiceEvent;
 use tandem_failover_io::{Advice, Approach, LocalCall, MovedAudio, OfferOutcome};
 use tandem_model::{Attributes, CallId, OutboundTrunk, ProjectId, ReasonCode, Residency};
 use tandem_outbound::lines::LineDuty;
@@ -24,7 +25,7 @@ use tandem_sip_io::{CommandSender, LookupResult, Resolver};
 use tandem_sip_proto::Flow;
 use tandem_sip_proto::locate::Destination;
 use tandem_streams::StreamEvent;
-use tandem_twiml::{Document, StreamId};
+use tandem_twiml::{Document, ListenEvent, StreamId};
 use tokio::sync::oneshot;
 
 use self::orders::{
@@ -146,6 +147,10 @@ pub enum ScriptEvent {
     Stream(StreamId, StreamEvent),
     /// The prompt with this sequence number is ready to be played, or has failed.
     Prompt(u32, Result<Speech, ReasonCode>),
+    /// The caller has begun or ended an utterance, while the leg listened with this generation.
+    Voice(u32, VoiceEvent),
+    /// The result of the request to the recogniser with this number.
+    Transcription(u32, ListenEvent),
     /// A recording of the call has ended.
     RecordingEnded,
     /// The text that the call's wait policy announces has been spoken, or has failed.

@@ -5,7 +5,7 @@ use std::time::Duration;
 use roxmltree::Node;
 
 use super::{DEFAULT_PAUSE, Element, InvalidTwiml, MAX_SECONDS};
-use crate::{Gather, Play, Prompt, Verb};
+use crate::{Gather, ListenSpec, Play, Prompt, SpeechInput, Verb};
 
 const DEFAULT_GATHER_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -31,23 +31,59 @@ pub(super) fn gather(gather: Element<'_>) -> Result<Verb, InvalidTwiml> {
     for child in gather.children().filter(is_cue) {
         cues.extend(verb(child)?.and_then(Verb::into_cue));
     }
-    // Speech is not recognised. Keys are taken all the same, so that the prompts are heard and the next verb runs.
-    gather.value("input", |input| {
-        if !input.contains("dtmf") {
-            gather.depends_on("input");
-        }
-        (input == "dtmf").then_some(())
-    });
     let max_keys = gather.number("numDigits", 1..=Gather::MAX_KEYS);
-    let timeout = gather.seconds("timeout", 0..=MAX_SECONDS);
+    let timeout = gather
+        .seconds("timeout", 0..=MAX_SECONDS)
+        .unwrap_or(DEFAULT_GATHER_TIMEOUT);
     Ok(Verb::Gather(Box::new(Gather {
         cues,
         action: gather.action_or_document()?,
         max_keys: max_keys.unwrap_or(Gather::MAX_KEYS),
         finish_keys: gather.finish_keys("#"),
-        timeout: timeout.unwrap_or(DEFAULT_GATHER_TIMEOUT),
+        timeout,
         reports_empty: gather.flag("actionOnEmptyResult").unwrap_or(false),
+        speech: speech_input(gather, timeout),
     })))
+}
+
+/// `None` for a `<Gather>` that takes only keys. Its attributes for speech are read all the same, because templates write them.
+fn speech_input(gather: Element<'_>, timeout: Duration) -> Option<SpeechInput> {
+    // These choose and tune Twilio's suppliers.
+    gather.allow(&["speechModel", "enhanced", "profanityFilter"]);
+    let default = ListenSpec::default();
+    let pause = gather
+        .value("speechTimeout", speech_timeout)
+        .unwrap_or(timeout);
+    let max_length = gather.seconds("maxSpeechTime", 1..=ListenSpec::MAX_LENGTH.as_secs());
+    let listen = ListenSpec {
+        language: gather
+            .attribute("language")
+            .map_or(default.language, Box::from),
+        hints: gather.attribute("hints").unwrap_or_default().into(),
+        pause: pause.clamp(ListenSpec::AUTO_PAUSE, ListenSpec::MAX_LENGTH),
+        max_length: max_length.unwrap_or(default.max_length),
+        min_voice: default.min_voice,
+    };
+    gather.depends_on("input");
+    let inputs = gather.value("input", |text| {
+        let text = text.to_ascii_lowercase();
+        let is_known = text
+            .split([' ', ','])
+            .all(|name| matches!(name, "dtmf" | "speech" | ""));
+        is_known.then_some(text)
+    })?;
+    inputs.contains("speech").then(|| SpeechInput {
+        listen,
+        barges_in: gather.flag("bargeIn").unwrap_or(true),
+        accepts_keys: inputs.contains("dtmf"),
+    })
+}
+
+fn speech_timeout(text: &str) -> Option<Duration> {
+    if text.eq_ignore_ascii_case("auto") {
+        return Some(ListenSpec::AUTO_PAUSE);
+    }
+    Duration::try_from_secs_f64(text.parse().ok()?).ok()
 }
 
 fn say(say: Element<'_>) -> Option<Verb> {

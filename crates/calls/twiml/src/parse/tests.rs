@@ -75,6 +75,8 @@ fn written_verbs_are_read_again() {
                <Parameter name="q" value="&quot;a&#10;b&quot;"/></Stream></Connect>
            <Say loop="0">A &amp; B</Say><Play loop="2">http://u:p@a.test/a.mp3#rc=1</Play><Play digits="W1#"/>
            <Gather numDigits="4" finishOnKey="" actionOnEmptyResult="true"><Pause/><Play>b.wav</Play></Gather>
+           <Gather input="speech" speechTimeout="auto" language="de-DE" hints="ja, &quot;nein&quot;" bargeIn="false" maxSpeechTime="9"/>
+           <Gather input="speech dtmf" timeout="3"/>
            <Record timeout="0" maxLength="20" playBeep="false" finishOnKey="*" recordingStatusCallback="/r"/>
            <Dial callerId="+4930" action="/d" sequential="true" timeLimit="60" hangupOnStar="true" record="record-from-answer-dual">
              <Number sendDigits="w1" url="/screen" statusCallback="/s" statusCallbackEvent="ringing answered">+4940</Number>
@@ -85,14 +87,14 @@ fn written_verbs_are_read_again() {
     );
     verbs.extend([Verb::Unsupported, Verb::Screen, Verb::End]);
 
-    assert_eq!(verbs.len(), 22);
+    assert_eq!(verbs.len(), 24);
     assert_eq!(parse_saved(&write(&verbs)), Some(verbs));
 }
 
 #[test]
 fn unused_parts_are_named() {
     let body = r#"<Pause length="soon"/><Dial ringTone="de" answeredAt="1"><Queue>a</Queue></Dial><End/>
-                  <Gather input="speech"><Hangup/></Gather><Gather input="dtmf speech"/><Record transcribe="true"/>"#;
+                  <Gather input="voice"><Hangup/></Gather><Gather input="speech" enhanced="true" speechTimeout="-1"/><Record transcribe="true"/>"#;
     let document = document(body).expect("valid");
 
     let names = |is_essential| {
@@ -105,7 +107,7 @@ fn unused_parts_are_named() {
     assert_eq!(names(true), "<Queue><End><Gather input><Hangup>");
     assert_eq!(
         names(false),
-        "<Pause length><Dial ringTone><Dial answeredAt><Gather input>"
+        "<Pause length><Dial ringTone><Dial answeredAt><Gather speechTimeout>"
     );
     assert_eq!(
         document.verbs[..2],

@@ -9,7 +9,7 @@ use super::{
     Action, Answer, DialOutcome, MAX_LAST_PAUSE, RecordingScope, Script, StreamEnd, StreamId,
     Trigger,
 };
-use crate::{DialAnswer, Document, Verb};
+use crate::{DialAnswer, Document, ListenEvent, Verb};
 
 /// A prompt that lasts this long counts as progress. So no loop of documents sends more than a few requests a second.
 const MIN_PROMPT: Duration = Duration::from_millis(500);
@@ -28,6 +28,7 @@ impl Script {
     /// The caller has pressed a key.
     pub fn handle_key(&mut self, key: char, now: Instant) {
         let is_over = match &mut self.step {
+            Step::Gathering(gathering) if !gathering.accepts_keys() => false,
             Step::Gathering(gathering) => {
                 self.fetches = 0;
                 self.failure = None;
@@ -126,6 +127,28 @@ impl Script {
             self.fetches = 0;
         }
         self.actions.extend(result.err().map(Action::Notice));
+    }
+
+    /// An event of [`Action::Listen`].
+    pub fn handle_listening(&mut self, event: ListenEvent, now: Instant) {
+        match event {
+            ListenEvent::Text(_) => {
+                self.fetches = 0;
+                self.failure = None;
+            }
+            ListenEvent::Failed(reason) | ListenEvent::Unavailable(reason) => {
+                self.actions.push_back(Action::Notice(reason))
+            }
+            ListenEvent::Began | ListenEvent::Ended | ListenEvent::Empty => {}
+        }
+        if let Step::Gathering(gathering) = &mut self.step {
+            let is_over = gathering.handle_listening(event, now, &mut self.actions);
+            // A question that cannot be answered is no progress, so its loop ends at the rule's fallback.
+            self.failure = gathering.failure().or(self.failure);
+            if is_over {
+                self.complete(None, now);
+            }
+        }
     }
 
     /// The stream of an [`Action::StartStream`] has got this sid.

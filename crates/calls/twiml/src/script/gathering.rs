@@ -1,18 +1,51 @@
 //! A running `<Gather>`.
+//!
+//! With both keys and speech, the first input decides. A sound only proves to be speech when it has been recognised, so until
+//! then the prompts, the timeout and the keys wait.
 
 use std::collections::VecDeque;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
-use super::Action;
+use tandem_model::{ReasonCode, Transcript};
+
 use super::playback::Playback;
-use crate::Gather;
+use super::{Action, Trigger};
+use crate::{Gather, ListenEvent};
+
+/// After this many utterances without words, a sound neither stops the prompts nor adds time. So a noisy line cannot keep a
+/// question open for ever.
+const MAX_EMPTY_RESULTS: u8 = 3;
+/// The least time that a caller has left after an utterance without words, unless the verb's timeout is shorter.
+const TIME_AFTER_EMPTY: Duration = Duration::from_secs(2);
 
 pub(super) struct Gathering {
     pub(super) verb: Box<Gather>,
     pub(super) playback: Playback,
+    /// Without the finishing one.
     keys: String,
+    key_input: KeyInput,
+    speech: Speech,
+    empty_results: u8,
     /// `None` while cues are played.
     deadline: Option<Instant>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum KeyInput {
+    None,
+    Begun,
+    Complete,
+}
+
+enum Speech {
+    NotBegun,
+    Listening {
+        /// The utterances that have begun, and have no result yet.
+        pending: usize,
+    },
+    Recognised(Transcript),
+    Failed(ReasonCode),
+    Stopped,
 }
 
 impl Gathering {
@@ -21,16 +54,30 @@ impl Gathering {
             playback: Playback::new(verb.cues.clone()),
             verb,
             keys: String::new(),
+            key_input: KeyInput::None,
+            speech: Speech::NotBegun,
+            empty_results: 0,
             deadline: None,
         }
     }
 
     /// Returns whether the input is over.
     pub(super) fn advance(&mut self, now: Instant, actions: &mut VecDeque<Action>) -> bool {
-        if self.playback.advance(now, actions) {
+        if !self.is_prompt_suspended() && self.playback.advance(now, actions) {
             self.deadline.get_or_insert(now + self.verb.timeout);
         }
-        self.deadline.is_some_and(|deadline| deadline <= now)
+        if let (Speech::NotBegun, Some(input)) = (&self.speech, &self.verb.speech)
+            && (input.barges_in || self.deadline.is_some())
+        {
+            actions.push_back(Action::Listen(Box::new(input.listen.clone())));
+            self.speech = Speech::Listening { pending: 0 };
+        }
+        self.is_over(now)
+    }
+
+    /// Without a recogniser, keys are the only way to answer, even if the verb asks for speech alone.
+    pub(super) fn accepts_keys(&self) -> bool {
+        !self.needs_speech() || matches!(self.speech, Speech::Failed(_))
     }
 
     /// Returns whether the input is over.
@@ -41,20 +88,138 @@ impl Gathering {
         actions: &mut VecDeque<Action>,
     ) -> bool {
         self.playback.stop(actions);
-        if self.verb.finish_keys.contains(key) {
-            return true;
+        if !self.awaits_result() {
+            self.stop_listening(actions);
         }
-        self.keys.push(key);
-        self.deadline = Some(now + self.verb.timeout);
-        self.keys.len() >= self.verb.max_keys
+        if self.key_input == KeyInput::Complete || self.verb.finish_keys.contains(key) {
+            self.key_input = KeyInput::Complete;
+        } else {
+            self.keys.push(key);
+            self.deadline = Some(now + self.verb.timeout);
+            self.key_input = if self.keys.len() < self.verb.max_keys {
+                KeyInput::Begun
+            } else {
+                KeyInput::Complete
+            };
+        }
+        self.is_over(now)
     }
 
-    /// The keys so far, without the finishing one.
-    pub(super) fn keys(&self) -> &str {
-        &self.keys
+    /// Returns whether the input is over.
+    pub(super) fn handle_listening(
+        &mut self,
+        event: ListenEvent,
+        now: Instant,
+        actions: &mut VecDeque<Action>,
+    ) -> bool {
+        let Speech::Listening { pending } = &mut self.speech else {
+            return false;
+        };
+        match event {
+            ListenEvent::Began => *pending += 1,
+            ListenEvent::Ended => {}
+            ListenEvent::Empty => {
+                *pending = pending.saturating_sub(1);
+                self.handle_empty(now, actions);
+            }
+            ListenEvent::Text(transcript) => {
+                self.stop_listening(actions);
+                self.speech = Speech::Recognised(transcript);
+                return true;
+            }
+            ListenEvent::Failed(reason) => {
+                self.stop_listening(actions);
+                self.speech = Speech::Failed(reason);
+                // The caller has answered, and waits for a reply.
+                if self.needs_speech() {
+                    return true;
+                }
+                self.extend_deadline(now);
+            }
+            ListenEvent::Unavailable(reason) => self.speech = Speech::Failed(reason),
+        }
+        if self.is_prompt_suspended() {
+            self.playback.suspend(actions);
+        }
+        self.is_over(now)
+    }
+
+    pub(super) fn stop_listening(&mut self, actions: &mut VecDeque<Action>) {
+        match self.speech {
+            Speech::Listening { .. } => actions.push_back(Action::StopListening),
+            Speech::NotBegun => {}
+            Speech::Recognised(_) | Speech::Failed(_) | Speech::Stopped => return,
+        }
+        self.speech = Speech::Stopped;
+    }
+
+    /// The reason why the caller cannot answer in the way that the verb asks for.
+    pub(super) fn failure(&self) -> Option<ReasonCode> {
+        let Speech::Failed(reason) = self.speech else {
+            return None;
+        };
+        self.needs_speech().then_some(reason)
+    }
+
+    /// The input for the verb's `action`. `None` if the next verb runs in its place.
+    pub(super) fn trigger(&self) -> Option<Trigger> {
+        if let Speech::Recognised(transcript) = &self.speech {
+            return Some(Trigger::Speech(Some(transcript.clone())));
+        }
+        if self.keys.is_empty() && !self.verb.reports_empty {
+            None
+        } else if self.keys.is_empty() && self.verb.speech.is_some() {
+            Some(Trigger::Speech(None))
+        } else {
+            Some(Trigger::Gather(self.keys.as_str().into()))
+        }
     }
 
     pub(super) fn poll_timeout(&self) -> Option<Instant> {
-        self.deadline.or(self.playback.poll_timeout())
+        let of_input = self.deadline.filter(|_| !self.awaits_result());
+        let of_cue = self
+            .playback
+            .poll_timeout()
+            .filter(|_| !self.is_prompt_suspended());
+        of_input.or(of_cue)
+    }
+
+    fn handle_empty(&mut self, now: Instant, actions: &mut VecDeque<Action>) {
+        self.empty_results = self.empty_results.saturating_add(1);
+        if self.empty_results <= MAX_EMPTY_RESULTS {
+            self.extend_deadline(now);
+        }
+        // A further utterance may have begun, but too late.
+        if self.key_input != KeyInput::None || self.is_late(now) {
+            self.stop_listening(actions);
+        }
+    }
+
+    fn extend_deadline(&mut self, now: Instant) {
+        let earliest = now + TIME_AFTER_EMPTY.min(self.verb.timeout);
+        self.deadline = self.deadline.map(|deadline| deadline.max(earliest));
+    }
+
+    fn needs_speech(&self) -> bool {
+        self.verb
+            .speech
+            .as_ref()
+            .is_some_and(|input| !input.accepts_keys)
+    }
+
+    fn awaits_result(&self) -> bool {
+        matches!(self.speech, Speech::Listening { pending: 1.. })
+    }
+
+    fn is_prompt_suspended(&self) -> bool {
+        self.awaits_result() && self.empty_results < MAX_EMPTY_RESULTS
+    }
+
+    fn is_late(&self, now: Instant) -> bool {
+        self.deadline.is_some_and(|deadline| deadline <= now)
+    }
+
+    fn is_over(&self, now: Instant) -> bool {
+        !self.awaits_result() && (self.key_input == KeyInput::Complete || self.is_late(now))
     }
 }

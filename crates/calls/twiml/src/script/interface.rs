@@ -1,9 +1,9 @@
 //! Inputs and outputs of a `Script`, which runs the TwiML verbs of one call. A *stream* carries the call's audio over a
 //! WebSocket to a *bot*.
 
-use tandem_model::{ConferenceEventKind, ConferenceRole, ReasonCode, StreamSpec};
+use tandem_model::{ConferenceEventKind, ConferenceRole, ReasonCode, StreamSpec, Transcript};
 
-use crate::{Dial, DialAnswer, Document, Prompt, RecordingSpec, Skipped, Target};
+use crate::{Dial, DialAnswer, Document, ListenSpec, Prompt, RecordingSpec, Skipped, Target};
 
 /// Tells the streams of one script apart, also those that have ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -40,6 +40,11 @@ pub enum Action {
     },
     /// Stop the prompt. Its end is not reported.
     StopPlaying,
+    /// Recognise the caller's speech, also during prompts, and call [`Script::handle_listening`](super::Script::handle_listening)
+    /// for each event. A second one changes the settings, and keeps the pending results.
+    Listen(Box<ListenSpec>),
+    /// Stop listening, and drop the pending results.
+    StopListening,
     /// Send these keys to the peer.
     SendKeys(Box<str>),
     /// Begin a recording. If it fails or is stopped by others, call
@@ -94,6 +99,8 @@ pub enum Trigger {
     Wait,
     /// The `action` of a `<Gather>`, with its `Digits`.
     Gather(Box<str>),
+    /// The `action` of a `<Gather>` that takes speech, with its `SpeechResult`; `None` without any input.
+    Speech(Option<Transcript>),
     /// The `action` of a `<Record>`, with its `Digits`: the finishing key, `hangup`, or nothing.
     Record(Box<str>),
     /// The `action` of a `<Dial>`, with the callee if it was connected.

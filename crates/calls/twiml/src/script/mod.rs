@@ -105,7 +105,7 @@ impl Script {
     }
 
     /// The verbs with which another process goes on: the running streams and recording, the current verb from its beginning, and the
-    /// remaining ones. Keys that the caller has pressed are never saved, so a `<Gather>` asks again.
+    /// remaining ones. The caller's keys and words are never saved, so a `<Gather>` asks again.
     #[must_use]
     pub fn save(&self, now: Instant) -> Vec<Verb> {
         let mut verbs = Vec::from_iter(self.is_screening.then_some(Verb::Screen));
@@ -389,10 +389,8 @@ impl Script {
     }
 
     fn complete_gather(&mut self, gathering: Gathering) {
-        let keys = Box::<str>::from(gathering.keys());
-        let is_reported = !keys.is_empty() || gathering.verb.reports_empty;
-        if let Some(target) = gathering.verb.action.clone().filter(|_| is_reported) {
-            self.fetch(target, Trigger::Gather(keys));
+        if let Some((target, trigger)) = gathering.verb.action.clone().zip(gathering.trigger()) {
+            self.fetch(target, trigger);
             if let Step::Fetching(again) = &mut self.step {
                 **again = Verb::Gather(gathering.verb);
             }
@@ -558,7 +556,8 @@ impl Script {
                 actions.push_back(Action::LeaveConference);
             }
             Step::None | Step::PausingUntil(_) => {}
-            Step::Playing(_) | Step::Gathering(_) | Step::Recording(_) => {}
+            Step::Gathering(gathering) => gathering.stop_listening(actions),
+            Step::Playing(_) | Step::Recording(_) => {}
         }
         step
     }

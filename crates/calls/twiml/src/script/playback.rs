@@ -99,11 +99,17 @@ impl Playback {
         now - since
     }
 
-    /// Stops the running cue, and forgets the others.
-    pub(super) fn stop(&mut self, actions: &mut VecDeque<Action>) {
-        if let State::PlayingSince(_) = std::mem::take(self).state {
+    /// Stops the running prompt. The next [`Self::advance`] plays its present part again.
+    pub(super) fn suspend(&mut self, actions: &mut VecDeque<Action>) {
+        if let State::PlayingSince(_) = self.state {
+            self.state = State::Idle;
             actions.push_back(Action::StopPlaying);
         }
+    }
+
+    /// Stops the running cue, and forgets the others.
+    pub(super) fn stop(&mut self, actions: &mut VecDeque<Action>) {
+        std::mem::take(self).suspend(actions);
     }
 
     pub(super) fn poll_timeout(&self) -> Option<Instant> {

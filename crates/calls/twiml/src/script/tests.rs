@@ -1,3 +1,5 @@
+mod speech;
+
 use tandem_model::{CallId, ConferenceEventKind, ConferenceState, ConferenceStatus, Timestamp};
 
 use super::*;
@@ -50,6 +52,8 @@ impl Call {
                 ..
             } => "play".into(),
             Action::Play { prompt, .. } => format!("{prompt:?}").to_lowercase(),
+            Action::Listen(_) => "listen".into(),
+            Action::StopListening => "stop-listening".into(),
             Action::StopPlaying => "hush".into(),
             Action::SendKeys(keys) => format!("keys:{keys}"),
             Action::StartRecording(..) => "record".into(),
@@ -154,6 +158,8 @@ impl Call {
 fn short(trigger: &Trigger) -> &str {
     match trigger {
         Trigger::Redirect => "",
+        Trigger::Speech(Some(transcript)) => transcript.reveal(),
+        Trigger::Speech(None) => "silence",
         Trigger::Wait => "wait",
         Trigger::Gather(keys) | Trigger::Record(keys) => keys,
         Trigger::Dial(outcome, _) => outcome.as_str(),

@@ -1,12 +1,14 @@
 //! Carries out the actions of a script.
 
 use tandem_call::Input;
-use tandem_model::{ApplicationStep, ReasonCode, StepKind, StreamSpec, attribute};
+use tandem_model::{ApplicationStep, PoolOwner, ReasonCode, StepKind, StreamSpec, attribute};
 use tandem_telemetry::instruments;
 use tandem_twiml::{
-    Action, Prompt, RecordingScope, RecordingSpec, Skipped, StreamEnd, StreamId, Target, Trigger,
+    Action, ListenSpec, Prompt, RecordingScope, RecordingSpec, Skipped, StreamEnd, StreamId,
+    Target, Trigger,
 };
 
+use super::listening::Recognition;
 use super::prompts::{self, Listener};
 use super::webhook::Expected;
 use super::{fields, lend, recordings, streams};
@@ -41,6 +43,12 @@ pub(in crate::call) fn carry_out(
             .script
             .running()
             .prompter
+            .stop(&call.media, cx.services),
+        Action::Listen(spec) => listen(call, *spec, cx),
+        Action::StopListening => call
+            .script
+            .running()
+            .listening
             .stop(&call.media, cx.services),
         Action::SendKeys(keys) => call.send_keys(&keys, cx),
         Action::StartRecording(scope, spec) => start_recording(call, scope, *spec, cx),
@@ -153,15 +161,10 @@ fn play(
     next: Option<Prompt>,
     cx: &CallContext<'_>,
 ) {
-    let key = call.script.owner(call.profile()).key;
-    let owner = match &call.side {
-        Side::Inbound(inbound) if key.is_empty() => inbound.rule.id.as_str(),
-        Side::Inbound(_) | Side::Outbound(_) => &key,
-    };
     let listener = Listener {
         call: call.id.clone(),
         slot: call.slot,
-        owner: call.id.project().pool_owner(owner),
+        owner: pool_owner(call),
         timeline: call.script.timeline(call.profile(), cx.services),
     };
     let prompter = &mut call.script.running().prompter;
@@ -169,6 +172,30 @@ fn play(
     if let Some(next) = next {
         prompts::prepare(next, listener, cx.services);
     }
+}
+
+/// The API key or the rule, in whose share of the node's pools the work of a script counts.
+fn pool_owner(call: &LiveCall) -> PoolOwner {
+    let key = call.script.owner(call.profile()).key;
+    let owner = match &call.side {
+        Side::Inbound(inbound) if key.is_empty() => inbound.rule.id.as_str(),
+        Side::Inbound(_) | Side::Outbound(_) => &key,
+    };
+    call.id.project().pool_owner(owner)
+}
+
+fn listen(call: &mut LiveCall, spec: ListenSpec, cx: &CallContext<'_>) {
+    let recognition = Recognition {
+        spec,
+        slot: call.slot,
+        owner: pool_owner(call),
+        residency: call.profile().residency(),
+        timeline: call.script.timeline(call.profile(), cx.services),
+    };
+    call.script
+        .running()
+        .listening
+        .start(recognition, &call.media, cx.node());
 }
 
 fn start_recording(

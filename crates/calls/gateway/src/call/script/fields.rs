@@ -64,6 +64,15 @@ pub(super) fn of_trigger(trigger: &Trigger) -> Fields {
     match trigger {
         Trigger::Redirect | Trigger::Wait => Fields::new(),
         Trigger::Gather(keys) | Trigger::Record(keys) => vec![field("Digits", keys)],
+        Trigger::Speech(None) => vec![field("Digits", ""), field("SpeechResult", "")],
+        Trigger::Speech(Some(transcript)) => vec![
+            field("SpeechResult", transcript.reveal()),
+            // Applications read a missing confidence as 0, and would then reject every answer.
+            field(
+                "Confidence",
+                format_args!("{:.2}", transcript.confidence().unwrap_or(1.0)),
+            ),
+        ],
         Trigger::Dial(outcome, answer) => {
             let mut fields = vec![
                 field("DialCallStatus", outcome.as_str()),

@@ -9,6 +9,7 @@ mod application;
 pub(super) mod conference;
 pub(super) mod dial;
 mod fields;
+mod listening;
 mod prompts;
 mod recordings;
 mod streams;
@@ -29,6 +30,7 @@ use tandem_usage::CallOwner;
 pub(super) use self::actions::carry_out;
 use self::application::Application;
 use self::conference::ConferenceReporter;
+use self::listening::Listening;
 use self::prompts::Prompter;
 use self::recordings::CallRecordings;
 use self::streams::CallStreams;
@@ -67,6 +69,7 @@ struct Running {
     webhook: VoiceWebhook,
     streams: CallStreams,
     prompter: Prompter,
+    listening: Listening,
     recordings: CallRecordings,
     conference: ConferenceReporter,
     /// Whether only the last requests of the script remain.
@@ -105,7 +108,8 @@ impl CallScript {
             verbs: running.script.save(now),
             owner: running.owner.clone(),
             cookies: lock(&running.cookies).clone(),
-            has_listened: !running.words.is_empty(),
+            // The application may get the first words before the standby gets the next copy.
+            has_listened: running.listening.is_active() || !running.words.is_empty(),
         })
     }
 
@@ -166,6 +170,7 @@ impl CallScript {
             |action: &Action| matches!(action, Action::Notify(..) | Action::ReportConference(_));
         running.last_reports.extend(actions.filter(is_report));
         running.webhook.abandon();
+        running.listening.cancel();
         running.recordings.stop(RecordingScope::Call);
         running.recordings.stop(RecordingScope::Verb);
         std::mem::take(&mut running.streams).stop_all();
@@ -327,6 +332,9 @@ pub(super) fn poll_action(
     }
     running.recordings.bind_to(&call.info.residency);
     running.recordings.update(&mut running.script, now);
+    while let Some(event) = running.listening.poll_event() {
+        running.script.handle_listening(event, now);
+    }
     let action = running.script.poll_action(now);
     // The `action` of a verb is asked in the same run of actions that ends its recording.
     if action.is_none() && !running.has_call_ended {
@@ -374,6 +382,12 @@ pub(super) fn handle_event(
             if started.is_err() {
                 running.script.handle_prompt_end(started, cx.now);
             }
+        }
+        (ScriptEvent::Voice(generation, event), Some(running)) => {
+            running.listening.handle_voice(generation, event, cx.node())
+        }
+        (ScriptEvent::Transcription(request, result), Some(running)) => {
+            running.listening.handle_result(request, result)
         }
         // `poll_action` asks the recordings.
         (ScriptEvent::RecordingEnded, Some(_)) => {}
