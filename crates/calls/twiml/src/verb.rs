@@ -164,6 +164,8 @@ pub struct RecordingSpec {
     pub is_paused: bool,
     /// `recordingStatusCallback`.
     pub status: Option<StatusCallback<RecordingEvent>>,
+    /// `transcribeCallback` of a `<Record>`, which gets the text by POST. `None` for no transcription.
+    pub transcribe_callback: Option<CallbackUrl>,
 }
 
 /// Twilio's field `RecordingSource`.
@@ -404,6 +406,7 @@ impl RecordingSpec {
             is_dual: false,
             is_paused: false,
             status: None,
+            transcribe_callback: None,
         }
     }
 

@@ -125,6 +125,10 @@ fn record(record: &Record) -> String {
         .with("finishOnKey", &record.finish_keys)
         .with_seconds("maxLength", record.max_length)
         .with("playBeep", record.plays_beep)
+        .with_optional(
+            "transcribeCallback",
+            record.recording.transcribe_callback.as_ref(),
+        )
         .with_recording(&record.recording)
         .empty()
 }

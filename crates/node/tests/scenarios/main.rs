@@ -71,6 +71,7 @@ mod toll_fraud;
 mod torture;
 mod trace;
 mod track_socket;
+mod transcribed_messages;
 mod transfer;
 mod trunk_monitoring;
 mod trunkless;

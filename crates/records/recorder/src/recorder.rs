@@ -384,6 +384,25 @@ impl Recorder {
         }
     }
 
+    /// Reads an ended recording into memory, and stops after the part that reaches `max_len` bytes.
+    ///
+    /// # Errors
+    /// As [`Self::read`].
+    pub async fn read_up_to(
+        &self,
+        id: RecordingId,
+        max_len: usize,
+    ) -> Result<Vec<u8>, RecordingError> {
+        let mut file = Vec::new();
+        let mut position = Some(0);
+        while let Some(next) = position.filter(|_| file.len() < max_len) {
+            let part = self.read(id, next).await?;
+            file.extend(part.data);
+            position = part.next;
+        }
+        Ok(file)
+    }
+
     /// Sends the changes so far to the [`SharedIndex`].
     ///
     /// # Errors

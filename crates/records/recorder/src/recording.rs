@@ -1,4 +1,4 @@
-use std::time::SystemTime;
+use std::time::{Duration, SystemTime};
 
 use futures::future::BoxFuture;
 use serde::{Deserialize, Serialize};
@@ -128,6 +128,15 @@ impl Status {
 }
 
 impl Recording {
+    /// `None` while the recording runs, and if it has failed.
+    #[must_use]
+    pub fn length(&self) -> Option<Duration> {
+        let ended_at = self.ended_at.filter(|_| self.status != Status::Failed)?;
+        Some(Duration::from_nanos(
+            ended_at.saturating_sub(self.started_at),
+        ))
+    }
+
     /// The project of its room.
     #[must_use]
     pub fn project(&self) -> ProjectId {

@@ -24,7 +24,8 @@ use crate::timeline::{PendingStep, Timeline};
 /// As at Twilio.
 const MAX_REDIRECTIONS: usize = 10;
 /// The fields that name the event of a status callback, the most specific first.
-const EVENT_FIELDS: [&str; 6] = [
+const EVENT_FIELDS: [&str; 7] = [
+    "TranscriptionStatus",
     "StreamEvent",
     "RecordingStatus",
     "StatusCallbackEvent",

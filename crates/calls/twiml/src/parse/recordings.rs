@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use tandem_model::StreamSides;
+use tandem_model::{CallbackUrl, StreamSides};
 
 use super::{Element, InvalidTwiml, MAX_SECONDS};
 use crate::{Record, RecordingEvent, RecordingSource, RecordingSpec, Verb};
@@ -11,10 +11,6 @@ const DEFAULT_SILENCE: Duration = Duration::from_secs(5);
 const DEFAULT_MAX_LENGTH: Duration = Duration::from_secs(3_600);
 
 pub(super) fn record(record: Element<'_>) -> Result<Verb, InvalidTwiml> {
-    // Only the request for a transcription is skipped.
-    record.value("transcribe", |text| {
-        text.eq_ignore_ascii_case("false").then_some(())
-    });
     let timeout = record.seconds("timeout", 0..=MAX_SECONDS);
     let max_length = record.seconds("maxLength", 1..=MAX_SECONDS);
     Ok(Verb::Record(Box::new(Record {
@@ -25,9 +21,24 @@ pub(super) fn record(record: Element<'_>) -> Result<Verb, InvalidTwiml> {
         plays_beep: record.flag("playBeep").unwrap_or(true),
         recording: RecordingSpec {
             sides: StreamSides::Inbound,
+            transcribe_callback: transcribe_callback(record),
             ..spec(record, RecordingSource::Record)?
         },
     })))
+}
+
+/// As at Twilio, the callback implies `transcribe`. Without a callback, `transcribe` is skipped, because no text is stored.
+fn transcribe_callback(record: Element<'_>) -> Option<CallbackUrl> {
+    // A wrong URL must not cost the message itself.
+    let Some(url) = record.value("transcribeCallback", |text| {
+        record.url(text).ok().filter(|_| !text.is_empty())
+    }) else {
+        record.value("transcribe", |text| {
+            text.eq_ignore_ascii_case("false").then_some(())
+        });
+        return None;
+    };
+    record.flag("transcribe").unwrap_or(true).then_some(url)
 }
 
 /// The `<Recording>` in a `<Start>`.

@@ -77,7 +77,7 @@ fn written_verbs_are_read_again() {
            <Gather numDigits="4" finishOnKey="" actionOnEmptyResult="true"><Pause/><Play>b.wav</Play></Gather>
            <Gather input="speech" speechTimeout="auto" language="de-DE" hints="ja, &quot;nein&quot;" bargeIn="false" maxSpeechTime="9"/>
            <Gather input="speech dtmf" timeout="3"/>
-           <Record timeout="0" maxLength="20" playBeep="false" finishOnKey="*" recordingStatusCallback="/r"/>
+           <Record timeout="0" maxLength="20" transcribeCallback="/t" playBeep="false" finishOnKey="*" recordingStatusCallback="/r"/>
            <Dial callerId="+4930" action="/d" sequential="true" timeLimit="60" hangupOnStar="true" record="record-from-answer-dual">
              <Number sendDigits="w1" url="/screen" statusCallback="/s" statusCallbackEvent="ringing answered">+4940</Number>
              <Sip>sip:ann@accounts</Sip><Sip>sip:a%2Bb@pbx.test:5070;transport=tcp?X-A=b%20c&amp;X-B=</Sip></Dial>

@@ -10,6 +10,7 @@ use tandem_twiml::{
 
 use super::listening::Recognition;
 use super::prompts::{self, Listener};
+use super::transcription::MessageTranscription;
 use super::webhook::Expected;
 use super::{fields, lend, recordings, streams};
 use crate::call::{CallContext, LiveCall, Side};
@@ -211,13 +212,19 @@ fn start_recording(
         .filter(|_| recordings::is_announced(&spec));
     let leg = call.media.leg();
     let codec_rate = call.media.stream().map(|stream| stream.codec.sample_rate());
+    let owner = pool_owner(call);
     let started = lend(call, |script, call| {
         let request = recordings::leg_request(&spec, leg?, codec_rate, call, cx.services)?;
         let application = script.application(call, cx.services);
-        script
-            .running()
-            .recordings
-            .start(scope, spec, &request, application, call, cx.node())
+        let callback = spec.transcribe_callback.clone();
+        let running = &mut script.running().recordings;
+        running.start(scope, spec, &request, application.clone(), call, cx.node())?;
+        if let Some(url) = callback {
+            let transcription =
+                MessageTranscription::new(url, owner, application, call, cx.services)?;
+            running.transcribe_latest(transcription);
+        }
+        Some(())
     });
     if started.is_none() {
         note(call, ReasonCode::RecordingFailed, cx);

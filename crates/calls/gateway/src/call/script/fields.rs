@@ -27,13 +27,6 @@ pub(super) fn parties(call: CallProfile<'_>) -> [&str; 2] {
 
 /// The fields of the voice webhook, beside `AccountSid` and `CallSid`.
 pub(super) fn of_webhook(call: CallProfile<'_>, has_ended: bool, services: &Services) -> Fields {
-    let parent = call.voice_policy().and_then(|policy| policy.parent);
-    let [from, to] = parties(call);
-    let direction = match call.side {
-        Side::Inbound(_) => "inbound",
-        Side::Outbound(_) if parent.is_some() => "outbound-dial",
-        Side::Outbound(_) => "outbound-api",
-    };
     let status = if has_ended {
         "completed"
     } else if call.is_answered {
@@ -41,9 +34,22 @@ pub(super) fn of_webhook(call: CallProfile<'_>, has_ended: bool, services: &Serv
     } else {
         "ringing"
     };
+    let mut fields = of_call(call, services);
+    fields.push(field("CallStatus", status));
+    fields
+}
+
+/// The same without `CallStatus`, for a request that is sent later.
+pub(super) fn of_call(call: CallProfile<'_>, services: &Services) -> Fields {
+    let parent = call.voice_policy().and_then(|policy| policy.parent);
+    let [from, to] = parties(call);
+    let direction = match call.side {
+        Side::Inbound(_) => "inbound",
+        Side::Outbound(_) if parent.is_some() => "outbound-dial",
+        Side::Outbound(_) => "outbound-api",
+    };
     let mut fields = vec![
         field("ApiVersion", "2010-04-01"),
-        field("CallStatus", status),
         field("Direction", direction),
     ];
     fields.extend(number_fields(from, to));

@@ -13,6 +13,7 @@ mod listening;
 mod prompts;
 mod recordings;
 mod streams;
+mod transcription;
 mod webhook;
 
 use std::sync::{Arc, Mutex};

@@ -2,15 +2,16 @@
 
 use std::time::{Duration, Instant};
 
-use bytes::{Bytes, BytesMut};
+use bytes::Bytes;
 use tandem_model::{CallId, CallbackUrl, ReasonCode, Residency, Timestamp};
-use tandem_recorder::{Labels, LegRecording, LegRequest, RecordingError, RecordingId, Status};
+use tandem_recorder::{Labels, LegRecording, LegRequest, RecordingError, RecordingId};
 use tandem_rtp_io::LegId;
 use tandem_twiml::{
     RecordingEvent, RecordingScope, RecordingSource, RecordingSpec, Script, rfc2822,
 };
 
 use super::application::Application;
+use super::transcription::MessageTranscription;
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
 use crate::callbacks::{Fields, field};
@@ -35,6 +36,7 @@ struct RunningRecording {
     leg: LegRecording,
     url: String,
     began: Instant,
+    transcription: Option<MessageTranscription>,
 }
 
 /// Sends the status callbacks of one recording.
@@ -88,10 +90,7 @@ impl CallRecordings {
             let ending = async {
                 let ended = recorder.ended(id).await;
                 ScriptEvent::RecordingEnded.post(slot, &sender);
-                let complete = ended.ok().filter(|ended| ended.status != Status::Failed)?;
-                Some(Duration::from_nanos(
-                    complete.ended_at?.saturating_sub(complete.started_at),
-                ))
+                ended.ok()?.length()
             };
             let (length, ()) =
                 tokio::join!(ending, reporter.report(RecordingEvent::InProgress, None));
@@ -108,8 +107,16 @@ impl CallRecordings {
             leg,
             url,
             began,
+            transcription: None,
         });
         Some(())
+    }
+
+    /// Has the recording that has just begun transcribed at its end.
+    pub(super) fn transcribe_latest(&mut self, transcription: MessageTranscription) {
+        if let Some(latest) = self.running.last_mut() {
+            latest.transcription = Some(transcription);
+        }
     }
 
     pub(super) fn stop(&mut self, scope: RecordingScope) {
@@ -126,6 +133,9 @@ impl CallRecordings {
                 field("RecordingUrl", &ended.url),
                 field("RecordingDuration", seconds(ended.began.elapsed())),
             ];
+            if let Some(transcription) = ended.transcription {
+                transcription.start(&ended.leg, result.clone());
+            }
         }
     }
 
@@ -152,9 +162,12 @@ impl CallRecordings {
         }
     }
 
-    pub(super) fn bind_to(&self, residency: &Residency) {
-        for recording in &self.running {
+    pub(super) fn bind_to(&mut self, residency: &Residency) {
+        for recording in &mut self.running {
             recording.leg.bind_to(residency);
+            if let Some(transcription) = &mut recording.transcription {
+                transcription.bind_to(residency);
+            }
         }
     }
 
@@ -260,12 +273,9 @@ pub(super) async fn read_own(
         .await
         .ok()
         .filter(|recording| recording.labels.call == call.as_str())?;
-    let mut file = BytesMut::new();
-    let mut position = Some(0);
-    while let Some(next) = position.filter(|_| file.len() < MAX_PLAYED_LEN) {
-        let part = recorder.read(id, next).await.ok()?;
-        file.extend_from_slice(&part.data);
-        position = part.next;
-    }
-    Some(file.freeze())
+    recorder
+        .read_up_to(id, MAX_PLAYED_LEN)
+        .await
+        .ok()
+        .map(Bytes::from)
 }
