@@ -332,6 +332,7 @@ fn handles(
         Arc::clone(&backends.membership.nodes),
         workers.clone(),
         config.sounds.clone(),
+        config.has_recogniser,
         config.recordings.recorder.networks.clone(),
     );
     Handles {

@@ -295,6 +295,13 @@ pub enum WaitAudio {
 }
 
 impl Verb {
+    /// Whether the verb turns the caller's speech into text.
+    #[must_use]
+    pub fn needs_recogniser(&self) -> bool {
+        matches!(self, Self::Gather(gather) if gather.speech.is_some())
+            || matches!(self, Self::Record(record) if record.recording.transcribe_callback.is_some())
+    }
+
     /// The element as its author has written it. `None` for a verb that is not in TwiML, or is listed as skipped.
     pub(crate) fn element(&self) -> Option<&'static str> {
         Some(match self {

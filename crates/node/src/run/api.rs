@@ -66,6 +66,7 @@ pub(super) fn api_config(
         test_phone: None,
         advertised: None,
         sounds: config.sounds.keys().cloned().collect(),
+        has_recogniser: config.transcription.url.is_some(),
         refused: refused_networks(config),
     })
 }

@@ -102,6 +102,7 @@ fn failure_is_explained_without_its_body() {
         Some(voicemail.explain(&request).to_string())
             .filter(|text| text.contains("400 Bad Request"))
     });
+    assert!(explained.contains("transcription.model"), "{explained}");
     assert!(!explained.contains("swordfish"), "{explained}");
 }
 
@@ -117,4 +118,28 @@ fn silence_is_not_sent() {
         ""
     );
     assert!(recogniser.try_request().is_none());
+}
+
+#[test]
+fn missing_setting_is_named() {
+    let voicemail = Voicemail::start(None);
+
+    voicemail.call().bye();
+
+    let form = voicemail.application.expect("/text");
+    assert_eq!(form["TranscriptionStatus"], "failed");
+    let recorded = voicemail.explain(&json!({"call_id": id_of(&json!(form["CallSid"]))}));
+    assert!(
+        recorded["notices"]
+            .to_string()
+            .contains("transcription-not-configured"),
+        "{recorded}"
+    );
+    let dry_run = voicemail.explain(&json!({"from": "anna", "to": "100", "source": "127.0.0.1"}));
+    for answer in [recorded, dry_run] {
+        assert!(
+            answer["remedy"].to_string().contains("transcription.url"),
+            "{answer}"
+        );
+    }
 }

@@ -12,6 +12,16 @@ use tandem_wire::admin as wire;
 /// Callers hang up during fast requests too, so a request that was abandoned sooner is not the application's failure.
 const MIN_ABANDONED_WAIT: Duration = Duration::from_secs(3);
 
+/// The notices for a part of the TwiML that has had no effect, the gravest first. None of them fails a call.
+const SKIPPED_WORK: [ReasonCode; 6] = [
+    ReasonCode::TranscriptionNotConfigured,
+    ReasonCode::TranscriptionOutsideRegions,
+    ReasonCode::TranscriptionFailed,
+    ReasonCode::TranscriptionTimeout,
+    ReasonCode::TranscriptionBusy,
+    ReasonCode::TwimlVerbSkipped,
+];
+
 /// The failed steps of one call's application.
 pub(super) struct ApplicationFailures<'a> {
     record: &'a CallRecord,
@@ -69,10 +79,12 @@ impl<'a> ApplicationFailures<'a> {
         if let Some(place) = self.record.reason.and_then(|reason| self.place(reason)) {
             answer.cause += &place;
         }
-        let skipped = answer
-            .notices
-            .iter()
-            .find(|notice| notice.reason == ReasonCode::TwimlVerbSkipped.code());
+        let skipped = SKIPPED_WORK.iter().find_map(|reason| {
+            answer
+                .notices
+                .iter()
+                .find(|notice| notice.reason == reason.code())
+        });
         // The remedy of an ordinary end is to do nothing, which would hide a notice that needs one.
         if let Some(failure) = self.record.failure() {
             if self.record.reason != Some(failure) {
@@ -220,7 +232,8 @@ fn remedy(step: &ApplicationStep) -> Option<&'static str> {
         StepError::Closed if is_connected_bot => {
             "Check whether the bot has crashed, or a proxy has cut its connection. A bot that has finished must close its WebSocket with the code 1000."
         }
-        _ if is_connected_bot || step.kind == StepKind::Transcription => return None,
+        _ if is_connected_bot => return None,
+        error if step.kind == StepKind::Transcription => return transcription_remedy(error),
         StepError::Dns => "Correct the host name in the URL, or add the name to your DNS.",
         StepError::Refused => "Start your server, or correct the host and the port in the URL.",
         StepError::Unreachable => {
@@ -251,6 +264,28 @@ fn remedy(step: &ApplicationStep) -> Option<&'static str> {
         | StepError::Unsigned
         | StepError::Busy => return None,
     })
+}
+
+/// A message may fail after its call has ended, when no notice can bring the remedy. The other errors name their own.
+fn transcription_remedy(error: StepError) -> Option<&'static str> {
+    match error {
+        StepError::Timeout | StepError::Abandoned => {
+            Some(ReasonCode::TranscriptionTimeout.remedy())
+        }
+        StepError::Dns
+        | StepError::Refused
+        | StepError::Unreachable
+        | StepError::Certificate
+        | StepError::Tls
+        | StepError::Closed
+        | StepError::Protocol
+        | StepError::Status => Some(ReasonCode::TranscriptionFailed.remedy()),
+        StepError::Forbidden
+        | StepError::TooLong
+        | StepError::Invalid
+        | StepError::Unsigned
+        | StepError::Busy => None,
+    }
 }
 
 fn status_remedy(status: u16, kind: StepKind) -> &'static str {

@@ -169,6 +169,12 @@ impl ExplainService {
             self.plane.vault().pseudonym_key()
         };
         add_participant(&mut answer, &routed, &call, account, request, key);
+        let rule = routed.rule().filter(|_| routed.room.is_some());
+        if rule.is_some_and(|rule| self.warnings.lacks_recogniser(rule)) {
+            let reason = ReasonCode::TranscriptionNotConfigured;
+            answer.cause += &format!(" {}", reason.cause());
+            reason.remedy().clone_into(&mut answer.remedy);
+        }
         let residency = residency::of_decision(&routed.decision, account, routing.catalog());
         add_residency(&mut answer, residency);
         Ok(answer)

@@ -26,6 +26,7 @@ use tandem_api_base::auth::Caller;
 use tandem_api_base::blocking::on_blocking_thread;
 use tandem_api_base::commands::Commands;
 use tandem_api_base::forward::Forwarder;
+use tandem_api_base::warnings::Warnings;
 use tandem_api_base::{ApiError, Handles};
 use tandem_api_calls::records::Records;
 use tandem_control_plane::ControlPlane;
@@ -43,6 +44,7 @@ pub(crate) struct ExplainService {
     forwarder: Forwarder,
     planner: DraftPlanner,
     records: Records,
+    warnings: Warnings,
 }
 
 impl ExplainService {
@@ -53,6 +55,7 @@ impl ExplainService {
             forwarder: handles.forwarder.clone(),
             planner: DraftPlanner::new(handles),
             records,
+            warnings: handles.warnings.clone(),
         }
     }
 

@@ -11,6 +11,7 @@ use tandem_model::{
     DestinationKind, DispatchRule, PhoneNumber, RoutingPolicy, RuleDestination, RuleScope, TrunkId,
     attribute,
 };
+use tandem_twiml::{Document, Verb};
 
 use super::references::quoted;
 use super::scope::receives_number_of;
@@ -101,14 +102,22 @@ pub(super) fn forwarding_without_digits(rule: &DispatchRule) -> Option<String> {
 
 /// Warns of the first part of a rule's own TwiML that has no effect.
 pub(super) fn skipped_twiml(rule: &DispatchRule) -> Option<String> {
-    let text = rule.spec.attributes.voice_policy()?.twiml.as_deref()?;
-    let document = tandem_twiml::parse(text, None).ok()?;
+    let document = own_twiml(rule)?;
     let part = document.skipped.first()?;
     Some(format!(
         "calls skip {part} in {}, because {}: correct or remove it",
         attribute::VOICE_TWIML,
         part.cause()
     ))
+}
+
+pub(super) fn needs_recogniser(rule: &DispatchRule) -> bool {
+    own_twiml(rule).is_some_and(|document| document.verbs.iter().any(Verb::needs_recogniser))
+}
+
+fn own_twiml(rule: &DispatchRule) -> Option<Document> {
+    let text = rule.spec.attributes.voice_policy()?.twiml.as_deref()?;
+    tandem_twiml::parse(text, None).ok()
 }
 
 /// The relevant pairs of a rule and one that comes before it. `rule` is one of the two.

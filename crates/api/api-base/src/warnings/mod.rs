@@ -57,6 +57,8 @@ pub struct Warnings {
     workers: Option<Arc<dyn KnownWorkers>>,
     /// The names of this node's sounds.
     sounds: Arc<BTreeSet<String>>,
+    /// Whether this node has `transcription.url`.
+    has_recogniser: bool,
     /// The networks that the URLs of API clients may lead to.
     networks: Arc<Networks>,
 }
@@ -68,12 +70,14 @@ impl Warnings {
         nodes: Arc<Nodes>,
         workers: Option<Arc<dyn KnownWorkers>>,
         sounds: BTreeSet<String>,
+        has_recogniser: bool,
         networks: Networks,
     ) -> Self {
         Self {
             nodes,
             workers,
             sounds: Arc::new(sounds),
+            has_recogniser,
             networks: Arc::new(networks),
         }
     }
@@ -91,6 +95,9 @@ impl Warnings {
                 found.extend(scope::disjoint_regions(rule, catalog));
                 found.extend(self.empty_regions(rule.residency().regions()));
                 found.extend(self.forbidden_urls(rule));
+                found.extend(self.lacks_recogniser(rule).then(|| {
+"the TwiML of this rule needs speech recognition: set transcription.url on every gateway".to_owned()
+}));
                 found.extend(self.missing_parts(rule, catalog.project_id()));
                 found.extend(references::unknown_accounts(rule, catalog));
             }
@@ -196,6 +203,14 @@ impl Warnings {
             );
         }
         found
+    }
+
+    /// Whether a rule's own TwiML needs a speech recogniser, and this node would take its calls without one.
+    #[must_use]
+    pub fn lacks_recogniser(&self, rule: &DispatchRule) -> bool {
+        !self.has_recogniser
+            && destination::needs_recogniser(rule)
+            && self.nodes.heartbeat().facts.is_gateway
     }
 
     /// Logs the missing agents and sounds of a rule, because LiveKit's SDKs do not show headers. Other warnings may quote

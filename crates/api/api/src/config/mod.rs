@@ -83,6 +83,8 @@ pub struct ApiConfig {
     pub refused: RefusedNetworks,
     /// The names of this node's sounds. A rule with another one gets a warning.
     pub sounds: BTreeSet<String>,
+    /// Whether this node has a speech recogniser. Without one, a rule that needs it gets a warning.
+    pub has_recogniser: bool,
 }
 
 /// The identity provider, and the client that reaches it.

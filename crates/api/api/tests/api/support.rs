@@ -187,6 +187,7 @@ impl Servers {
             livekit_webhooks: tandem_api::LiveKitWebhooks::default(),
             refused: RefusedNetworks::default(),
             sounds: [].into(),
+            has_recogniser: false,
             rtc: None,
             http_tls: None,
             grpc_tls: None,
