@@ -9,6 +9,7 @@ mod tests;
 
 use std::ops::RangeInclusive;
 
+use crate::level::level_of_power;
 use crate::tone::{mean_power, power, share};
 
 /// Ringback and busy tones have 400 or 425 Hz (ITU-T E.180), and a fax machine answers with 2,100 Hz (ITU-T T.30).
@@ -60,19 +61,26 @@ impl BeepDetector {
     /// Takes 20 ms of audio at `rate` hertz; no samples mean silence. Returns `true` 100 ms after the end of a beep,
     /// or 600 ms if a busy tone has its pitch.
     pub fn detect(&mut self, samples: &[i16], rate: u32) -> bool {
+        self.beep_level(samples, rate).is_some()
+    }
+
+    /// Like [`Self::detect`], but returns the level of the beep, in dB below full scale.
+    pub(crate) fn beep_level(&mut self, samples: &[i16], rate: u32) -> Option<u8> {
         let mean = mean_power(samples);
         if let Some(tone) = &mut self.tone
             && mean <= tone.power * SILENCE_SHARE
         {
             tone.silent_frames += 1;
             let ended = self.tone.take_if(|tone| tone.has_ended());
-            return ended.is_some_and(|tone| tone.is_beep());
+            return ended
+                .filter(Tone::is_beep)
+                .map(|tone| level_of_power(tone.power.into()));
         }
         match pure_pitch(samples, mean, rate) {
             Some(hertz) => self.hear_tone(hertz, mean),
             None => self.hear_other_sound(),
         }
-        false
+        None
     }
 
     fn hear_tone(&mut self, hertz: f32, power: f32) {

@@ -145,7 +145,7 @@ fn correlation(signal: &[f32], rate: usize, period: usize) -> f32 {
 }
 
 /// Dot product in eight lanes, which the compiler vectorizes. Lengths must be multiples of eight.
-fn dot(one: &[f32], other: &[f32]) -> f32 {
+pub(crate) fn dot(one: &[f32], other: &[f32]) -> f32 {
     let mut lanes = [0.0; 8];
     let pairs = one.as_chunks::<8>().0.iter().zip(other.as_chunks::<8>().0);
     for (one, other) in pairs {

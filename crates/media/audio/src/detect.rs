@@ -127,6 +127,14 @@ impl Tones {
     }
 }
 
+/// Whether the tones of a key fill some audio at 8 kHz.
+pub(crate) fn is_key(samples: &[i16]) -> bool {
+    samples
+        .last_chunk::<STEP>()
+        .and_then(|step| Tones::loudest(step))
+        .is_some_and(|tones| tones.fill(samples))
+}
+
 /// The power of the tone near a frequency; `None` if it is too far off.
 fn tuned_power(samples: &[i16], nominal: f32) -> Option<f32> {
     let detuned = |steps: i8| (steps, nominal * (1.0 + DETUNING_STEP * f32::from(steps)));

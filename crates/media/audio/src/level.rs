@@ -14,6 +14,11 @@ pub fn level_below(samples: &[i16]) -> u8 {
         reason = "a level is no finer than a decibel"
     )]
     let mean = squares.sum::<u64>() as f64 / samples.len().max(1) as f64;
+    level_of_power(mean)
+}
+
+/// Like [`level_below`], from the mean square of the samples.
+pub(crate) fn level_of_power(mean: f64) -> u8 {
     if mean < 1e-3 {
         return SILENCE;
     }

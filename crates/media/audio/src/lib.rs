@@ -23,6 +23,7 @@ mod sound;
 mod speech;
 pub mod tone;
 mod utterance;
+mod voice;
 mod wav_header;
 
 pub use beep::BeepDetector;
@@ -42,6 +43,7 @@ pub use signal::{Ringback, Signal, SignalTone};
 pub use sound::{Sound, SoundError};
 pub use speech::SpeechDetector;
 pub use utterance::{UtteranceDetector, UtteranceEdge};
+pub use voice::VoiceDetector;
 pub use wav_header::wav_header;
 
 /// The highest sample rate of a room's mix, in hertz.

@@ -14,7 +14,7 @@ use tandem_model::{AnsweredBy, MachineDetection};
 use crate::beep::pure_pitch;
 use crate::speech::FRAME;
 use crate::tone::mean_power;
-use crate::{BeepDetector, SpeechDetector, UtteranceDetector, UtteranceEdge, level_below};
+use crate::{BeepDetector, UtteranceDetector, UtteranceEdge, VoiceDetector, level_below};
 
 /// The tone with which a fax machine answers (CED, ITU-T T.30 §4.1.1), with the error of one frame's measurement.
 const FAX_ANSWER_HZ: RangeInclusive<f32> = 2_060.0..=2_140.0;
@@ -27,16 +27,18 @@ const INFORMATION_TONES_HZ: [RangeInclusive<f32>; 3] =
     [900.0..=1_000.0, 1_350.0..=1_450.0, 1_750.0..=1_850.0];
 /// 160 ms. Each lasts 260 ms or more.
 const INFORMATION_FRAMES: u16 = 8;
-/// The shortest greeting of a person. The click of a connection is shorter.
-const MIN_WORD: Duration = Duration::from_millis(140);
+/// The longest click of a connection. The greeting of a person is longer.
+const MAX_CLICK: Duration = Duration::from_millis(140);
 /// How much longer the silence at the end of a greeting must be. Many machines pause before their beep.
 const BEEP_DELAY: Duration = Duration::from_secs(1);
 
 /// Decides who has answered a call. It takes the callee's audio from the answer on.
 pub struct MachineDetector {
     settings: MachineDetection,
-    speech: SpeechDetector,
+    voice: VoiceDetector,
     greeting: UtteranceDetector,
+    /// The beginning of the greeting, which `voice` has missed.
+    onset_delay: Duration,
     beep: BeepDetector,
     tones: Tones,
     elapsed: Duration,
@@ -57,8 +59,9 @@ impl MachineDetector {
     pub fn new(settings: MachineDetection) -> Self {
         Self {
             settings,
-            speech: SpeechDetector::default(),
+            voice: VoiceDetector::default(),
             greeting: UtteranceDetector::new(settings.speech_end_threshold),
+            onset_delay: Duration::ZERO,
             beep: BeepDetector::default(),
             tones: Tones::default(),
             elapsed: Duration::ZERO,
@@ -81,7 +84,7 @@ impl MachineDetector {
         let is_first_sound = self
             .greeting
             .length()
-            .is_some_and(|length| length < FRAME * 2 * FAX_FRAMES.into());
+            .is_none_or(|length| length < FRAME * 2 * FAX_FRAMES.into());
         if self.tones.fax_answer >= FAX_FRAMES
             || (self.tones.fax_call >= FAX_FRAMES
                 && is_first_sound
@@ -92,12 +95,15 @@ impl MachineDetector {
         if self.tones.information[2] >= INFORMATION_FRAMES {
             return Some(self.machine(AnsweredBy::MachineEndOther));
         }
-        let has_beeped = self.beep.detect(samples, rate);
-        has_beeped.then(|| self.machine(AnsweredBy::MachineEndBeep))
+        // Music in the background has notes that sound like a beep.
+        let level = self.beep.beep_level(samples, rate)?;
+        self.voice
+            .is_foreground(level)
+            .then(|| self.machine(AnsweredBy::MachineEndBeep))
     }
 
     fn by_rhythm(&mut self, samples: &[i16]) -> Option<AnsweredBy> {
-        let has_voice = self.speech.hears_voice(level_below(samples));
+        let has_voice = self.voice.hears_voice(samples, level_below(samples));
         if let Some(silence) = &mut self.machine_silence {
             *silence = if has_voice {
                 Duration::ZERO
@@ -107,12 +113,14 @@ impl MachineDetector {
             let has_ended = *silence >= self.settings.speech_end_threshold + BEEP_DELAY;
             return has_ended.then_some(AnsweredBy::MachineEndSilence);
         }
-        if let Some(UtteranceEdge::Ended { length, .. }) = self.greeting.push(has_voice)
-            && length >= MIN_WORD
-        {
-            return Some(AnsweredBy::Human);
+        match self.greeting.push(has_voice) {
+            Some(UtteranceEdge::Began { .. }) => self.onset_delay = self.voice.onset_delay(),
+            Some(UtteranceEdge::Ended { length, .. }) if self.onset_delay + length > MAX_CLICK => {
+                return Some(AnsweredBy::Human);
+            }
+            Some(UtteranceEdge::Ended { .. }) | None => {}
         }
-        if self.greeting.length()? < self.settings.speech_threshold {
+        if self.onset_delay + self.greeting.length()? < self.settings.speech_threshold {
             return None;
         }
         self.machine_silence = Some(Duration::ZERO);
