@@ -5,6 +5,7 @@ mod wav;
 use std::fmt;
 use std::ops::RangeInclusive;
 use std::sync::{Arc, LazyLock};
+use std::time::Duration;
 
 use self::resample::resampled;
 use crate::prompt::decoded;
@@ -67,7 +68,21 @@ impl Sound {
     #[must_use]
     pub fn from_text(text: &str) -> Self {
         static ENGINE: LazyLock<flite_rs::Engine> = LazyLock::new(flite_rs::Engine::new);
-        let speech = ENGINE.synthesize(text);
+        Self::from_speech(&ENGINE.synthesize(text))
+    }
+
+    /// The same at `percent` of the normal speed. The speed is a setting of the engine, so this builds one.
+    #[must_use]
+    pub fn from_text_at_speed(text: &str, percent: u16) -> Self {
+        if percent == 100 {
+            return Self::from_text(text);
+        }
+        let mut engine = flite_rs::Engine::new();
+        engine.set_duration_stretch(100.0 / f32::from(percent.max(1)));
+        Self::from_speech(&engine.synthesize(text))
+    }
+
+    fn from_speech(speech: &flite_rs::Audio) -> Self {
         let mono = Vec::from_iter(mixed(&speech.samples, 1));
         // The voice begins with a pause of a quarter of a second, which a caller would hear as delay.
         let onset = mono.iter().position(|sample| sample.abs() > SPEECH_ONSET);
@@ -119,6 +134,12 @@ impl Sound {
                 .into()
         });
         SOUND.clone()
+    }
+
+    /// The time that it takes to play.
+    #[must_use]
+    pub fn duration(&self) -> Duration {
+        Duration::from_secs(self.0.len() as u64) / Self::RATE
     }
 
     /// The samples, at [`Self::RATE`].
