@@ -7,6 +7,7 @@ use anyhow::{Context as _, Result, bail};
 use tandem_audio::Sound;
 use tandem_model::{ProjectId, WaitPolicy};
 use tandem_prompts::Prompts;
+use tandem_ssml::SpokenText;
 
 use crate::config::Config;
 
@@ -35,7 +36,7 @@ pub fn load_sounds(config: &Config) -> Result<BTreeMap<String, Sound>> {
         .collect()
 }
 
-/// Speaks the texts of `[sounds]` again with the node's speech service. One that fails keeps the built-in voice.
+/// Speaks the texts of `[sounds]` again with the node's voices. One that fails keeps the built-in voice.
 pub async fn speak_sounds(config: &Config, prompts: &Prompts) -> BTreeMap<String, Sound> {
     let texts = config
         .sounds
@@ -43,7 +44,11 @@ pub async fn speak_sounds(config: &Config, prompts: &Prompts) -> BTreeMap<String
         .filter_map(|(name, value)| Some((name, text_of(value)?)));
     let spoken = texts.map(async |(name, text)| {
         let owner = ProjectId::DEFAULT.pool_owner("sounds");
-        let speech = prompts.speak(text, &owner).await.ok()?;
+        let text = SpokenText::from_markup(text, None, None);
+        let speech = prompts.speak(&text, ProjectId::DEFAULT, &owner).await.ok()?;
+        for reason in &speech.notices {
+            tracing::warn!(sound = %name, %reason, remedy = reason.remedy(), "a text of [sounds] is not spoken as written");
+        }
         Some((name.clone(), speech.sound.sound().clone()))
     });
     futures::future::join_all(spoken)

@@ -25,6 +25,7 @@ pub use script::{
     StreamEnd, StreamId, Trigger,
 };
 pub use status::{end_status, rfc2822};
+pub use tandem_ssml::SpokenText;
 pub use verb::{
     Address, Callee, Conference, Cue, Dial, DialAnswer, DialOptions, Gather, Play, Prompt, Record,
     RecordingEvent, RecordingSource, RecordingSpec, SpeechInput, StatusCallback, Target, Verb,

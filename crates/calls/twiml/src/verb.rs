@@ -6,6 +6,7 @@ use tandem_model::{
     CallId, CallbackUrl, ConferenceEventKind, ConferenceRole, HttpMethod, MachinePolicy,
     PhoneNumber, StatusEvent, StreamSides, StreamSpec, Timestamp,
 };
+use tandem_ssml::SpokenText;
 
 use crate::ListenSpec;
 
@@ -77,7 +78,7 @@ pub struct StatusCallback<Event> {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Prompt {
     /// A text to speak.
-    Text(Box<str>),
+    Text(SpokenText),
     /// WAV or MP3.
     File(CallbackUrl),
     /// The built-in music.

@@ -8,6 +8,7 @@ use tandem_model::{
     ConferenceEventKind, MachinePolicy, PhoneNumber, StatusEvent, StreamFormat, StreamSides,
     StreamSpec, WebhookUrl,
 };
+use tandem_ssml::Segment;
 
 use crate::{
     Address, Callee, Conference, Dial, DialOptions, Gather, Play, Prompt, Record, RecordingEvent,
@@ -82,11 +83,26 @@ fn stream_in(tag: Tag, stream: &StreamSpec) -> String {
 
 fn play(play: &Play) -> String {
     match &play.prompt {
-        Prompt::Text(text) => Tag::new("Say").with("loop", play.times).around_text(text),
+        Prompt::Text(text) => Tag::new("Say")
+            .with("loop", play.times)
+            .around(&String::from_iter(text.segments().iter().map(segment))),
         Prompt::File(url) => Tag::new("Play").with("loop", play.times).around_text(url),
         // These belong to other verbs, which play them again.
         Prompt::Music | Prompt::Beep => String::new(),
     }
+}
+
+fn segment(segment: &Segment) -> String {
+    let attributes = segment.attributes();
+    if attributes.is_empty() {
+        return escape(segment.text());
+    }
+    attributes
+        .into_iter()
+        .fold(Tag::new("say-as"), |tag, (name, value)| {
+            tag.with(name, value)
+        })
+        .around_text(&segment.text())
 }
 
 fn gather(gather: &Gather) -> String {

@@ -4,6 +4,7 @@
 
 mod error;
 mod files;
+mod passage;
 mod prompts;
 mod sounds;
 mod speech;
@@ -13,3 +14,4 @@ pub use error::PromptError;
 pub use prompts::{Prompts, Speech};
 pub use sounds::LoadedSound;
 pub use speech::SpeechService;
+pub use tandem_ssml::Voices;

@@ -4,13 +4,17 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use futures::future::try_join_all;
 use moka::future::Cache;
+use tandem_audio::Sound;
 use tandem_http_client::HttpClient;
-use tandem_model::{CallbackUrl, PoolOwner, ProjectId};
+use tandem_model::{CallbackUrl, PoolOwner, ProjectId, ReasonCode};
 use tandem_pools::{Permit, Pool, PoolKind};
+use tandem_ssml::{Phrase, SpokenText, Voices};
 use tokio::time::{sleep, timeout};
 
 use crate::files::{KnownFile, download};
+use crate::passage::{Clip, Passage};
 use crate::sounds::{SoundKey, Sounds};
 use crate::{LoadedSound, PromptError, SpeechService};
 
@@ -35,7 +39,7 @@ pub struct Prompts(Arc<Inner>);
 
 struct Inner {
     http: Arc<HttpClient>,
-    service: Option<SpeechService>,
+    voices: Voices<SpeechService>,
     sounds: Sounds,
     /// By a hash of the project and the URL, so that each project has a private cache (RFC 9111 §1).
     files: Cache<SoundKey, KnownFile>,
@@ -48,17 +52,17 @@ struct Inner {
 pub struct Speech {
     /// The audio.
     pub sound: Arc<LoadedSound>,
-    /// Whether the built-in voice has stood in for the speech service.
-    pub is_substitute: bool,
+    /// The notices for the call's record, if the caller does not hear all as it was written.
+    pub notices: Vec<ReasonCode>,
 }
 
 impl Prompts {
-    /// Without `service`, the built-in voice speaks.
+    /// With an empty table of `voices`, the built-in voice speaks.
     #[must_use]
-    pub fn new(http: Arc<HttpClient>, service: Option<SpeechService>) -> Self {
+    pub fn new(http: Arc<HttpClient>, voices: Voices<SpeechService>) -> Self {
         Self(Arc::new(Inner {
             http,
-            service,
+            voices,
             sounds: Sounds::new(),
             files: Cache::new(MAX_KNOWN_FILES),
             loads: Pool::new(PoolKind::PromptLoads, MAX_LOADS),
@@ -67,43 +71,32 @@ impl Prompts {
         }))
     }
 
-    /// Speaks a text. If the speech service fails, that is logged, and the built-in voice speaks.
+    /// Speaks a text. If a speech server fails, that is logged, and the built-in voice speaks. Sounds are reused only within their
+    /// project, because the speed of a cached one would tell another project what has been said.
     ///
     /// # Errors
-    /// [`PromptError`] if this node is too busy.
-    pub async fn speak(&self, text: &str, owner: &PoolOwner) -> Result<Speech, PromptError> {
-        let Inner {
-            http,
-            service,
-            sounds,
-            ..
-        } = &*self.0;
-        if let Some(service) = service {
-            let load = async {
-                let _turn = turn(&self.0.loads, owner, MAX_LOADS).await;
-                sounds
-                    .decode(service.request(text, http).await?, owner)
-                    .await
-            };
-            let key = SoundKey::new("service", text.as_bytes());
-            match within(SPEECH_TIMEOUT, sounds.get_or_load(key, owner, load)).await {
-                Ok(sound) => {
-                    return Ok(Speech {
-                        sound,
-                        is_substitute: false,
-                    });
-                }
-                Err(error) => {
-                    tracing::warn!(url = ?service.url, %error, "the speech service has failed")
-                }
-            }
+    /// [`PromptError`] if this node is too busy, or the text lasts more than ten minutes.
+    pub async fn speak(
+        &self,
+        text: &SpokenText,
+        project: ProjectId,
+        owner: &PoolOwner,
+    ) -> Result<Speech, PromptError> {
+        let clips = Vec::from_iter(
+            text.phrases()
+                .into_iter()
+                .map(|phrase| self.clip(phrase, project, owner)),
+        );
+        let passage = Passage::new(try_join_all(clips).await?);
+        let notices = passage.notices().chain(text.notice()).collect();
+        if let Some(sound) = passage.as_single() {
+            return Ok(Speech { sound, notices });
         }
-        let load = sounds.synthesize(text, owner);
-        let key = SoundKey::new("built-in", text.as_bytes());
-        Ok(Speech {
-            sound: within(LOAD_TIMEOUT, sounds.get_or_load(key, owner, load)).await?,
-            is_substitute: service.is_some(),
-        })
+        let sounds = &self.0.sounds;
+        let key = passage.key();
+        let load = sounds.assemble(owner, move || passage.join());
+        let sound = within(LOAD_TIMEOUT, sounds.get_or_load(key, owner, load)).await?;
+        Ok(Speech { sound, notices })
     }
 
     /// Fetches WAV or MP3 from a URL that an API client or its application has chosen. A response is reused only within
@@ -136,6 +129,64 @@ impl Prompts {
             sounds.get_or_load(key, owner, sounds.decode(file, owner)),
         )
         .await
+    }
+
+    async fn clip(
+        &self,
+        phrase: Phrase<'_>,
+        project: ProjectId,
+        owner: &PoolOwner,
+    ) -> Result<Clip, PromptError> {
+        let Inner {
+            http,
+            voices,
+            sounds,
+            ..
+        } = &*self.0;
+        let rate = phrase.rate();
+        let clip = |key, sound, notices| Clip {
+            key,
+            sound,
+            gain_db: phrase.gain_db(),
+            pause: phrase.pause(),
+            notices,
+        };
+        if phrase.is_beep() {
+            let key = SoundKey::new("beep", &[]);
+            let sound = sounds
+                .get_or_load(key, owner, async { Ok(Sound::beep()) })
+                .await?;
+            return Ok(clip(key, sound, Vec::new()));
+        }
+
+        let (service, mut wording) = voices.choose(phrase);
+        let mut notices = wording.notices().to_vec();
+        if let Some(service) = service {
+            let text = wording.text();
+            let load = async {
+                let _turn = turn(&self.0.loads, owner, MAX_LOADS).await;
+                sounds
+                    .decode(service.request(text, rate, http).await?, owner)
+                    .await
+            };
+            let source = format!("{project} {:?} {rate} {text}", service.identity());
+            let key = SoundKey::new("service", source.as_bytes());
+            match within(SPEECH_TIMEOUT, sounds.get_or_load(key, owner, load)).await {
+                Ok(sound) => return Ok(clip(key, sound, notices)),
+                Err(error) => {
+                    tracing::warn!(url = ?service.url, voice = %service.voice, %error, "the speech service has failed");
+                }
+            }
+            wording = voices.built_in_wording(phrase);
+            notices.push(ReasonCode::SpeechFailed);
+            notices.extend(wording.notices());
+        }
+
+        let text = wording.text();
+        let key = SoundKey::new("built-in", format!("{project} {rate} {text}").as_bytes());
+        let load = sounds.synthesize(text, rate, owner);
+        let sound = within(LOAD_TIMEOUT, sounds.get_or_load(key, owner, load)).await?;
+        Ok(clip(key, sound, notices))
     }
 
     async fn fetch_unless_fresh(

@@ -7,7 +7,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use moka::future::Cache;
 use sha2::{Digest as _, Sha256};
-use tandem_audio::Sound;
+use tandem_audio::{Sound, SoundError};
 use tandem_model::PoolOwner;
 use tandem_pools::{Permit, Pool, PoolKind};
 
@@ -41,7 +41,7 @@ pub(crate) struct Reservation<'a> {
 }
 
 /// Names a sound by a hash of its source, so that the cache has no texts.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct SoundKey([u8; 32]);
 
 pub(crate) struct Sounds {
@@ -158,6 +158,7 @@ impl Sounds {
     pub(crate) async fn synthesize(
         &self,
         text: &str,
+        rate: u16,
         owner: &PoolOwner,
     ) -> Result<Sound, PromptError> {
         let text = text.to_owned();
@@ -166,7 +167,18 @@ impl Sounds {
         } else {
             &self.short_texts
         };
-        worker.run(owner, move || Sound::from_text(&text)).await
+        worker
+            .run(owner, move || Sound::from_text_at_speed(&text, rate))
+            .await
+    }
+
+    /// Runs a job that only copies samples.
+    pub(crate) async fn assemble(
+        &self,
+        owner: &PoolOwner,
+        job: impl FnOnce() -> Result<Sound, SoundError> + Send + 'static,
+    ) -> Result<Sound, PromptError> {
+        Ok(self.short_files.run(owner, job).await??)
     }
 
     pub(crate) async fn decode(

@@ -6,11 +6,12 @@ use http::header::{AUTHORIZATION, CONTENT_TYPE};
 use serde_json::json;
 use tandem_http_client::{ChosenBy, HttpClient};
 use tandem_model::WebhookUrl;
+use tandem_ssml::NORMAL_RATE;
 
 use crate::PromptError;
 use crate::files::MAX_FILE_LEN;
 
-/// The settings of a speech service.
+/// One voice of a speech server.
 #[derive(Clone)]
 pub struct SpeechService {
     /// The whole URL, which usually ends in `/v1/audio/speech`.
@@ -24,13 +25,22 @@ pub struct SpeechService {
 }
 
 impl SpeechService {
-    /// A WAV file with this text.
+    /// Tells this voice from all others in the cache.
+    pub(crate) fn identity(&self) -> [&str; 3] {
+        [self.url.as_str(), &self.model, &self.voice]
+    }
+
+    /// A WAV file with this text, at `rate` percent of the normal speed.
     pub(crate) async fn request(
         &self,
         text: &str,
+        rate: u16,
         http: &HttpClient,
     ) -> Result<Bytes, PromptError> {
-        let body = json!({"model": self.model, "voice": self.voice, "input": text, "response_format": "wav"});
+        let mut body = json!({"model": self.model, "voice": self.voice, "input": text, "response_format": "wav"});
+        if rate != NORMAL_RATE {
+            body["speed"] = json!(f64::from(rate) / f64::from(NORMAL_RATE));
+        }
         let mut request = Request::post(self.url.as_str()).header(CONTENT_TYPE, "application/json");
         if let Some(key) = &self.api_key {
             request = request.header(AUTHORIZATION, format!("Bearer {key}"));

@@ -9,6 +9,7 @@ use tandem_call_log::CallEvent;
 use tandem_model::{Attributes, CallId, Hold, ReasonCode, WaitPolicy, attribute};
 use tandem_rtp_io::Music;
 use tandem_rtp_proto::sdp::Direction;
+use tandem_twiml::SpokenText;
 
 use super::node::LocalNode;
 use crate::callbacks::PendingCallback;
@@ -151,9 +152,11 @@ impl CallHold {
             let prompts = node.services.prompts.clone();
             let sender = node.command_sender.clone();
             let text = text.to_owned();
-            let owner = call.project().pool_owner(ANNOUNCEMENTS);
+            let project = call.project();
+            let owner = project.pool_owner(ANNOUNCEMENTS);
             let task = node.services.callbacks.spawn("announcement", async move {
-                let speech = prompts.speak(&text, &owner).await;
+                let text = SpokenText::from_markup(&text, None, None);
+                let speech = prompts.speak(&text, project, &owner).await;
                 ScriptEvent::Announcement(speech.map_err(|error| error.reason()))
                     .post(slot, &sender);
             });

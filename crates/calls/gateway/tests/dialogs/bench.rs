@@ -181,7 +181,10 @@ impl Bench {
         let callbacks = Callbacks::start(http(), SigningKeys::default(), &tasks);
         let services = Services {
             guard: DestinationGuard::new(plane.clone(), RefusedNetworks::default(), Vec::new()),
-            prompts: tandem_prompts::Prompts::new(callbacks.http().clone(), None),
+            prompts: tandem_prompts::Prompts::new(
+                callbacks.http().clone(),
+                tandem_prompts::Voices::default(),
+            ),
             transcriber: tandem_transcriber::Transcriber::default(),
             recordings: None,
             callbacks,

@@ -1,5 +1,6 @@
 //! The syntax of elements, and the list of those parts that nothing has read.
 
+use std::borrow::Cow;
 use std::cell::RefCell;
 use std::collections::HashSet;
 use std::fmt::Display;
@@ -29,7 +30,7 @@ pub(super) struct Reader<'a> {
     /// The lines before the text that the XML parser has got.
     pub(super) blank_lines: u32,
     /// The attributes that have been used, and with `None` the elements.
-    used: RefCell<HashSet<(NodeId, Option<&'static str>)>>,
+    used: RefCell<HashSet<(NodeId, Option<Cow<'static, str>>)>>,
     /// The attributes whose verbs cannot do their work.
     essential: RefCell<HashSet<(NodeId, &'static str)>>,
 }
@@ -39,6 +40,12 @@ pub(super) struct Reader<'a> {
 pub(super) struct Element<'a> {
     node: Node<'a, 'a>,
     reader: &'a Reader<'a>,
+}
+
+/// A child of an element that mixes text and elements.
+pub(super) enum Content<'a> {
+    Text(&'a str),
+    Element(Element<'a>),
 }
 
 impl<'a> Reader<'a> {
@@ -95,9 +102,14 @@ impl<'a> Element<'a> {
             .inspect(|child| child.accept())
     }
 
-    /// The content for a verb that reads it as a whole. Its elements are not listed as skipped.
-    pub(super) fn content(self) -> Node<'a, 'a> {
-        self.node
+    /// The texts and the child elements, in their order.
+    pub(super) fn content(self) -> impl Iterator<Item = Content<'a>> {
+        self.node.children().filter_map(move |node| {
+            if node.is_element() {
+                return Some(Content::Element(Self { node, ..self }));
+            }
+            node.text().filter(|_| node.is_text()).map(Content::Text)
+        })
     }
 
     /// The parts below this element that have not been used.
@@ -116,7 +128,9 @@ impl<'a> Element<'a> {
             let parts = if is_accepted {
                 child.unused_attributes()
             } else {
-                vec![child.as_skipped(None, true)]
+                // The words inside unsupported SSML are still spoken.
+                let is_ssml = self.node.ancestors().any(|node| node.has_tag_name("Say"));
+                vec![child.as_skipped(None, !is_ssml)]
             };
             let line = (!parts.is_empty()).then(|| child.line());
             for part in parts {
@@ -124,8 +138,7 @@ impl<'a> Element<'a> {
                     all.push(Skipped { line, ..part });
                 }
             }
-            // The elements in `<Say>` are SSML.
-            if is_accepted && child.name() != "Say" {
+            if is_accepted {
                 child.add_skipped(all);
             }
         }
@@ -135,19 +148,21 @@ impl<'a> Element<'a> {
         let id = self.node.id();
         let used = self.reader.used.borrow();
         let essential = self.reader.essential.borrow();
-        let used: &HashSet<(NodeId, Option<&str>)> = &used;
+        let used: &HashSet<(NodeId, Option<Cow<'_, str>>)> = &used;
         let essential: &HashSet<(NodeId, &str)> = &essential;
         self.node
             .attributes()
             .map(|attribute| attribute.name())
-            .filter(|name| !used.contains(&(id, Some(name))))
+            .filter(|name| !used.contains(&(id, Some(Cow::Borrowed(*name)))))
             .map(|name| self.as_skipped(Some(name), essential.contains(&(id, name))))
             .collect()
     }
 
     fn as_skipped(self, attribute: Option<&str>, is_essential: bool) -> Skipped {
         let letters = |name: &str| {
-            let letters = name.chars().filter(char::is_ascii_alphabetic);
+            let letters = name
+                .chars()
+                .filter(|letter| letter.is_ascii_alphabetic() || *letter == '-');
             letters.take(MAX_NAME_LEN).collect()
         };
         Skipped {
@@ -196,9 +211,18 @@ impl<'a> Element<'a> {
         value
     }
 
+    /// Passes each name and value to `accepts`. An attribute that it refuses counts as skipped.
+    pub(super) fn offer_attributes(self, mut accepts: impl FnMut(&str, &str) -> bool) {
+        for attribute in self.node.attributes() {
+            if accepts(attribute.name(), attribute.value()) {
+                self.mark(attribute.name().to_owned());
+            }
+        }
+    }
+
     /// Accepts attributes that need no action here. `docs/twilio.md` lists them.
     pub(super) fn allow(self, names: &[&'static str]) {
-        for name in names {
+        for &name in names {
             self.mark(name);
         }
     }
@@ -209,9 +233,9 @@ impl<'a> Element<'a> {
         essential.insert((self.node.id(), name));
     }
 
-    fn mark(self, name: &'static str) {
+    fn mark(self, name: impl Into<Cow<'static, str>>) {
         let mut used = self.reader.used.borrow_mut();
-        used.insert((self.node.id(), Some(name)));
+        used.insert((self.node.id(), Some(name.into())));
     }
 
     /// Templates in Python write `True`.

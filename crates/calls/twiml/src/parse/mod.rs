@@ -44,7 +44,7 @@ pub struct Document {
 }
 
 /// An element or an attribute that is not supported, or has a wrong value. It is shown as `<Enqueue>` or `<Dial ringTone>`, with
-/// letters only, so that it can be logged.
+/// letters and hyphens only, so that it can be logged.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Skipped {
     element: Box<str>,
@@ -66,7 +66,11 @@ pub fn parse(text: &str, base: Option<&CallbackUrl>) -> Result<Document, Invalid
     }
     // Templates often begin with a line break, which XML forbids before its declaration.
     let (blank, xml) = text.split_at(text.len() - text.trim_start().len());
-    read(xml, &Reader::new(base, count_line_breaks(blank)))
+    // Twilio takes Amazon's SSML elements without a declaration of their prefix, which the XML parser demands.
+    let xml = xml
+        .replace("<amazon:", "<amazon-")
+        .replace("</amazon:", "</amazon-");
+    read(&xml, &Reader::new(base, count_line_breaks(blank)))
 }
 
 /// Reads the output of [`write`](crate::write), with the state that no application may set.

@@ -2,8 +2,9 @@
 
 use std::time::Duration;
 
-use roxmltree::Node;
+use tandem_ssml::{SpokenText, SsmlBuilder};
 
+use super::element::Content;
 use super::{DEFAULT_PAUSE, Element, InvalidTwiml, MAX_SECONDS};
 use crate::{Gather, ListenSpec, Play, Prompt, SpeechInput, Verb};
 
@@ -87,33 +88,31 @@ fn speech_timeout(text: &str) -> Option<Duration> {
 }
 
 fn say(say: Element<'_>) -> Option<Verb> {
-    // A node has one voice.
-    say.allow(&["voice", "language"]);
+    let mut builder = SsmlBuilder::default();
+    say.value("language", |tag| builder.set("lang", tag).then_some(()));
+    say.value("voice", |name| builder.set("name", name).then_some(()));
     let times = times(say);
-    let text = spoken(say.content());
-    let text = Vec::from_iter(text.split_whitespace()).join(" ");
+    read_ssml(say, &mut builder);
+    let text = SpokenText::from(builder);
     (!text.is_empty()).then(|| {
-        let prompt = Prompt::Text(text.into());
+        let prompt = Prompt::Text(text);
         Verb::Play(Play { prompt, times })
     })
 }
 
-/// The text of a node that may have SSML elements.
-fn spoken(node: Node<'_, '_>) -> String {
-    if node.is_text() {
-        return node.text().unwrap_or_default().to_owned();
-    }
-    let text = String::from_iter(node.children().map(spoken));
-    match (node.tag_name().name(), node.attribute("interpret-as")) {
-        ("break", _) => ", ".to_owned(),
-        ("sub", _) => node.attribute("alias").map_or(text, str::to_owned),
-        ("say-as", Some("digits" | "telephone" | "characters" | "spell-out")) => text
-            .chars()
-            .filter(|letter| letter.is_alphanumeric())
-            .flat_map(|letter| [' ', letter, ' '])
-            .collect(),
-        ("p" | "s", _) => format!(" {text} "),
-        _ => text,
+fn read_ssml(parent: Element<'_>, builder: &mut SsmlBuilder) {
+    for content in parent.content() {
+        match content {
+            Content::Text(text) => builder.text(text),
+            Content::Element(element) => {
+                if builder.open(element.name()) {
+                    element.accept();
+                    element.offer_attributes(|name, value| builder.set(name, value));
+                }
+                read_ssml(element, builder);
+                builder.close();
+            }
+        }
     }
 }
 

@@ -16,7 +16,7 @@ fn verbs(body: &str) -> Vec<Verb> {
 }
 
 fn say(text: &str, times: u16) -> Play {
-    let prompt = Prompt::Text(text.into());
+    let prompt = Prompt::Text(crate::SpokenText::from_markup(text, None, None));
     Play { prompt, times }
 }
 
@@ -37,7 +37,10 @@ fn document_of_a_tutorial() {
     else {
         panic!("{verbs:?}");
     };
-    assert_eq!(*hello, say("Hello", 1));
+    assert_eq!(
+        *hello,
+        say("<voice lang='en-GB' name='alice'>Hello</voice>", 1)
+    );
     assert_eq!(stream.url.as_str(), "wss://bot.test/ws?a=1&b=2");
     assert_eq!(&*stream.parameters["team"], " R&D");
     let action = action.as_ref().map(|action| action.url.to_string());
@@ -50,6 +53,28 @@ fn document_of_a_tutorial() {
 }
 
 #[test]
+fn ssml_survives_saving() {
+    let verbs = verbs(
+        r#"<Say voice="Polly.Vicki"><break time="1s"/><p>Am <say-as interpret-as="date" format="dm">3.4.</say-as></p>
+           <lang xml:lang="fr-FR"><emphasis>A &amp; <sub alias="B">b</sub></emphasis></lang><break/><break/></Say>"#,
+    );
+
+    assert_eq!(parse_saved(&write(&verbs)), Some(verbs));
+}
+
+#[test]
+fn unsupported_ssml_is_listed_and_its_words_are_kept() {
+    let body = r#"<Say><amazon:effect name="whispered">A</amazon:effect> <prosody pitch="high">B</prosody></Say>"#;
+
+    let document = document(body).expect("valid");
+
+    let skipped = Vec::from_iter(document.skipped.iter().map(ToString::to_string));
+    assert_eq!(skipped, ["<amazon-effect>", "<prosody pitch>"]);
+    assert_eq!(document.verbs, [Verb::Play(say("A B", 1))]);
+    assert!(document.is_complete());
+}
+
+#[test]
 fn menu_returns_to_its_own_url() {
     let verbs = verbs(
         r#"<Gather><Say loop="3">Press <say-as interpret-as="digits">12</say-as><break/>now</Say></Gather><Redirect/>"#,
@@ -58,7 +83,13 @@ fn menu_returns_to_its_own_url() {
     let [Verb::Gather(gather), Verb::Redirect(again)] = &*verbs else {
         panic!("{verbs:?}");
     };
-    assert_eq!(gather.cues, [Cue::Play(say("Press 1 2 , now", 3))]);
+    assert_eq!(
+        gather.cues,
+        [Cue::Play(say(
+            "Press <say-as interpret-as='digits'>12</say-as><break/>now",
+            3
+        ))]
+    );
     assert_eq!(again.url.to_string(), "https://bot.test/calls/voice?a=1");
     assert_eq!(gather.action.as_ref(), Some(again));
 }

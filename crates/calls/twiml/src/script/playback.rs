@@ -6,10 +6,6 @@ use std::time::{Duration, Instant};
 use super::Action;
 use crate::{Cue, Play, Prompt};
 
-/// The longest part of a text that is spoken at once, in bytes.
-const MAX_PART_LEN: usize = 400;
-/// The same for the first of several parts, so that a long text begins as soon as a short one.
-const MAX_FIRST_PART_LEN: usize = 120;
 /// The pause after a prompt that has failed. Without it, a document of broken prompts would run as fast as its server.
 const FAILURE_PAUSE: Duration = Duration::from_millis(100);
 
@@ -136,26 +132,10 @@ impl Playback {
     }
 }
 
-/// At least one prompt. A long text is cut after its sentences, or else between its words.
+/// At least one prompt.
 fn parts(prompt: &Prompt) -> Vec<Prompt> {
     let Prompt::Text(text) = prompt else {
         return vec![prompt.clone()];
     };
-    let mut parts = Vec::new();
-    let mut rest = &**text;
-    while rest.len() > MAX_PART_LEN {
-        let max_len = if parts.is_empty() {
-            MAX_FIRST_PART_LEN
-        } else {
-            MAX_PART_LEN
-        };
-        let head = &rest[..rest.floor_char_boundary(max_len)];
-        let after = |mark: &str| Some(head.rfind(mark)? + mark.len());
-        let sentence = [". ", "? ", "! ", "。"].into_iter().filter_map(after).max();
-        let end = sentence.or_else(|| after(" ")).unwrap_or(head.len());
-        parts.push(Prompt::Text(rest[..end].into()));
-        rest = &rest[end..];
-    }
-    parts.push(Prompt::Text(rest.into()));
-    parts
+    text.parts().into_iter().map(Prompt::Text).collect()
 }

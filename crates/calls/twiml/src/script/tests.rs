@@ -46,7 +46,7 @@ impl Call {
             Action::Play {
                 prompt: Prompt::Text(text),
                 ..
-            } => format!("say:{text}"),
+            } => format!("say:{}", text.to_plain()),
             Action::Play {
                 prompt: Prompt::File(_),
                 ..

@@ -1,8 +1,11 @@
 //! The section `[speech]`.
 
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::de::Error as _;
+use serde::{Deserialize, Deserializer, Serialize};
+use tandem_model::WebhookUrl;
 use tandem_prompts::SpeechService;
+use tandem_ssml::{Language, VoiceName, Voices};
 
 use super::ReceiverUrl;
 use crate::config::values::Secret;
@@ -20,6 +23,35 @@ pub struct Speech {
     pub voice: String,
     /// The bearer token for the server.
     pub api_key: Option<Secret>,
+    /// The language of `voice`, and of texts that name none, such as `de` or `en-GB`. Without it, such texts count as US English,
+    /// but the server gets their amounts and dates as they are written.
+    #[serde(deserialize_with = "language")]
+    pub language: Option<String>,
+    /// Whether the server's voices speak every language. Otherwise a language that is not in `voices` causes the notice `voice-missing`.
+    pub multilingual: bool,
+    /// Voices for other languages, and for the names of Twilio's voices.
+    pub voices: Vec<SpeechVoice>,
+}
+
+/// The voice of a speech server for a language, for one of Twilio's voices, or for both.
+#[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+#[schemars(extend("required" = ["voice"]))]
+pub struct SpeechVoice {
+    /// The language that it speaks, such as `de` or `fr-CA`. By default the one that `name` implies, or else `speech.language`.
+    #[serde(deserialize_with = "language")]
+    pub language: Option<String>,
+    /// The voice that applications ask for, such as `Polly.Vicki` or `woman`.
+    pub name: Option<String>,
+    /// The voice that the server is asked for.
+    #[schemars(length(min = 1))]
+    pub voice: String,
+    /// The model that the server is asked for; by default `speech.model`.
+    pub model: Option<String>,
+    /// The server; by default `speech.url`.
+    pub url: Option<ReceiverUrl>,
+    /// The bearer token. By default `speech.api_key`, which is sent only to `speech.url`.
+    pub api_key: Option<Secret>,
 }
 
 impl Default for Speech {
@@ -29,19 +61,57 @@ impl Default for Speech {
             model: "tts-1".to_owned(),
             voice: "alloy".to_owned(),
             api_key: None,
+            language: None,
+            multilingual: false,
+            voices: Vec::new(),
         }
     }
 }
 
 impl Speech {
-    /// Returns the speech service; `None` for the built-in voice.
+    /// Returns the voices of all servers.
     #[must_use]
-    pub fn service(&self) -> Option<SpeechService> {
-        Some(SpeechService {
-            url: self.url.clone()?.into(),
-            model: self.model.clone(),
+    pub fn voice_table(&self) -> Voices<SpeechService> {
+        let parse = |tag: &Option<String>| tag.as_ref()?.parse::<Language>().ok();
+        let default = self.service(&SpeechVoice {
             voice: self.voice.clone(),
-            api_key: self.api_key.as_ref().map(|key| key.reveal().to_owned()),
+            ..SpeechVoice::default()
+        });
+        let mut table =
+            Voices::new(default, parse(&self.language)).with_multilingual(self.multilingual);
+        for row in &self.voices {
+            if let Some(service) = self.service(row) {
+                table.add(
+                    parse(&row.language),
+                    row.name.as_deref().map(VoiceName::new),
+                    service,
+                );
+            }
+        }
+        table
+    }
+
+    fn service(&self, row: &SpeechVoice) -> Option<SpeechService> {
+        let url = row.url.as_ref().or(self.url.as_ref())?;
+        let inherited_key = self
+            .api_key
+            .as_ref()
+            .filter(|_| Some(url) == self.url.as_ref());
+        Some(SpeechService {
+            url: WebhookUrl::from(url.clone()),
+            model: row.model.as_ref().unwrap_or(&self.model).clone(),
+            voice: row.voice.clone(),
+            api_key: row
+                .api_key
+                .as_ref()
+                .or(inherited_key)
+                .map(|key| key.reveal().to_owned()),
         })
     }
+}
+
+fn language<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<String>, D::Error> {
+    let tag = String::deserialize(deserializer)?;
+    tag.parse::<Language>().map_err(D::Error::custom)?;
+    Ok(Some(tag))
 }

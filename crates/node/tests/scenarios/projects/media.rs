@@ -9,7 +9,7 @@ use jsonwebtoken::{EncodingKey, Header, encode};
 use serde_json::{Value, json};
 use tandem_http_client::Networks;
 use tandem_model::{CallbackUrl, ProjectId};
-use tandem_prompts::Prompts;
+use tandem_prompts::{Prompts, Voices};
 use tandem_test_kit::until;
 
 use super::customer::{ADMIN, Customer, ROOM, ROOMS, text};
@@ -212,7 +212,7 @@ fn serve_once() -> CallbackUrl {
 async fn played_file_is_cached_for_its_project_only() {
     let networks = Networks::public_and(vec!["127.0.0.0/8".parse().expect("a network")]);
     let http = tandem_webhooks::http_client(networks, None).expect("a client");
-    let prompts = Prompts::new(Arc::new(http), None);
+    let prompts = Prompts::new(Arc::new(http), Voices::default());
     let url = serve_once();
     let [ann, bob] = [1, 2].map(ProjectId::from_random);
 

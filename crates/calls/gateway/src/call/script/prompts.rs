@@ -119,10 +119,10 @@ pub(super) fn prepare(prompt: Prompt, listener: Listener, services: &Services) {
     services.callbacks.spawn("next prompt", task).detach();
 }
 
-/// Notes in the call's record if the speech service has failed.
+/// Notes in the call's record all that the caller will not hear as it was written.
 pub(super) fn sound_of(speech: &Speech, call: &CallId, services: &Services) -> Sound {
-    if speech.is_substitute {
-        services.notice(call, ReasonCode::SpeechFailed);
+    for notice in &speech.notices {
+        services.notice(call, *notice);
     }
     speech.sound.sound().clone()
 }
@@ -134,7 +134,12 @@ async fn load(
 ) -> Result<Speech, PromptError> {
     let owner = &listener.owner;
     let sound = match prompt {
-        Prompt::Text(text) => return services.prompts.speak(text, owner).await,
+        Prompt::Text(text) => {
+            return services
+                .prompts
+                .speak(text, listener.call.project(), owner)
+                .await;
+        }
         Prompt::File(url) => {
             let request =
                 listener
@@ -147,7 +152,7 @@ async fn load(
     };
     Ok(Speech {
         sound,
-        is_substitute: false,
+        notices: Vec::new(),
     })
 }
 
