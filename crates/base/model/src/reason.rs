@@ -311,12 +311,6 @@ reasons! {
     PromptFailed = "prompt-failed", Application, "The file of a Play verb could not be fetched or decoded, and was left out.", "Serve WAV or MP3 of at most 16 MiB and 10 minutes within 15 s. The call's trace has the URL and the error.";
     /// The speech service has failed, so the built-in voice has spoken.
     SpeechFailed = "speech-failed", Node, "The speech service has failed, so the built-in voice has spoken.", "Ask the operator to check speech.url and speech.api_key.";
-    /// A text has a language for which no voice is configured.
-    VoiceMissing = "voice-missing", Node, "No voice is configured for the language of a text, so the default voice has read it as far as it could.", "Ask the operator to add the language to speech.voices.";
-    /// The built-in voice has left out characters of a text.
-    TextNotSpoken = "text-not-spoken", Application, "A text has letters or symbols that the built-in voice cannot speak, and they were left out.", "Write them as English words, or ask the operator to set speech.url or speech.voices.";
-    /// The SSML of a text asks for something that no voice here can do.
-    SsmlIgnored = "ssml-ignored", Application, "A text has SSML that is not supported or has a wrong value, so its words were spoken without it.", "Use the elements and values that the guide on voices lists.";
     /// The recording that the TwiML or the request of the call has asked for could not begin.
     RecordingFailed = "recording-failed", Node, "The recording that the TwiML or the request of the call has asked for could not begin.", "Ask the operator to check recordings.dir and the project's limits of recordings.";
     /// An agent that has spoken has left the peer without an answer.
@@ -343,6 +337,12 @@ reasons! {
     TranscriptionBusy = "transcription-busy", Node, "Speech was not recognised, because the project had its whole share of the requests to the recogniser.", "Ask the operator to raise transcription.max_requests, or to use a faster server.";
     /// Speech was not recognised, because the recogniser is not known to be in the regions that the call must never leave.
     TranscriptionOutsideRegions = "transcription-outside-regions", Node, "Speech was not recognised, because the recogniser is not known to be in the regions that the call must never leave.", "Ask the operator to run a recogniser in these regions, and to name its region in transcription.location.";
+    /// A text has a language for which no voice is configured.
+    VoiceMissing = "voice-missing", Node, "No voice is configured for the language of a text, so the default voice has read it as far as it could.", "Ask the operator to add the language to speech.voices.";
+    /// The built-in voice has left out characters of a text.
+    TextNotSpoken = "text-not-spoken", Application, "A text has letters or symbols that the built-in voice cannot speak, and they were left out.", "Write them as English words, or ask the operator to set speech.url or speech.voices.";
+    /// The SSML of a text asks for something that no voice here can do.
+    SsmlIgnored = "ssml-ignored", Application, "A text has SSML that is not supported or has a wrong value, so its words were spoken without it.", "Use the elements and values that the guide on voices lists.";
 }
 
 impl ReasonCode {
@@ -361,13 +361,15 @@ impl ReasonCode {
     /// broken application.
     #[must_use]
     pub fn fails_call_as_notice(self) -> bool {
-        // Healthy applications cause these too: another worker takes the job, or one message or attribute is ignored.
+        // Healthy applications cause these too: another worker takes the job, or one message, attribute or emoji is ignored.
         let is_recoverable = matches!(
             self,
             Self::NoAgentWorker
                 | Self::AgentFailed
                 | Self::StreamBadMessage
                 | Self::TwimlVerbSkipped
+                | Self::TextNotSpoken
+                | Self::SsmlIgnored
         );
         self.blame() == Blame::Application && !is_recoverable
     }
