@@ -9,9 +9,9 @@ use moka::future::Cache;
 use tandem_audio::Sound;
 use tandem_http_client::HttpClient;
 use tandem_model::{CallbackUrl, PoolOwner, ProjectId, ReasonCode};
-use tandem_pools::{Permit, Pool, PoolKind};
+use tandem_pools::{Pool, PoolKind};
 use tandem_ssml::{Phrase, SpokenText, Voices};
-use tokio::time::{sleep, timeout};
+use tokio::time::timeout;
 
 use crate::files::{KnownFile, download};
 use crate::passage::{Clip, Passage};
@@ -26,8 +26,6 @@ const SPEECH_TIMEOUT: Duration = Duration::from_secs(5);
 const MAX_LOADS: usize = 128;
 /// The most of those of one owner from one server, so that a slow one does not hold up the other files of its owner.
 const MAX_LOADS_PER_SERVER: usize = MAX_LOADS / 4;
-/// How often a prompt asks for its turn while its owner has its share of those.
-const LOAD_POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// The most URLs whose last response is remembered.
 const MAX_KNOWN_FILES: u64 = 4_096;
 
@@ -164,7 +162,7 @@ impl Prompts {
         if let Some(service) = service {
             let text = wording.text();
             let load = async {
-                let _turn = turn(&self.0.loads, owner, MAX_LOADS).await;
+                let _turn = self.0.loads.acquire(owner).await;
                 sounds
                     .decode(service.request(text, rate, http).await?, owner)
                     .await
@@ -214,13 +212,12 @@ impl Prompts {
             .split('/')
             .nth(2)
             .unwrap_or_default();
-        let _turn_at_server = turn(
-            &self.0.loads_by_server,
-            &owner.part(server),
-            MAX_LOADS_PER_SERVER,
-        )
-        .await;
-        let _turn = turn(&self.0.loads, owner, MAX_LOADS).await;
+        let _turn_at_server = self
+            .0
+            .loads_by_server
+            .acquire_up_to(&owner.part(server), MAX_LOADS_PER_SERVER)
+            .await;
+        let _turn = self.0.loads.acquire(owner).await;
         let (file, sound) = known.unzip();
         let mut memory = sounds.reserve(owner);
         let Some(response) = download(url, file.as_ref(), http, &mut memory).await? else {
@@ -240,16 +237,6 @@ impl Prompts {
         let file = self.0.files.get(&url).await?;
         let sound = self.0.sounds.get(file.sound).await?;
         Some((file, sound))
-    }
-}
-
-/// Waits, because many callers may reach a menu at once, and most loads take milliseconds.
-async fn turn(loads: &Pool, owner: &PoolOwner, max_loads: usize) -> Permit {
-    loop {
-        if let Some(permit) = loads.try_acquire_up_to(owner, max_loads) {
-            return permit;
-        }
-        sleep(LOAD_POLL_INTERVAL).await;
     }
 }
 
