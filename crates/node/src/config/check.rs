@@ -10,7 +10,7 @@ use super::duration::format_duration;
 use super::mistakes::SettingErrors;
 use super::sections::{
     Api, Backend, Public, Recordings, Records, Registrar, Role, Rooms, Secrets, SecureTransport,
-    Sip, Transport,
+    Sip, Speech, Transport,
 };
 
 /// Reports the mistakes in relations between keys.
@@ -35,6 +35,7 @@ pub(super) fn check(config: &Config, mistakes: &mut SettingErrors<'_>) {
     check_people(config, mistakes);
     check_domain(config, mistakes);
     check_mappings(&config.sip, mistakes);
+    check_voices(&config.speech, mistakes);
 }
 
 fn check_people(config: &Config, mistakes: &mut SettingErrors<'_>) {
@@ -114,6 +115,24 @@ fn check_mappings(sip: &Sip, mistakes: &mut SettingErrors<'_>) {
             let text =
                 format!("{key}.address has port 0, to which no mapping can lead: choose a port");
             mistakes.at_key(&format!("{key}.address"), text);
+        }
+    }
+}
+
+fn check_voices(speech: &Speech, mistakes: &mut SettingErrors<'_>) {
+    for (number, row) in speech.voices.iter().enumerate() {
+        let key = format!("speech.voices[{number}]");
+        if row.url.is_none() && speech.url.is_none() {
+            mistakes.at_key(
+                &key,
+                format!("{key} has no server: set its url, or speech.url"),
+            );
+        }
+        if row.language.is_none() && row.name.is_none() {
+            mistakes.at_key(
+                &key,
+                format!("{key} does not say when it speaks: set its language, its name, or both"),
+            );
         }
     }
 }

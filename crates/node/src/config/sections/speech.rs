@@ -115,3 +115,45 @@ fn language<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<String>
     tag.parse::<Language>().map_err(D::Error::custom)?;
     Ok(Some(tag))
 }
+
+#[cfg(test)]
+mod tests {
+    use crate::config::parse;
+
+    #[test]
+    fn key_stays_with_its_server() {
+        let text = r#"
+            [speech]
+            url = "https://a.test/"
+            api_key = "sesame"
+            voices = [
+                { language = "de", voice = "x" },
+                { language = "fr", voice = "x", url = "https://b.test/" },
+                { language = "it", voice = "x", url = "https://c.test/", api_key = "own" },
+            ]"#;
+        let speech = parse(text).expect("valid").speech;
+
+        let keys = Vec::from_iter(speech.voices.iter().map(|row| speech.service(row)?.api_key));
+
+        assert_eq!(
+            keys,
+            [Some("sesame".to_owned()), None, Some("own".to_owned())]
+        );
+    }
+
+    #[test]
+    fn incomplete_voices_are_rejected() {
+        for (row, expected) in [
+            ("language = 'de', voice = 'x'", "has no server"),
+            ("url = 'http://a.test', voice = 'x'", "set its language"),
+            ("url = 'http://a.test', name = 'man'", "voice is missing"),
+            ("language = 'German', voice = 'x'", "a language such as"),
+        ] {
+            let mistakes = parse(&format!("speech.voices = [{{ {row} }}]")).expect_err(row);
+            assert!(
+                mistakes.iter().any(|one| one.text.contains(expected)),
+                "{mistakes:?}"
+            );
+        }
+    }
+}
