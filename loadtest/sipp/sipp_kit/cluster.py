@@ -3,6 +3,7 @@ import base64
 import hmac
 import http.client
 import json
+import re
 import secrets
 import time
 import urllib.error
@@ -22,11 +23,25 @@ PAGE_SIZE = 10_000
 
 
 class ApiError(KitError):
-    """A request was refused, or got no answer. `summary` is the same for all failures of one kind."""
+    """A request was refused, or got no answer. `summary` is the same for all failures of one kind. `field` is the rejected one."""
 
-    def __init__(self, summary, detail):
+    def __init__(self, summary, detail, field=None):
         super().__init__(f"{summary}: {detail}")
         self.summary = summary
+        self.field = field
+
+    @classmethod
+    def from_response(cls, method, status, body):
+        try:
+            twirp = json.loads(body)
+            detail = twirp["msg"]
+            meta = twirp.get("meta") or {}
+        except (ValueError, KeyError, TypeError):
+            # A proxy in front of the node has answered.
+            detail = body
+            meta = {}
+        remedy = "; check --api-key and --api-secret" if status in (401, 403) else ""
+        return cls(f"{method} got {status} {meta.get('reason', '')}".rstrip(), detail + remedy, meta.get("field"))
 
 
 class Api:
@@ -37,6 +52,8 @@ class Api:
         self._url = ("http" + url[2:] if url.startswith("ws") else url).rstrip("/")
         self._key = key
         self._secret = secret
+        # The name of a project's key ends with the project's id. None for the default project.
+        self.project = found[1] if (found := re.search(r"\.(p-\w+)$", key)) else None
 
     def call(self, service, method, body):
         """Returns the response. Raises ApiError."""
@@ -46,14 +63,21 @@ class Api:
             with urllib.request.urlopen(request, timeout=TIMEOUT_SECONDS) as response:
                 return json.load(response)
         except urllib.error.HTTPError as error:
-            remedy = "; check --api-key and --api-secret" if error.code in (401, 403) else ""
-            raise ApiError(f"{method} got {error.code}", f"{error.read().decode(errors='replace')}{remedy}") from error
+            raise ApiError.from_response(method, error.code, error.read().decode(errors="replace")) from error
         except (OSError, ValueError, http.client.HTTPException) as error:
             raise ApiError(f"{method} got no answer", f"{self._url}: {error}; check --url") from error
 
-    def calls(self, which, trunk_id):
-        """Yields the records of a trunk's calls. `which` is "live" or "ended"."""
-        request = {"which": which, "trunk_id": trunk_id, "limit": PAGE_SIZE}
+    def now(self):
+        """The node's clock, for the filter `since`."""
+        return self.call(ADMIN, "ListCalls", {"which": "live", "limit": 1})["listed_at"]
+
+    def hang_up(self, records):
+        for record in list(records):
+            self.call(ADMIN, "HangUpCall", {"call_id": record["call_id"]})
+
+    def calls(self, which, **filters):
+        """Yields the records that match these fields of ListCalls. `which` is "live" or "ended"."""
+        request = {"which": which, "limit": PAGE_SIZE, **filters}
         while True:
             page = self.call(ADMIN, "ListCalls", request)
             yield from page.get("calls", [])
@@ -115,7 +139,14 @@ class Objects:
                 time.sleep(1)
 
     def create_inbound_trunk(self, **fields):
-        return self._create(INBOUND_TRUNK, "trunk", numbers=[self.number], allowed_addresses=[self._source], **fields)
+        fields["allowed_addresses"] = [self._source]
+        try:
+            return self._create(INBOUND_TRUNK, "trunk", numbers=[self.number], **fields)
+        except ApiError as error:
+            if not self._api.project or error.field != "trunk.numbers":
+                raise
+        # The project may list only reserved numbers. A trunk without numbers gets the calls to the project's domain.
+        return self._create(INBOUND_TRUNK, "trunk", **fields)
 
     def create_outbound_trunk(self, port):
         address = f"{self._source}:{port}"
@@ -140,6 +171,5 @@ class Objects:
                 continue
             if kind in (INBOUND_TRUNK, OUTBOUND_TRUNK):
                 # An interrupted SIPp leaves its calls behind.
-                for call in list(self._api.calls("live", item[kind.id_field])):
-                    self._api.call(ADMIN, "HangUpCall", {"call_id": call["call_id"]})
+                self._api.hang_up(self._api.calls("live", trunk_id=item[kind.id_field]))
             self._api.call(kind.service, kind.delete_method, {kind.id_field: item[kind.id_field]})

@@ -11,7 +11,7 @@ import threading
 from pathlib import Path
 
 from . import KitError, report
-from .cluster import SIP, Api
+from .cluster import Api
 from .load import SCENARIOS, Load
 
 
@@ -31,6 +31,10 @@ def address(text):
     except OSError as error:
         raise argparse.ArgumentTypeError(f"{host} has no IPv4 address ({error}): name a gateway that has one") from error
     return text
+
+
+def addresses(text):
+    return [address(part) for part in text.split(",")]
 
 
 def own_ip(text):
@@ -64,9 +68,12 @@ def read_options():
     add("scenarios", nargs="*", metavar="SCENARIO", default=["inbound"], help=f"{', '.join(SCENARIOS)} (default: inbound)")
     for option, variable in [("--url", "LIVEKIT_URL"), ("--api-key", "LIVEKIT_API_KEY"), ("--api-secret", "LIVEKIT_API_SECRET")]:
         add(option, default=os.environ.get(variable), required=variable not in os.environ, help=f"default: ${variable}")
-    add("--sip", type=address, required=True, metavar="HOST:PORT", help="a gateway's SIP address")
+    add("--sip", type=addresses, action="extend", required=True, metavar="HOST:PORT,…", help="the SIP addresses of gateways, which share the calls")
+    add("--number", metavar="NUMBER[@DOMAIN]", help="call this number through your own trunk and rule (default: a temporary number)")
+    add("--auth-username", metavar="NAME", help="the user of your trunk, for the scenario digest with --number")
+    add("--auth-password", default=os.environ.get("SIP_AUTH_PASSWORD"), metavar="PASSWORD", help="default: $SIP_AUTH_PASSWORD")
     add("--transport", choices=["udp", "tcp"], default="udp", help="the transport to --sip (default: udp)")
-    add("--tls", type=address, metavar="HOST:PORT", help="a gateway's address for the scenario tls")
+    add("--tls", type=addresses, action="extend", metavar="HOST:PORT,…", help="the addresses of gateways for the scenario tls")
     add("--tls-ca", type=lambda text: Path(text).resolve(), metavar="FILE", help="the authority of its certificate (default: the system's)")
     add("--local-ip", type=own_ip, metavar="IP", help="this machine's address (default: that of the route to --sip)")
     add("--rate", type=positive, default=5, help="calls a second in the first step (default: 5)")
@@ -79,15 +86,19 @@ def read_options():
     for name in options.scenarios:
         if name not in SCENARIOS:
             parser.error(f"there is no scenario {name}: use {', '.join(SCENARIOS)}")
+        if options.number and not SCENARIOS[name].takes_number:
+            parser.error(f"the scenario {name} creates its own trunks or accounts: run it without --number")
+    if options.number and "digest" in options.scenarios and not (options.auth_username and options.auth_password):
+        parser.error("the scenario digest with --number needs your trunk's --auth-username and --auth-password")
     if "tls" in options.scenarios and not options.tls:
         parser.error("the scenario tls needs --tls HOST:PORT, an address in the gateway's sip.tls.listen")
     if options.rate > options.max_rate:
         parser.error(f"--rate {options.rate:g} is above --max-rate {options.max_rate:g}: raise --max-rate")
     options.rates = doubling(options.rate, options.max_rate)
     try:
-        options.local_ip = options.local_ip or source_towards(options.sip)
+        options.local_ip = options.local_ip or source_towards(options.sip[0])
     except OSError as error:
-        parser.error(f"--sip {options.sip} cannot be reached ({error}): check the address and this machine's routes")
+        parser.error(f"--sip {options.sip[0]} cannot be reached ({error}): check the address and this machine's routes")
     return options
 
 
@@ -100,6 +111,8 @@ def run_scenario(name, options, api, stop):
             for step in steps:
                 result.steps.append(step)
                 print(f"{name}: {step.calls} calls at {step.rate:g}/s, {step.failed} failed, {step.silent} without audio", flush=True)
+                for line in step.explanation():
+                    print(f"  {line}", flush=True)
     except (KitError, OSError) as error:
         result.error = str(error)
     print(f"{name}: {result.verdict()}", flush=True)
@@ -111,7 +124,7 @@ def main():
     options = read_options()
     api = Api(options.url, options.api_key, options.api_secret)
     try:
-        api.call(SIP, "ListSIPInboundTrunk", {"page": {"limit": 1}})
+        api.now()
     except KitError as error:
         print(error, file=sys.stderr)
         return 1

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 from . import KitError
 from .cluster import ROOM, SIP, ApiError, Objects
-from .programs import RESPONSE_SECONDS, Sipp, TlsTunnel, free_port
+from .programs import RESPONSE_SECONDS, Log, Sipp, TlsTunnel, free_port
 
 ACCOUNTS = 10
 MAX_API_REQUESTS = 256
@@ -30,18 +30,20 @@ class Scenario:
     # The number of `<pause/>` elements, which share the duration of a call.
     pauses: int = 1
     default_seconds: float = 5
+    # Whether it can call the user's own number.
+    takes_number: bool = True
 
 
 SCENARIOS = {scenario.name: scenario for scenario in [
     Scenario("inbound", "inbound"),
     Scenario("digest", "digest"),
-    Scenario("pin", "pin"),
+    Scenario("pin", "pin", takes_number=False),
     Scenario("hold", "hold", pauses=3),
-    Scenario("transfer", "transfer"),
+    Scenario("transfer", "transfer", takes_number=False),
     Scenario("long", "long", default_seconds=120),
-    Scenario("register", "register"),
+    Scenario("register", "register", takes_number=False),
     Scenario("tls", "inbound"),
-    Scenario("outbound", "callee"),
+    Scenario("outbound", "callee", takes_number=False),
 ]}
 
 
@@ -60,11 +62,22 @@ class Step:
     set_up_p99_ms: float | None
     # Tandem's requests in dialogs, by method.
     requests: dict
-    # The reason codes in the cluster's records, and the errors of its API.
+    # The reason codes in the cluster's records.
     reasons: dict
+    # The failure responses of gateways and of the API, by status, reason code and gateway.
+    rejections: dict
+    # The cause and the remedy of each failure in the records, by reason code.
+    causes: dict
 
     def has_passed(self):
         return self.failed == 0 and self.silent == 0
+
+    def explanation(self):
+        """Lines that say why calls have failed."""
+        lines = [f"{count} rejected: {rejection}" for rejection, count in self.rejections.items()]
+        if not lines and not self.has_passed():
+            lines = [f"{count} ended: {reason}" for reason, count in self.reasons.items()]
+        return lines + [f"{reason}: {cause}" for reason, cause in self.causes.items()]
 
 
 def percentile(values, share):
@@ -77,6 +90,10 @@ def has_audio(record):
     return bool(record.get("room_name")) and int(media.get("packets_received", 0)) > 0 and int(media.get("packets_sent", 0)) > 0
 
 
+def causes(records):
+    return {record["reason"]: f"{record['cause']} {record['remedy']}" for record in records if record.get("failure") == record["reason"]}
+
+
 class Load:
     """Runs the steps of one scenario. `stop` is an event that interrupts it with KitError."""
 
@@ -87,6 +104,10 @@ class Load:
         self._stop = stop
         self._objects = Objects(api, options.local_ip)
         self._callee_port = free_port(options.local_ip)
+        self._gateways = list(dict.fromkeys(options.tls if scenario.name == "tls" else options.sip))
+        # A project's id is also its SIP domain. The user's number is called as a carrier calls it.
+        self._number, _, self._domain = (options.number or f"{self._objects.number}@{api.project or ''}").partition("@")
+        self._began_at = api.now()
         self._trunk_id = None
         # The lines of SIPp's injection file.
         self._fields = []
@@ -94,9 +115,12 @@ class Load:
 
     def steps(self):
         """Yields a step for each rate, up to the first that fails."""
-        with self._objects:
-            self._provision()
-            self._try_one_call()
+        with self._objects, contextlib.ExitStack() as stack:
+            if self._options.number:
+                stack.callback(lambda: self._api.hang_up(self._records("live")))
+            else:
+                self._provision()
+            self._try_each_gateway()
             seconds = self._options.duration or self._scenario.default_seconds
             for rate in self._options.rates:
                 step = self._run(f"{rate:g}", rate, math.ceil(rate * self._options.step), seconds)
@@ -129,15 +153,19 @@ class Load:
         self._trunk_id = self._objects.create_inbound_trunk(**trunk)
         self._objects.create_rule(self._trunk_id, pin)
 
-    def _try_one_call(self):
+    def _try_each_gateway(self):
         for _ in range(TRIAL_CALLS):
-            step = self._run("trial", 10, 1, TRIAL_SECONDS)
+            step = self._run("trial", 10, len(self._gateways), TRIAL_SECONDS)
             if step.has_passed():
                 return
             self._stop.wait(1)
         fault = "fails" if step.failed else "has no audio"
-        raise KitError(f"a single call {fault} (reasons: {step.reasons or 'none recorded'}). Check the SIP address, and that the cluster "
-                       f"sees and reaches this machine as {self._options.local_ip}. SIPp's files are in {self._folder('trial')}")
+        lines = [f"a single call {fault}", *step.explanation()]
+        if step.rejections:
+            lines.append(f"The calls come from {self._options.local_ip}. docs/reasons.md explains each reason code.")
+        else:
+            lines.append(f"Check each SIP address, and that the cluster sees and reaches this machine as {self._options.local_ip}.")
+        raise KitError("\n  ".join([*lines, f"SIPp's files are in {self._folder('trial')}"]))
 
     def _folder(self, label):
         return self._options.report / self._scenario.name / label
@@ -147,21 +175,23 @@ class Load:
         folder.mkdir(parents=True, exist_ok=True)
         # A call may wait for its answer, and for the response to its BYE.
         deadline = time.monotonic() + calls / rate + seconds + 2 * RESPONSE_SECONDS
-        errors = Counter()
+        rejections = Counter()
         with contextlib.ExitStack() as stack:
             if self._scenario.name == "outbound":
                 sipp = self._start_callee(stack, folder, calls, seconds)
-                set_up_ms = self._dial(rate, calls, errors)
+                set_up_ms = self._dial(rate, calls, rejections)
                 # The callee would wait in vain for the calls that were refused.
                 self._wait(lambda: sipp.has_ended() or sipp.log().completed >= len(set_up_ms), deadline)
+                log = sipp.log()
             else:
                 target = self._start_callee(stack, folder, calls, TARGET_SECONDS) if self._scenario.name == "transfer" else None
-                sipp = self._start_caller(stack, folder, rate, calls, seconds)
-                self._wait(sipp.has_ended, deadline)
+                callers = self._start_callers(stack, folder, rate, calls, seconds)
+                self._wait(lambda: all(sipp.has_ended() for sipp in callers.values()), deadline)
+                log = sum((sipp.log() for sipp in callers.values()), Log())
                 if target:
-                    self._wait(lambda: target.has_ended() or target.log().completed >= sipp.log().completed, deadline)
-                set_up_ms = sipp.log().set_up_ms
-        log = sipp.log()
+                    self._wait(lambda: target.has_ended() or target.log().completed >= log.completed, deadline)
+                set_up_ms = log.set_up_ms
+                rejections.update(f"{rejection} at {gateway}" for gateway, sipp in callers.items() for rejection in sipp.rejections())
         records = self._new_records(log.completed)
         return Step(
             rate=rate,
@@ -171,25 +201,40 @@ class Load:
             set_up_median_ms=percentile(set_up_ms, 0.5),
             set_up_p99_ms=percentile(set_up_ms, 0.99),
             requests=dict(log.requests),
-            reasons=dict(errors + Counter(record.get("reason") for record in records)),
+            reasons=dict(Counter(record.get("reason") for record in records)),
+            rejections=dict(rejections),
+            causes=causes(records),
         )
 
-    def _start_caller(self, stack, folder, rate, calls, seconds):
+    def _start_callers(self, stack, folder, rate, calls, seconds):
+        """Shares the calls among the gateways, and returns the SIPp of each. One SIPp has only one destination."""
+        callers = {}
+        for index, gateway in enumerate(self._gateways[:calls]):
+            share = len(range(index, calls, len(self._gateways)))
+            own_folder = folder / gateway if len(self._gateways) > 1 else folder
+            own_folder.mkdir(exist_ok=True)
+            callers[gateway] = self._start_caller(stack, own_folder, gateway, rate * share / calls, share, seconds)
+        return callers
+
+    def _start_caller(self, stack, folder, gateway, rate, calls, seconds):
         ip = self._options.local_ip
-        server = self._options.sip
-        destination = server
+        server = self._domain or gateway
+        destination = gateway
         via = self._options.transport.upper()
         if self._scenario.name == "tls":
-            server = self._options.tls
-            tunnel = stack.enter_context(TlsTunnel(ip, server, self._options.tls_ca, folder))
+            tunnel = stack.enter_context(TlsTunnel(ip, gateway, self._options.tls_ca, folder))
             tunnel.wait_until_ready()
             destination = tunnel.address
             via = "TLS"
         is_register = self._scenario.name == "register"
         options = [destination, "-t", "u1" if via == "UDP" else "t1", "-key", "via", via, "-key", "server", server,
-                   "-i", ip, "-p", free_port(ip), "-s", self._objects.number, "-r", rate, "-m", calls, "-l", calls,
-                   "-d", round(seconds * 1000 / self._scenario.pauses), "-au", self._objects.name, "-ap", self._objects.password,
-                   "-auth_uri", server if is_register else f"{self._objects.number}@{server}"]
+                   "-i", ip, "-p", free_port(ip), "-s", self._number, "-r", rate, "-m", calls, "-l", calls,
+                   "-d", round(seconds * 1000 / self._scenario.pauses), "-cid_str", f"%u-%p@{self._objects.name}",
+                   "-auth_uri", server if is_register else f"{self._number}@{server}"]
+        if self._options.number and self._scenario.name == "digest":
+            options += ["-au", self._options.auth_username, "-ap", self._options.auth_password]
+        else:
+            options += ["-au", self._objects.name, "-ap", self._objects.password]
         if is_register:
             # Answers the registrar's keep-alives, which belong to no call.
             options.append("-aa")
@@ -232,13 +277,21 @@ class Load:
                 errors[error.summary] += 1
         return set_up_ms
 
+    def _records(self, which):
+        """The records of this scenario's calls. `which` is "live" or "ended"."""
+        if self._trunk_id:
+            return self._api.calls(which, trunk_id=self._trunk_id)
+        # The user's trunk has real calls too, and may rewrite or hide numbers. Only the Call-ID tells the calls apart.
+        records = self._api.calls(which, direction="inbound", since=self._began_at)
+        return (record for record in records if record.get("sip_call_id", "").endswith(f"@{self._objects.name}"))
+
     def _new_records(self, completed):
         """The records of the calls that have ended since the last step. A busy cluster may have dropped the oldest."""
-        if self._trunk_id is None:
+        if self._scenario.name == "register":
             return []
         deadline = time.monotonic() + RECORD_SECONDS
         while True:
-            records = [call for call in self._api.calls("ended", self._trunk_id) if call["call_id"] not in self._known_calls]
+            records = [call for call in self._records("ended") if call["call_id"] not in self._known_calls]
             if sum(map(has_audio, records)) >= completed or time.monotonic() > deadline:
                 self._known_calls.update(record["call_id"] for record in records)
                 return records

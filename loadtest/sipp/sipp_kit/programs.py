@@ -16,6 +16,9 @@ from . import KitError
 
 SCENARIOS = Path(__file__).resolve().parents[1] / "scenarios"
 INCLUDE = re.compile(r"^( *)<!-- include (\S+) -->\n", re.MULTILINE)
+# The status, the phrase and the header fields of a response that has ended a call, as SIPp quotes it among its errors.
+REJECTION = re.compile(r"Aborting call on unexpected message.* received 'SIP/2.0 ([3-6]\d\d) (.*)\n((?:.+\n)*)")
+REASON = re.compile(r'^Reason: *SIP *;.*text="([^"]+)"', re.MULTILINE | re.IGNORECASE)
 # One second of 1 kHz in PCMU: the digital milliwatt of G.711, table 6.
 TONE = bytes.fromhex("1e0b0b1e9e8b8b9e") * 1000
 # Timer B of RFC 3261.
@@ -59,7 +62,9 @@ class Program:
         if not shutil.which(command[0]):
             raise KitError(f"{command[0]} is missing: install it, on Debian with `apt install {package}`")
         command = [str(word) for word in command]
-        (folder / f"{name}.sh").write_text(shlex.join(command) + "\n")
+        # A report is passed on, so it must not contain the password of a trunk.
+        words = ['"$SIP_AUTH_PASSWORD"' if option == "-ap" else shlex.quote(word) for option, word in zip(["", *command], command)]
+        (folder / f"{name}.sh").write_text(" ".join(words) + "\n")
         self._output = folder / f"{name}.out"
         with self._output.open("w") as output:
             self._process = subprocess.Popen(command, cwd=folder, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
@@ -111,6 +116,9 @@ class Log:
     # Tandem's requests in dialogs, by method.
     requests: Counter = field(default_factory=Counter)
 
+    def __add__(self, other):
+        return Log(self.completed + other.completed, self.set_up_ms + other.set_up_ms, self.requests + other.requests)
+
 
 class Sipp(Program):
     """One run of a scenario. `folder` gets all files that are needed to repeat it."""
@@ -120,11 +128,12 @@ class Sipp(Program):
         (folder / "tone.ulaw").write_bytes(TONE)
         self._log = folder / f"{scenario}.log"
         self._log.write_text("")
+        self._errors = folder / f"{scenario}.errors"
         # SIPp replaces the file of an earlier run only if it has an error itself.
-        (folder / f"{scenario}.errors").unlink(missing_ok=True)
+        self._errors.unlink(missing_ok=True)
         command = ["sipp", "-sf", f"{scenario}.xml", *options, "-nostdin", "-ci", "127.0.0.1", "-buff_size", 4 << 20,
                    "-recv_timeout", RESPONSE_SECONDS * 1000, "-trace_logs", "-log_file", self._log.name,
-                   "-trace_err", "-error_file", f"{scenario}.errors"]
+                   "-trace_err", "-error_file", self._errors.name]
         super().__init__(command, "sip-tester", folder, scenario)
 
     def has_ended(self):
@@ -133,6 +142,13 @@ class Sipp(Program):
         if status not in (None, 0, 1):
             raise self._failure()
         return status is not None
+
+    def rejections(self):
+        """Yields the status and the reason code of each rejection. A rejected call may have no record, or one in another project."""
+        errors = self._errors.read_text(errors="replace") if self._errors.exists() else ""
+        for status, phrase, headers in REJECTION.findall(errors):
+            reason = REASON.search(headers)
+            yield f"{status} {reason[1] if reason else phrase}"
 
     def log(self):
         log = Log()

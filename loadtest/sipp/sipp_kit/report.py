@@ -100,22 +100,24 @@ def table(steps):
     def counts(counted):
         return ", ".join(f"{name}: {count}" for name, count in counted.items())
 
-    rows = [row("th", ["Calls/s", "Calls", "Failed", "Without audio", "Median, ms", "p99, ms", "Tandem's requests", "Reasons of the ends"])]
+    rows = [row("th", ["Calls/s", "Calls", "Failed", "Without audio", "Median, ms", "p99, ms", "Tandem's requests", "Rejections",
+                       "Reasons of the ends"])]
     for step in steps:
         rows.append(row("td", [f"{step.rate:g}", step.calls, step.failed, step.silent, step.set_up_median_ms, step.set_up_p99_ms,
-                               counts(step.requests), counts(step.reasons)]))
+                               counts(step.requests), counts(step.rejections), counts(step.reasons)]))
     return f"<table>{''.join(rows)}</table>"
 
 
 def write(results, options):
     """Writes index.html and results.json. Returns the path of the page."""
     lines = [f'<!doctype html><html lang="en"><meta charset="utf-8"><title>SIPp load test</title><style>{STYLE}</style>',
-             f"<h1>SIPp load test of {escape(options.sip)}</h1>",
+             f"<h1>SIPp load test of {escape(', '.join(options.sip))}</h1>",
              f"<p>From {escape(options.local_ip)}. Each step starts calls for {options.step:g} s, and waits for their ends.</p>"]
     for result in results:
         lines.append(f"<h2>{result.scenario}</h2><p>Result: {escape(result.verdict())}.</p>")
         if result.steps:
             lines += [plots(result.steps), table(result.steps)]
+            lines += [f"<p>{escape(line)}</p>" for line in result.steps[-1].explanation()]
     options.report.mkdir(parents=True, exist_ok=True)
     (options.report / "results.json").write_text(json.dumps([dataclasses.asdict(result) for result in results], indent=2))
     page = options.report / "index.html"
