@@ -2,7 +2,8 @@
 
 Servers alternate in each round, and each measurement starts new processes. TANDEM names the binary, and TOOLS the folder with
 tandem-rtpload, tandem-siplat and tandem-udp-echo (default: target/release). Without TANDEM, all are built.
-BEFORE names another build, which the rows signalling, cluster and idle measure too.
+BEFORE names another build, which the rows signalling, forwarded, cluster and idle measure too. FORWARDED_RATE replaces the
+500 calls a second of forwarded.
 """
 
 import argparse
@@ -20,8 +21,8 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).resolve().parents[2] / "tests"))
 from kit.resources import raise_descriptor_limit
 from kit.wait import until
-from results import Results
-from servers import ROOT, SIPP, SIPP_NUMBER, kamailio, rtpengine, sipp_uas, tandem, three_voters
+from results import FORWARDED_RATE, FORWARDER, TWO_LEGS, Results
+from servers import FORWARDED_NUMBER, ROOT, SIPP, SIPP_NUMBER, kamailio, kamailio_with_rtpengine, rtpengine, sipp_uas, tandem, three_voters
 
 TOOLS = Path(os.environ.get("TOOLS", ROOT / "target/release"))
 PACKAGES = {"sipp": "sip-tester", "kamailio": "kamailio", "rtpengine": "rtpengine-daemon"}
@@ -30,6 +31,8 @@ GOAL_RATE = 8000
 OVERLOAD_S = 2
 CLUSTER_RATE = 500
 CLUSTER_S = 8
+FORWARDED_S = 8
+HOLD_MS = 200
 IDLE_S = 5
 # A trace waits 2 s after the end of its call, and then up to 1.2 s for the database.
 SETTLE_S = 4
@@ -44,11 +47,11 @@ class Calls:
     seconds: float
 
 
-def call(server, rate, seconds, grace=2):
+def call(server, rate, seconds, grace=2, number=SIPP_NUMBER, hold_ms=0):
     """Places calls with SIPp, and abandons those that are left `grace` seconds after the planned end."""
     count = int(rate * seconds)
     with tempfile.TemporaryDirectory() as folder:
-        command = [*SIPP, "-sn", "uac", server.sip, "-s", SIPP_NUMBER, "-r", rate, "-m", count, "-l", count,
+        command = [*SIPP, "-sn", "uac", server.sip, "-s", number, "-d", hold_ms, "-r", rate, "-m", count, "-l", count,
                    "-timeout", int(seconds + grace), "-timeout_error", "-trace_stat", "-fd", "100ms", "-stf", "calls.csv"]
         subprocess.run(map(str, command), cwd=folder, capture_output=True, timeout=60)
         *_, last = csv.DictReader(Path(folder, "calls.csv").read_text().splitlines(), delimiter=";")
@@ -93,6 +96,26 @@ def signalling(results):
         results.add("signalling", name, *cost_of_call(tandem(binary=binary)))
     for name, start in ("Kamailio with transactions", kamailio), ("SIPp uas", sipp_uas):
         results.add("signalling", name, *cost_of_call(start()))
+
+
+def cost_of_held_call(start, number, rate):
+    with start as server:
+        warm_up = call(server, rate, 2, number=number, hold_ms=HOLD_MS)
+        meter = CpuMeter(server)
+        calls = call(server, rate, FORWARDED_S, number=number, hold_ms=HOLD_MS)
+        return meter.spent_us() / max(calls.completed, 1), warm_up.faults + calls.faults
+
+
+def forwarded(results):
+    for name, binary in builds():
+        with sipp_uas() as callee:
+            results.add("forwarded", name, *cost_of_held_call(tandem(binary=binary, callee=callee), FORWARDED_NUMBER, FORWARDED_RATE))
+        leg_us, faults = cost_of_held_call(tandem(binary=binary), SIPP_NUMBER, 2 * FORWARDED_RATE)
+        results.add("leg", name, leg_us, faults)
+        if name == "Tandem":
+            results.add("forwarded", TWO_LEGS, 2 * leg_us, faults)
+    with sipp_uas() as callee:
+        results.add("forwarded", FORWARDER, *cost_of_held_call(kamailio_with_rtpengine(callee), FORWARDED_NUMBER, FORWARDED_RATE))
 
 
 def idle_cores(servers):
@@ -195,7 +218,7 @@ def overload(results):
         results.add("recovery", name, 100 * after.completed / after.placed, after.faults)
 
 
-def prepare():
+def prepare(needs_tools=True):
     """Installs missing peers, and builds the binaries that the environment does not name."""
     os.environ["PATH"] += ":/usr/sbin"
     if missing := [package for program, package in PACKAGES.items() if not shutil.which(program)]:
@@ -203,21 +226,21 @@ def prepare():
         print(*install, file=sys.stderr)
         if os.geteuid() or subprocess.run(install, stdout=sys.stderr).returncode:
             sys.exit("Peers are missing: run the command above as root.")
-    if "TANDEM" not in os.environ or not (TOOLS / "tandem-rtpload").exists():
+    if "TANDEM" not in os.environ or (needs_tools and not (TOOLS / "tandem-rtpload").exists()):
         subprocess.run(["cargo", "build", "--release", "--workspace", "--bins"], cwd=ROOT, check=True)
         os.environ.setdefault("TANDEM", str(ROOT / "target/release/tandem"))
     raise_descriptor_limit()
 
 
 def main():
-    rows = {row.__name__: row for row in (signalling, cluster, idle, threads, rate, media, memory, overload)}
+    rows = {row.__name__: row for row in (signalling, forwarded, cluster, idle, threads, rate, media, memory, overload)}
     parser = argparse.ArgumentParser(prog="loadtest/run --peers", description=__doc__)
     parser.add_argument("rows", nargs="*", default=rows, help=f"any of {', '.join(rows)}; all by default")
     parser.add_argument("--rounds", type=int, default=3, help="default: 3")
     arguments = parser.parse_args()
     if unknown := [row for row in arguments.rows if row not in rows]:
         parser.error(f"{unknown[0]} is no row: choose from {', '.join(rows)}")
-    prepare()
+    prepare(needs_tools=any(row in arguments.rows for row in ("media", "overload")))
     results = Results()
     for _ in range(arguments.rounds):
         for row in arguments.rows:

@@ -1,11 +1,17 @@
 """The figures of all rounds, as a table and as a page with plots."""
 
+import os
 import sys
 from collections import Counter
 from statistics import median
 
+FORWARDED_RATE = int(os.environ.get("FORWARDED_RATE", 500))
+FORWARDER = "Kamailio with dialogs, accounting and rtpengine"
+TWO_LEGS = "Two single legs"
 TITLES = {
     "signalling": "CPU per call at 4,000 calls/s, µs",
+    "forwarded": f"CPU per forwarded call of 200 ms at {FORWARDED_RATE:,} calls/s, µs",
+    "leg": f"CPU per single leg of 200 ms at {2 * FORWARDED_RATE:,} calls/s, µs",
     "cluster": "CPU of three voters per call at 500 calls/s, without idle time, µs",
     "idle": "CPU of three idle voters, % of a core",
     "threads": "CPU per call by signalling threads, µs",
@@ -20,6 +26,8 @@ TITLES = {
 GOALS = {
     ("signalling", "Kamailio with transactions"): ("≤", 0.8),
     ("signalling", "SIPp uas"): ("≤", 0.9),
+    ("forwarded", TWO_LEGS): ("≤", 1.2),
+    ("leg", "Before"): ("≤", 1.1),
     ("threads", "One thread"): ("≤", 1.1),
     ("rate", "Tandem"): ("≥", 8000),
     ("media", "UDP echo"): ("≤", 0.7),
@@ -75,11 +83,11 @@ class Results:
 
 
 def plot(servers):
-    scale = 420 / (max(map(max, servers.values())) or 1)
+    scale = 300 / (max(map(max, servers.values())) or 1)
     shapes = ""
     for index, (server, figures) in enumerate(servers.items()):
         y = 30 * index
         shapes += (f'<text y="{y + 16}">{server}</text><text x="660" y="{y + 16}">{short(median(figures))}</text>'
-                   f'<rect x="220" y="{y}" width="{median(figures) * scale:.0f}" height="22" fill="{"#bbb" if index else "#5aa0cc"}"/>')
-        shapes += "".join(f'<circle cx="{220 + figure * scale:.0f}" cy="{y + 11}" r="3"/>' for figure in figures)
+                   f'<rect x="340" y="{y}" width="{median(figures) * scale:.0f}" height="22" fill="{"#bbb" if index else "#5aa0cc"}"/>')
+        shapes += "".join(f'<circle cx="{340 + figure * scale:.0f}" cy="{y + 11}" r="3"/>' for figure in figures)
     return f'<svg width="740" height="{30 * len(servers)}">{shapes}</svg>'

@@ -25,16 +25,19 @@ START_TIMEOUT_S = 30
 # With its default buffers, SIPp loses messages at high rates.
 SIPP = ["sipp", "-i", HOST, "-nostdin", "-buff_size", "4194304"]
 SIPP_NUMBER = "+1800"
+FORWARDED_NUMBER = "+1900"
 
 
 @dataclasses.dataclass
 class Server:
     pid: int
     sip: str
+    #: The process ids of other programs that do a part of its job.
+    helpers: tuple = ()
 
     def processes(self):
         children = subprocess.run(["pgrep", "-P", str(self.pid)], capture_output=True, text=True).stdout.split()
-        return [Path(f"/proc/{pid}") for pid in [self.pid, *children]]
+        return [Path(f"/proc/{pid}") for pid in [self.pid, *children, *self.helpers]]
 
     def cpu_us(self):
         """The processor time of each thread."""
@@ -66,14 +69,16 @@ def listening(command, port):
 
 
 @contextlib.contextmanager
-def tandem(threads=1, shares_port=False, binary=None):
-    """A node with default limits, records, metrics and traces."""
+def tandem(threads=1, shares_port=False, binary=None, callee=None):
+    """A node with default limits, records, metrics and traces. It forwards calls for `FORWARDED_NUMBER` to the server `callee`."""
     settings = {"rtp.media_timeout": "15s", "sip.threads": threads} | ({"rtp.shared_port": 10000} if shares_port else {})
     with work_folder() as folder:
         node = Node(folder, settings)
         node.binary = binary or node.binary
         with node:
             add_routes(node)
+            if callee:
+                add_forwarding(node, callee)
             yield Server(node.process.pid, node.sip)
 
 
@@ -95,10 +100,18 @@ def add_routes(node):
         node.api("SIP/CreateSIPDispatchRule", {"dispatch_rule": rule})
 
 
-def kamailio(mode="STATEFUL", config="kamailio.cfg"):
+def add_forwarding(node, callee):
+    trunk = node.api("SIP/CreateSIPOutboundTrunk", {"trunk": {"address": callee.sip, "numbers": ["+14155550100"]}})
+    attributes = {"tandem.route.forward": "number:+14155550122", "tandem.route.trunk": trunk["sip_trunk_id"]}
+    rule = {"rule": {"dispatchRuleIndividual": {"roomPrefix": "f"}}, "numbers": [FORWARDED_NUMBER], "attributes": attributes}
+    node.api("SIP/CreateSIPDispatchRule", {"dispatch_rule": rule})
+
+
+def kamailio(mode="STATEFUL", config="kamailio.cfg", **strings):
     port = free_port()
+    defines = [word for name, value in strings.items() for word in ("-A", f'{name}="{value}"')]
     # Debian's default allocator has debugging checks, which would make Kamailio several times slower.
-    return listening(["kamailio", "-f", ROOT / "loadtest/peers" / config, "-A", mode, "-l", f"udp:{HOST}:{port}",
+    return listening(["kamailio", "-f", ROOT / "loadtest/peers" / config, "-A", mode, *defines, "-l", f"udp:{HOST}:{port}",
                       "-DD", "-E", "-m", 1024, "-x", "tlsf", "-X", "tlsf", "-Y", "."], port)
 
 
@@ -107,13 +120,28 @@ def sipp_uas():
     return listening([*SIPP, "-sn", "uas", "-p", port], port)
 
 
+def rtpengine_daemon(port):
+    """rtpengine in user space with one thread, controlled at this port."""
+    return listening(["rtpengine", "--config-file=none", "--foreground", "--log-stderr", "--log-level=3", "--table=-1", "--num-threads=1",
+                      f"--interface={HOST}", f"--listen-ng={HOST}:{port}", "--port-min=10000", "--port-max=20000",
+                      # By default, an ended call keeps its four ports for 30 s, and short calls would use up the range.
+                      "--delete-delay=0"], port)
+
+
+@contextlib.contextmanager
+def kamailio_with_rtpengine(callee):
+    """Forwards all calls to the server `callee`, with dialogs and accounting."""
+    port = free_port()
+    with (rtpengine_daemon(port) as engine,
+          kamailio(config="forwarder.cfg", CALLEE=f"sip:{callee.sip}", RTPENGINE=f"udp:{HOST}:{port}") as proxy):
+        yield Server(proxy.pid, proxy.sip, helpers=(engine.pid,))
+
+
 @contextlib.contextmanager
 def rtpengine():
-    """rtpengine in user space with one thread. Its SIP is handled here, and is not measured."""
+    """rtpengine alone. Its SIP is handled here, and is not measured."""
     port = free_port()
-    command = ["rtpengine", "--config-file=none", "--foreground", "--log-stderr", "--log-level=3", "--table=-1", "--num-threads=1",
-               f"--interface={HOST}", f"--listen-ng={HOST}:{port}", "--port-min=10000", "--port-max=20000"]
-    with listening(command, port) as engine, Pairing(port) as pairing:
+    with rtpengine_daemon(port) as engine, Pairing(port) as pairing:
         thread = threading.Thread(target=pairing.serve_forever, args=[0.05])
         thread.start()
         try:

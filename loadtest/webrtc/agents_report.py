@@ -81,6 +81,9 @@ def print_table(part):
             cells = [label, summary(key, [*ours.values()]), summary(key, [*before.values()])]
             cells += [ratios(ours, before) if key in WITH_RATIO else "", GOALS.get(part, {}).get(key, "")]
             print(f"| {' | '.join(cells)} |")
+    if part == "recorded" and figures("calls", "*", "calls"):
+        cells = [ratios(*(figures(one, build, "cpu_percent_per_call") for one in ("recorded", "calls"))) for build in ("tandem", "before")]
+        print(f"| Processor time, as a multiple of an unrecorded call's | {' | '.join(cells)} | | ≤ 1.2 |")
     if max(figures(part, "*", "generator_cpu_percent").values()) > MAX_GENERATOR_PERCENT:
         print("\nThe generator was near its own limit, so delays and losses may be its fault.")
 

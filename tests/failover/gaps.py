@@ -18,6 +18,7 @@ from nodes import ECHO, Gateways, until
 CALLS = int(os.environ.get("CALLS", 100))
 # 20 ms of 1 kHz in PCMU: the digital milliwatt of G.711.
 TONE = bytes.fromhex("1e0b0b1e9e8b8b9e") * 20
+QUIET_OCTETS = bytes(octet for octet in range(256) if octet & 0x7F >= 0x30)
 LOST_SECONDS = 10
 
 
@@ -28,28 +29,34 @@ class SippCallers:
         sockets = [rtp.udp_socket() for _ in range(count)]
         self.sockets = {str(one.getsockname()[1]): one for one in sockets}
         self.log, self.heard, self.targets = folder / "sipp.log", {}, {}
+        self.rounds = 0
         self.log.touch()
         (folder / "ports.csv").write_text("SEQUENTIAL\n" + "".join(f"{port};\n" for port in self.sockets))
-        options = f"-i 127.0.0.1 -p {port} -mp {port + 2} -s {ECHO} -m {count} -l {count} -r 50 -inf ports.csv -nostdin -trace_err -trace_logs"
+        options = f"-i 127.0.0.1 -p {port} -mp {port + 2} -s {ECHO} -m {count} -l {count} -r 100 -inf ports.csv -nostdin -trace_err -trace_logs"
+        # The re-INVITEs of all calls arrive together, and would overflow SIPp's default buffer.
+        options += " -buff_size 4194304"
         self.process = subprocess.Popen(["sipp", gateway.sip, "-sf", Path(__file__).with_name("caller.xml"), *options.split(),
                                          "-log_file", self.log], cwd=folder, stdout=subprocess.DEVNULL)
         self.thread = threading.Thread(target=self.talk)
         self.thread.start()
 
     def talk(self):
-        start, sequence = time.monotonic(), 0
+        start = time.monotonic()
         while self.process.poll() is None:
             self.targets = {own: (ip, int(port)) for own, ip, port in map(str.split, self.log.read_text().split("\n")[:-1])}
             for own, target in self.targets.items():
-                self.sockets[own].sendto(rtp.packet(TONE, sequence, ssrc=int(own)), target)
+                self.sockets[own].sendto(rtp.packet(TONE, self.rounds, ssrc=int(own)), target)
                 with contextlib.suppress(BlockingIOError):
                     while packet := self.sockets[own].recv(2048, socket.MSG_DONTWAIT):
-                        if own not in self.heard and sum(octet & 0x7F < 0x30 for octet in packet[12:]) > 100:
+                        if own not in self.heard and len(packet[12:].translate(None, QUIET_OCTETS)) > 100:
                             self.heard[own] = time.monotonic()
-            sequence += 1
-            time.sleep(max(0, start + sequence * 0.02 - time.monotonic()))
+            self.rounds += 1
+            time.sleep(max(0, start + self.rounds * 0.02 - time.monotonic()))
 
     def gaps(self, since):
+        # A whole round empties the sockets of the killed node's packets. With many calls, that takes longer than 20 ms.
+        emptied = self.rounds + 2
+        until("the sockets are empty", lambda: self.rounds >= emptied)
         self.heard.clear()
         with contextlib.suppress(AssertionError):
             until("all tones", lambda: len(self.heard) == len(self.sockets), seconds=LOST_SECONDS)
