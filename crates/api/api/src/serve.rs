@@ -333,6 +333,7 @@ fn handles(
         workers.clone(),
         config.sounds.clone(),
         config.has_recogniser,
+        config.voices.clone(),
         config.recordings.recorder.networks.clone(),
     );
     Handles {

@@ -296,6 +296,26 @@ pub enum WaitAudio {
 }
 
 impl Verb {
+    /// The texts of a `<Say>`, also inside a `<Gather>`.
+    #[must_use]
+    pub fn spoken_texts(&self) -> Vec<SpokenText> {
+        if let Self::Play(Play {
+            prompt: Prompt::Text(text),
+            ..
+        }) = self
+        {
+            return vec![text.clone()];
+        }
+        let Self::Gather(gather) = self else {
+            return Vec::new();
+        };
+        gather
+            .cues
+            .iter()
+            .flat_map(|cue| Self::from(cue.clone()).spoken_texts())
+            .collect()
+    }
+
     /// Whether the verb turns the caller's speech into text.
     #[must_use]
     pub fn needs_recogniser(&self) -> bool {

@@ -7,7 +7,7 @@ use tandem_model::ReasonCode;
 use crate::{Language, Phrase, SpokenText, VoiceName, Wording};
 
 /// The table from languages and Twilio's voices to the voices `V` of speech servers. By default, the built-in voice speaks everything.
-#[derive(Clone)]
+#[derive(Clone, Debug)]
 pub struct Voices<V> {
     default: Option<V>,
     default_language: Option<Language>,
@@ -15,7 +15,7 @@ pub struct Voices<V> {
     rows: Vec<Row<V>>,
 }
 
-#[derive(Clone)]
+#[derive(Clone, Debug)]
 struct Row<V> {
     language: Option<Language>,
     name: Option<VoiceName>,
@@ -66,6 +66,17 @@ impl<V> Voices<V> {
             name,
             voice,
         });
+    }
+
+    /// The same table without URLs and keys, which is enough for [`Self::notices`].
+    #[must_use]
+    pub fn without_servers(self) -> Voices<()> {
+        let mut table = Voices::new(self.default.map(drop), self.default_language)
+            .with_multilingual(self.is_multilingual);
+        for row in self.rows {
+            table.add(row.language, row.name, ());
+        }
+        table
     }
 
     /// The voice for a phrase, with `None` for the built-in one, and its input.

@@ -170,8 +170,11 @@ impl ExplainService {
         };
         add_participant(&mut answer, &routed, &call, account, request, key);
         let rule = routed.rule().filter(|_| routed.room.is_some());
-        if rule.is_some_and(|rule| self.warnings.lacks_recogniser(rule)) {
-            let reason = ReasonCode::TranscriptionNotConfigured;
+        let unspoken = rule.and_then(|rule| self.warnings.speech_notice(rule));
+        let unheard = rule
+            .is_some_and(|rule| self.warnings.lacks_recogniser(rule))
+            .then_some(ReasonCode::TranscriptionNotConfigured);
+        for reason in unspoken.into_iter().chain(unheard) {
             answer.cause += &format!(" {}", reason.cause());
             reason.remedy().clone_into(&mut answer.remedy);
         }

@@ -9,8 +9,9 @@ use tandem_catalog::Catalog;
 use tandem_dispatch::{precedence, takes_calls};
 use tandem_model::{
     DestinationKind, DispatchRule, PhoneNumber, RoutingPolicy, RuleDestination, RuleScope, TrunkId,
-    attribute,
+    WaitPolicy, attribute,
 };
+use tandem_ssml::SpokenText;
 use tandem_twiml::{Document, Verb};
 
 use super::references::quoted;
@@ -109,6 +110,27 @@ pub(super) fn skipped_twiml(rule: &DispatchRule) -> Option<String> {
         attribute::VOICE_TWIML,
         part.cause()
     ))
+}
+
+/// The texts of a rule's own TwiML and of its announcement.
+pub(super) fn spoken_texts(rule: &DispatchRule) -> Vec<SpokenText> {
+    let announcement = rule
+        .spec
+        .attributes
+        .wait_policy()
+        .and_then(|policy| {
+            policy
+                .announcement
+                .as_deref()?
+                .strip_prefix(WaitPolicy::TEXT_PREFIX)
+        })
+        .map(|text| SpokenText::from_markup(text, None, None));
+    let verbs = own_twiml(rule).unwrap_or_default().verbs;
+    verbs
+        .iter()
+        .flat_map(Verb::spoken_texts)
+        .chain(announcement)
+        .collect()
 }
 
 pub(super) fn needs_recogniser(rule: &DispatchRule) -> bool {

@@ -22,9 +22,10 @@ use tandem_catalog::{Catalog, Event, Object, ProjectEvent, attribute_warnings};
 use tandem_http_client::Networks;
 use tandem_membership::nodes::Nodes;
 use tandem_model::{
-    AgentDispatch, DispatchRule, Fallback, OutboundTrunk, Project, ProjectId, ProjectState, Region,
-    TrunkId, UrlAttribute, WaitPolicy, attribute, missing_numbers,
+    AgentDispatch, DispatchRule, Fallback, OutboundTrunk, Project, ProjectId, ProjectState,
+    ReasonCode, Region, TrunkId, UrlAttribute, WaitPolicy, attribute, missing_numbers,
 };
+use tandem_ssml::Voices;
 
 pub use self::pending::PendingWarnings;
 pub use self::references::project_option;
@@ -59,6 +60,7 @@ pub struct Warnings {
     sounds: Arc<BTreeSet<String>>,
     /// Whether this node has `transcription.url`.
     has_recogniser: bool,
+    voices: Arc<Voices<()>>,
     /// The networks that the URLs of API clients may lead to.
     networks: Arc<Networks>,
 }
@@ -71,6 +73,7 @@ impl Warnings {
         workers: Option<Arc<dyn KnownWorkers>>,
         sounds: BTreeSet<String>,
         has_recogniser: bool,
+        voices: Voices<()>,
         networks: Networks,
     ) -> Self {
         Self {
@@ -78,6 +81,7 @@ impl Warnings {
             workers,
             sounds: Arc::new(sounds),
             has_recogniser,
+            voices: Arc::new(voices),
             networks: Arc::new(networks),
         }
     }
@@ -116,6 +120,15 @@ impl Warnings {
         found
     }
 
+    /// The first notice that this node's voices would cause for the texts of a rule, if it takes calls.
+    #[must_use]
+    pub fn speech_notice(&self, rule: &DispatchRule) -> Option<ReasonCode> {
+        destination::spoken_texts(rule)
+            .iter()
+            .find_map(|text| self.voices.notices(text).pop_first())
+            .filter(|_| self.nodes.heartbeat().facts.is_gateway)
+    }
+
     /// The problems of an object, and its likely mistakes. Calls may work in spite of those, so only the writer hears of
     /// them, and `tandem status` does not fail.
     #[must_use]
@@ -130,6 +143,13 @@ impl Warnings {
             found.extend(destination::rejected_application(rule));
             found.extend(destination::forwarding_without_digits(rule));
             found.extend(destination::skipped_twiml(rule));
+            found.extend(self.speech_notice(rule).map(|reason| {
+                format!(
+                    "calls get the notice {reason}. {} {}",
+                    reason.cause(),
+                    reason.remedy()
+                )
+            }));
         }
         if let Object::OutboundTrunk(trunk) = object {
             found.extend(references::missing_route(trunk, catalog));

@@ -26,6 +26,7 @@ use tandem_signalling::{IceServers, RelayedParticipants, SignallingConfig};
 use tandem_signing::SigningKeys;
 use tandem_sip_proto::RefusedNetworks;
 use tandem_sip_trace::Capture;
+use tandem_ssml::Voices;
 use tandem_streams::Streams;
 use tandem_webhooks::WebhooksConfig;
 
@@ -85,6 +86,8 @@ pub struct ApiConfig {
     pub sounds: BTreeSet<String>,
     /// Whether this node has a speech recogniser. Without one, a rule that needs it gets a warning.
     pub has_recogniser: bool,
+    /// This node's voices. A rule with a text that they cannot speak gets a warning.
+    pub voices: Voices<()>,
 }
 
 /// The identity provider, and the client that reaches it.

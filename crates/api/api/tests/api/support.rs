@@ -188,6 +188,7 @@ impl Servers {
             refused: RefusedNetworks::default(),
             sounds: [].into(),
             has_recogniser: false,
+            voices: tandem_ssml::Voices::default(),
             rtc: None,
             http_tls: None,
             grpc_tls: None,
