@@ -83,6 +83,7 @@ mod upgrades;
 mod vault;
 mod videosdk;
 mod videosdk_cluster;
+mod voices;
 mod waiting;
 mod web_clients;
 mod webhooks;

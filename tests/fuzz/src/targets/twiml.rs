@@ -3,12 +3,14 @@
 use std::time::Instant;
 
 use tandem_model::{ApplicationStep, CallbackUrl, Digits, StepKind};
+use tandem_ssml::{SpokenText, Voices};
 use tandem_twiml::{Cookies, RetryPolicy, Script, ScriptChange, parse, parse_saved, write};
 
 pub(super) fn run(octets: &[u8]) {
     let Ok(text) = str::from_utf8(octets) else {
         return;
     };
+    speak(text);
     let step = ApplicationStep {
         url: text.into(),
         document: text.into(),
@@ -35,5 +37,15 @@ pub(super) fn run(octets: &[u8]) {
         while script.poll_action(now).is_some() {}
         script.handle_key(key, now);
         script.handle_prompt_end(Ok(()), now);
+    }
+}
+
+/// A reply of a `<ConversationRelay>` may have any markup, and the built-in voice must get only ASCII.
+fn speak(markup: &str) {
+    let voices = Voices::<()>::default();
+    for part in SpokenText::from_markup(markup, None, None).parts() {
+        for phrase in part.phrases() {
+            assert!(voices.built_in_wording(phrase).text().is_ascii());
+        }
     }
 }
