@@ -3,6 +3,7 @@
 //! [`parse`] turns a document into [`Verb`]s, and a [`Script`] decides when each one runs. The gateway carries out its
 //! [`Action`]s. [`form`] makes the signed requests that ask an application for a document. Read [`Script`] first.
 
+mod conversation;
 mod cookies;
 mod listening;
 mod parse;
@@ -13,6 +14,10 @@ mod status;
 mod verb;
 mod write;
 
+pub use conversation::{
+    Conversation, ConversationCommand, ConversationOutcome, ConversationReport, InvalidCommand,
+    ReplyOptions,
+};
 pub use cookies::Cookies;
 pub use listening::{ListenEvent, ListenSpec};
 pub use parse::{
@@ -21,8 +26,8 @@ pub use parse::{
 pub use request::{SIGNATURE_HEADER, basic_authorization, form, signature};
 pub use retry::{RequestFailure, RetryPolicy};
 pub use script::{
-    Action, ConferenceReport, DialOutcome, RecordingScope, Script, ScriptChange, ScriptError,
-    StreamEnd, StreamId, Trigger,
+    Action, ConferenceReport, ConversationEvent, DialOutcome, RecordingScope, Script, ScriptChange,
+    ScriptError, StreamEnd, StreamId, Trigger,
 };
 pub use status::{end_status, rfc2822};
 pub use tandem_ssml::SpokenText;

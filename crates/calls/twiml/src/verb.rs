@@ -8,7 +8,7 @@ use tandem_model::{
 };
 use tandem_ssml::SpokenText;
 
-use crate::ListenSpec;
+use crate::{Conversation, ListenSpec};
 
 /// One instruction of a document.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -18,6 +18,13 @@ pub enum Verb {
         /// The bot.
         stream: StreamSpec,
         /// Is asked for the next document, which replaces the remaining verbs.
+        action: Option<Target>,
+    },
+    /// `<Connect><ConversationRelay>`: an application talks with the caller in text. The next verb waits for its end.
+    Conversation {
+        /// The application and its attributes.
+        settings: Box<Conversation>,
+        /// Is told the outcome, and asked for the next document.
         action: Option<Target>,
     },
     /// `<Start><Stream>`: a stream runs beside the following verbs.
@@ -319,7 +326,8 @@ impl Verb {
     /// Whether the verb turns the caller's speech into text.
     #[must_use]
     pub fn needs_recogniser(&self) -> bool {
-        matches!(self, Self::Gather(gather) if gather.speech.is_some())
+        matches!(self, Self::Conversation { .. })
+            || matches!(self, Self::Gather(gather) if gather.speech.is_some())
             || matches!(self, Self::Record(record) if record.recording.transcribe_callback.is_some())
     }
 
@@ -327,6 +335,7 @@ impl Verb {
     pub(crate) fn element(&self) -> Option<&'static str> {
         Some(match self {
             Self::Connect { .. } => "<Connect>",
+            Self::Conversation { .. } => "<ConversationRelay>",
             Self::Start(_) | Self::StartRecording(_) => "<Start>",
             Self::Stop(_) | Self::StopRecording => "<Stop>",
             Self::Play(play) => play.element()?,
@@ -348,7 +357,10 @@ impl Verb {
         self.needs_answer()
             || matches!(
                 self,
-                Self::Connect { .. } | Self::Dial(_) | Self::Redirect(_)
+                Self::Connect { .. }
+                    | Self::Conversation { .. }
+                    | Self::Dial(_)
+                    | Self::Redirect(_)
             )
     }
 

@@ -1,5 +1,6 @@
 //! Writes verbs as a document, in which they travel to other nodes.
 
+use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::time::Duration;
 
@@ -11,8 +12,9 @@ use tandem_model::{
 use tandem_ssml::Segment;
 
 use crate::{
-    Address, Callee, Conference, Dial, DialOptions, Gather, Play, Prompt, Record, RecordingEvent,
-    RecordingSource, RecordingSpec, SpeechInput, StatusCallback, Target, Verb, WaitAudio,
+    Address, Callee, Conference, Conversation, Dial, DialOptions, Gather, Play, Prompt, Record,
+    RecordingEvent, RecordingSource, RecordingSpec, SpeechInput, StatusCallback, Target, Verb,
+    WaitAudio,
 };
 
 /// The document from which [`parse_saved`](crate::parse_saved) reads these verbs again. All its URLs are absolute.
@@ -26,6 +28,9 @@ fn verb(verb: &Verb) -> String {
         Verb::Connect { stream, action } => Tag::new("Connect")
             .with_action(action.as_ref())
             .around(&stream_in(Tag::new("Stream"), stream)),
+        Verb::Conversation { settings, action } => Tag::new("Connect")
+            .with_action(action.as_ref())
+            .around(&conversation(settings)),
         Verb::Start(stream) => Tag::new("Start").around(&side_stream(stream)),
         Verb::Stop(name) => Tag::new("Stop").around(&Tag::new("Stream").with("name", name).empty()),
         Verb::StartRecording(spec) => Tag::new("Start").around(&recording(spec)),
@@ -72,13 +77,64 @@ fn stream_in(tag: Tag, stream: &StreamSpec) -> String {
     if let StreamFormat::Pcm(rate) = stream.format {
         tag = tag.with("format", "pcm").with("sampleRate", rate);
     }
-    let parameters = stream.parameters.iter().map(|(name, value)| {
-        Tag::new("Parameter")
-            .with("name", name)
-            .with("value", value)
+    tag.around(&parameters(&stream.parameters))
+}
+
+fn parameters(parameters: &BTreeMap<Box<str>, Box<str>>) -> String {
+    parameters
+        .iter()
+        .map(|(name, value)| {
+            Tag::new("Parameter")
+                .with("name", name)
+                .with("value", value)
+                .empty()
+        })
+        .collect()
+}
+
+fn conversation(settings: &Conversation) -> String {
+    let events = [
+        settings.reports_speakers.then_some("speaker-events"),
+        settings.reports_tokens.then_some("tokens-played"),
+    ];
+    let sensitivity = Conversation::SENSITIVITIES
+        .into_iter()
+        .find_map(|(name, length)| (settings.min_voice == Some(length)).then_some(name));
+    let languages = settings.voices.iter().map(|(code, voice)| {
+        Tag::new("Language")
+            .with("code", code)
+            .with("voice", voice)
             .empty()
     });
-    tag.around(&String::from_iter(parameters))
+    Tag::new("ConversationRelay")
+        .with("url", settings.url.as_str())
+        .with("welcomeGreeting", &settings.greeting)
+        .with(
+            "welcomeGreetingInterruptible",
+            settings.greeting_interrupted_by.as_str(),
+        )
+        .with("interruptible", settings.interrupted_by.as_str())
+        .with(
+            "reportInputDuringAgentSpeech",
+            settings.reported_during_reply.as_str(),
+        )
+        .with("dtmfDetection", settings.reports_dtmf)
+        .with(
+            "events",
+            Vec::from_iter(events.into_iter().flatten()).join(" "),
+        )
+        .with("preemptible", settings.is_preemptible)
+        .with_optional(
+            "speechTimeout",
+            settings.pause.as_ref().map(Duration::as_millis),
+        )
+        .with_optional("interruptSensitivity", sensitivity)
+        .with("hints", &settings.hints)
+        .with("transcriptionLanguage", &settings.transcription_language)
+        .with_optional("ttsLanguage", settings.tts_language.as_ref())
+        .around(&String::from_iter(
+            languages.chain([parameters(&settings.parameters)]),
+        ))
 }
 
 fn play(play: &Play) -> String {

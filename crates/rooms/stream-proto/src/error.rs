@@ -9,6 +9,9 @@ pub enum ProtocolError {
     /// A known message lacks a field, or has one of the wrong type.
     #[error("a message lacks the string {0}")]
     Field(&'static str),
+    /// A message of a conversation breaks this rule.
+    #[error("{0}")]
+    Invalid(&'static str),
     /// The audio of a `media` message is not Base64.
     #[error("media.payload is not Base64")]
     Base64,
@@ -39,6 +42,7 @@ impl ProtocolError {
         match self {
             Self::Json
             | Self::Field(_)
+            | Self::Invalid(_)
             | Self::Base64
             | Self::Binary
             | Self::PlayAudio

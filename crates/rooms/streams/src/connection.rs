@@ -1,24 +1,22 @@
-//! Moves the messages of a stream between its socket and its session.
+//! Moves messages between a WebSocket and its protocol, and notices a bot that fails.
 //!
-//! The *bot* is the server at the other end of the WebSocket. The *session* is the state of the protocol, with the
-//! queues for both directions. It is reached through the `Pipe`, because media threads use it too.
+//! The *bot* is the server at the other end of the WebSocket. The *protocol* has the queues for both directions, which other
+//! threads use too.
 
 use std::future::poll_fn;
 use std::ops::ControlFlow::{self, Break, Continue};
-use std::sync::Arc;
-use std::task::{Context, Poll, ready};
+use std::task::{Context, Poll, Waker, ready};
 use std::time::Duration;
 
 use futures::{SinkExt as _, StreamExt as _};
-use tandem_model::{ReasonCode, StreamFormat, StreamSpec};
-use tandem_stream_proto::{Command, ProtocolError, Watchdog};
+use tandem_model::ReasonCode;
+use tandem_stream_proto::{ProtocolError, Watchdog};
 use tokio::time::{Instant, Interval, MissedTickBehavior, interval_at, timeout};
 use tokio_tungstenite::tungstenite::protocol::CloseFrame;
 use tokio_tungstenite::tungstenite::protocol::frame::coding::CloseCode;
 use tokio_tungstenite::tungstenite::{self, Message};
 
 use crate::Socket;
-use crate::pipe::Pipe;
 
 /// How long a bot may take to read the last messages, and to confirm the end.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
@@ -27,17 +25,53 @@ const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 /// caller would hear silence without end.
 const MAX_BAD_MESSAGES: u8 = 10;
 
+/// The meaning of the messages on a [`Connection`].
+pub(crate) trait Protocol {
+    /// The close code for a bot whose messages are invalid.
+    const BAD_MESSAGE_CODE: CloseCode = CloseCode::Policy;
+
+    /// Asks for a wake-up when [`Self::poll_message`] or [`Self::may_read`] has a new result.
+    fn register(&self, waker: &Waker);
+
+    /// Whether there is room for another message of the bot.
+    fn may_read(&self) -> bool {
+        true
+    }
+
+    fn handle_text(&self, text: &str) -> Result<Received, ProtocolError>;
+
+    fn handle_binary(&self, octets: &[u8]) -> Result<Received, ProtocolError>;
+
+    /// The next message for the bot.
+    fn poll_message(&self) -> Option<tandem_stream_proto::Message>;
+
+    /// Whether too many messages wait for the bot.
+    fn has_overflowed(&self) -> bool;
+}
+
+/// The effect of a message on its connection.
+#[derive(Clone, Copy)]
+pub(crate) enum Received {
+    /// It shows that the bot uses the right protocol.
+    Content,
+    Other,
+    /// The bot has finished, and may leave in any way. It still gets messages until then.
+    Last,
+    /// The bot has finished, and asks for the socket to be closed.
+    Disconnect,
+}
+
 /// The WebSocket of one bot.
-pub(crate) struct Connection {
+pub(crate) struct Connection<P> {
     socket: Socket,
-    pipe: Arc<Pipe>,
-    format: StreamFormat,
-    listens: bool,
+    protocol: P,
+    /// Whether [`Received::Last`] has come.
+    has_finished: bool,
     watchdog: Watchdog,
     ticks: Interval,
     is_ping_due: bool,
     writing: Writing,
-    /// The invalid messages since the last audio.
+    /// The invalid messages since the last [`Received::Content`].
     bad_messages: u8,
     /// Is called for the first invalid message.
     on_bad_message: Option<Box<dyn FnOnce(ProtocolError) + Send + Sync>>,
@@ -66,11 +100,10 @@ pub(crate) enum BotEnd {
     Lost,
 }
 
-impl Connection {
+impl<P: Protocol> Connection<P> {
     pub(crate) fn new(
         socket: Socket,
-        pipe: Arc<Pipe>,
-        spec: &StreamSpec,
+        protocol: P,
         stall_timeout: Duration,
         on_bad_message: impl FnOnce(ProtocolError) + Send + Sync + 'static,
     ) -> Self {
@@ -79,9 +112,8 @@ impl Connection {
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         Self {
             socket,
-            pipe,
-            format: spec.format,
-            listens: spec.listen.is_some(),
+            protocol,
+            has_finished: false,
             watchdog: Watchdog::new(stall_timeout),
             ticks,
             is_ping_due: false,
@@ -94,6 +126,7 @@ impl Connection {
     /// Reads and writes until the bot ends the stream, or fails. May be cancelled and called again.
     pub(crate) async fn exchange(&mut self) -> BotEnd {
         poll_fn(|cx| match self.advance(cx) {
+            Break(_) if self.has_finished => Poll::Ready(BotEnd::Finished),
             Break(end) => Poll::Ready(end),
             Continue(()) => Poll::Pending,
         })
@@ -103,7 +136,11 @@ impl Connection {
     /// Writes the last messages, and closes the socket. The close frame names the reason of a failure.
     pub(crate) async fn close(mut self, failure: Option<ReasonCode>) {
         let frame = CloseFrame {
-            code: failure.map_or(CloseCode::Normal, |_| CloseCode::Policy),
+            code: match failure {
+                None => CloseCode::Normal,
+                Some(ReasonCode::StreamBadMessage) => P::BAD_MESSAGE_CODE,
+                Some(_) => CloseCode::Policy,
+            },
             reason: failure.map_or("", ReasonCode::code).into(),
         };
         let closing = async {
@@ -119,10 +156,12 @@ impl Connection {
 
     /// Neither direction waits for the other: a bot may read nothing until its own long message is written.
     fn advance(&mut self, cx: &mut Context<'_>) -> ControlFlow<BotEnd> {
+        self.protocol.register(cx.waker());
         while self.ticks.poll_tick(cx).is_ready() {
             self.tick()?;
         }
         while self.watchdog.may_read()
+            && self.protocol.may_read()
             && let Poll::Ready(read) = self.socket.poll_next_unpin(cx)
         {
             match read {
@@ -138,7 +177,7 @@ impl Connection {
     }
 
     fn tick(&mut self) -> ControlFlow<BotEnd> {
-        if self.pipe.session().has_overflowed() {
+        if self.protocol.has_overflowed() {
             return Break(BotEnd::ProtocolError(ProtocolError::Stalled));
         }
         match self.watchdog.handle_tick() {
@@ -151,8 +190,8 @@ impl Connection {
     fn receive(&mut self, message: Message) -> ControlFlow<BotEnd> {
         self.watchdog.count_message(message.len());
         match message {
-            Message::Text(text) => self.obey(Command::from_text(self.format, &text)),
-            Message::Binary(octets) => self.obey(Command::from_binary(self.format, &octets)),
+            Message::Text(text) => self.follow(self.protocol.handle_text(&text)),
+            Message::Binary(octets) => self.follow(self.protocol.handle_binary(&octets)),
             Message::Close(Some(frame)) if frame.code != CloseCode::Normal => {
                 Break(BotEnd::Closed(frame))
             }
@@ -166,29 +205,21 @@ impl Connection {
         }
     }
 
-    fn obey(&mut self, command: Result<Command, ProtocolError>) -> ControlFlow<BotEnd> {
-        if let Ok(Command::Audio(_)) = command {
-            self.bad_messages = 0;
-        }
-        let result = match command {
-            Ok(Command::Disconnect) => return Break(BotEnd::Finished),
-            Ok(command) => self.pipe.session().handle_command(command),
-            Err(fault) => Err(fault),
-        };
-        match result {
-            Ok(()) => Continue(()),
+    fn follow(&mut self, received: Result<Received, ProtocolError>) -> ControlFlow<BotEnd> {
+        match received {
+            Ok(Received::Content) => self.bad_messages = 0,
+            Ok(Received::Other) => {}
+            Ok(Received::Last) => self.has_finished = true,
+            Ok(Received::Disconnect) => return Break(BotEnd::Finished),
             Err(fault) if fault.reason() == ReasonCode::StreamBadMessage => {
-                self.drop_message(fault)
+                return self.drop_message(fault);
             }
-            Err(fault) => Break(BotEnd::ProtocolError(fault)),
+            Err(fault) => return Break(BotEnd::ProtocolError(fault)),
         }
+        Continue(())
     }
 
     fn drop_message(&mut self, fault: ProtocolError) -> ControlFlow<BotEnd> {
-        // A transcriber may send its results in any form.
-        if self.listens {
-            return Continue(());
-        }
         self.bad_messages += 1;
         if self.bad_messages == MAX_BAD_MESSAGES {
             return Break(BotEnd::ProtocolError(fault));
@@ -201,7 +232,6 @@ impl Connection {
 
     /// Ready when all messages are in the kernel.
     fn poll_write(&mut self, cx: &mut Context<'_>) -> Poll<tungstenite::Result<()>> {
-        self.pipe.wake_for_messages(cx.waker());
         loop {
             ready!(self.socket.poll_ready_unpin(cx))?;
             let Some(message) = self.next_message() else {
@@ -221,7 +251,7 @@ impl Connection {
         if std::mem::take(&mut self.is_ping_due) {
             return Some(Message::Ping(Vec::new().into()));
         }
-        Some(match self.pipe.session().poll_message()? {
+        Some(match self.protocol.poll_message()? {
             tandem_stream_proto::Message::Text(text) => Message::text(text),
             tandem_stream_proto::Message::Binary(octets) => Message::binary(octets),
         })
@@ -232,6 +262,13 @@ impl BotEnd {
     /// Whether the speech that has arrived is still played. A handler of FastAPI that returns after its goodbye sends no close frame.
     pub(crate) fn keeps_speech(&self) -> bool {
         matches!(self, Self::Finished | Self::Closed(_) | Self::Lost)
+    }
+
+    pub(crate) fn without_close_reason(mut self) -> Self {
+        if let Self::Closed(frame) = &mut self {
+            frame.reason = "".into();
+        }
+        self
     }
 
     /// `None` if the bot has finished.

@@ -13,7 +13,10 @@ use tandem_tasks::Spawner;
 use crate::config::Context;
 use crate::pipe::Pipe;
 use crate::task::{Stop, StreamTask};
-use crate::{StepSink, StreamEvent, StreamHandle, StreamLimits, StreamRequest};
+use crate::{
+    ConversationHandle, ConversationRequest, StepSink, StreamEvent, StreamHandle, StreamLimits,
+    StreamRequest,
+};
 
 /// The media streams of a node. A clone is another handle to the same streams.
 #[derive(Clone)]
@@ -80,5 +83,23 @@ impl Streams {
         self.tasks
             .spawn_transient_graceful("media stream", task.run(stop));
         handle
+    }
+
+    /// Connects the application of a `<ConversationRelay>`, as [`Self::start`] connects a bot. `on_events` asks for a call of
+    /// [`ConversationHandle::take_events`], and must not block.
+    #[must_use = "dropping the handle ends the conversation"]
+    pub fn start_conversation(
+        &self,
+        request: ConversationRequest,
+        on_events: Box<dyn Fn() + Send + Sync>,
+        on_step: StepSink,
+    ) -> ConversationHandle {
+        ConversationHandle::spawn(
+            request,
+            on_events,
+            on_step,
+            Arc::clone(&self.context),
+            &self.tasks,
+        )
     }
 }

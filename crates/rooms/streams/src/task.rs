@@ -8,27 +8,26 @@ use std::future::pending;
 use std::sync::Arc;
 use std::time::Duration;
 
-use http::{HeaderMap, HeaderValue};
 use tandem_model::{ReasonCode, StreamSides};
 use tandem_rtp_io::{FrameSink, LegId, TapSide};
-use tandem_signing::{Signer, SigningKeys, Unsigned};
+use tandem_signing::{Signer, SigningKeys};
 use tandem_stream_proto::Track;
 use tandem_tasks::CancellationToken;
 use tandem_telemetry::instruments::{self, ActiveStream};
 use tandem_telemetry::spans;
-use tandem_twiml::SIGNATURE_HEADER;
 use tokio::sync::oneshot;
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
+use tracing::debug;
 use tracing::field::{DisplayValue, display};
-use tracing::{Instrument as _, debug};
 
 use crate::config::Context;
-use crate::connect::{OpenError, connect_with};
 use crate::connection::{BotEnd, Connection};
+use crate::handshake::Handshake;
+use crate::media_protocol::MediaProtocol;
 use crate::participant::{Participant, stream_audio};
 use crate::pipe::Pipe;
 use crate::timeline::{BotTimeline, StepSink};
-use crate::{Socket, StreamEvent, StreamRequest};
+use crate::{StreamEvent, StreamRequest};
 
 /// The time that the end of the bot's speech needs to pass the jitter buffers. The stream waits this long, so that the
 /// caller hears all of it before the BYE.
@@ -47,7 +46,7 @@ pub(crate) struct StreamTask {
     on_event: Arc<dyn Fn(StreamEvent) + Send + Sync>,
     context: Arc<Context>,
     /// `None` before the handshake, and once the bot has finished.
-    connection: Option<Connection>,
+    connection: Option<Connection<MediaProtocol>>,
     audio: Attachment,
     timeline: BotTimeline,
 }
@@ -117,7 +116,7 @@ impl StreamTask {
 
     /// The error is the last event of the stream.
     async fn serve(&mut self) -> Result<Infallible, StreamEvent> {
-        let connection = self.traced_connect().await.map_err(StreamEvent::Failed)?;
+        let connection = self.connect().await.map_err(StreamEvent::Failed)?;
         self.connection = Some(connection);
         self.audio = self.attach().await?;
         (self.on_event)(StreamEvent::Started);
@@ -131,21 +130,15 @@ impl StreamTask {
             .map_or(StreamEvent::Finished, StreamEvent::Failed))
     }
 
-    async fn traced_connect(&mut self) -> Result<Connection, ReasonCode> {
-        let span = spans::bot_connect(self.traceparent.as_deref());
-        self.connect()
-            .instrument(span.clone())
-            .await
-            .inspect_err(|reason| spans::failed(&span, reason.code()))
-    }
-
-    async fn connect(&mut self) -> Result<Connection, ReasonCode> {
-        let socket = self.open().await.map_err(|error| {
-            debug!(call = self.call(), stream = %self.sid, %error, "the bot of a stream cannot be used");
-            self.timeline.note_open_error(&error);
-            error.reason()
-        })?;
-        self.timeline.note_connection();
+    async fn connect(&mut self) -> Result<Connection<MediaProtocol>, ReasonCode> {
+        let handshake = Handshake {
+            url: &self.request.spec.url,
+            signer: &self.signer,
+            traceparent: self.traceparent.as_deref(),
+            call: self.request.call.as_ref().map(|call| &call.id),
+            sid: &self.sid,
+        };
+        let socket = handshake.run(&self.context, &mut self.timeline).await?;
         let on_event = Arc::clone(&self.on_event);
         let timeline = self.timeline.clone();
         let on_bad_message = move |error| {
@@ -154,35 +147,10 @@ impl StreamTask {
         };
         Ok(Connection::new(
             socket,
-            Arc::clone(&self.pipe),
-            &self.request.spec,
+            MediaProtocol::new(Arc::clone(&self.pipe), &self.request.spec),
             self.context.limits.stall_timeout,
             on_bad_message,
         ))
-    }
-
-    async fn open(&self) -> Result<Socket, OpenError> {
-        let limits = &self.context.limits;
-        let spec = &self.request.spec;
-        debug!(call = self.call(), stream = %self.sid, url = ?spec.url, "a stream connects to its bot");
-        let connecting = connect_with(
-            &self.context.http,
-            &spec.url,
-            self.signed_headers().await?,
-            Some(limits.ack_timeout()),
-        );
-        // Boxed, because the state of TLS would otherwise stay in the task for the whole call.
-        let connected = timeout(limits.connect_timeout, Box::pin(connecting)).await;
-        Ok(connected.map_err(|_| OpenError::Late(limits.connect_timeout))??)
-    }
-
-    async fn signed_headers(&self) -> Result<HeaderMap, OpenError> {
-        let url = Unsigned::Form(self.request.spec.url.as_str().to_owned());
-        let signature = self.signer.sign(&url).await?;
-        let mut headers = HeaderMap::new();
-        headers.insert(SIGNATURE_HEADER, HeaderValue::try_from(signature)?);
-        spans::add_header(&mut headers);
-        Ok(headers)
     }
 
     async fn attach(&self) -> Result<Attachment, StreamEvent> {
@@ -259,7 +227,7 @@ impl StreamTask {
 }
 
 /// Waits until one of the named API keys is revoked, has expired, or has lost its role.
-async fn end_of_any(names: &[Box<str>], keys: &SigningKeys) {
+pub(crate) async fn end_of_any(names: &[Box<str>], keys: &SigningKeys) {
     if names.is_empty() {
         return pending().await;
     }
@@ -290,7 +258,7 @@ impl Stop {
         }
     }
 
-    async fn requested(self) {
+    pub(crate) async fn requested(self) {
         tokio::select! {
             biased;
             _ = self.handle_dropped => {}

@@ -2,6 +2,7 @@
 
 mod body;
 mod bot;
+mod conversation;
 mod delta;
 mod digest;
 mod endpoint;
@@ -32,6 +33,7 @@ pub type Target = fn(&[u8]);
 pub const TARGETS: &[(&str, Target)] = &[
     ("body", body::run),
     ("bot", bot::run),
+    ("conversation", conversation::run),
     ("delta", delta::run),
     ("digest", digest::run),
     ("endpoint", endpoint::run),

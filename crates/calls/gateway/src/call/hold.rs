@@ -206,6 +206,11 @@ impl CallHold {
         self.reported
     }
 
+    /// Whether either side holds the call, even before [`Self::follow_direction`] has taken this direction.
+    pub(super) fn is_held(&self, direction: Option<Direction>) -> bool {
+        self.music.is_some() || direction.is_some_and(|ours| self.peer.after(ours) == Peer::Holding)
+    }
+
     fn current(&self) -> Option<Hold> {
         let by_application = self.music.as_ref().map(|_| Hold::ByApplication);
         by_application.or((self.peer == Peer::Holding).then_some(Hold::ByPeer))

@@ -145,6 +145,8 @@ pub enum ScriptEvent {
     Document(u32, Result<Document, ReasonCode>),
     /// A stream has started or ended.
     Stream(StreamId, StreamEvent),
+    /// The socket of a `<ConversationRelay>` has events.
+    Conversation,
     /// The prompt with this sequence number is ready to be played, or has failed.
     Prompt(u32, Result<Speech, ReasonCode>),
     /// The caller has begun or ended an utterance, while the leg listened with this generation.

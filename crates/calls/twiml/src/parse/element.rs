@@ -2,14 +2,14 @@
 
 use std::borrow::Cow;
 use std::cell::RefCell;
-use std::collections::HashSet;
+use std::collections::{BTreeMap, HashSet};
 use std::fmt::Display;
 use std::ops::RangeInclusive;
 use std::str::FromStr;
 use std::time::Duration;
 
 use roxmltree::{Node, NodeId};
-use tandem_model::{CallbackUrl, HttpMethod, InvalidUrl};
+use tandem_model::{CallbackUrl, HttpMethod, InvalidUrl, SocketUrl};
 use url::Url;
 
 use super::{InvalidTwiml, Skipped, count_line_breaks};
@@ -273,6 +273,20 @@ impl<'a> Element<'a> {
         Ok(keys.into())
     }
 
+    /// The names and values of the children `<Parameter>`.
+    pub(super) fn parameters(self) -> Result<BTreeMap<Box<str>, Box<str>>, InvalidTwiml> {
+        let mut parameters = BTreeMap::new();
+        for parameter in self.children().filter(|child| child.name() == "Parameter") {
+            parameter.accept();
+            let name = parameter
+                .raw("name")
+                .ok_or_else(|| parameter.fault("add the attribute name"))?;
+            let value = parameter.raw("value").unwrap_or_default();
+            parameters.insert(name.into(), value.into());
+        }
+        Ok(parameters)
+    }
+
     /// The keys that end a verb; empty for none.
     pub(super) fn finish_keys(self, default: &str) -> Box<str> {
         let is_key = |key| "0123456789*#".contains(key);
@@ -341,6 +355,12 @@ impl Element<'_> {
             target,
             events: chosen,
         }))
+    }
+
+    /// The attribute `url` of a WebSocket.
+    pub(super) fn socket_url(self) -> Result<SocketUrl, InvalidTwiml> {
+        SocketUrl::try_new(self.attribute("url").unwrap_or_default())
+            .map_err(|fault| self.fault(format!("the url {fault}")))
     }
 
     pub(super) fn url(self, text: &str) -> Result<CallbackUrl, InvalidTwiml> {

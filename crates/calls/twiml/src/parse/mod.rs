@@ -3,6 +3,7 @@
 //! As at Twilio, an unknown element or attribute and a wrong value do not fail a document. `Element` notes all that has been
 //! read, and the rest is listed in [`Document::skipped`]. So no verb can ignore an attribute silently.
 
+mod conversation;
 mod dial;
 mod element;
 mod error;

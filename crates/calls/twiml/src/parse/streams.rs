@@ -1,12 +1,16 @@
 //! `<Connect>`, `<Start>` and `<Stop>`.
 
-use tandem_model::{SocketUrl, StreamFormat, StreamSides, StreamSpec};
+use tandem_model::{StreamFormat, StreamSides, StreamSpec};
 
-use super::{Element, InvalidTwiml, recordings};
+use super::{Element, InvalidTwiml, conversation, recordings};
 use crate::Verb;
 
 pub(super) fn connect(connect: Element<'_>) -> Result<Verb, InvalidTwiml> {
     let action = connect.action()?;
+    if let Some(relay) = connect.child("ConversationRelay") {
+        let settings = Box::new(conversation::settings(relay)?);
+        return Ok(Verb::Conversation { settings, action });
+    }
     let Some(element) = connect.child("Stream") else {
         return Ok(Verb::Unsupported);
     };
@@ -40,9 +44,7 @@ pub(super) fn stop(stop: Element<'_>) -> Result<Option<Verb>, InvalidTwiml> {
 }
 
 fn stream(element: Element<'_>) -> Result<StreamSpec, InvalidTwiml> {
-    let url = SocketUrl::try_new(element.attribute("url").unwrap_or_default())
-        .map_err(|fault| element.fault(format!("the url {fault}")))?;
-    let mut stream = StreamSpec::new(url);
+    let mut stream = StreamSpec::new(element.socket_url()?);
     stream.name = element.attribute("name").unwrap_or_default().into();
     StreamSpec::check_name(&stream.name)
         .map_err(|remedy| element.fault(format!("the name is too long: {remedy}")))?;
@@ -61,16 +63,7 @@ fn stream(element: Element<'_>) -> Result<StreamSpec, InvalidTwiml> {
     if element.is_saved() {
         stream.added_by = element.attribute("addedBy").map(Into::into);
     }
-    for parameter in element
-        .children()
-        .filter(|child| child.name() == "Parameter")
-    {
-        parameter.accept();
-        let name = parameter.raw("name");
-        let name = name.ok_or_else(|| parameter.fault("add the attribute name"))?;
-        let value = parameter.raw("value").unwrap_or_default();
-        stream.parameters.insert(name.into(), value.into());
-    }
+    stream.parameters = element.parameters()?;
     Ok(stream)
 }
 

@@ -6,7 +6,7 @@ use tandem_model::{ConferenceState, ConferenceStatus, ReasonCode};
 
 use super::step::Step;
 use super::{
-    Action, Answer, DialOutcome, MAX_LAST_PAUSE, RecordingScope, Script, StreamEnd, StreamId,
+    Action, Answer, ConversationEvent, DialOutcome, RecordingScope, Script, StreamEnd, StreamId,
     Trigger,
 };
 use crate::{DialAnswer, Document, ListenEvent, Verb};
@@ -25,6 +25,11 @@ impl Script {
         }
     }
 
+    /// The call is on hold, or is not. A conversation pauses meanwhile. May be repeated.
+    pub fn handle_hold(&mut self, is_held: bool) {
+        self.is_held = is_held;
+    }
+
     /// The caller has pressed a key.
     pub fn handle_key(&mut self, key: char, now: Instant) {
         let is_over = match &mut self.step {
@@ -36,6 +41,10 @@ impl Script {
             }
             Step::Recording(voicemail) => {
                 voicemail.has_begun() && voicemail.verb.finish_keys.contains(key)
+            }
+            Step::Conversing(conversing) => {
+                conversing.handle_key(key, now, &mut self.actions);
+                false
             }
             Step::Dialling(dialling) => key == '*' && dialling.verb.options.ends_on_star,
             Step::Conferring(conferring) => key == '*' && conferring.verb.options.ends_on_star,
@@ -74,6 +83,7 @@ impl Script {
             Step::Conferring(conferring) => Some(&mut conferring.verb.options),
             Step::None | Step::Fetching(_) | Step::Connected { .. } | Step::PausingUntil(_) => None,
             Step::Playing(_) | Step::Gathering(_) | Step::Recording(_) | Step::Dialling(_) => None,
+            Step::Conversing(_) => None,
         };
         if let Some(options) = options {
             options.action = None;
@@ -116,8 +126,31 @@ impl Script {
         }
     }
 
+    /// An event of [`Action::OpenConversation`].
+    pub fn handle_conversation(&mut self, event: ConversationEvent, now: Instant) {
+        let Step::Conversing(conversing) = &mut self.step else {
+            return;
+        };
+        // The call is answered only now, so that a carrier can still try another route if the application is down.
+        if matches!(event, ConversationEvent::Opened) && self.answer == Answer::Ringing {
+            self.answer = Answer::Requested;
+            self.actions.push_back(Action::Answer);
+        }
+        conversing.handle_event(event, now, &mut self.actions);
+    }
+
+    /// The sound of an [`Action::Play`] has been loaded, and begins.
+    pub fn handle_prompt_start(&mut self, length: Duration, now: Instant) {
+        if let Step::Conversing(conversing) = &mut self.step {
+            conversing.handle_prompt_start(length, now, &mut self.actions);
+        }
+    }
+
     /// The result of [`Action::Play`]. A prompt that has failed is left out, as at Twilio.
     pub fn handle_prompt_end(&mut self, result: Result<(), ReasonCode>, now: Instant) {
+        if let Step::Conversing(conversing) = &mut self.step {
+            return conversing.handle_prompt_end(result, now, &mut self.actions);
+        }
         let Some(playback) = self.step.playback() else {
             return;
         };
@@ -141,7 +174,11 @@ impl Script {
             }
             ListenEvent::Began | ListenEvent::Ended | ListenEvent::Empty => {}
         }
-        if let Step::Gathering(gathering) = &mut self.step {
+        if let Step::Conversing(conversing) = &mut self.step {
+            conversing.handle_listening(event, &mut self.actions);
+            // A voice must interrupt, also if its end is reported before the next poll.
+            self.advance(now);
+        } else if let Step::Gathering(gathering) = &mut self.step {
             let is_over = gathering.handle_listening(event, now, &mut self.actions);
             // A question that cannot be answered is no progress, so its loop ends at the rule's fallback.
             self.failure = gathering.failure().or(self.failure);
@@ -192,20 +229,6 @@ impl Script {
         match action {
             Some(target) => self.fetch(target, Trigger::Redirect),
             None => self.shorten_last_pauses(),
-        }
-    }
-
-    /// Shortens the pauses that nothing audible follows.
-    fn shorten_last_pauses(&mut self) {
-        for verb in self
-            .verbs
-            .iter_mut()
-            .rev()
-            .take_while(|verb| !verb.is_audible())
-        {
-            if let Verb::Pause(length) = verb {
-                *length = MAX_LAST_PAUSE.min(*length);
-            }
         }
     }
 

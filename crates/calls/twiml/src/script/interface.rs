@@ -3,7 +3,10 @@
 
 use tandem_model::{ConferenceEventKind, ConferenceRole, ReasonCode, StreamSpec, Transcript};
 
-use crate::{Dial, DialAnswer, Document, ListenSpec, Prompt, RecordingSpec, Skipped, Target};
+use crate::{
+    Conversation, ConversationCommand, ConversationOutcome, ConversationReport, Dial, DialAnswer,
+    Document, ListenSpec, Prompt, RecordingSpec, Skipped, Target,
+};
 
 /// Tells the streams of one script apart, also those that have ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -29,6 +32,15 @@ pub enum Action {
     },
     /// Close a stream.
     StopStream(StreamId),
+    /// Connect to the application of a `<ConversationRelay>` and send `setup`, then call
+    /// [`Script::handle_conversation`](super::Script::handle_conversation) for each event.
+    OpenConversation(Box<Conversation>),
+    /// Send a message to that application.
+    ReportConversation(ConversationReport),
+    /// Close its socket. Follows every [`Self::OpenConversation`].
+    CloseConversation,
+    /// Synthesise a text that is played next.
+    Prepare(Prompt),
     /// Play a prompt, then call [`Script::handle_prompt_end`](super::Script::handle_prompt_end).
     Play {
         /// The audio.
@@ -93,7 +105,7 @@ pub enum Action {
 /// The cause of a request for a document, with the fields that it adds.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Trigger {
-    /// The voice URL, a `<Redirect>`, or the `action` of a `<Connect>`.
+    /// The voice URL, a `<Redirect>`, or the `action` of a `<Connect><Stream>`.
     Redirect,
     /// The `waitUrl` of a conference.
     Wait,
@@ -105,6 +117,24 @@ pub enum Trigger {
     Record(Box<str>),
     /// The `action` of a `<Dial>`, with the callee if it was connected.
     Dial(DialOutcome, Option<DialAnswer>),
+    /// The `action` of a `<Connect><ConversationRelay>`.
+    Conversation(Box<ConversationOutcome>),
+}
+
+/// An event of [`Action::OpenConversation`].
+pub enum ConversationEvent {
+    /// The session has got this id.
+    Connecting(Box<str>),
+    /// The application has accepted the WebSocket.
+    Opened,
+    /// The application has sent a valid message.
+    Command(ConversationCommand),
+    /// The application has sent an invalid message. Reported once.
+    DroppedMessage,
+    /// The socket was closed cleanly.
+    Closed,
+    /// The socket could not be opened, or has failed.
+    Failed(ReasonCode),
 }
 
 /// The two recordings that a call can have at a time.

@@ -9,6 +9,7 @@
 //! call turns to the fallback of its dispatch rule.
 
 mod conferring;
+mod conversing;
 mod dialling;
 mod events;
 mod gathering;
@@ -18,6 +19,7 @@ mod step;
 mod streams;
 #[cfg(test)]
 mod tests;
+mod timing;
 mod voicemail;
 
 use std::collections::VecDeque;
@@ -26,15 +28,17 @@ use std::time::{Duration, Instant};
 use tandem_model::{ReasonCode, StreamSpec};
 
 use self::conferring::Conferring;
+use self::conversing::Conversing;
 use self::dialling::Dialling;
 use self::gathering::Gathering;
 pub use self::interface::{
-    Action, ConferenceReport, DialOutcome, RecordingScope, ScriptChange, ScriptError, StreamEnd,
-    StreamId, Trigger,
+    Action, ConferenceReport, ConversationEvent, DialOutcome, RecordingScope, ScriptChange,
+    ScriptError, StreamEnd, StreamId, Trigger,
 };
 use self::playback::Playback;
 use self::step::Step;
 use self::streams::Streams;
+use self::timing::{LAST_WORD_DELAY, sending_time};
 use self::voicemail::Voicemail;
 use crate::{Cue, Document, RecordingSpec, Skipped, Target, Verb};
 
@@ -45,10 +49,6 @@ const MAX_FETCHES: u8 = 10;
 const MIN_CONVERSATION: Duration = Duration::from_secs(5);
 /// The longest pause after a failed party, or between the end of a bot and that of its call.
 const MAX_LAST_PAUSE: Duration = Duration::from_secs(3);
-/// The time that the end of a prompt needs to pass the peer's jitter buffer. A hang-up waits for it.
-const LAST_WORD_DELAY: Duration = Duration::from_millis(200);
-/// The time for sending one key, or one `w`.
-const KEY_TIME: Duration = Duration::from_millis(500);
 /// The most verbs of one document that are noted as not reached.
 const MAX_UNREACHED: usize = 8;
 /// The status of a ringing call whose script has ended without answering it.
@@ -71,6 +71,8 @@ pub struct Script {
     /// How many documents were fetched since the last progress.
     fetches: u8,
     answer: Answer,
+    /// Whether the peer or an API client has put the call on hold.
+    is_held: bool,
     /// Why the last party of the caller has failed, until the caller is served in another way.
     failure: Option<ReasonCode>,
     /// Whether the next verbs are those that a former gateway was running.
@@ -124,6 +126,7 @@ impl Script {
                     action: action.clone(),
                 }));
             }
+            Step::Conversing(conversing) => verbs.push(conversing.to_verb()),
             Step::Playing(playback) => verbs.extend(playback.remaining().map(Verb::from)),
             Step::Gathering(gathering) => verbs.push(Verb::Gather(gathering.verb.clone())),
             Step::Recording(voicemail) => verbs.push(Verb::Record(voicemail.verb.clone())),
@@ -192,7 +195,7 @@ impl Script {
     }
 
     /// Ends the script with its call, and returns the last actions. Among them is the request to the `action` of a running
-    /// `<Dial>` or `<Record>`.
+    /// `<Dial>`, `<Record>` or `<ConversationRelay>`.
     #[must_use]
     pub fn finish(mut self) -> Vec<Action> {
         self.report_interruption();
@@ -251,6 +254,13 @@ impl Script {
                     since: now,
                 };
             }
+            Verb::Conversation { settings, action } => {
+                self.attend(true);
+                self.failure = None;
+                let conversing =
+                    Conversing::new(*settings, action, is_continued, now, &mut self.actions);
+                self.step = Step::Conversing(Box::new(conversing));
+            }
             Verb::Start(stream) => {
                 self.actions.push_back(Action::Answer);
                 // `NameTaken` is ignored: a document may be fetched again while its stream is still running.
@@ -274,8 +284,7 @@ impl Script {
             }
             Verb::Play(play) => self.play(Cue::Play(play)),
             Verb::SendKeys(keys) => {
-                let count = u32::try_from(keys.len()).unwrap_or(u32::MAX);
-                self.step = Step::PausingUntil(now + KEY_TIME * count);
+                self.step = Step::PausingUntil(now + sending_time(&keys));
                 self.fetches = 0;
                 self.actions.push_back(Action::SendKeys(keys));
             }
@@ -342,6 +351,10 @@ impl Script {
     fn advance(&mut self, now: Instant) {
         let actions = &mut self.actions;
         let is_over = match &mut self.step {
+            Step::Conversing(conversing) => {
+                let has_audio = self.answer == Answer::Active && !self.is_held;
+                conversing.advance(has_audio, now, actions)
+            }
             Step::Playing(playback) => playback.advance(now, actions),
             Step::Gathering(gathering) => gathering.advance(now, actions),
             Step::Recording(voicemail) => voicemail.advance(now, actions),
@@ -367,6 +380,7 @@ impl Script {
             {
                 self.step = Step::PausingUntil(now + LAST_WORD_DELAY);
             }
+            Step::Conversing(conversing) => self.complete_conversation(&conversing, now),
             Step::Gathering(gathering) => self.complete_gather(gathering),
             Step::Recording(voicemail) => {
                 // As at Twilio, silence alone is no message.
@@ -385,6 +399,44 @@ impl Script {
             }
             Step::None | Step::Fetching(_) | Step::Connected { .. } => {}
             Step::Playing(_) | Step::PausingUntil(_) => {}
+        }
+    }
+
+    fn complete_conversation(&mut self, conversing: &Conversing, now: Instant) {
+        let outcome = conversing.outcome();
+        match outcome.end.failure() {
+            Some(reason) => self.note_failure(reason),
+            None => self.note_conversation(outcome.since, now),
+        }
+        let trigger = Trigger::Conversation(outcome);
+        let action = conversing.action().clone();
+        if self.await_replacement() {
+            self.actions
+                .extend(action.map(|target| Action::Notify(target, trigger)));
+        } else if let Some(target) = action {
+            self.fetch(target, trigger);
+            // The hand-off data is not saved, and the `action` cannot do without it.
+            if let Step::Fetching(again) = &mut self.step {
+                **again = conversing.to_verb();
+            }
+        } else if self.failure.is_some() && !self.verbs.iter().any(Verb::is_audible) {
+            self.hang_up();
+        } else {
+            self.shorten_last_pauses();
+        }
+    }
+
+    /// Shortens the pauses that nothing audible follows.
+    fn shorten_last_pauses(&mut self) {
+        for verb in self
+            .verbs
+            .iter_mut()
+            .rev()
+            .take_while(|verb| !verb.is_audible())
+        {
+            if let Verb::Pause(length) = verb {
+                *length = MAX_LAST_PAUSE.min(*length);
+            }
         }
     }
 
@@ -514,6 +566,10 @@ impl Script {
                 &conferring.verb.options.action,
                 Trigger::Dial(DialOutcome::Answered, None),
             ),
+            Step::Conversing(conversing) => (
+                conversing.action(),
+                Trigger::Conversation(conversing.outcome()),
+            ),
             Step::Recording(voicemail) if voicemail.has_begun() => {
                 (&voicemail.verb.action, Trigger::Record("hangup".into()))
             }
@@ -550,6 +606,7 @@ impl Script {
         match &mut step {
             Step::Fetching(_) => actions.push_back(Action::CancelFetch),
             Step::Connected { stream, .. } => drop(self.streams.stop(*stream, actions)),
+            Step::Conversing(conversing) => conversing.stop(actions),
             Step::Dialling(_) => actions.push_back(Action::CancelDial),
             Step::Conferring(conferring) => {
                 conferring.leave(actions);
@@ -605,7 +662,10 @@ impl Script {
     }
 
     fn has_party(&self) -> bool {
-        matches!(self.step, Step::Connected { .. } | Step::Dialling(_))
+        matches!(
+            self.step,
+            Step::Connected { .. } | Step::Conversing(_) | Step::Dialling(_)
+        )
     }
 
     fn is_connected_to(&self, id: StreamId) -> bool {

@@ -4,6 +4,7 @@ use std::time::Instant;
 
 use super::StreamId;
 use super::conferring::Conferring;
+use super::conversing::Conversing;
 use super::dialling::Dialling;
 use super::gathering::Gathering;
 use super::playback::Playback;
@@ -21,6 +22,7 @@ pub(super) enum Step {
         action: Option<Target>,
         since: Instant,
     },
+    Conversing(Box<Conversing>),
     Playing(Playback),
     Gathering(Gathering),
     Recording(Voicemail),
@@ -37,7 +39,7 @@ impl Step {
             Self::Recording(voicemail) => Some(&mut voicemail.playback),
             Self::Conferring(conferring) => Some(&mut conferring.playback),
             Self::None | Self::Fetching(_) | Self::Connected { .. } => None,
-            Self::Dialling(_) | Self::PausingUntil(_) => None,
+            Self::Conversing(_) | Self::Dialling(_) | Self::PausingUntil(_) => None,
         }
     }
 
@@ -55,6 +57,7 @@ impl Step {
     pub(super) fn poll_timeout(&self) -> Option<Instant> {
         match self {
             Self::PausingUntil(end) => Some(*end),
+            Self::Conversing(conversing) => conversing.poll_timeout(),
             Self::Playing(playback) => playback.poll_timeout(),
             Self::Gathering(gathering) => gathering.poll_timeout(),
             Self::Recording(voicemail) => voicemail.poll_timeout(),

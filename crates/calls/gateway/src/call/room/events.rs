@@ -69,10 +69,11 @@ pub(crate) fn handle_rpc(call: &mut LiveCall, request: &RpcRequest, cx: &mut Cal
 /// Follows a change by an API client, which may have put the call on hold, or a change of its conference.
 pub(crate) fn participant_updated(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     let attributes = call.participant.attributes(cx.services);
+    let former_hold = call.hold.reported();
     call.hold.take_request(&attributes);
     call.follow_hold(cx);
     call.save_soon(cx.failover, cx.services, cx.now);
-    if conference::follow(call, &attributes, cx.now) {
+    if conference::follow(call, &attributes, cx.now) || call.hold.reported() != former_hold {
         call.drive(cx);
     }
 }

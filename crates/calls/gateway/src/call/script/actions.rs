@@ -4,12 +4,13 @@ use tandem_call::Input;
 use tandem_model::{ApplicationStep, PoolOwner, ReasonCode, StepKind, StreamSpec, attribute};
 use tandem_telemetry::instruments;
 use tandem_twiml::{
-    Action, ListenSpec, Prompt, RecordingScope, RecordingSpec, Skipped, StreamEnd, StreamId,
-    Target, Trigger,
+    Action, Conversation, ConversationEvent, ListenSpec, Prompt, RecordingScope, RecordingSpec,
+    Skipped, StreamEnd, StreamId, Target, Trigger,
 };
 
+use super::conversation::{ConversationCall, ConversationSocket};
 use super::listening::Recognition;
-use super::prompts::{self, Listener};
+use super::prompts::Listener;
 use super::transcription::MessageTranscription;
 use super::webhook::Expected;
 use super::{fields, lend, recordings, streams};
@@ -35,6 +36,20 @@ pub(in crate::call) fn carry_out(
             is_continued,
         } => start_stream(call, id, *stream, is_continued, cx),
         Action::StopStream(id) => call.script.running().streams.stop(id),
+        Action::OpenConversation(settings) => open_conversation(call, *settings, cx),
+        Action::ReportConversation(report) => {
+            if let Some(socket) = &call.script.running().conversation {
+                socket.send(report);
+            }
+        }
+        Action::CloseConversation => call.script.running().conversation = None,
+        Action::Prepare(prompt) => {
+            let listener = listener(call, cx);
+            call.script
+                .running()
+                .prompter
+                .prepare(prompt, listener, cx.services);
+        }
         Action::Play {
             prompt,
             is_repeat,
@@ -124,7 +139,7 @@ fn webhook_fields(call: &mut LiveCall, trigger: &Trigger, cx: &CallContext<'_>) 
     let has_ended = running.has_call_ended;
     let recording = running.recordings.take_result();
     let of_call = fields::of_webhook(call.profile(), has_ended, cx.services);
-    [of_call, fields::of_trigger(trigger), recording].concat()
+    [of_call, fields::of_trigger(trigger, cx.now), recording].concat()
 }
 
 fn start_stream(
@@ -155,6 +170,40 @@ fn start_stream(
     }
 }
 
+fn open_conversation(call: &mut LiveCall, settings: Conversation, cx: &CallContext<'_>) {
+    // Without a recogniser the application would greet the caller, and then never hear a word.
+    if let Err(error) = cx.services.transcriber.check(&call.profile().residency()) {
+        let event = ConversationEvent::Failed(error.reason());
+        return call
+            .script
+            .running()
+            .script
+            .handle_conversation(event, cx.now);
+    }
+    let of_call = ConversationCall {
+        slot: call.slot,
+        application: call.script.application(call.profile(), cx.services),
+        key: call.script.owner(call.profile()).key,
+        owner: pool_owner(call),
+        fields: fields::of_webhook(call.profile(), false, cx.services),
+    };
+    let socket = ConversationSocket::open(settings, of_call, cx.node());
+    let running = call.script.running();
+    running
+        .script
+        .handle_conversation(ConversationEvent::Connecting(socket.sid().into()), cx.now);
+    running.conversation = Some(socket);
+}
+
+fn listener(call: &LiveCall, cx: &CallContext<'_>) -> Listener {
+    Listener {
+        call: call.id.clone(),
+        slot: call.slot,
+        owner: pool_owner(call),
+        timeline: call.script.timeline(call.profile(), cx.services),
+    }
+}
+
 fn play(
     call: &mut LiveCall,
     prompt: Prompt,
@@ -162,16 +211,11 @@ fn play(
     next: Option<Prompt>,
     cx: &CallContext<'_>,
 ) {
-    let listener = Listener {
-        call: call.id.clone(),
-        slot: call.slot,
-        owner: pool_owner(call),
-        timeline: call.script.timeline(call.profile(), cx.services),
-    };
+    let listener = listener(call, cx);
     let prompter = &mut call.script.running().prompter;
     prompter.play(prompt, is_repeat, listener.clone(), &call.media, cx.node());
     if let Some(next) = next {
-        prompts::prepare(next, listener, cx.services);
+        prompter.prepare(next, listener, cx.services);
     }
 }
 

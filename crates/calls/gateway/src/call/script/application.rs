@@ -22,14 +22,18 @@ pub(super) struct Application {
 
 impl Application {
     /// Adds the fields that all requests have.
-    pub(super) fn request(&self, target: Target, mut fields: Fields) -> FormRequest {
+    pub(super) fn with_ids(&self, mut fields: Fields) -> Fields {
         fields.push(field("AccountSid", self.signer.name()));
         fields.push(field("CallSid", self.call.to_sid()));
+        fields
+    }
+
+    pub(super) fn request(&self, target: Target, fields: Fields) -> FormRequest {
         FormRequest {
             call: self.call.clone(),
             traceparent: self.traceparent.clone(),
             target,
-            fields,
+            fields: self.with_ids(fields),
             signer: self.signer.clone(),
             cookies: Arc::clone(&self.cookies),
             timeline: self.timeline.clone(),

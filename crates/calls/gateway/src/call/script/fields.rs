@@ -1,6 +1,6 @@
 //! Describes a call in the form fields that Twilio sends with its requests for TwiML and its status callbacks.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use tandem_model::CallId;
 use tandem_twiml::{DialAnswer, Trigger};
@@ -66,7 +66,7 @@ pub(super) fn of_call(call: CallProfile<'_>, services: &Services) -> Fields {
 }
 
 /// The fields that the verb of an `action` adds.
-pub(super) fn of_trigger(trigger: &Trigger) -> Fields {
+pub(super) fn of_trigger(trigger: &Trigger, now: Instant) -> Fields {
     match trigger {
         Trigger::Redirect | Trigger::Wait => Fields::new(),
         Trigger::Gather(keys) | Trigger::Record(keys) => vec![field("Digits", keys)],
@@ -79,6 +79,11 @@ pub(super) fn of_trigger(trigger: &Trigger) -> Fields {
                 format_args!("{:.2}", transcript.confidence().unwrap_or(1.0)),
             ),
         ],
+        Trigger::Conversation(outcome) => outcome
+            .fields(now)
+            .into_iter()
+            .map(|(name, value)| field(name, value))
+            .collect(),
         Trigger::Dial(outcome, answer) => {
             let mut fields = vec![
                 field("DialCallStatus", outcome.as_str()),

@@ -7,6 +7,7 @@
 mod actions;
 mod application;
 pub(super) mod conference;
+mod conversation;
 pub(super) mod dial;
 mod fields;
 mod listening;
@@ -31,6 +32,7 @@ use tandem_usage::CallOwner;
 pub(super) use self::actions::carry_out;
 use self::application::Application;
 use self::conference::ConferenceReporter;
+use self::conversation::ConversationSocket;
 use self::listening::Listening;
 use self::prompts::Prompter;
 use self::recordings::CallRecordings;
@@ -69,6 +71,7 @@ struct Running {
     words: SpokenWords,
     webhook: VoiceWebhook,
     streams: CallStreams,
+    conversation: Option<ConversationSocket>,
     prompter: Prompter,
     listening: Listening,
     recordings: CallRecordings,
@@ -172,6 +175,7 @@ impl CallScript {
         running.last_reports.extend(actions.filter(is_report));
         running.webhook.abandon();
         running.listening.cancel();
+        running.conversation = None;
         running.recordings.stop(RecordingScope::Call);
         running.recordings.stop(RecordingScope::Verb);
         std::mem::take(&mut running.streams).stop_all();
@@ -331,6 +335,8 @@ pub(super) fn poll_action(
     if is_revoked {
         running.script.handle_revocation();
     }
+    let direction = call.media.stream().map(|stream| stream.direction);
+    running.script.handle_hold(call.hold.is_held(direction));
     running.recordings.bind_to(&call.info.residency);
     running.recordings.update(&mut running.script, now);
     while let Some(event) = running.listening.poll_event() {
@@ -372,6 +378,11 @@ pub(super) fn handle_event(
                 running.script.handle_stream_end(id, end, cx.now);
             }
         }
+        (ScriptEvent::Conversation, Some(running)) => {
+            if let Some(socket) = &running.conversation {
+                socket.deliver(&mut running.script, cx.now);
+            }
+        }
         (ScriptEvent::Prompt(sequence, loaded), Some(running)) => {
             let started = running.prompter.handle_loaded(
                 sequence,
@@ -380,8 +391,10 @@ pub(super) fn handle_event(
                 &call.media,
                 cx.services,
             );
-            if started.is_err() {
-                running.script.handle_prompt_end(started, cx.now);
+            match started {
+                Ok(Some(length)) => running.script.handle_prompt_start(length, cx.now),
+                Ok(None) => {}
+                Err(reason) => running.script.handle_prompt_end(Err(reason), cx.now),
             }
         }
         (ScriptEvent::Voice(generation, event), Some(running)) => {

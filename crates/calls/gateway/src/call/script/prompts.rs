@@ -1,6 +1,8 @@
 //! Loads the prompts of a script, and plays them on the call's leg.
 
+use std::collections::VecDeque;
 use std::sync::Arc;
+use std::time::Duration;
 
 use tandem_audio::Sound;
 use tandem_model::{CallId, CallbackUrl, HttpMethod, PoolOwner, ReasonCode, StepKind};
@@ -17,12 +19,17 @@ use crate::services::Services;
 use crate::slot::Slot;
 use crate::timeline::Timeline;
 
+/// The most texts that are spoken ahead: the next one, and the one that has just become due.
+const MAX_PREPARED: usize = 2;
+
 /// The prompt that one call plays.
 #[derive(Default)]
 pub(super) struct Prompter {
     /// Numbers the prompts, because an event of a stopped one may already be in the mailbox.
     sequence: u32,
     loading: Option<PendingCallback>,
+    /// The texts that are spoken ahead, oldest first.
+    preparing: VecDeque<PendingCallback>,
     /// The sound of the present or the last prompt.
     loaded: Option<Arc<LoadedSound>>,
 }
@@ -70,7 +77,19 @@ impl Prompter {
         }
     }
 
-    /// Plays a prompt that has been loaded. Returns the failure of one that the script waits for.
+    /// Speaks a text into the node's cache, so that no pause precedes it.
+    pub(super) fn prepare(&mut self, prompt: Prompt, listener: Listener, services: &Services) {
+        if self.preparing.len() == MAX_PREPARED {
+            self.preparing.pop_front();
+        }
+        let own = services.clone();
+        // A failure is reported when the prompt is due.
+        let task = async move { drop(load(&prompt, &listener, &own).await) };
+        self.preparing
+            .push_back(services.callbacks.spawn("next prompt", task));
+    }
+
+    /// Plays a prompt that has been loaded, and returns its length; `None` if the script no longer waits for it.
     pub(super) fn handle_loaded(
         &mut self,
         sequence: u32,
@@ -78,15 +97,16 @@ impl Prompter {
         call: &CallId,
         media: &CallMedia,
         services: &Services,
-    ) -> Result<(), ReasonCode> {
+    ) -> Result<Option<Duration>, ReasonCode> {
         if !self.is_current(sequence) {
-            return Ok(());
+            return Ok(None);
         }
         self.loading = None;
         let speech = loaded?;
         self.start(sound_of(&speech, call, services), media, services);
+        let length = speech.sound.sound().duration();
         self.loaded = Some(speech.sound);
-        Ok(())
+        Ok(Some(length))
     }
 
     pub(super) fn is_current(&self, sequence: u32) -> bool {
@@ -109,14 +129,6 @@ impl Prompter {
             media.set_playback(leg, Some(playback))
         });
     }
-}
-
-/// Speaks a text into the node's cache, so that no pause precedes it.
-pub(super) fn prepare(prompt: Prompt, listener: Listener, services: &Services) {
-    let own = services.clone();
-    // A failure is reported when the prompt is due.
-    let task = async move { drop(load(&prompt, &listener, &own).await) };
-    services.callbacks.spawn("next prompt", task).detach();
 }
 
 /// Notes in the call's record all that the caller will not hear as it was written.

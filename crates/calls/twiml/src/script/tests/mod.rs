@@ -1,5 +1,7 @@
 mod speech;
 
+mod conversation;
+
 use tandem_model::{CallId, ConferenceEventKind, ConferenceState, ConferenceStatus, Timestamp};
 
 use super::*;
@@ -54,6 +56,10 @@ impl Call {
             Action::Play { prompt, .. } => format!("{prompt:?}").to_lowercase(),
             Action::Listen(_) => "listen".into(),
             Action::StopListening => "stop-listening".into(),
+            Action::OpenConversation(_) => "open".into(),
+            Action::ReportConversation(report) => conversation::short(&report),
+            Action::CloseConversation => "close".into(),
+            Action::Prepare(_) => "prepare".into(),
             Action::StopPlaying => "hush".into(),
             Action::SendKeys(keys) => format!("keys:{keys}"),
             Action::StartRecording(..) => "record".into(),
@@ -161,6 +167,7 @@ fn short(trigger: &Trigger) -> &str {
         Trigger::Speech(Some(transcript)) => transcript.reveal(),
         Trigger::Speech(None) => "silence",
         Trigger::Wait => "wait",
+        Trigger::Conversation(outcome) => outcome.end.status(),
         Trigger::Gather(keys) | Trigger::Record(keys) => keys,
         Trigger::Dial(outcome, _) => outcome.as_str(),
     }
