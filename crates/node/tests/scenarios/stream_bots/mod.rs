@@ -2,6 +2,7 @@
 
 mod cluster;
 mod conversation;
+mod conversation_relay;
 mod failover;
 mod faults;
 mod linear;
