@@ -1,7 +1,8 @@
-"""A phone menu with a voicemail and a transfer, written as for Twilio. It creates its own rule."""
+"""A phone menu that takes digits or speech, with a voicemail and a transfer, written as for Twilio. It creates its own rule."""
 
 import json
 import os
+import re
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import parse_qsl
 from urllib.request import Request, urlopen
@@ -10,22 +11,31 @@ import jwt
 from twilio.twiml.voice_response import VoiceResponse
 
 URL, KEY, SECRET = (os.environ[f"LIVEKIT_{name}"] for name in ("URL", "API_KEY", "API_SECRET"))
+# Callers rarely say only the word that the menu offers. The first match counts, so "one message" is a message.
+SPOKEN_CHOICES = {"message|voicemail": "2", "person|somebody|someone|human": "1", "one|1": "1", "two|2": "2"}
 
 
 def menu(response, _form):
-    response.gather(num_digits=1, action="/choice").say("Press 1 to talk to a person. Press 2 to leave a message.")
+    gather = response.gather(input="dtmf speech", num_digits=1, speech_timeout="auto", hints="person, message", action="/choice")
+    gather.say("To talk to a person, say person, or press 1. To leave a message, say message, or press 2.")
     response.redirect("/menu")
 
 
+def spoken_digit(text):
+    return next((digit for words, digit in SPOKEN_CHOICES.items() if re.search(rf"\b({words})\b", text, re.IGNORECASE)), None)
+
+
 def choice(response, form):
-    if form["Digits"] == "1":
+    digit = form.get("Digits") or spoken_digit(form.get("SpeechResult", ""))
+    if digit == "1":
         response.say("Please hold.")
         # With an outbound trunk, this could be `response.dial("+14155550122")`.
         response.dial().conference("desk", start_conference_on_enter=False, end_conference_on_exit=True)
-    elif form["Digits"] == "2":
+    elif digit == "2":
         response.say("Speak after the tone, and then press any key.")
         response.record(action="/message", max_length=60)
     else:
+        response.say("Sorry, I did not understand.")
         response.redirect("/menu")
 
 
