@@ -27,7 +27,11 @@ BY_LEVEL = np.argsort(LINEAR).astype(np.uint8)
 
 def speech(text):
     """Returns eSpeak's samples for a text at 8 kHz, in whole packets."""
-    file = subprocess.run(["espeak-ng", "--stdout", text], capture_output=True, check=True).stdout
+    return telephone_samples(subprocess.run(["espeak-ng", "--stdout", text], capture_output=True, check=True).stdout)
+
+
+def telephone_samples(file):
+    """Returns the samples of a mono WAV file at 8 kHz, in whole packets."""
     with wave.open(io.BytesIO(file)) as sound:
         samples = np.frombuffer(sound.readframes(sound.getnframes()), np.int16)
         length = len(samples) * RATE // sound.getframerate()
@@ -112,12 +116,17 @@ class BotWorld(World):
         })
         await self.poll("the bot is ready", lambda: "Uvicorn running" in self.log())
 
-    async def start_tls_proxy(self):
-        """The runner's TwiML always names `wss`, although the runner has no TLS. Returns the certificate's file and the port."""
+    def make_certificate(self):
+        """Returns the files of a self-signed certificate for 127.0.0.1, and of its key."""
         certificate, key = self.folder / "certificate.pem", self.folder / "key.pem"
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=bot",
                         "-addext", "subjectAltName=IP:127.0.0.1", "-addext", "basicConstraints=CA:FALSE",
                         "-out", certificate, "-keyout", key], capture_output=True, check=True)
+        return certificate, key
+
+    async def start_tls_proxy(self):
+        """The runner's TwiML always names `wss`, although the runner has no TLS. Returns the certificate's file and the port."""
+        certificate, key = self.make_certificate()
         tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         tls.load_cert_chain(certificate, key)
 

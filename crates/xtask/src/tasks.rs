@@ -203,6 +203,11 @@ const GROUPS: &[Group] = &[
                 "Chromium talks with examples/voice-agent; downloads 1 GB of models",
             ),
             Task::script(
+                "long speech",
+                "tests/speech/run",
+                "Speech input with Whisper and Piper, its delays, and echo and noise; downloads 220 MB of models",
+            ),
+            Task::script(
                 "long quality",
                 "tests/audio/quality",
                 "Missing speech and delay on imperfect lines (`words`), and PESQ with agents (`pesq`); needs two idle cores",
