@@ -133,6 +133,12 @@ impl VoiceDetector {
             && (level_below <= LOUD || self.background.is_known())
     }
 
+    /// Forgets the present voice, before a gap in the frames. The learned levels stay.
+    pub(crate) fn end_voice(&mut self) {
+        self.voice = None;
+        self.vowel = None;
+    }
+
     fn stands_out(&self, level_below: u8, margin_db: u8) -> bool {
         level_below <= VERY_LOUD
             || (level_below <= QUIETEST_SOUND

@@ -1,0 +1,238 @@
+//! Cuts a caller's audio into utterances for a speech recogniser (endpointing), and notices a voice over a prompt (barge-in).
+
+mod line;
+#[cfg(test)]
+mod tests;
+
+use std::collections::VecDeque;
+use std::fmt;
+use std::time::Duration;
+
+use self::line::Line;
+use crate::speech::FRAME;
+use crate::{PcmFrame, echo};
+
+/// The audio that is kept from before a voice is detected. The detector needs a vowel, and misses the consonants before it.
+const PRE_ROLL: Duration = Duration::from_millis(400);
+/// The part of the final pause that is kept, since soft endings of words lie in it.
+const POST_ROLL: Duration = Duration::from_millis(300);
+/// The detected voice that begins an utterance while no prompt plays. The shortest word has that much.
+const MIN_VOICE: Duration = Duration::from_millis(60);
+/// After this silence, a voice that has not become an utterance is forgotten.
+const FALSE_START_PAUSE: Duration = Duration::from_millis(300);
+
+/// The settings of an [`Endpointer`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Endpointing {
+    /// The silence that ends an utterance; 600 ms by default.
+    pub pause: Duration,
+    /// An utterance ends at this length even without a pause. At most [`Self::MAX_LENGTH`], which is the default.
+    pub max_length: Duration,
+    /// Applies only while a prompt plays.
+    pub sensitivity: InterruptSensitivity,
+}
+
+/// How much a caller must say to interrupt a prompt. Anything shorter is ignored.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub enum InterruptSensitivity {
+    /// A short word: about 0.2 s.
+    #[default]
+    High,
+    /// A long word: about 0.35 s.
+    Medium,
+    /// Several words: about 0.6 s.
+    Low,
+}
+
+/// The progress of an utterance. Each `Began` is followed by one of the other two.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum VoiceEvent {
+    /// The caller is speaking.
+    Began,
+    /// The caller has paused, or has reached the greatest length.
+    Ended(Utterance),
+    /// The audio was discarded by [`Endpointer::cancel`].
+    Cancelled,
+}
+
+/// A caller's speech, with a little of the audio before and after it. `Debug` omits the samples.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Utterance {
+    samples: Vec<i16>,
+    rate: u32,
+}
+
+/// Finds the utterances in frames of 20 ms. Noise, knocks, DTMF tones and the echo of prompts are none.
+///
+/// It learns the noise and the echo of its line, so keep one for the whole call.
+pub struct Endpointer {
+    settings: Endpointing,
+    rate: u32,
+    line: Line,
+    /// The pre-roll, and all of `speech`.
+    samples: VecDeque<i16>,
+    speech: Option<Speech>,
+}
+
+/// An utterance, or a voice that is still too short for one.
+#[derive(Default)]
+struct Speech {
+    length: Duration,
+    /// The sum of the frames with a voice.
+    voice: Duration,
+    /// The time since the last of them.
+    silence: Duration,
+    is_reported: bool,
+}
+
+impl Endpointing {
+    /// Bounds an utterance to 2 MB at 16 kHz.
+    pub const MAX_LENGTH: Duration = Duration::from_secs(60);
+}
+
+impl Default for Endpointing {
+    fn default() -> Self {
+        Self {
+            pause: Duration::from_millis(600),
+            max_length: Self::MAX_LENGTH,
+            sensitivity: InterruptSensitivity::default(),
+        }
+    }
+}
+
+impl InterruptSensitivity {
+    /// Counted from the detection of the voice, which takes about 80 ms.
+    fn min_voice(self) -> Duration {
+        Duration::from_millis(match self {
+            Self::High => 120,
+            Self::Medium => 280,
+            Self::Low => 520,
+        })
+    }
+}
+
+impl Utterance {
+    /// Mono audio at [`Self::rate`].
+    #[must_use]
+    pub fn samples(&self) -> &[i16] {
+        &self.samples
+    }
+
+    /// In hertz.
+    #[must_use]
+    pub fn rate(&self) -> u32 {
+        self.rate
+    }
+}
+
+impl fmt::Debug for Utterance {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter
+            .debug_struct("Utterance")
+            .field("rate", &self.rate)
+            .finish_non_exhaustive()
+    }
+}
+
+impl Endpointer {
+    /// The frames for which the echo of a prompt is expected.
+    pub const ECHO_FRAMES: usize = echo::MAX_DELAY_FRAMES;
+
+    /// `rate` is that of the utterances: 8,000 or 16,000 Hz. Frames may have any rate.
+    #[must_use]
+    pub fn new(settings: Endpointing, rate: u32) -> Self {
+        Self {
+            settings,
+            rate,
+            line: Line::new(rate),
+            samples: VecDeque::new(),
+            speech: None,
+        }
+    }
+
+    /// Discards all audio without an event, and continues with other settings.
+    pub fn restart(&mut self, settings: Endpointing) {
+        self.settings = settings;
+        self.line.forget_prompts();
+        self.cancel();
+    }
+
+    /// Discards the caller's audio so far. Returns [`VoiceEvent::Cancelled`] if an utterance had begun.
+    pub fn cancel(&mut self) -> Option<VoiceEvent> {
+        self.samples = VecDeque::new();
+        self.line.forget_received();
+        self.speech
+            .take()?
+            .is_reported
+            .then_some(VoiceEvent::Cancelled)
+    }
+
+    /// Takes the frame of the prompt that the caller is sent now, if any. Call it every 20 ms.
+    pub fn push_prompt(&mut self, frame: Option<PcmFrame>) {
+        self.line.push_prompt(frame);
+    }
+
+    /// Takes the caller's next frame. While the caller sends no packets, that must be silence.
+    pub fn push(&mut self, frame: PcmFrame) -> Option<VoiceEvent> {
+        let heard = self.line.hear(frame);
+        self.samples.extend(heard.frame.iter());
+        if self.speech.is_none() && !heard.has_voice {
+            let excess = self.samples.len().saturating_sub(self.samples_in(PRE_ROLL));
+            self.samples.drain(..excess);
+            return None;
+        }
+        let min_voice = self.min_voice();
+        let speech = self.speech.get_or_insert_default();
+        speech.push(heard.has_voice);
+        if speech.is_reported {
+            return self.take_finished().map(VoiceEvent::Ended);
+        }
+        if speech.voice >= min_voice {
+            speech.is_reported = true;
+            return Some(VoiceEvent::Began);
+        }
+        self.speech
+            .take_if(|speech| speech.silence >= FALSE_START_PAUSE);
+        None
+    }
+
+    fn min_voice(&self) -> Duration {
+        if self.line.is_prompting() {
+            self.settings.sensitivity.min_voice()
+        } else {
+            MIN_VOICE
+        }
+    }
+
+    fn take_finished(&mut self) -> Option<Utterance> {
+        let pause = self.settings.pause.max(FRAME);
+        let max_length = self.settings.max_length.min(Endpointing::MAX_LENGTH);
+        let speech = self
+            .speech
+            .take_if(|speech| speech.silence >= pause || speech.length >= max_length)?;
+        let end = self.samples.len() - self.samples_in(speech.silence.saturating_sub(POST_ROLL));
+        // The rest of the pause is the pre-roll of the next utterance.
+        let rest = self.samples.split_off(end);
+        let samples = std::mem::replace(&mut self.samples, rest).into();
+        Some(Utterance {
+            samples,
+            rate: self.rate,
+        })
+    }
+
+    fn samples_in(&self, time: Duration) -> usize {
+        (time * self.rate).as_secs() as usize
+    }
+}
+
+impl Speech {
+    fn push(&mut self, has_voice: bool) {
+        self.length += FRAME;
+        if has_voice {
+            self.voice += FRAME;
+            self.silence = Duration::ZERO;
+        } else {
+            self.silence += FRAME;
+        }
+    }
+}

@@ -1,0 +1,95 @@
+//! Decides for each frame of a phone line whether the caller speaks in it.
+
+use crate::echo::{self, EchoSuppressor};
+use crate::{DtmfDetector, PcmFrame, RateConverter, VoiceDetector, level_below};
+
+/// A shorter time without a prompt is the gap between two clauses: 100 ms.
+const PROMPT_GAP_FRAMES: usize = 5;
+
+/// The detectors of one line.
+pub(super) struct Line {
+    /// Of the frames that are returned, in hertz.
+    rate: u32,
+    prompt_converter: RateConverter,
+    input_converter: RateConverter,
+    output_converter: RateConverter,
+    keys: DtmfDetector,
+    suppressor: EchoSuppressor,
+    /// The latest frame, which waits for the suppressor's output.
+    delayed: PcmFrame,
+    /// Hears the audio as it arrives. It knows the true noise, into which the suppressor cuts holes.
+    before_suppressor: VoiceDetector,
+    after_suppressor: VoiceDetector,
+}
+
+/// A frame for the recogniser.
+pub(super) struct Heard {
+    pub(super) frame: PcmFrame,
+    pub(super) has_voice: bool,
+}
+
+impl Line {
+    pub(super) fn new(rate: u32) -> Self {
+        Self {
+            rate,
+            prompt_converter: RateConverter::default(),
+            input_converter: RateConverter::default(),
+            output_converter: RateConverter::default(),
+            keys: DtmfDetector::default(),
+            suppressor: EchoSuppressor::new(),
+            delayed: PcmFrame::silence(rate),
+            before_suppressor: VoiceDetector::default(),
+            after_suppressor: VoiceDetector::default(),
+        }
+    }
+
+    pub(super) fn push_prompt(&mut self, mut frame: Option<PcmFrame>) {
+        if let Some(frame) = &mut frame {
+            self.prompt_converter.convert(frame, echo::RATE);
+        }
+        self.suppressor.push_sent(frame.as_deref());
+    }
+
+    pub(super) fn is_prompting(&self) -> bool {
+        self.suppressor.idle_frames() < PROMPT_GAP_FRAMES
+    }
+
+    pub(super) fn forget_prompts(&mut self) {
+        self.suppressor.forget_sent();
+    }
+
+    pub(super) fn forget_received(&mut self) {
+        self.delayed.fill(0);
+        self.before_suppressor.end_voice();
+        self.after_suppressor.end_voice();
+    }
+
+    /// Takes a frame of the caller, and judges the one before it.
+    pub(super) fn hear(&mut self, mut frame: PcmFrame) -> Heard {
+        let mut narrowband = frame.clone();
+        self.input_converter.convert(&mut narrowband, echo::RATE);
+        // A key is no speech, even right after a word, and may be part of a PIN.
+        self.keys.detect(&narrowband, echo::RATE);
+        if self.keys.is_key_held() {
+            for audio in [&mut frame, &mut narrowband, &mut self.delayed] {
+                audio.fill(0);
+            }
+        }
+        let original = std::mem::replace(&mut self.delayed, frame);
+        let suppressed = self.suppressor.suppress(&narrowband);
+        let has_any_voice = self
+            .before_suppressor
+            .hears_voice(&original, level_below(&original));
+        let rest = suppressed.as_ref().unwrap_or(&original);
+        let has_own_voice = self.after_suppressor.hears_voice(rest, level_below(rest));
+        // Suppression also takes a little of the caller's voice, so a line without echo is recognised as it is.
+        let mut frame = suppressed
+            .filter(|_| self.suppressor.has_found_echo())
+            .unwrap_or(original);
+        self.output_converter.convert(&mut frame, self.rate);
+        Heard {
+            frame,
+            has_voice: has_any_voice && has_own_voice,
+        }
+    }
+}
