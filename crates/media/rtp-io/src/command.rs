@@ -10,6 +10,7 @@ use tandem_rtp_proto::sdp::{AudioStream, WebRtcParameters};
 use tandem_rtp_proto::{DialString, Signalling};
 
 use crate::leg::Leg;
+use crate::listener::ListenRequest;
 use crate::player::{Clip, Music, Playback};
 use crate::relay::{RelayEnd, RelayedFrame, RelayedLeg};
 use crate::shared_port::{Datagram, SharedPort};
@@ -51,6 +52,8 @@ pub(crate) enum Command {
     AwaitSpeech(LegId),
     AwaitBeep(LegId, Duration),
     DetectMachine(LegId, Box<MachineDetection>),
+    /// Report the utterances of the peer, or stop that.
+    Listen(LegId, Option<Box<ListenRequest>>),
     SetRole(LegId, VoiceRole),
     SetSensitive(LegId, bool),
     /// Stop or resume the peer's audio.
@@ -104,6 +107,7 @@ impl Command {
             | Self::AwaitSpeech(leg)
             | Self::AwaitBeep(leg, _)
             | Self::DetectMachine(leg, _)
+            | Self::Listen(leg, _)
             | Self::SetRole(leg, _)
             | Self::SetSensitive(leg, _)
             | Self::SetTrack(leg, _)

@@ -1,13 +1,15 @@
-//! Detectors in a peer's audio: speech, DTMF keys, and the greeting of an answering machine with its beep.
+//! Detectors in a peer's audio: speech, utterances, DTMF keys, and the greeting of an answering machine with its beep.
 
 use std::time::{Duration, Instant};
 
 use tandem_audio::{BeepDetector, DtmfDetector, EDGE_FRAME, MachineDetector};
 use tandem_model::{AnsweredBy, MachineDetection, SpeechEvent, VoiceRole};
-use tandem_rtp_proto::{Codec, JitterBuffer, RtpPacket};
+use tandem_rtp_proto::{Codec, RtpPacket};
 
 use crate::input::InputFrame;
-use crate::side_decoder::SideDecoder;
+use crate::listener::{ListenRequest, Listener};
+use crate::player::SoundFrame;
+use crate::side_decoder::{OPUS_RATE, SideDecoder, SideStream};
 use crate::speech::{LegSpeech, MixSpeech};
 
 /// Missing frames that end a key, because some senders leave out the silence between two. Fewer were probably lost.
@@ -24,6 +26,7 @@ pub(crate) struct Detectors(Option<Box<Active>>);
 struct Active {
     dtmf: Option<Box<InbandDtmf>>,
     greeting: Option<Box<GreetingListener>>,
+    listener: Option<Box<Listener>>,
     speech: LegSpeech,
     sensitivity: Option<Sensitivity>,
 }
@@ -54,13 +57,8 @@ pub(crate) struct Greeting {
 }
 
 /// Listens for an answering machine, and for its beep.
-///
-/// It has a jitter buffer and a decoder of its own, because a gateway has neither for audio that it relays, and because
-/// it must notice the silence of a peer that sends no packets after its beep.
 struct GreetingListener {
-    jitter: JitterBuffer,
-    decoder: SideDecoder,
-    ssrc: Option<u32>,
+    stream: SideStream,
     /// With the time at which it gives up.
     beep: Option<(BeepDetector, Instant)>,
     machine: Option<MachineDetector>,
@@ -80,6 +78,9 @@ impl Detectors {
     }
 
     pub(crate) fn set_sensitive(&mut self, is_sensitive: bool, now: Instant) {
+        if is_sensitive && let Some(listener) = self.listener() {
+            listener.cancel();
+        }
         self.0.get_or_insert_default().sensitivity = Some(if is_sensitive {
             Sensitivity::During
         } else {
@@ -126,16 +127,43 @@ impl Detectors {
         }
     }
 
+    pub(crate) fn listen(&mut self, request: ListenRequest, codec: Codec) {
+        self.0
+            .get_or_insert_default()
+            .listener
+            .get_or_insert_default()
+            .start(request, codec);
+    }
+
+    pub(crate) fn stop_listening(&mut self) {
+        if let Some(listener) = self.listener() {
+            listener.stop();
+        }
+    }
+
+    pub(crate) fn listener(&mut self) -> Option<&mut Listener> {
+        self.0.as_mut()?.listener.as_deref_mut()
+    }
+
+    /// See [`Listener::tick`].
+    pub(crate) fn tick_listener(&mut self, prompt: Option<SoundFrame>, now: Instant) {
+        if prompt.is_some() || self.listener().is_some() {
+            let listener = &mut self.0.get_or_insert_default().listener;
+            listener.get_or_insert_default().tick(prompt, now);
+            listener.take_if(|listener| listener.is_idle());
+        }
+    }
+
     /// Listens for one beep, for this long.
     pub(crate) fn await_beep(&mut self, codec: Codec, duration: Duration, now: Instant) {
-        self.listen(codec).beep = Some((BeepDetector::default(), now + duration));
+        self.start_greeting(codec).beep = Some((BeepDetector::default(), now + duration));
     }
 
     pub(crate) fn detect_machine(&mut self, codec: Codec, settings: MachineDetection) {
-        self.listen(codec).machine = Some(MachineDetector::new(settings));
+        self.start_greeting(codec).machine = Some(MachineDetector::new(settings));
     }
 
-    fn listen(&mut self, codec: Codec) -> &mut GreetingListener {
+    fn start_greeting(&mut self, codec: Codec) -> &mut GreetingListener {
         let active = self.0.get_or_insert_default();
         active
             .greeting
@@ -147,23 +175,13 @@ impl Detectors {
         if let Some(dtmf) = self.dtmf() {
             *dtmf = InbandDtmf::new(codec);
         }
-        if let Some(listener) = self.greeting() {
-            listener.jitter = JitterBuffer::new(codec);
-            listener.decoder = SideDecoder::new(codec);
-        }
     }
 
-    /// Takes an audio packet of the peer.
-    pub(crate) fn push(&mut self, packet: &RtpPacket<'_>, now: Instant) {
-        let Some(listener) = self.greeting() else {
-            return;
-        };
-        if listener.ssrc.replace(packet.header.ssrc) != Some(packet.header.ssrc) {
-            listener.jitter.reset();
+    /// Takes an audio packet of the peer, for its greeting.
+    pub(crate) fn push(&mut self, codec: Codec, packet: &RtpPacket<'_>, now: Instant) {
+        if let Some(listener) = self.greeting() {
+            listener.stream.push(codec, packet, now);
         }
-        listener
-            .jitter
-            .push(packet.header.timestamp, packet.payload, now);
     }
 
     /// Examines the next 20 ms. Each result is returned once.
@@ -174,8 +192,7 @@ impl Detectors {
         };
         if let Some(listener) = &mut active.greeting {
             listener.examine_frame(&mut greeting, now);
-            // After a stall, two frames at a time until the listener has caught up.
-            if listener.jitter.is_behind(now) {
+            if listener.stream.is_behind(now) {
                 listener.examine_frame(&mut greeting, now);
             }
         }
@@ -235,9 +252,7 @@ impl InbandDtmf {
 impl GreetingListener {
     fn new(codec: Codec) -> Self {
         Self {
-            jitter: JitterBuffer::new(codec),
-            decoder: SideDecoder::new(codec),
-            ssrc: None,
+            stream: SideStream::new(codec, OPUS_RATE),
             beep: None,
             machine: None,
         }
@@ -245,25 +260,19 @@ impl GreetingListener {
 
     fn examine_frame(&mut self, greeting: &mut Greeting, now: Instant) {
         self.beep.take_if(|(_, until)| now >= *until);
-        let input = self.jitter.pop(now).into();
         // A lost frame must not end a tone.
-        if matches!(input, InputFrame::Lost | InputFrame::LostBefore(_)) {
+        let Some(frame) = self.stream.pop(now) else {
             return;
-        }
-        let mut samples = [0; EDGE_FRAME];
-        let frame = self
-            .decoder
-            .decode(&input, &mut samples)
-            .unwrap_or_default();
-        let rate = self.decoder.rate();
+        };
+        let rate = frame.rate();
         greeting.has_beeped |= self
             .beep
-            .take_if(|(beep, _)| beep.detect(frame, rate))
+            .take_if(|(beep, _)| beep.detect(&frame, rate))
             .is_some();
         if let Some(result) = self
             .machine
             .as_mut()
-            .and_then(|machine| machine.detect(frame, rate))
+            .and_then(|machine| machine.detect(&frame, rate))
         {
             self.machine = None;
             greeting.answered_by = Some(result);
@@ -323,7 +332,7 @@ mod tests {
             };
             if is_sent(*sequence) {
                 let payload = &payload[..length];
-                detectors.push(&RtpPacket { header, payload }, now);
+                detectors.push(codec, &RtpPacket { header, payload }, now);
             }
             detectors.poll_greeting(now).has_beeped
         };

@@ -308,6 +308,10 @@ impl Engine {
             Command::DetectMachine(leg, settings) => {
                 self.with(leg, |leg| leg.detect_machine(*settings))
             }
+            Command::Listen(leg, Some(request)) => self.with(leg, |leg| leg.listen(*request)),
+            Command::Listen(leg, None) => {
+                self.with(leg, |leg| leg.detectors_mut().stop_listening())
+            }
             Command::SetRole(leg, role) => self.with(leg, |leg| leg.detectors_mut().set_role(role)),
             Command::SetSensitive(leg, is_sensitive) => self.with(leg, |leg| {
                 leg.detectors_mut().set_sensitive(is_sensitive, now)
@@ -656,6 +660,7 @@ impl Engine {
             self.events
                 .media_event(leg.cookie(), MediaEvent::DtmfDetected(digit));
         }
+        leg.tick_listener(now);
         if leg.may_play()
             && let Some((payload, ended)) = leg.transcoder_mut().prompt()
         {

@@ -123,6 +123,7 @@ impl KeptCommands {
             | Kind::Speech
             | Kind::Beep
             | Kind::Machine
+            | Kind::Listen
             | Kind::Role
             | Kind::Sensitive
             | Kind::Track
@@ -175,6 +176,7 @@ enum Kind {
     Speech,
     Beep,
     Machine,
+    Listen,
     Role,
     Sensitive,
     Track,
@@ -210,6 +212,7 @@ impl Kind {
             Command::AwaitSpeech(_) => Self::Speech,
             Command::AwaitBeep(..) => Self::Beep,
             Command::DetectMachine(..) => Self::Machine,
+            Command::Listen(..) => Self::Listen,
             Command::SetRole(..) => Self::Role,
             Command::SetSensitive(..) => Self::Sensitive,
             Command::SetTrack(..) => Self::Track,
@@ -273,6 +276,7 @@ mod tests {
             | Command::AwaitSpeech(_)
             | Command::AwaitBeep(..)
             | Command::DetectMachine(..)
+            | Command::Listen(..)
             | Command::SetRole(..)
             | Command::SetSensitive(..)
             | Command::SetTrack(..)

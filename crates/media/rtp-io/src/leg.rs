@@ -39,6 +39,7 @@ use crate::dropped::DropReason;
 use crate::event::LegReport;
 use crate::fork::Forks;
 use crate::id::{LegId, MixId};
+use crate::listener::ListenRequest;
 use crate::ports::Reservation;
 use crate::reception::Reception;
 use crate::relay::{RelayEnd, RelayedLeg};
@@ -315,6 +316,16 @@ impl Leg {
     /// Examines the current 20 ms of the peer's greeting.
     pub(crate) fn poll_greeting(&mut self, now: Instant) -> Greeting {
         self.detectors.poll_greeting(now)
+    }
+
+    pub(crate) fn listen(&mut self, request: ListenRequest) {
+        self.detectors.listen(request, self.stream.codec);
+    }
+
+    /// Looks for utterances in the current 20 ms. Call it before their prompt is sent.
+    pub(crate) fn tick_listener(&mut self, now: Instant) {
+        let prompt = self.transcoder.upcoming_sound().filter(|_| self.may_play());
+        self.detectors.tick_listener(prompt, now);
     }
 
     pub(crate) fn detectors_mut(&mut self) -> &mut Detectors {

@@ -17,7 +17,7 @@ use std::sync::{Arc, Weak};
 use std::thread::JoinHandle;
 use std::time::Duration;
 
-use tandem_audio::{Prompt, Signal, Sound};
+use tandem_audio::{Endpointing, Prompt, Signal, Sound};
 use tandem_model::{MachineDetection, VoiceRole};
 use tandem_rtp_proto::sdp::{AudioStream, WebRtcParameters};
 use tandem_rtp_proto::{DialString, Signalling};
@@ -31,6 +31,7 @@ use crate::counters::Counters;
 use crate::engine::Engine;
 use crate::event::MediaEvents;
 use crate::id::{LegId, MixId};
+use crate::listener::{ListenRequest, UtteranceSink};
 use crate::player::{Clip, Music, Playback, Toward};
 use crate::ports::{Ports, PortsByAddress};
 use crate::queue::bounded;
@@ -239,6 +240,23 @@ impl Media {
     /// back for that.
     pub fn detect_machine(&self, leg: LegId, settings: MachineDetection) {
         self.send(leg, Command::DetectMachine(leg, Box::new(settings)));
+    }
+
+    /// Reports the peer's utterances to `sink`, in a room or not, until [`Self::stop_listening`]. A further call replaces this one,
+    /// and drops an unfinished utterance without an event.
+    ///
+    /// The echo of playbacks and announcements is ignored. Nothing is heard while the peer is muted or on hold. A sensitive input
+    /// also cancels the unfinished utterance.
+    pub fn listen(&self, leg: LegId, settings: Endpointing, sink: Arc<dyn UtteranceSink>) {
+        self.send(
+            leg,
+            Command::Listen(leg, Some(Box::new(ListenRequest { settings, sink }))),
+        );
+    }
+
+    /// Ends [`Self::listen`], and drops an unfinished utterance without an event.
+    pub fn stop_listening(&self, leg: LegId) {
+        self.send_lazily(leg, Command::Listen(leg, None));
     }
 
     /// Says whose audio a leg has, for [`MediaEvent::Speech`](crate::MediaEvent::Speech). By default it is a person's.

@@ -37,6 +37,21 @@ pub(crate) enum Clip {
     Sound(Sound),
 }
 
+/// Refers to 20 ms of a sound, without a copy.
+pub(crate) struct SoundFrame {
+    sound: Sound,
+    position: usize,
+}
+
+impl SoundFrame {
+    pub(crate) fn samples(&self) -> PcmFrame {
+        let mut frame = [0; SOUND_FRAME];
+        let mut position = self.position;
+        read_frame(self.sound.samples(), &mut position, &mut frame);
+        PcmFrame::from(&frame[..])
+    }
+}
+
 /// Plays the sounds of one leg. Clips interrupt the playback, and both interrupt the music.
 #[derive(Default)]
 pub(crate) struct Player {
@@ -68,6 +83,21 @@ impl Player {
 
     pub(crate) fn is_idle(&self) -> bool {
         self.clips.is_empty() && self.playback.is_none() && self.music.is_none()
+    }
+
+    /// The result of the next [`Self::next_frame`], if it belongs to an announcement or a playback.
+    pub(crate) fn upcoming(&self) -> Option<SoundFrame> {
+        match self.clips.front() {
+            Some(Clip::Sound(sound)) => Some(SoundFrame {
+                sound: sound.clone(),
+                position: self.clip_position,
+            }),
+            Some(Clip::Prompt(_) | Clip::OwnPrompt(..)) => None,
+            None => Some(SoundFrame {
+                sound: self.playback.as_ref()?.sound.clone(),
+                position: self.playback_position,
+            }),
+        }
     }
 
     /// The next 20 ms at [`Sound::RATE`], and the event of a prompt or playback that ends with them.

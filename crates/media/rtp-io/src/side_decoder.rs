@@ -1,14 +1,15 @@
 //! Decodes a peer's audio for a detector, beside the path on which that audio is forwarded or played.
 
 use std::sync::Arc;
+use std::time::Instant;
 
-use tandem_audio::{Decoder, EDGE_FRAME, SpeechDetector, level_below};
-use tandem_rtp_proto::{Codec, Part, opus_ms};
+use tandem_audio::{Decoder, EDGE_FRAME, PcmFrame, SpeechDetector, level_below};
+use tandem_rtp_proto::{Codec, JitterBuffer, Part, RtpPacket, opus_ms};
 
 use crate::input::InputFrame;
 
-/// The rate at which Opus is decoded, in hertz. It is the cheapest, and contains keys, beeps and speech.
-const OPUS_RATE: u32 = 8_000;
+/// The rate at which Opus is usually decoded, in hertz. It is the cheapest, and contains keys, beeps and speech.
+pub(crate) const OPUS_RATE: u32 = 8_000;
 /// The level of a missing frame, in dB below full scale.
 const SILENCE_BELOW: u8 = 127;
 
@@ -24,8 +25,12 @@ pub(crate) struct SideDecoder {
 
 impl SideDecoder {
     pub(crate) fn new(codec: Codec) -> Self {
+        Self::with_opus_rate(codec, OPUS_RATE)
+    }
+
+    fn with_opus_rate(codec: Codec, opus_rate: u32) -> Self {
         let decoder = match codec {
-            Codec::Opus => Decoder::opus(OPUS_RATE),
+            Codec::Opus => Decoder::opus(opus_rate),
             Codec::G722 | Codec::Pcmu | Codec::Pcma => Decoder::without_concealment(codec),
         };
         Self {
@@ -88,6 +93,66 @@ impl SideDecoder {
                 None => self.part = Some(part),
             }
         }
+    }
+}
+
+/// Turns a peer's packets into a frame for every 20 ms.
+///
+/// It has a jitter buffer and a decoder of its own, because a gateway has neither for audio that it relays, and because
+/// detectors must notice the silence of a peer that sends no packets.
+pub(crate) struct SideStream {
+    jitter: JitterBuffer,
+    decoder: SideDecoder,
+    opus_rate: u32,
+    ssrc: Option<u32>,
+}
+
+impl SideStream {
+    /// Opus is decoded at `opus_rate`, in hertz.
+    pub(crate) fn new(codec: Codec, opus_rate: u32) -> Self {
+        Self {
+            jitter: JitterBuffer::new(codec),
+            decoder: SideDecoder::with_opus_rate(codec, opus_rate),
+            opus_rate,
+            ssrc: None,
+        }
+    }
+
+    /// Takes an audio packet. Its codec and its source may differ from those of the last one.
+    pub(crate) fn push(&mut self, codec: Codec, packet: &RtpPacket<'_>, now: Instant) {
+        if codec != self.decoder.codec() {
+            *self = Self::new(codec, self.opus_rate);
+        }
+        if self.ssrc.replace(packet.header.ssrc) != Some(packet.header.ssrc) {
+            self.reset();
+        }
+        self.jitter
+            .push(packet.header.timestamp, packet.payload, now);
+    }
+
+    /// Drops the packets that wait.
+    pub(crate) fn reset(&mut self) {
+        self.jitter.reset();
+    }
+
+    /// The next 20 ms, which are silence while the peer sends nothing. `None` if they are lost.
+    pub(crate) fn pop(&mut self, now: Instant) -> Option<PcmFrame> {
+        let input = self.jitter.pop(now).into();
+        if matches!(input, InputFrame::Lost | InputFrame::LostBefore(_)) {
+            return None;
+        }
+        let mut samples = [0; EDGE_FRAME];
+        let decoded = self.decoder.decode(&input, &mut samples);
+        Some(decoded.map_or_else(|| self.silence(), PcmFrame::from))
+    }
+
+    pub(crate) fn silence(&self) -> PcmFrame {
+        PcmFrame::silence(self.decoder.rate())
+    }
+
+    /// Whether a second frame should be taken in these 20 ms, to catch up after a stall.
+    pub(crate) fn is_behind(&self, now: Instant) -> bool {
+        self.jitter.is_behind(now)
     }
 }
 

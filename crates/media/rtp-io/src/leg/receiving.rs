@@ -230,7 +230,7 @@ impl Leg {
             let detects_dtmf = self.receiving.detects_dtmf.unwrap_or(lacks_events);
             self.detectors.set_dtmf(detects_dtmf, self.stream.codec);
             // Also while the peer is muted, because an application may wait for the beep before it listens.
-            self.detectors.push(packet, now);
+            self.detectors.push(self.stream.codec, packet, now);
         }
         // Every way on which audio leaves this leg begins below.
         if self.detectors.is_sensitive() {
@@ -260,6 +260,12 @@ impl Leg {
         }
         if let Some(copies) = self.forks.side(TapSide::Received) {
             copies.push(self.stream.codec, packet, now);
+        }
+        // A peer that has put the call on hold sends music or announcements.
+        if let Some(listener) = self.detectors.listener()
+            && self.stream.direction.sends()
+        {
+            listener.push(self.stream.codec, packet, now);
         }
         if reception.resume(header) {
             self.stats.pending_concealed = 0;

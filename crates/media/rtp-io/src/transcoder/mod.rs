@@ -19,7 +19,7 @@ use self::splicer::{Source, Splicer};
 use crate::MediaEvent;
 use crate::VoiceSink;
 use crate::input::{InputFrame, Payload};
-use crate::player::{Clip, Music, Playback, Player, Toward};
+use crate::player::{Clip, Music, Playback, Player, SoundFrame, Toward};
 
 /// Frames of G.711 needed to conceal a loss, because a decoder uses the last 40 ms.
 const G711_HISTORY: usize = 2;
@@ -347,6 +347,11 @@ impl Transcoder {
         let mut frame = PcmFrame::silence(self.rate());
         tone.fill(&mut frame);
         self.encode_from(Source::Tone, frame)
+    }
+
+    /// See [`Player::upcoming`].
+    pub(crate) fn upcoming_sound(&self) -> Option<SoundFrame> {
+        self.player.as_ref()?.upcoming()
     }
 
     /// Encodes the next 20 ms of the current clip, music or signal. Also returns the event of a sound that ends with them.
