@@ -52,7 +52,7 @@ impl Default for ListenSpec {
             hints: Box::default(),
             pause: Self::AUTO_PAUSE,
             max_length: Self::MAX_LENGTH,
-            min_voice: Duration::from_millis(300),
+            min_voice: Duration::from_millis(200),
         }
     }
 }

@@ -18,6 +18,8 @@ const PRE_ROLL: Duration = Duration::from_millis(400);
 const POST_ROLL: Duration = Duration::from_millis(300);
 /// The detected voice that begins an utterance while no prompt plays. The shortest word has that much.
 const MIN_VOICE: Duration = Duration::from_millis(60);
+/// The part of a word that has passed when its voice is detected.
+const DETECTION_TIME: Duration = Duration::from_millis(80);
 /// After this silence, a voice that has not become an utterance is forgotten.
 const FALSE_START_PAUSE: Duration = Duration::from_millis(300);
 
@@ -28,20 +30,8 @@ pub struct Endpointing {
     pub pause: Duration,
     /// An utterance ends at this length even without a pause. At most [`Self::MAX_LENGTH`], which is the default.
     pub max_length: Duration,
-    /// Applies only while a prompt plays.
-    pub sensitivity: InterruptSensitivity,
-}
-
-/// How much a caller must say to interrupt a prompt. Anything shorter is ignored.
-#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
-pub enum InterruptSensitivity {
-    /// A short word: about 0.2 s.
-    #[default]
-    High,
-    /// A long word: about 0.35 s.
-    Medium,
-    /// Several words: about 0.6 s.
-    Low,
+    /// The length of speech that interrupts a prompt; 200 ms by default. Anything shorter is ignored, but only while a prompt plays.
+    pub min_voice: Duration,
 }
 
 /// The progress of an utterance. Each `Began` is followed by one of the other two.
@@ -95,19 +85,8 @@ impl Default for Endpointing {
         Self {
             pause: Duration::from_millis(600),
             max_length: Self::MAX_LENGTH,
-            sensitivity: InterruptSensitivity::default(),
+            min_voice: Duration::from_millis(200),
         }
-    }
-}
-
-impl InterruptSensitivity {
-    /// Counted from the detection of the voice, which takes about 80 ms.
-    fn min_voice(self) -> Duration {
-        Duration::from_millis(match self {
-            Self::High => 120,
-            Self::Medium => 280,
-            Self::Low => 520,
-        })
     }
 }
 
@@ -187,7 +166,7 @@ impl Endpointer {
         if speech.is_reported {
             return self.take_finished().map(VoiceEvent::Ended);
         }
-        if speech.voice >= min_voice {
+        if heard.has_voice && speech.voice >= min_voice {
             speech.is_reported = true;
             return Some(VoiceEvent::Began);
         }
@@ -198,7 +177,10 @@ impl Endpointer {
 
     fn min_voice(&self) -> Duration {
         if self.line.is_prompting() {
-            self.settings.sensitivity.min_voice()
+            self.settings
+                .min_voice
+                .saturating_sub(DETECTION_TIME)
+                .max(MIN_VOICE)
         } else {
             MIN_VOICE
         }

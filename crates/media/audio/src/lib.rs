@@ -33,7 +33,7 @@ pub use codec::{Decoder, Encoder};
 pub use comfort::ComfortNoise;
 pub use convert::{RateConverter, Resampler};
 pub use detect::DtmfDetector;
-pub use endpointer::{Endpointer, Endpointing, InterruptSensitivity, Utterance, VoiceEvent};
+pub use endpointer::{Endpointer, Endpointing, Utterance, VoiceEvent};
 pub use frame::PcmFrame;
 pub use level::{LevelMeter, level_below};
 pub use machine::MachineDetector;

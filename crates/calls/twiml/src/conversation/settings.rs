@@ -60,7 +60,7 @@ impl Conversation {
     pub(crate) const DEFAULT_LANGUAGE: &str = "en-US";
     /// The values of `interruptSensitivity`, with the length of speech that interrupts a reply.
     pub(crate) const SENSITIVITIES: [(&str, Duration); 3] = [
-        ("high", Duration::from_millis(300)),
+        ("high", Duration::from_millis(200)),
         ("medium", Duration::from_millis(500)),
         ("low", Duration::from_millis(800)),
     ];

@@ -208,25 +208,17 @@ fn voice_interrupts_over_echo() {
 }
 
 #[test]
-fn sensitivity_applies_only_during_a_prompt() {
-    use InterruptSensitivity::{High, Low, Medium};
-    let is_heard = |mut call: Call, sensitivity, millis| {
-        call.settings.sensitivity = sensitivity;
+fn min_voice_applies_only_during_a_prompt() {
+    let is_heard = |mut call: Call, min_voice, millis| {
+        call.settings.min_voice = Duration::from_millis(min_voice);
         !call.with(1_000, &vowel(millis)).events().is_empty()
     };
-    for (sensitivity, too_short, enough) in [(High, 120, 240), (Medium, 240, 400), (Low, 400, 700)]
-    {
+    for (min_voice, too_short, enough) in [(200, 120, 240), (500, 400, 560), (800, 700, 860)] {
+        assert!(is_heard(Call::prompted(), min_voice, enough), "{min_voice}");
         assert!(
-            is_heard(Call::prompted(), sensitivity, enough),
-            "{sensitivity:?}"
+            !is_heard(Call::prompted(), min_voice, too_short),
+            "{min_voice}"
         );
-        assert!(
-            !is_heard(Call::prompted(), sensitivity, too_short),
-            "{sensitivity:?}"
-        );
-        assert!(
-            is_heard(Call::quiet(), sensitivity, too_short),
-            "{sensitivity:?}"
-        );
+        assert!(is_heard(Call::quiet(), min_voice, too_short), "{min_voice}");
     }
 }
