@@ -1,29 +1,45 @@
 //! Tells each phone in a mix with an agent who speaks when.
 //!
-//! The levels are those that the mixer measures anyway, so no audio is decoded or held back for this. They are taken from each
+//! The frames are those that the mixer decodes anyway, so no audio is decoded or held back for this. They are taken from each
 //! leg and not from the mix, where background sound would hide the agent's silence.
 
 use std::time::Duration;
 
-use tandem_audio::{SpeechDetector, UtteranceDetector, UtteranceEdge};
+use tandem_audio::{SpeechDetector, UtteranceDetector, UtteranceEdge, VoiceDetector, level_below};
 use tandem_model::{Speaker, SpeechEvent, VoiceRole};
 
 /// The silence that ends an utterance. The gaps between words are shorter.
 const MIN_PAUSE: Duration = Duration::from_millis(400);
+/// A longer time without a frame is a pause of the sender, and not jitter, loss or a long packet: 100 ms.
+const MAX_MISSING_FRAMES: u8 = 5;
 const SPEAKERS: [Speaker; 3] = [Speaker::Peer, Speaker::Agent, Speaker::Other];
 
 /// The speech of one leg. A person in a mix without an agent has none of this state.
 #[derive(Default)]
 pub(crate) struct LegSpeech(Option<Box<Active>>);
 
-#[derive(Default)]
 struct Active {
-    role: VoiceRole,
-    detector: SpeechDetector,
+    source: Source,
     /// Whether a frame of the current 20 ms had speech.
     has_voice: bool,
-    /// Only a person has one.
-    observer: Option<Observer>,
+}
+
+/// The audio of a program has no noise, and its music or typing is meant to be heard. So its level is enough, which costs nothing.
+enum Source {
+    Person(Box<Person>),
+    Agent(SpeechDetector),
+    Background(SpeechDetector),
+}
+
+struct Person {
+    detector: VoiceDetector,
+    /// The frames with a voice that have arrived ahead of their time, as in a long packet.
+    voiced_frames: u8,
+    /// The ticks since the last frame.
+    missing_frames: u8,
+    /// The beginning of the present utterance, which the detector has missed.
+    onset: Duration,
+    observer: Observer,
 }
 
 /// Follows the conversation for one person.
@@ -49,19 +65,23 @@ pub(crate) struct MixSpeech {
 
 impl LegSpeech {
     pub(crate) fn set_role(&mut self, role: VoiceRole) {
-        self.0 = (role != VoiceRole::Person).then(|| {
-            Box::new(Active {
-                role,
-                ..Active::default()
-            })
-        });
+        let source = match role {
+            VoiceRole::Person => None,
+            VoiceRole::Agent => Some(Source::Agent(SpeechDetector::default())),
+            VoiceRole::Background => Some(Source::Background(SpeechDetector::default())),
+        };
+        self.0 = source.map(Active::new).map(Box::new);
     }
 
-    /// Takes the level of a decoded frame, in dB below full scale.
-    pub(crate) fn push(&mut self, level_below: u8) {
-        if let Some(active) = &mut self.0 {
-            active.has_voice |= active.detector.hears_voice(level_below);
-        }
+    /// Takes a received frame with its level, in dB below full scale.
+    pub(crate) fn push(&mut self, samples: &[i16], level_below: u8) {
+        let Some(active) = &mut self.0 else { return };
+        active.has_voice |= match &mut active.source {
+            Source::Person(person) => person.hears_voice(samples, level_below),
+            Source::Agent(detector) | Source::Background(detector) => {
+                detector.hears_voice(level_below)
+            }
+        };
     }
 
     /// Ends the current 20 ms, and reports the events for this leg.
@@ -69,21 +89,76 @@ impl LegSpeech {
         if !mix.has_agent {
             if self
                 .0
-                .take_if(|active| active.role == VoiceRole::Person)
+                .take_if(|active| matches!(active.source, Source::Person(_)))
                 .is_some()
             {
                 report(SpeechEvent::AgentLeft);
             }
             return;
         }
-        let active = self.0.get_or_insert_default();
+        let active = self
+            .0
+            .get_or_insert_with(|| Box::new(Active::new(Source::Person(Box::new(Person::new())))));
         let has_voice = std::mem::take(&mut active.has_voice);
-        if active.role == VoiceRole::Person {
-            active
-                .observer
-                .get_or_insert_with(Observer::new)
-                .tick(has_voice, mix, report);
+        if let Source::Person(person) = &mut active.source {
+            person.tick(has_voice, mix, report);
+            active.has_voice = person.voiced_frames > 0;
         }
+    }
+}
+
+impl Active {
+    fn new(source: Source) -> Self {
+        Self {
+            source,
+            has_voice: false,
+        }
+    }
+}
+
+impl Person {
+    fn new() -> Self {
+        Self {
+            detector: VoiceDetector::default(),
+            voiced_frames: 0,
+            missing_frames: 0,
+            onset: Duration::ZERO,
+            observer: Observer::new(),
+        }
+    }
+
+    fn hears_voice(&mut self, samples: &[i16], level_below: u8) -> bool {
+        self.missing_frames = 0;
+        let has_voice = self.detector.hears_voice(samples, level_below);
+        self.voiced_frames = MAX_MISSING_FRAMES.min(self.voiced_frames + u8::from(has_voice));
+        has_voice
+    }
+
+    fn tick(&mut self, has_voice: bool, mix: &MixSpeech, mut report: impl FnMut(SpeechEvent)) {
+        self.voiced_frames = self.voiced_frames.saturating_sub(1);
+        self.missing_frames = self.missing_frames.saturating_add(1);
+        // Otherwise the detector would take the next sound for the rest of the last word.
+        if self.missing_frames > MAX_MISSING_FRAMES {
+            self.detector.hears_voice(&[], level_below(&[]));
+        }
+        self.observer.tick(has_voice, mix, |mut event| {
+            match &mut event {
+                SpeechEvent::Began {
+                    speaker: Speaker::Peer,
+                    age,
+                } => {
+                    self.onset = self.detector.onset_delay();
+                    *age += self.onset;
+                }
+                SpeechEvent::Ended {
+                    speaker: Speaker::Peer,
+                    length,
+                    ..
+                } => *length += self.onset,
+                SpeechEvent::Began { .. } | SpeechEvent::Ended { .. } | SpeechEvent::AgentLeft => {}
+            }
+            report(event);
+        });
     }
 }
 
@@ -94,13 +169,13 @@ impl MixSpeech {
 
     pub(crate) fn add(&mut self, leg: &LegSpeech) {
         let Some(leg) = &leg.0 else { return };
-        match leg.role {
-            VoiceRole::Person => self.speaking_people += u32::from(leg.has_voice),
-            VoiceRole::Agent => {
+        match leg.source {
+            Source::Person(_) => self.speaking_people += u32::from(leg.has_voice),
+            Source::Agent(_) => {
                 self.has_agent = true;
                 self.is_agent_speaking |= leg.has_voice;
             }
-            VoiceRole::Background => {
+            Source::Background(_) => {
                 self.background_tracks += 1;
                 self.has_background_sound |= leg.has_voice;
             }
@@ -151,10 +226,19 @@ impl Observer {
 
 #[cfg(test)]
 mod tests {
+    use rand::rngs::SmallRng;
+    use rand::{Rng as _, SeedableRng as _};
+
     use super::*;
 
-    const LOUD: u8 = 20;
-    const SILENT: u8 = 127;
+    /// Gives the sample at an index, at 8 kHz.
+    type Audio = fn(usize) -> i16;
+
+    /// A sawtooth of 125 Hz, which resembles a vowel.
+    const LOUD: Audio = |at| (at % 64) as i16 * 200 - 6_400;
+    const SILENT: Audio = |_| 0;
+    const KNOCK: Audio =
+        |at| (SmallRng::seed_from_u64(at as u64).random::<i16>() / 4) >> (at / 540);
 
     fn leg(role: VoiceRole) -> LegSpeech {
         let mut leg = LegSpeech::default();
@@ -162,13 +246,16 @@ mod tests {
         leg
     }
 
-    /// Runs a second in which each leg has one level. Returns the speakers whose beginning the first leg is told.
-    fn run(legs: &mut [LegSpeech], levels: &[u8]) -> Vec<Speaker> {
+    /// Runs a second in which each leg has one sound. Returns the speakers whose beginning the first leg is told.
+    fn run(legs: &mut [LegSpeech], sounds: &[Audio]) -> Vec<Speaker> {
         let mut began = Vec::new();
-        for _ in 0..50 {
+        for frame in 0..50 {
             let mut mix = MixSpeech::default();
-            for (leg, level) in legs.iter_mut().zip(levels) {
-                leg.push(*level);
+            for (leg, sound) in legs.iter_mut().zip(sounds) {
+                let samples: [i16; 160] = std::array::from_fn(|at| sound(frame * 160 + at));
+                leg.push(&samples, level_below(&samples));
+            }
+            for leg in &*legs {
                 mix.add(leg);
             }
             for (index, leg) in legs.iter_mut().enumerate() {
@@ -208,6 +295,16 @@ mod tests {
         run(&mut legs, &[SILENT, SILENT, SILENT]);
 
         assert_eq!(run(&mut legs, &[SILENT, SILENT, LOUD]), []);
+    }
+
+    #[test]
+    fn knock_is_no_question_even_after_a_pause_without_packets() {
+        let mut legs = [VoiceRole::Person, VoiceRole::Agent].map(leg);
+
+        assert_eq!(run(&mut legs, &[KNOCK]), []);
+        assert_eq!(run(&mut legs, &[LOUD]), [Speaker::Peer]);
+        run(&mut legs, &[]);
+        assert_eq!(run(&mut legs, &[KNOCK]), []);
     }
 
     #[test]

@@ -6,7 +6,7 @@
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-use tandem_audio::{SpeechDetector, level_below};
+use tandem_audio::{VoiceDetector, level_below};
 use tandem_model::{CallId, Residency, RoomName, StreamSides};
 use tandem_rooms::RecorderSink as _;
 use tandem_rtp_io::{FrameSink, LegId, Media, StreamAudio, TapSide};
@@ -63,7 +63,7 @@ struct Tap {
 struct TapState {
     /// The place of the next frame in the recording.
     next_at: Option<Instant>,
-    detector: SpeechDetector,
+    detector: VoiceDetector,
     last_speech_at: Option<Instant>,
 }
 
@@ -153,7 +153,7 @@ impl FrameSink for Tap {
         let is_on_time = |at: &Instant| now - *at < MEDIA_DELAY / 2 && *at - now < MEDIA_DELAY;
         let at = state.next_at.filter(is_on_time).unwrap_or(now);
         state.next_at = Some(at + FRAME);
-        if state.detector.hears_voice(level_below(samples)) {
+        if state.detector.hears_voice(samples, level_below(samples)) {
             state.last_speech_at = Some(now);
         }
         self.participant.add(self.channels, at, samples);

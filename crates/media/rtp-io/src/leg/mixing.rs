@@ -28,8 +28,11 @@ impl Leg {
     ) -> Option<PcmFrame> {
         let frame = self.transcoder.decode(input, rate)?;
         let level_below = level_below(&frame);
-        if let Some(speech) = self.detectors.speech() {
-            speech.push(level_below);
+        // Concealment repeats the last audio, and so would give a knock the pitch of a voice.
+        if input.is_received()
+            && let Some(speech) = self.detectors.speech()
+        {
+            speech.push(&frame, level_below);
         }
         let reception = self.reception.as_mut();
         let at = reception.map_or(Some(now), |reception| {

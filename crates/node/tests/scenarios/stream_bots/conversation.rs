@@ -2,9 +2,10 @@
 
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
-use tandem_test_kit::{Bot, Phone, talk, until};
+use tandem_test_kit::{Bot, Phone, SipSocket, response, talk, until};
 
 use super::{CALLER_TONE, Desk, FRAME, ended_call, pcmu_tone};
+use crate::outbound::Testbed;
 use crate::receiver::Receiver;
 use crate::support::Node;
 use crate::twilio::live_call;
@@ -48,7 +49,20 @@ fn silent_bot_is_reported_and_replaced() {
             .any(|time| time.as_f64() > Some(1.0))
             .then_some(())
     });
+
+    // A bot that rings a colleague from a second room owes no reply.
+    let colleague = SipSocket::localhost();
+    let more = json!({"room_name": "100-briefing", "wait_until_answered": false});
+    desk.node.sip_api(
+        "CreateSIPParticipant",
+        &Testbed::request(colleague.address(), &more),
+    );
+    let (invite, gateway) = colleague.receive();
+    colleague.send(response(&invite, "180 Ringing", ";tag=1", ""), gateway);
+    (0..3).for_each(|_| ask(&mut phone));
     assert_eq!(record(&desk.node, &id)["room_name"], "100");
+    colleague.send(response(&invite, "486 Busy Here", ";tag=1", ""), gateway);
+
     until("the caller is moved", || {
         ask(&mut phone);
         (record(&desk.node, &id)["room_name"] == "desk").then_some(())
