@@ -15,7 +15,7 @@ pub struct ListenSpec {
     pub pause: Duration,
     /// An utterance is cut at this length; [`Self::MAX_LENGTH`] by default.
     pub max_length: Duration,
-    /// The length of voice that interrupts a prompt; 300 ms by default.
+    /// The length of voice that interrupts a prompt; 200 ms by default.
     pub min_voice: Duration,
 }
 
