@@ -234,13 +234,14 @@ fn listen(call: &mut LiveCall, spec: ListenSpec, cx: &CallContext<'_>) {
         spec,
         slot: call.slot,
         owner: pool_owner(call),
-        residency: call.profile().residency(),
         timeline: call.script.timeline(call.profile(), cx.services),
     };
-    call.script
-        .running()
-        .listening
-        .start(recognition, &call.media, cx.node());
+    call.script.running().listening.start(
+        recognition,
+        &call.info.residency,
+        &call.media,
+        cx.node(),
+    );
 }
 
 fn start_recording(

@@ -40,7 +40,6 @@ pub(super) struct Recognition {
     pub(super) spec: ListenSpec,
     pub(super) slot: Slot,
     pub(super) owner: PoolOwner,
-    pub(super) residency: Residency,
     pub(super) timeline: Timeline,
 }
 
@@ -72,10 +71,11 @@ impl Listening {
     pub(super) fn start(
         &mut self,
         recognition: Recognition,
+        residency: &Residency,
         media: &CallMedia,
         node: LocalNode<'_>,
     ) {
-        if let Err(error) = node.services.transcriber.check(&recognition.residency) {
+        if let Err(error) = node.services.transcriber.check(residency) {
             return self
                 .events
                 .due
@@ -115,7 +115,14 @@ impl Listening {
         self.recognition.is_some()
     }
 
-    pub(super) fn handle_voice(&mut self, generation: u32, event: VoiceEvent, node: LocalNode<'_>) {
+    /// Takes the present `residency`, because a room can narrow it while the script listens.
+    pub(super) fn handle_voice(
+        &mut self,
+        generation: u32,
+        event: VoiceEvent,
+        residency: &Residency,
+        node: LocalNode<'_>,
+    ) {
         let Some(recognition) = self
             .recognition
             .clone()
@@ -127,7 +134,7 @@ impl Listening {
             VoiceEvent::Began => self.events.begin_utterance(),
             VoiceEvent::Cancelled => self.events.cancel_utterance(),
             VoiceEvent::Ended(utterance) => {
-                let outcome = self.request(recognition, utterance, node);
+                let outcome = self.request(recognition, utterance, residency.clone(), node);
                 self.events.end_utterance(outcome);
             }
         }
@@ -146,6 +153,7 @@ impl Listening {
         &mut self,
         recognition: Arc<Recognition>,
         utterance: Utterance,
+        residency: Residency,
         node: LocalNode<'_>,
     ) -> Outcome {
         if self.events.utterances.len() >= MAX_REQUESTS {
@@ -156,7 +164,7 @@ impl Listening {
         let transcriber = node.services.transcriber.clone();
         let sender = node.command_sender.clone();
         let task = async move {
-            let result = recognition.run(&utterance, &transcriber).await;
+            let result = recognition.run(&utterance, &residency, &transcriber).await;
             ScriptEvent::Transcription(request, result).post(recognition.slot, &sender);
         };
         Outcome::Awaited {
@@ -176,14 +184,19 @@ impl Recognition {
     }
 
     /// Asks the recogniser, and notes the request in the timeline.
-    async fn run(&self, utterance: &Utterance, transcriber: &Transcriber) -> ListenEvent {
+    async fn run(
+        &self,
+        utterance: &Utterance,
+        residency: &Residency,
+        transcriber: &Transcriber,
+    ) -> ListenEvent {
         let request = TranscriptionRequest {
             samples: utterance.samples(),
             sample_rate: utterance.rate(),
             language: &self.spec.language,
             hints: &self.spec.hints,
             owner: &self.owner,
-            residency: &self.residency,
+            residency,
         };
         let millis = utterance.samples().len() as u64 * 1_000 / u64::from(utterance.rate());
         let step = self

@@ -398,7 +398,9 @@ pub(super) fn handle_event(
             }
         }
         (ScriptEvent::Voice(generation, event), Some(running)) => {
-            running.listening.handle_voice(generation, event, cx.node())
+            running
+                .listening
+                .handle_voice(generation, event, &call.info.residency, cx.node())
         }
         (ScriptEvent::Transcription(request, result), Some(running)) => {
             running.listening.handle_result(request, result)
