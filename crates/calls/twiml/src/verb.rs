@@ -303,7 +303,7 @@ pub enum WaitAudio {
 }
 
 impl Verb {
-    /// The texts of a `<Say>`, also inside a `<Gather>`.
+    /// The texts of a `<Say>`, also inside a `<Gather>`, or the greeting of a `<ConversationRelay>`.
     #[must_use]
     pub fn spoken_texts(&self) -> Vec<SpokenText> {
         if let Self::Play(Play {
@@ -312,6 +312,9 @@ impl Verb {
         }) = self
         {
             return vec![text.clone()];
+        }
+        if let Self::Conversation { settings, .. } = self {
+            return vec![settings.spoken(&settings.greeting, settings.tts_language.as_deref())];
         }
         let Self::Gather(gather) = self else {
             return Vec::new();
