@@ -32,7 +32,7 @@ fn main() -> io::Result<()> {
     match name.as_str() {
         "level" => {
             let mut detector = SpeechDetector::default();
-            show(frames, |frame| detector.hears_voice(level_below(frame)));
+            show(frames, |frame| detector.hears_sound(level_below(frame)));
         }
         "voice" => {
             let mut detector = VoiceDetector::default();

@@ -10,10 +10,10 @@ use std::time::Duration;
 
 use self::line::Line;
 use crate::speech::FRAME;
-use crate::{PcmFrame, echo};
+use crate::{PcmFrame, VoiceDetector, echo};
 
-/// The audio that is kept from before a voice is detected. The detector needs a vowel, and misses the consonants before it.
-const PRE_ROLL: Duration = Duration::from_millis(400);
+/// The audio that is kept from before a voice, since its first consonants may be as soft as the noise.
+const PRE_ROLL: Duration = Duration::from_millis(360);
 /// The part of the final pause that is kept, since soft endings of words lie in it.
 const POST_ROLL: Duration = Duration::from_millis(300);
 /// The detected voice that begins an utterance while no prompt plays. The shortest word has that much.
@@ -155,10 +155,12 @@ impl Endpointer {
     pub fn push(&mut self, frame: PcmFrame) -> Option<VoiceEvent> {
         let heard = self.line.hear(frame);
         self.samples.extend(heard.frame.iter());
-        if self.speech.is_none() && !heard.has_voice {
-            let excess = self.samples.len().saturating_sub(self.samples_in(PRE_ROLL));
-            self.samples.drain(..excess);
-            return None;
+        if self.speech.is_none() {
+            if !heard.has_voice {
+                self.keep_last(PRE_ROLL + VoiceDetector::MAX_ONSET_DELAY);
+                return None;
+            }
+            self.keep_last(PRE_ROLL + self.line.onset_delay());
         }
         let min_voice = self.min_voice();
         let speech = self.speech.get_or_insert_default();
@@ -173,6 +175,11 @@ impl Endpointer {
         self.speech
             .take_if(|speech| speech.silence >= FALSE_START_PAUSE);
         None
+    }
+
+    fn keep_last(&mut self, time: Duration) {
+        let excess = self.samples.len().saturating_sub(self.samples_in(time));
+        self.samples.drain(..excess);
     }
 
     fn min_voice(&self) -> Duration {

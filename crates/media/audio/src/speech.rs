@@ -25,7 +25,7 @@ const CLEAR_SPEECH_DB: u8 = 32;
 const MIN_PAUSE_FRAMES_IN_NOISE: u16 = 15;
 pub(crate) const FRAME: Duration = Duration::from_millis(20);
 
-/// Detects speech and pauses in frames of 20 ms (voice activity detection, by minimum statistics).
+/// Detects speech and pauses in frames of 20 ms, by minimum statistics.
 ///
 /// It takes levels as [`level_below`](crate::level_below) returns them, and so costs a few comparisons. The default begins in speech.
 #[derive(Clone, Copy, Default, Debug)]
@@ -77,8 +77,9 @@ impl SpeechDetector {
         }
     }
 
-    /// Like [`Self::push`], for a listener that must not take noise for a voice. Returns whether the frame clearly is speech.
-    pub fn hears_voice(&mut self, level_below: u8) -> bool {
+    /// Like [`Self::push`], for clean audio such as an agent's. Returns whether the frame has speech, music or another sound.
+    /// A caller's line needs a [`VoiceDetector`](crate::VoiceDetector).
+    pub fn hears_sound(&mut self, level_below: u8) -> bool {
         // Digital silence would hide the noise of a line that begins with it, or has it in its gaps.
         if level_below > QUIETEST_THRESHOLD {
             self.push_generated(level_below);

@@ -79,7 +79,7 @@ impl LegSpeech {
         active.has_voice |= match &mut active.source {
             Source::Person(person) => person.hears_voice(samples, level_below),
             Source::Agent(detector) | Source::Background(detector) => {
-                detector.hears_voice(level_below)
+                detector.hears_sound(level_below)
             }
         };
     }

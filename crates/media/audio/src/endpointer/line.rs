@@ -1,5 +1,7 @@
 //! Decides for each frame of a phone line whether the caller speaks in it.
 
+use std::time::Duration;
+
 use crate::echo::{self, EchoSuppressor};
 use crate::{DtmfDetector, PcmFrame, RateConverter, VoiceDetector, level_below};
 
@@ -52,6 +54,10 @@ impl Line {
 
     pub(super) fn is_prompting(&self) -> bool {
         self.suppressor.idle_frames() < PROMPT_GAP_FRAMES
+    }
+
+    pub(super) fn onset_delay(&self) -> Duration {
+        self.after_suppressor.onset_delay()
     }
 
     pub(super) fn forget_prompts(&mut self) {

@@ -4,6 +4,12 @@
 const BLOCK_FRAMES: u8 = 8;
 /// The blocks that are remembered: about 4 s without a voice.
 const BLOCKS: usize = 24;
+/// A new noise is learned once it has filled most of this many blocks, which takes half a second.
+const RECENT_BLOCKS: usize = 5;
+/// The quietest frames of a noise lie at most this far below its peaks.
+const MAX_GAP_DB: u8 = 16;
+/// A background of -38 dBov masks no loud vowel.
+const HARMLESS: u8 = 38;
 /// One block in this many may be louder than the background, because it has a knock or the beginning of a word.
 const BLOCKS_PER_OUTLIER: usize = 3;
 
@@ -26,18 +32,34 @@ impl Background {
             .map_or(level_below, |peak| peak.min(level_below));
         self.current_peak = Some(peak);
         self.current_frames += 1;
+        self.limit_after_gap(level_below);
         if self.current_frames < BLOCK_FRAMES {
             return;
         }
         self.discard_block();
         // The newest block counts only from the next one on, or the beginning of a word would mask its rest.
-        let mut sorted = self.peaks;
-        let sorted = &mut sorted[..self.blocks];
-        sorted.sort_unstable();
-        self.level = sorted.get(self.blocks / BLOCKS_PER_OUTLIER).copied();
+        let usual = self.ranked_peak(self.blocks, self.blocks / BLOCKS_PER_OUTLIER);
         self.peaks.rotate_right(1);
         self.peaks[0] = peak;
         self.blocks = BLOCKS.min(self.blocks + 1);
+        let recent = self.ranked_peak(self.blocks.min(RECENT_BLOCKS), RECENT_BLOCKS / 2);
+        self.level = usual.into_iter().chain(recent).min();
+    }
+
+    /// Words that were missed have been learned as background, and would mask the next ones. A deep gap shows the mistake.
+    fn limit_after_gap(&mut self, level_below: u8) {
+        let limit = level_below.saturating_sub(MAX_GAP_DB).min(HARMLESS);
+        if self.level.is_some_and(|level| level < limit) {
+            self.peaks = self.peaks.map(|peak| peak.max(limit));
+            self.level = Some(limit);
+        }
+    }
+
+    /// One of the peaks of the latest `blocks`. The loudest has rank 0.
+    fn ranked_peak(&self, blocks: usize, rank: usize) -> Option<u8> {
+        let mut peaks = self.peaks;
+        peaks[..blocks].sort_unstable();
+        peaks[..blocks].get(rank).copied()
     }
 
     /// Forgets the frames of the unfinished block.

@@ -7,18 +7,57 @@ const FRAME_LEN: usize = 160;
 const MIN_PERIOD: usize = 16;
 /// The longest period, in samples: 64 Hz. Mains hum is lower.
 const MAX_PERIOD: usize = 125;
-/// The share of each sample that is subtracted from the next one. This damps rumble, which resembles itself at any short lag.
-const PRE_EMPHASIS: f32 = 0.7;
+/// The shortest period of a deep voice, in samples: 160 Hz.
+const MIN_DEEP_PERIOD: f32 = 50.0;
+/// The least correlation of a frame that has a pitch.
+const MIN_CORRELATION: f32 = 0.4;
+/// The most that the period of a voice changes from frame to frame, as a share of it.
+const MAX_STEP: f32 = 0.2;
+/// Favours a period near the previous one, since a formant or an octave often correlates a little better.
+const CONTINUITY_FACTOR: f32 = 1.4;
 /// A sound also repeats at the multiples of its period. So a longer period must correlate better by this factor.
 const LONGER_PERIOD_FACTOR: f32 = 1.1;
 
 /// The period at which a frame best repeats the audio before it.
-#[derive(Clone, Copy, Default, Debug)]
+#[derive(Clone, Copy, Debug)]
 pub(super) struct Pitch {
     /// In samples at 8 kHz.
-    pub(super) period: f32,
+    period: f32,
     /// About 0.2 for white noise, and 1 for an exact repetition.
     pub(super) correlation: f32,
+}
+
+impl Pitch {
+    /// `None` unless the correlation has a high enough peak at this lag.
+    #[expect(clippy::cast_precision_loss, reason = "lags are small")]
+    fn from_peak(correlations: &[f32], lag: usize) -> Option<Self> {
+        let peak = correlations[lag];
+        let rise = peak - correlations[lag - 1];
+        let fall = peak - correlations[lag + 1];
+        if peak < MIN_CORRELATION || rise <= 0.0 || fall < 0.0 {
+            return None;
+        }
+        // The true peak lies between two lags, at the vertex of the parabola through these three.
+        let offset = (rise - fall) / (2.0 * (rise + fall));
+        Some(Self {
+            period: lag as f32 + offset,
+            correlation: peak + (rise - fall) * offset / 4.0,
+        })
+    }
+
+    pub(super) fn is_deep(self) -> bool {
+        self.period >= MIN_DEEP_PERIOD
+    }
+
+    /// The difference between the periods, as a share of the earlier one.
+    pub(super) fn change_since(self, earlier: Self) -> f32 {
+        (self.period / earlier.period - 1.0).abs()
+    }
+
+    /// Whether a voice can go from the `previous` pitch to this one within a frame.
+    pub(super) fn follows(self, previous: Self) -> bool {
+        self.change_since(previous) <= MAX_STEP
+    }
 }
 
 /// The latest two frames, at 8 kHz.
@@ -60,36 +99,33 @@ impl PitchMeter {
         &self.samples[FRAME_LEN..]
     }
 
-    /// The pitch of the latest frame. Its correlation is 0 if nothing repeats.
-    #[expect(clippy::cast_precision_loss, reason = "lags are small")]
-    pub(super) fn pitch(&self) -> Pitch {
+    /// The pitch of the latest frame, preferably one that follows the `previous` frame's. `None` for noise.
+    pub(super) fn pitch(&self, previous: Option<Pitch>) -> Option<Pitch> {
         let correlations = self.correlations();
-        let mut best = Pitch::default();
-        for lag in MIN_PERIOD..=MAX_PERIOD {
-            let before = correlations[lag - 1];
-            let peak = correlations[lag];
-            let after = correlations[lag + 1];
-            if peak <= before || peak < after {
-                continue;
+        let score = |pitch: Pitch| {
+            if previous.is_some_and(|previous| pitch.follows(previous)) {
+                pitch.correlation * CONTINUITY_FACTOR
+            } else {
+                pitch.correlation
             }
-            // The true peak lies between two lags, at the vertex of the parabola through these three.
-            let offset = (after - before) / (2.0 * ((peak - before) + (peak - after)));
-            let correlation = peak + (after - before) * offset / 4.0;
-            if correlation > best.correlation * LONGER_PERIOD_FACTOR {
-                best = Pitch {
-                    period: lag as f32 + offset,
-                    correlation,
-                };
-            }
-        }
-        best
+        };
+        (MIN_PERIOD..=MAX_PERIOD)
+            .filter_map(|lag| Pitch::from_peak(&correlations, lag))
+            .reduce(|best, longer| {
+                if score(longer) > score(best) * LONGER_PERIOD_FACTOR {
+                    longer
+                } else {
+                    best
+                }
+            })
     }
 
     /// The correlation at each possible period and its neighbours, indexed by the lag.
     fn correlations(&self) -> [f32; MAX_PERIOD + 2] {
+        // The sum of two neighbours damps the high harmonics, which stop matching as soon as the pitch moves.
         let mut audio = [0.0; 2 * FRAME_LEN];
-        for (emphasised, pair) in audio[1..].iter_mut().zip(self.samples.windows(2)) {
-            *emphasised = f32::from(pair[1]) - PRE_EMPHASIS * f32::from(pair[0]);
+        for (sum, pair) in audio[1..].iter_mut().zip(self.samples.windows(2)) {
+            *sum = f32::from(pair[0]) + f32::from(pair[1]);
         }
         let frame = &audio[FRAME_LEN..];
         let energy = dot(frame, frame);

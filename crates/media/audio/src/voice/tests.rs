@@ -1,0 +1,225 @@
+//! All sounds here are generated. `cargo xtask long voice` also uses recordings.
+
+use std::f32::consts::TAU;
+
+use tandem_model::{AnsweredBy, MachineDetection};
+
+use super::*;
+use crate::resample::rounded;
+use crate::{MachineDetector, Sound, level_below};
+
+const RATE: u32 = Sound::RATE;
+const SECOND: usize = RATE as usize;
+const FRAME_LEN: usize = SECOND / 50;
+const GREETINGS: [&str; 5] = ["Hello?", "Yes?", "Hi.", "Smith speaking.", "Good morning."];
+const MAILBOX: &str =
+    "I cannot take your call right now, so please leave a message after the tone.";
+
+fn at_level(sound: &[f32], dbov: f32) -> Vec<f32> {
+    let power = sound.iter().map(|sample| sample * sample).sum::<f32>() / sound.len() as f32;
+    let gain = 32_768.0 * 10_f32.powf(dbov / 20.0) / power.sqrt();
+    sound.iter().map(|sample| sample * gain).collect()
+}
+
+/// Samples a function of the time in seconds.
+fn generate(seconds: usize, wave: impl FnMut(f32) -> f32) -> Vec<f32> {
+    (0..seconds * SECOND)
+        .map(|index| index as f32 / RATE as f32)
+        .map(wave)
+        .collect()
+}
+
+fn speech(text: &str, dbov: f32) -> Vec<f32> {
+    let sound = Vec::from_iter(
+        Sound::from_text(text)
+            .samples()
+            .iter()
+            .copied()
+            .map(f32::from)
+            .skip_while(|sample| sample.abs() < 500.0),
+    );
+    at_level(&sound, dbov)
+}
+
+fn harmonics(hertz: f32, count: u8, time: f32) -> f32 {
+    (1..=count)
+        .map(f32::from)
+        .map(|number| (TAU * hertz * number * time).sin() / number)
+        .sum()
+}
+
+/// White noise through a resonator.
+fn band(hertz: f32, width: f32) -> impl FnMut(f32) -> f32 {
+    let radius = (-TAU / 2.0 * width / RATE as f32).exp();
+    let feedback = 2.0 * radius * (TAU * hertz / RATE as f32).cos();
+    let mut seed = 1_u32;
+    let mut past = [0.0; 2];
+    move |_| {
+        seed = seed.wrapping_mul(1_664_525).wrapping_add(1_013_904_223);
+        let sample =
+            f32::from((seed >> 16) as i16) + feedback * past[0] - radius * radius * past[1];
+        past = [sample, past[0]];
+        sample
+    }
+}
+
+/// Half a minute of each kind, at -40 dBov.
+fn noises() -> [(&'static str, Vec<f32>); 7] {
+    let talk = speech(MAILBOX, -20.0);
+    let talker =
+        |time: f32, speed: f32| talk[((time + 9.0) * speed * RATE as f32) as usize % talk.len()];
+    let murmur = |time| {
+        [0.85, 0.93, 1.0, 1.14, 1.3, 1.47]
+            .map(|speed| talker(time, speed))
+            .iter()
+            .sum()
+    };
+    let note = |time: f32| [262.0, 523.0, 330.0, 880.0, 392.0][time as usize % 5];
+    let fading = |time: f32, seconds: f32| (-time.fract() / seconds).exp();
+    let mut thud = band(500.0, 2_000.0);
+    [
+        ("rumble", generate(30, band(220.0, 150.0))),
+        ("hiss", generate(30, band(2_000.0, 3_000.0))),
+        ("hum", generate(30, |time| harmonics(100.0, 5, time))),
+        ("murmur", generate(30, murmur)),
+        (
+            "music",
+            generate(30, |time| {
+                harmonics(note(time), 1, time) * fading(time, 0.4)
+            }),
+        ),
+        (
+            "knocks",
+            generate(30, |time| thud(time) * fading(time, 0.075)),
+        ),
+        (
+            "ringing knocks",
+            generate(30, |time| harmonics(180.0, 2, time) * fading(time, 0.05)),
+        ),
+    ]
+    .map(|(name, noise)| (name, at_level(&noise, -40.0)))
+}
+
+fn frames(sound: &[f32]) -> impl Iterator<Item = [i16; FRAME_LEN]> {
+    sound
+        .as_chunks()
+        .0
+        .iter()
+        .map(|frame: &[f32; FRAME_LEN]| frame.map(rounded))
+}
+
+fn voice_frames(detector: &mut VoiceDetector, sound: &[f32]) -> usize {
+    frames(sound)
+        .filter(|frame| detector.hears_voice(frame, level_below(frame)))
+        .count()
+}
+
+/// A detector that has heard a second of silence.
+fn on_quiet_line() -> VoiceDetector {
+    let mut detector = VoiceDetector::default();
+    voice_frames(&mut detector, &[0.0; SECOND]);
+    detector
+}
+
+/// Counts the expected results of 20 calls. In every fourth, the voice begins with the first frame.
+fn right_answers(voices: &[Vec<f32>], noise: &[f32], expected: AnsweredBy) -> usize {
+    let answer = |call: usize| {
+        let mut line = noise[call * SECOND * 8 / 7..][..5 * SECOND].to_vec();
+        for (sample, voice) in line[call % 4 * SECOND / 3..]
+            .iter_mut()
+            .zip(&voices[call % voices.len()])
+        {
+            *sample += voice;
+        }
+        let mut detector = MachineDetector::new(MachineDetection::default());
+        frames(&line).find_map(|frame| detector.detect(&frame, RATE))
+    };
+    (0..20)
+        .filter(|call| answer(*call) == Some(expected))
+        .count()
+}
+
+#[test]
+fn people_and_mailboxes_are_told_apart_in_noise() {
+    let greetings = GREETINGS.map(|text| speech(text, -20.0));
+    let mailbox = [speech(MAILBOX, -20.0)];
+
+    for (name, noise) in noises() {
+        assert_eq!(
+            right_answers(&greetings, &noise, AnsweredBy::Human),
+            20,
+            "{name}"
+        );
+        assert_eq!(
+            right_answers(&mailbox, &noise, AnsweredBy::MachineStart),
+            20,
+            "{name}"
+        );
+    }
+}
+
+#[test]
+fn five_minutes_of_noise_have_no_voice() {
+    for (name, noise) in noises() {
+        assert_eq!(
+            voice_frames(&mut VoiceDetector::default(), &noise.repeat(10)),
+            0,
+            "{name}"
+        );
+        assert_eq!(
+            voice_frames(&mut on_quiet_line(), &noise),
+            0,
+            "{name} after silence"
+        );
+    }
+}
+
+#[test]
+fn loud_knocks_and_keys_are_no_voice() {
+    let [.., knocks, ringing] = noises();
+    let key = generate(1, |time| {
+        harmonics(770.0, 1, time) + harmonics(1_336.0, 1, time)
+    });
+
+    for (name, sound) in [knocks, ringing, ("key", key)] {
+        assert_eq!(
+            voice_frames(&mut on_quiet_line(), &at_level(&sound, -24.0)),
+            0,
+            "{name}"
+        );
+    }
+}
+
+#[test]
+fn soft_word_counts_unless_the_caller_is_much_louder() {
+    let soft = [speech("Hello?", -42.0), vec![0.0; SECOND]].concat();
+    let mut detector = on_quiet_line();
+
+    assert!(voice_frames(&mut detector, &soft) >= MIN_VOICE_FRAMES.into());
+    voice_frames(&mut detector, &at_level(&soft, -24.0));
+    assert_eq!(voice_frames(&mut detector, &soft), 0);
+}
+
+#[test]
+fn noise_that_has_ended_masks_no_word() {
+    let mut detector = VoiceDetector::default();
+    voice_frames(
+        &mut detector,
+        &at_level(&generate(4, band(2_000.0, 3_000.0)), -24.0),
+    );
+    voice_frames(&mut detector, &[0.0; FRAME_LEN]);
+
+    assert!(voice_frames(&mut detector, &speech("Hello?", -26.0)) > 5);
+}
+
+#[test]
+fn monotone_vowel_is_a_voice() {
+    let vowel = generate(1, |time| {
+        harmonics(100.0, 19, time) * (0.7 + 0.3 * (TAU * 4.0 * time).sin())
+    });
+
+    for (dbov, least_frames) in [(-17.0, 47), (-26.0, 47), (-34.0, 35)] {
+        let frames = voice_frames(&mut on_quiet_line(), &at_level(&vowel, dbov));
+        assert!(frames >= least_frames, "{frames} at {dbov}");
+    }
+}

@@ -1,0 +1,117 @@
+//! Decides whether some frames with a pitch are a vowel. The softer they are, the more evidence this takes.
+
+use super::pitch::Pitch;
+
+/// A frame of -20 dBov may be a vowel, however loud the background is.
+pub(super) const VERY_LOUD: u8 = 20;
+/// The vowels of most callers reach -27 dBov, and their surroundings seldom do.
+pub(super) const LOUD: u8 = 27;
+/// Below -31 dBov, there is more distant talk and music than callers.
+const SOFT: u8 = 31;
+/// Below -33 dBov, a steady pitch is taken for music.
+const SOFTEST_MONOTONE: u8 = 33;
+const MIN_FRAMES: u8 = 3;
+const MIN_SOFT_FRAMES: u8 = 4;
+/// A knock on something that rings loses at least this much in two frames.
+const DECAY_DB: u8 = 3;
+/// The least mean correlation of any vowel. A dull thud has less.
+const ROUGH_CORRELATION: f32 = 0.55;
+/// The least mean correlation of a soft vowel. Several voices at once have less.
+const CLEAR_CORRELATION: f32 = 0.8;
+/// The least change of the period for each frame of a glide, as a share of it. An instrument holds its note.
+const MIN_GLIDE: f32 = 0.007;
+/// The least mean correlation of a soft vowel in a monotone.
+const EXACT_CORRELATION: f32 = 0.96;
+
+/// Frames in a row with a similar pitch, which may turn out to be a vowel.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Vowel {
+    frames: u8,
+    first_pitch: Pitch,
+    pitch: Pitch,
+    correlation_sum: f32,
+    /// The levels of the last three frames in dB below full scale, the latest first.
+    levels: [u8; 3],
+    loudest: u8,
+}
+
+impl Vowel {
+    pub(super) fn new(pitch: Pitch, level_below: u8) -> Self {
+        Self {
+            frames: 1,
+            first_pitch: pitch,
+            pitch,
+            correlation_sum: pitch.correlation,
+            levels: [level_below; 3],
+            loudest: level_below,
+        }
+    }
+
+    /// Adds a frame. `None` if the pitch has jumped.
+    pub(super) fn continued(self, pitch: Pitch, level_below: u8) -> Option<Self> {
+        pitch.follows(self.pitch).then_some(Self {
+            frames: self.frames.checked_add(1)?,
+            first_pitch: self.first_pitch,
+            pitch,
+            correlation_sum: self.correlation_sum + pitch.correlation,
+            levels: [level_below, self.levels[0], self.levels[1]],
+            loudest: self.loudest.min(level_below),
+        })
+    }
+
+    /// The pitch of the latest frame.
+    pub(super) fn pitch(&self) -> Pitch {
+        self.pitch
+    }
+
+    /// Whether this is evidence enough for a voice after a pause.
+    pub(super) fn begins_voice(&self) -> bool {
+        let is_loud_vowel = self.levels[0] <= LOUD && self.is_sustained();
+        let is_soft_vowel = self.loudest <= SOFT
+            && self.frames >= MIN_SOFT_FRAMES
+            && self.correlation() >= CLEAR_CORRELATION
+            && self.glides();
+        // The vowel of "six" or "stop" may be over after two frames.
+        let is_short_vowel = self.levels[0] <= VERY_LOUD
+            && self.frames >= 2
+            && self.levels[0] <= self.levels[1]
+            && self.correlation() >= ROUGH_CORRELATION;
+        is_short_vowel || is_loud_vowel || is_soft_vowel || self.is_monotone()
+    }
+
+    /// Whether this is evidence enough that a voice goes on.
+    pub(super) fn continues_voice(&self) -> bool {
+        self.loudest <= LOUD
+            || self.is_plausible()
+            || (self.correlation() >= CLEAR_CORRELATION && self.glides())
+            || self.is_monotone()
+    }
+
+    /// Whether this is evidence enough for a voice if the sound ends as soon as a word does.
+    pub(super) fn is_plausible(&self) -> bool {
+        self.is_sustained() && self.glides()
+    }
+
+    fn is_sustained(&self) -> bool {
+        self.frames >= MIN_FRAMES
+            && self.correlation() >= ROUGH_CORRELATION
+            && self.levels[0].saturating_sub(self.levels[2]) < DECAY_DB
+    }
+
+    fn correlation(&self) -> f32 {
+        self.correlation_sum / f32::from(self.frames)
+    }
+
+    fn glides(&self) -> bool {
+        self.pitch.change_since(self.first_pitch) >= MIN_GLIDE * f32::from(self.frames)
+    }
+
+    /// Whether a deep voice swells as a syllable does. Melodies are higher. A chord swells too, as its notes beat, but it repeats less exactly.
+    fn is_monotone(&self) -> bool {
+        self.frames >= MIN_SOFT_FRAMES
+            && self.loudest <= SOFTEST_MONOTONE
+            && self.pitch.is_deep()
+            && self.levels.is_sorted_by(|later, earlier| later < earlier)
+            && self.correlation() >= EXACT_CORRELATION
+    }
+}
