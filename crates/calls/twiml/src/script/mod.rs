@@ -25,7 +25,7 @@ mod voicemail;
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-use tandem_model::{ReasonCode, StreamSpec};
+use tandem_model::{Blame, ReasonCode, StreamSpec};
 
 use self::conferring::Conferring;
 use self::conversing::Conversing;
@@ -537,7 +537,9 @@ impl Script {
 
     fn fetch(&mut self, target: Target, trigger: Trigger) {
         if self.fetches == MAX_FETCHES {
-            return self.fail(ReasonCode::TwimlLoop);
+            // An application that asks again because this node cannot serve it has made no mistake.
+            let cause = self.failure.filter(|reason| reason.blame() == Blame::Node);
+            return self.fail(cause.unwrap_or(ReasonCode::TwimlLoop));
         }
         self.fetches += 1;
         self.leave_document();

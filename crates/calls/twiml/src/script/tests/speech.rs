@@ -99,7 +99,10 @@ fn failed_recogniser_leaves_the_keys_or_the_next_verb() {
 #[test]
 fn only_an_answer_keeps_a_loop_going() {
     let missing = Unavailable(ReasonCode::TranscriptionNotConfigured);
-    for (events, fails) in [(&[missing][..], true), (&[Began, Ended, sales()], false)] {
+    for (events, failure) in [
+        (&[missing][..], Some("transcription-not-configured")),
+        (&[Began, Ended, sales()], None),
+    ] {
         let mut call = ask(SPEECH);
         let mut actions = String::new();
         for _ in 0..=MAX_FETCHES {
@@ -108,7 +111,7 @@ fn only_an_answer_keeps_a_loop_going() {
                 .handle_document(Ok(document(&question(SPEECH))), call.now);
             call.actions();
         }
-        assert_eq!(actions.contains("fail:twiml-loop"), fails, "{actions}");
+        assert_eq!(actions.split("fail:").nth(1), failure, "{actions}");
     }
 }
 
