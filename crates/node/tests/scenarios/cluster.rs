@@ -34,6 +34,8 @@ pub(crate) struct Cluster {
     environment: Vec<(&'static str, String)>,
     /// The transports of each node's SIP listeners.
     transports: &'static [&'static str],
+    /// Further sections of each node's configuration.
+    sections: String,
     nodes: Vec<Option<Child>>,
     _turn: Turn,
 }
@@ -46,21 +48,28 @@ impl Cluster {
 
     /// Like [`Self::start`], with further environment variables.
     pub(crate) fn start_with(environment: Vec<(&'static str, String)>) -> Self {
-        Self::launch(environment, &["udp"])
+        Self::launch(environment, &["udp"], String::new())
     }
 
     /// Like [`Self::start`], with SIP over TCP too.
     pub(crate) fn start_with_tcp() -> Self {
-        Self::launch(Vec::new(), &["udp", "tcp"])
+        Self::launch(Vec::new(), &["udp", "tcp"], String::new())
+    }
+
+    /// Like [`Self::start`], with further sections of the configuration.
+    pub(crate) fn start_with_sections(sections: String) -> Self {
+        Self::launch(Vec::new(), &["udp"], sections)
     }
 
     fn launch(
         environment: Vec<(&'static str, String)>,
         transports: &'static [&'static str],
+        sections: String,
     ) -> Self {
         let mut cluster = Self {
             environment,
             transports,
+            sections,
             dir: tempfile::tempdir().expect("a folder"),
             net: Net::claim(),
             nodes: Vec::new(),
@@ -162,7 +171,11 @@ impl Cluster {
             collector = self.collector(),
             data = self.folder(node).display()
         );
-        std::fs::write(self.dir.path().join(format!("{node}.toml")), config).expect("written");
+        std::fs::write(
+            self.dir.path().join(format!("{node}.toml")),
+            config + &self.sections,
+        )
+        .expect("written");
         self.restart(node);
     }
 

@@ -1,12 +1,15 @@
 //! Applications that talk with their callers in text.
 
-use serde_json::json;
+use std::net::SocketAddr;
+
+use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
 use tandem_test_kit::{Bot, Phone, Recogniser, talk, until};
 use tempfile::TempDir;
 
 use super::{CALLER_TONE, FRAME, ended_call, rule, talk_until_bye};
-use crate::failover::expect_copies;
+use crate::cluster::{Cluster, create_rule_everywhere};
+use crate::failover::copies;
 use crate::hostile::notices;
 use crate::support::{Node, files_with};
 use crate::twiml::Application;
@@ -39,16 +42,23 @@ impl Shop {
     }
 
     fn start_node(&self) -> Node {
-        Node::start(
+        let node = Node::start(
             self.data.path(),
             &["--transcription-url", self.recogniser.url()],
+        );
+        node.sip_api("CreateSIPDispatchRule", &self.rule());
+        node
+    }
+
+    fn rule(&self) -> Value {
+        rule(
+            "100",
+            &json!({"tandem.voice.url": self.application.url("/voice")}),
         )
     }
 
-    fn call(&self, node: &Node) -> Phone {
-        let attributes = json!({"tandem.voice.url": self.application.url("/voice")});
-        node.sip_api("CreateSIPDispatchRule", &rule("100", &attributes));
-        let mut phone = Phone::new(node.sip, "anna", "100", Codec::Pcmu, CALLER_TONE);
+    fn call(&self, gateway: SocketAddr) -> Phone {
+        let mut phone = Phone::new(gateway, "anna", "100", Codec::Pcmu, CALLER_TONE);
         phone.mute();
         phone.call();
         self.application.expect("/voice");
@@ -60,7 +70,7 @@ impl Shop {
 fn caller_interrupts_a_reply_and_is_handed_off() {
     let shop = Shop::start();
     let node = shop.start_node();
-    let mut phone = shop.call(&node);
+    let mut phone = shop.call(node.sip);
     let socket = shop.bot.stream();
     let setup = socket.expect("setup");
     assert!(
@@ -102,7 +112,7 @@ fn caller_interrupts_a_reply_and_is_handed_off() {
 fn tenth_invalid_message_ends_the_session() {
     let shop = Shop::start();
     let node = shop.start_node();
-    let mut phone = shop.call(&node);
+    let mut phone = shop.call(node.sip);
     let socket = shop.bot.stream();
 
     for _ in 0..10 {
@@ -120,15 +130,33 @@ fn tenth_invalid_message_ends_the_session() {
 
 #[test]
 fn relay_connects_again_after_a_crash() {
+    expect_new_session_after("KILL");
+}
+
+#[test]
+fn relay_connects_again_after_a_hand_over() {
+    expect_new_session_after("TERM");
+}
+
+/// Sends this signal to the gateway of a call.
+fn expect_new_session_after(signal: &str) {
     let shop = Shop::start();
-    let node = shop.start_node();
-    let mut phone = shop.call(&node);
+    let cluster = Cluster::start_with_sections(format!(
+        "[transcription]\nurl = '{}'\n",
+        shop.recogniser.url()
+    ));
+    create_rule_everywhere(&cluster, &shop.rule());
+    let mut phone = shop.call(cluster.sip(0));
     let first = shop.bot.stream();
     let call = first.expect("setup")["callSid"].take();
-    expect_copies(node.http, "owner", 1);
+    // A call that is answered at once is first saved without its document. The next copy is made during this turn.
+    shop.recogniser.hear(&mut phone).answer("gooseberries");
+    first.expect("prompt");
+    until("a copy", || {
+        (1..3).find(|node| copies(cluster.http(*node), "standby") == Some(1))
+    });
 
-    drop(node);
-    let _node = shop.start_node();
+    cluster.signal(0, signal);
     phone.follow_reinvite();
 
     let second = shop.bot.stream();
@@ -145,5 +173,5 @@ fn relay_connects_again_after_a_crash() {
     assert_eq!(form["SessionStatus"], "completed");
     assert_eq!(form["CallStatus"], "completed");
     assert_eq!(second.expect_close(), 1000);
-    assert!(files_with(shop.data.path(), "gooseberries").is_empty());
+    assert!(files_with(cluster.path(), "gooseberries").is_empty());
 }
