@@ -213,6 +213,11 @@ const GROUPS: &[Group] = &[
                 "Missing speech and delay on imperfect lines (`words`), and PESQ with agents (`pesq`); needs two idle cores",
             ),
             Task::script(
+                "long voice",
+                "tests/audio/voice_activity/run",
+                "Compares voice activity detectors on speech with noise; downloads 70 MB of recordings",
+            ),
+            Task::script(
                 "long guests",
                 "tests/guests/under-attack",
                 "A minute of attacks beside 20 ordinary rooms; needs two idle cores",
