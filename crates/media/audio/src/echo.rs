@@ -24,7 +24,9 @@ const MARGIN: f32 = 2.0;
 const MIN_KEPT_SHARE: f32 = 0.2;
 /// The least share of the received energy that a real echo path explains. Two unrelated voices seldom agree so well.
 const MIN_EXPLAINED_SHARE: f32 = 0.7;
-/// The frames in a row with that share that prove an echo.
+/// The same for a single frame, which agrees by chance more often.
+const MIN_EXPLAINED_FRAME_SHARE: f32 = 0.85;
+/// The frames in a row with [`MIN_EXPLAINED_SHARE`] that prove an echo.
 const PROOF_FRAMES: u8 = 10;
 
 /// Suppresses echo in frames of 20 ms at [`RATE`].
@@ -41,6 +43,8 @@ pub(crate) struct EchoSuppressor {
     steady_path: EchoPath<8>,
     /// Remembers 60 ms, so it follows at once when a jitter buffer changes the delay, or a loudspeaker is switched on.
     recent_path: EchoPath<1>,
+    /// Remembers nothing, so it also holds right after a gap in the packets.
+    momentary_path: EchoPath<1>,
     explained_frames: u8,
 }
 
@@ -55,6 +59,7 @@ impl EchoSuppressor {
             idle_frames: MAX_DELAY_FRAMES,
             steady_path: EchoPath::steady(),
             recent_path: EchoPath::recent(),
+            momentary_path: EchoPath::momentary(),
             explained_frames: 0,
         }
     }
@@ -132,6 +137,12 @@ impl EchoSuppressor {
         steady.raise_to_echo(&self.history, &mut echo);
         if recent.explained_share() >= MIN_EXPLAINED_SHARE {
             recent.raise_to_echo(&self.history, &mut echo);
+        }
+        if self.has_found_echo() {
+            let momentary = self.momentary_path.fit(&self.history, received);
+            if momentary.explained_share() >= MIN_EXPLAINED_FRAME_SHARE {
+                momentary.raise_to_echo(&self.history, &mut echo);
+            }
         }
         echo
     }

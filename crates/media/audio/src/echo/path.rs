@@ -44,6 +44,10 @@ impl<const BANDS: usize> EchoPath<BANDS> {
         Self::new(0.7, 1.5)
     }
 
+    pub(super) fn momentary() -> Self {
+        Self::new(0.0, 1.5)
+    }
+
     fn new(forgetting_factor: f32, max_gain: f32) -> Self {
         Self {
             forgetting_factor,

@@ -192,6 +192,15 @@ fn echo_may_change_its_delay() {
 }
 
 #[test]
+fn echo_may_have_gaps() {
+    let mut call = Call::prompted().with_echo(130, 1);
+    for part in call.received[1_000 * PER_MS..].chunks_exact_mut(400 * PER_MS) {
+        part[..260 * PER_MS].fill(0);
+    }
+    assert_eq!(call.events(), []);
+}
+
+#[test]
 fn voice_interrupts_over_echo() {
     for delay_ms in [0, 210, 600] {
         for divisor in [1, 3, 32] {
