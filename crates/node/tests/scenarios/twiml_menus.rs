@@ -1,12 +1,12 @@
 //! Menus, conferences and voicemail by TwiML. The core of `tandem-twiml` tests their rules; these follow the audio.
 
-use std::net::TcpListener;
+use std::net::{TcpListener, UdpSocket};
 use std::time::Duration;
 
 use serde_json::json;
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::Method;
-use tandem_test_kit::{Phone, Recogniser, talk, talk_until};
+use tandem_test_kit::{Phone, Recogniser, talk, talk_until, until};
 
 use crate::failover::expect_copies;
 use crate::support::Node;
@@ -213,4 +213,36 @@ fn spoken_answer_is_asked_again_after_a_crash_and_never_kept() {
         kept.contains("transcription") && !kept.contains("hubarb"),
         "{kept}"
     );
+}
+
+#[test]
+fn callee_hides_the_words_of_its_caller() {
+    let data = tempfile::tempdir().expect("a folder");
+    let recogniser = Recogniser::start();
+    let question = "<Gather input='speech' speechTimeout='auto' timeout='60' action='/said'/>";
+    let dial = "<Dial><Number statusCallback='/rhubarb' statusCallbackEvent='initiated'>+14155550122</Number></Dial>";
+    let application = Application::start(&[("/voice", question), ("/said", dial)]);
+    let node = Node::start(data.path(), &["--transcription-url", recogniser.url()]);
+    let carrier = UdpSocket::bind("127.0.0.1:0").expect("a port");
+    let address = carrier.local_addr().expect("an address").to_string();
+    let trunk = node.sip_api(
+        "CreateSIPOutboundTrunk",
+        &json!({"trunk": {"address": address, "numbers": ["+14155550100"]}}),
+    );
+    let attributes = json!({"tandem.voice.url": application.url("/voice"), "tandem.voice.trunk": trunk["sip_trunk_id"]});
+    node.sip_api("CreateSIPDispatchRule", &rule("100", &attributes));
+
+    let mut anna = call(&node, "100", ANNA_TONE);
+    recogniser.hear(&mut anna).answer("Rhubarb");
+
+    application.next_two();
+    let callee = crate::twiml::id_of(&json!(application.expect("/rhubarb")["CallSid"]));
+    let trace = until("the callback is in the timeline", || {
+        let (_, trace) = node.post(
+            "/twirp/tandem.admin.v1.Admin/TraceCall",
+            &json!({"call": callee}),
+        );
+        Some(trace.to_string()).filter(|trace| trace.contains("status-callback"))
+    });
+    assert!(!trace.contains("hubarb"), "{trace}");
 }

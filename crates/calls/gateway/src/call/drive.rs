@@ -529,8 +529,13 @@ impl LiveCall {
             count_attempt(entry);
             count_application(entry, application.as_deref());
             if let Some(policy) = &voice_policy {
-                self.status_callbacks
-                    .report(StatusEvent::Completed, policy, entry, cx.services);
+                self.status_callbacks.report(
+                    StatusEvent::Completed,
+                    policy,
+                    entry,
+                    self.script.words(&self.side),
+                    cx.services,
+                );
             }
         };
         let is_flood = cx.edge.shares().remove(self.slot, Instant::now());
@@ -552,8 +557,13 @@ impl LiveCall {
         if let Some(policy) = policy.filter(|policy| policy.status_url.is_some())
             && let Some(record) = services.plane.calls().get(&self.id)
         {
-            self.status_callbacks
-                .report(event, &policy, &record, services);
+            self.status_callbacks.report(
+                event,
+                &policy,
+                &record,
+                self.script.words(&self.side),
+                services,
+            );
         }
     }
 

@@ -54,8 +54,13 @@ pub(super) fn report(call: &mut LiveCall, result: AnsweredBy, services: &Service
     calls.tell(&call.id, CallEvent::AnsweredBy);
     if let Some(record) = calls.get(&call.id) {
         let duration = since_answer(&record, tandem_telemetry::now()).unwrap_or_default();
-        call.status_callbacks
-            .report_detection(&policy, &record, duration, services);
+        call.status_callbacks.report_detection(
+            &policy,
+            &record,
+            call.script.words(&call.side),
+            duration,
+            services,
+        );
     }
     if policy.delays_script {
         call.script.handle_active();

@@ -13,14 +13,12 @@ use crate::callbacks::{CallbackQueue, Fields};
 use crate::services::Services;
 use crate::timeline::SpokenWords;
 
-/// Sends the status callbacks of one call.
+/// Sends the status callbacks of one call. They need the caller's words, which an error page of the application may repeat.
 #[derive(Default)]
 pub(crate) struct StatusCallbacks {
     last: Option<StatusEvent>,
     queue: CallbackQueue,
     recording: Fields,
-    /// `None` for a call without a script.
-    words: Option<SpokenWords>,
 }
 
 impl StatusCallbacks {
@@ -29,17 +27,13 @@ impl StatusCallbacks {
         self.recording = fields;
     }
 
-    /// Keeps the caller's words out of the timeline, because an error page of the application may repeat them.
-    pub(crate) fn set_words(&mut self, words: SpokenWords) {
-        self.words = Some(words);
-    }
-
     /// Reports an event that `record` already shows, if the policy asks for it. A repeated event is ignored.
     pub(crate) fn report(
         &mut self,
         event: StatusEvent,
         policy: &VoicePolicy,
         record: &CallRecord,
+        words: SpokenWords,
         services: &Services,
     ) {
         if self.last.replace(event) == Some(event) {
@@ -49,9 +43,7 @@ impl StatusCallbacks {
             return;
         };
         request.fields.append(&mut self.recording);
-        if let Some(words) = &self.words {
-            request.timeline = request.timeline.with_words(words.clone());
-        }
+        request.timeline = request.timeline.with_words(words);
         tracing::debug!(call = %record.id, ?event, "a call sends a status callback");
         self.queue.push(request, &services.callbacks);
     }
@@ -61,10 +53,12 @@ impl StatusCallbacks {
         &mut self,
         policy: &MachinePolicy,
         record: &CallRecord,
+        words: SpokenWords,
         duration: Duration,
         services: &Services,
     ) {
-        if let Some(request) = form::detection(policy, record, duration, services) {
+        if let Some(mut request) = form::detection(policy, record, duration, services) {
+            request.timeline = request.timeline.with_words(words);
             self.queue.push(request, &services.callbacks);
         }
     }
@@ -83,9 +77,13 @@ pub(crate) fn report_loss(
         None => None,
     };
     if let Some(policy) = policy {
-        let mut callbacks = StatusCallbacks::default();
-        callbacks.set_words(SpokenWords::unknown());
-        callbacks.report(StatusEvent::Completed, &policy, ended, services);
+        StatusCallbacks::default().report(
+            StatusEvent::Completed,
+            &policy,
+            ended,
+            SpokenWords::unknown(),
+            services,
+        );
     }
 }
 

@@ -48,8 +48,8 @@ pub(in crate::call) fn begin(
     if requests.len() < dial.callees.len() {
         cx.services.notice(&call.id, ReasonCode::DialFailed);
     }
-    // A screening often tells the callee what the caller has said.
-    if dial.is_screened() && call.script.has_speech_input() {
+    // A callee's screening and status callbacks often carry the caller's words.
+    if call.script.has_speech_input() {
         for request in &mut requests {
             request
                 .participant

@@ -17,7 +17,7 @@ mod streams;
 mod transcription;
 mod webhook;
 
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Instant;
 
 use tandem_audio::Sound;
@@ -57,6 +57,8 @@ pub(crate) struct CallScript {
     is_active: bool,
     /// Whether the timeline may show the digits of documents. Once masked, they stay so.
     digits: Digits,
+    /// Outlasts the verbs, for the last status callback. Most calls never need it.
+    words: OnceLock<SpokenWords>,
     running: Option<Box<Running>>,
 }
 
@@ -68,7 +70,6 @@ struct Running {
     /// The owner of the verbs that go on while their replacement is fetched, and after it has failed.
     former_owner: Option<CallOwner>,
     cookies: Arc<Mutex<Cookies>>,
-    words: SpokenWords,
     webhook: VoiceWebhook,
     streams: CallStreams,
     conversation: Option<ConversationSocket>,
@@ -85,12 +86,12 @@ struct Running {
 impl CallScript {
     /// The script of a call that another process has answered. `has_begun` if the call's rule must not be read again.
     pub(super) fn resumed(saved: Option<SavedScript>, has_begun: bool) -> Self {
+        let words = if saved.as_ref().is_some_and(|saved| saved.has_listened) {
+            OnceLock::from(SpokenWords::unknown())
+        } else {
+            OnceLock::new()
+        };
         let running = saved.map(|saved| Running {
-            words: if saved.has_listened {
-                SpokenWords::unknown()
-            } else {
-                SpokenWords::default()
-            },
             script: Script::resumed(saved.verbs),
             owner: saved.owner,
             cookies: Arc::new(Mutex::new(saved.cookies)),
@@ -101,11 +102,13 @@ impl CallScript {
             is_active: false,
             // The caller may have entered a secret at the former gateway.
             digits: Digits::Masked,
+            words,
             running: running.map(Box::new),
         }
     }
 
     pub(super) fn save(&mut self, now: Instant) -> Option<SavedScript> {
+        let has_speech_input = self.has_speech_input();
         let running = self.running.as_mut()?;
         running.recordings.update(&mut running.script, now);
         Some(SavedScript {
@@ -113,7 +116,7 @@ impl CallScript {
             owner: running.owner.clone(),
             cookies: lock(&running.cookies).clone(),
             // The application may get the first words before the standby gets the next copy.
-            has_listened: running.listening.is_active() || !running.words.is_empty(),
+            has_listened: running.listening.is_active() || has_speech_input,
         })
     }
 
@@ -184,9 +187,24 @@ impl CallScript {
 
     /// Whether the application may know words of the caller.
     pub(super) fn has_speech_input(&self) -> bool {
-        self.running
-            .as_ref()
-            .is_some_and(|running| !running.words.is_empty())
+        self.words.get().is_some_and(|words| !words.is_empty())
+    }
+
+    /// The words that the call's timeline must not show.
+    pub(super) fn words(&self, side: &Side) -> SpokenWords {
+        let inherited = || match side {
+            Side::Outbound(outbound)
+                if outbound
+                    .request()
+                    .participant
+                    .attributes
+                    .contains_key(attribute::AFTER_SPEECH) =>
+            {
+                SpokenWords::unknown()
+            }
+            Side::Inbound(_) | Side::Outbound(_) => SpokenWords::default(),
+        };
+        self.words.get_or_init(inherited).clone()
     }
 
     pub(super) fn is_screening(&self) -> bool {
@@ -212,15 +230,6 @@ impl CallScript {
     /// Takes the verbs and the listener of a rule or a request.
     fn begin(&mut self, call: CallProfile<'_>) {
         self.has_begun = true;
-        if let Side::Outbound(outbound) = call.side
-            && outbound
-                .request()
-                .participant
-                .attributes
-                .contains_key(attribute::AFTER_SPEECH)
-        {
-            self.running().words = SpokenWords::unknown();
-        }
         let mut verbs = Vec::new();
         match call.stream() {
             // The first stream of a call is never refused.
@@ -271,11 +280,10 @@ impl CallScript {
     }
 
     fn timeline(&self, call: CallProfile<'_>, services: &Services) -> Timeline {
-        let words = self.running.as_ref().map(|running| running.words.clone());
         services
             .timeline(call.id, call.side.sip_call_id())
             .with_digits(self.digits)
-            .with_words(words.unwrap_or_default())
+            .with_words(self.words(call.side))
     }
 
     fn application(&self, call: CallProfile<'_>, services: &Services) -> Application {
@@ -488,8 +496,6 @@ pub(super) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<
         }
         let recording = call.script.running().recordings.take_result_of_call();
         call.status_callbacks.set_recording(recording);
-        call.status_callbacks
-            .set_words(call.script.running().words.clone());
     }
     call.script.running = None;
 }
