@@ -24,8 +24,8 @@ const MARGIN: f32 = 2.0;
 const MIN_KEPT_SHARE: f32 = 0.2;
 /// The least share of the received energy that a real echo path explains. Two unrelated voices seldom agree so well.
 const MIN_EXPLAINED_SHARE: f32 = 0.7;
-/// The same for a single frame, which agrees by chance more often.
-const MIN_EXPLAINED_FRAME_SHARE: f32 = 0.85;
+/// The same where a chance match is more likely: for a single frame, and on a line that has had no echo.
+const STRICT_EXPLAINED_SHARE: f32 = 0.85;
 /// The frames in a row with [`MIN_EXPLAINED_SHARE`] that prove an echo.
 const PROOF_FRAMES: u8 = 10;
 
@@ -135,12 +135,18 @@ impl EchoSuppressor {
         }
         let mut echo = SILENCE;
         steady.raise_to_echo(&self.history, &mut echo);
-        if recent.explained_share() >= MIN_EXPLAINED_SHARE {
+        // A chance match would remove the whole vowel of a short word.
+        let min_share = if self.has_found_echo() {
+            MIN_EXPLAINED_SHARE
+        } else {
+            STRICT_EXPLAINED_SHARE
+        };
+        if recent.explained_share() >= min_share {
             recent.raise_to_echo(&self.history, &mut echo);
         }
         if self.has_found_echo() {
             let momentary = self.momentary_path.fit(&self.history, received);
-            if momentary.explained_share() >= MIN_EXPLAINED_FRAME_SHARE {
+            if momentary.explained_share() >= STRICT_EXPLAINED_SHARE {
                 momentary.raise_to_echo(&self.history, &mut echo);
             }
         }
