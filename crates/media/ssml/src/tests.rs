@@ -62,6 +62,8 @@ fn amounts_of_money() {
         ("$.99", "99 cents"),
         ("1.234,50 €", "1,234 euros and 50 cents"),
         ("€1 200/month", "1,200 euros per month"),
+        ("CHF 20 EUR 5", "20 Swiss francs 5 euros"),
+        ("20 € 5 times", "20 euros 5 times"),
         ("EUR 3.00", "3 euros"),
         ("-¥500", "minus 500 yen"),
         ("€2.5 million", "2.5 million euros"),
@@ -96,6 +98,7 @@ fn phone_numbers() {
     assert_readings(&[
         ("+14155550122.", "+ 1, 4 1 5, 5 5 5, 0 1 2 2."),
         ("(415) 555-0122", "4 1 5, 5 5 5, 0 1 2 2"),
+        ("Call 911 or 555-0122", "Call 9 1 1 or 5 5 5, 0 1 2 2"),
         ("4155550122", "4 1 5, 5 5 5, 0 1 2 2"),
         ("020 7946 0018", "0 2 0, 7 9 4 6, 0 0 1 8"),
         ("Press 1 for 12345", "Press 1 for 12345"),
@@ -196,6 +199,7 @@ fn each_loss_has_a_notice() {
         notices(&built_in, &in_language("de", "Drücken")),
         [VoiceMissing]
     );
+    assert_eq!(notices(&table(), &markup("Привет")), [VoiceMissing]);
     assert_eq!(notices(&table(), &russian), [VoiceMissing]);
     assert_eq!(notices(&table().with_multilingual(true), &russian), []);
     for text in [

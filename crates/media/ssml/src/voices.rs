@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use tandem_model::ReasonCode;
 
+use crate::english::ascii::has_foreign_script;
 use crate::{Language, Phrase, SpokenText, VoiceName, Wording};
 
 /// The table from languages and Twilio's voices to the voices `V` of speech servers. By default, the built-in voice speaks everything.
@@ -94,10 +95,9 @@ impl<V> Voices<V> {
                 noting_voice(self.built_in_wording(phrase), language.is_english()),
             );
         };
-        (
-            Some(voice),
-            noting_voice(wording, suitability.speaks_language || self.is_multilingual),
-        )
+        let is_mislabelled = language.is_english() && has_foreign_script(wording.text());
+        let can_speak = self.is_multilingual || (suitability.speaks_language && !is_mislabelled);
+        (Some(voice), noting_voice(wording, can_speak))
     }
 
     /// The input of the built-in voice, for when the chosen server has failed.

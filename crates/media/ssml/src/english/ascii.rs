@@ -15,8 +15,6 @@ static RULES: LazyLock<Vec<Rule>> = LazyLock::new(|| {
         Rule::from_template(r"\*\*|\*([A-Za-z][^*]*)\*", "${1}"),
         Rule::from_template(r"(?:#|\bNo\.)(\d)", " number ${1}"),
         Rule::from_template(r"(\d) ?([½¼¾])", "${1} and ${2}"),
-        Rule::from_template(r" < |<(\d)", " less than ${1}"),
-        Rule::from_template(r" > |>(\d)", " more than ${1}"),
         Rule::new(
             r"[\w.-]+@[\w.-]+\w|\b[\w-]+(?:\.[a-z][a-z\d-]+)+\b",
             |found, _| Some(found[0].replace('.', " dot ")),
@@ -52,12 +50,20 @@ pub(crate) fn fold(text: &str, language: &Language) -> Folded {
     Folded { text, is_complete }
 }
 
+/// Whether a text has letters that no English voice reads, such as Cyrillic ones.
+pub(crate) fn has_foreign_script(text: &str) -> bool {
+    text.chars()
+        .any(|letter| letter > 'ÿ' && letter.is_alphabetic() && ascii_spelling(letter).is_none())
+}
+
 fn symbol_name(symbol: char, language: &Language) -> Option<&'static str> {
     Some(match symbol {
         '#' if language.is_american() => "pound",
         '#' => "hash",
         '*' => "star",
         '&' => "and",
+        '<' => "less than",
+        '>' => "greater than",
         '@' => "at",
         '%' => "percent",
         '°' => "degrees",

@@ -27,6 +27,12 @@ static RULES: LazyLock<Vec<Rule>> = LazyLock::new(|| {
             r"(?:\b1[ .-]?)?(?:\(\d{3}\) ?|\b\d{3}[ .-])\d{3}[ .-]\d{4}\b|\b0[1-9]\d{0,3}(?:[ /-]\d{3,8}){1,3}\b|\b\d{10,}\b",
             |found, _| Some(spelling::telephone(&found[0])),
         ),
+// A local number, unless it is a range such as `500-1000`.
+Rule::new(r"\b\d{3}-\d{4}\b", |found, _| {
+let is_range = found[0].split('-').all(|number| number.ends_with('0'));
+(!is_range).then(|| spelling::telephone(&found[0]))
+}),
+Rule::new(r"(?i)\b(call|dial) ([1-9]11|112|988|999)\b", |found, _| Some(format!("{} {}", &found[1], spelling::telephone(&found[2])))),
         Rule::from_template(r"(\d)–(\d)", "${1} to ${2}"),
         Rule::from_template(r"\b24/7\b", "24 7"),
         numbers::measure_rule(),

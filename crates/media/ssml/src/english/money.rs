@@ -102,8 +102,11 @@ pub(super) fn rules() -> Vec<Rule> {
         Rule::from_template(&format!(r"({signs})-(\d)"), "minus ${1}${2}"),
         // A sign between two numbers belongs to the one that it touches, or else to the first.
         rule(&format!(r"(?<symbol>\b(?:{codes})|{signs}){AMOUNT}")),
+        Rule::new(
+            &format!(r"(?<earlier>\d ?)?(?<symbol>\b(?:{codes})|{signs}) {AMOUNT}"),
+            |found, _| amount(found).filter(|_| group(found, "earlier").is_none()),
+        ),
         rule(&format!(r"{AMOUNT} ?(?<symbol>(?:{codes})\b|{signs})")),
-        rule(&format!(r"(?<symbol>\b(?:{codes})|{signs}) {AMOUNT}")),
     ]
 }
 
