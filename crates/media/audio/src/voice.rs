@@ -8,6 +8,7 @@
 //! All levels are in dB below full scale, so a smaller number is louder.
 
 mod background;
+mod envelope;
 mod pitch;
 mod speaker;
 #[cfg(test)]
@@ -17,6 +18,7 @@ mod vowel;
 use std::time::Duration;
 
 use self::background::Background;
+use self::envelope::Envelope;
 use self::pitch::PitchMeter;
 use self::speaker::SpeakerLevel;
 use self::vowel::{LOUD, VERY_LOUD, Vowel};
@@ -51,6 +53,7 @@ pub struct VoiceDetector {
     speaker: SpeakerLevel,
     /// The frames in a row that were above the background.
     sound_frames: u8,
+    envelope: Envelope,
     vowel: Option<Vowel>,
     candidate: Option<Candidate>,
     voice: Option<Voice>,
@@ -84,6 +87,7 @@ impl VoiceDetector {
     /// Returns whether the frame belongs to a voice. The first frames of an utterance are missed: see [`Self::onset_delay`].
     pub fn hears_voice(&mut self, samples: &[i16], level_below: u8) -> bool {
         self.speaker.tick();
+        self.envelope.push(level_below);
         self.voice = self.voice.and_then(Voice::after_frame);
         let is_sound = self.stands_out(level_below, SOUND_MARGIN_DB);
         if is_sound {
@@ -129,6 +133,7 @@ impl VoiceDetector {
         self.voice = None;
         self.vowel = None;
         self.candidate = None;
+        self.envelope = Envelope::default();
         self.sound_frames = 0;
     }
 
@@ -149,6 +154,13 @@ impl VoiceDetector {
         if is_skipped || !is_loud_enough || self.sound_frames < 2 {
             return None;
         }
+        // Quick knocks ring into each other, and would add up to a vowel.
+        if self.voice.is_none()
+            && self.vowel.is_some_and(|vowel| vowel.rings())
+            && self.envelope.is_struck_again()
+        {
+            return None;
+        }
         let pitch = self.meter.pitch(self.vowel.map(|vowel| vowel.pitch()))?;
         self.vowel
             .and_then(|vowel| vowel.continued(pitch, level_below))
@@ -163,12 +175,14 @@ impl VoiceDetector {
             level_below <= LOUD || self.stands_out(level_below, FOREGROUND_MARGIN_DB);
         let is_voice = (is_prominent && vowel.begins_voice())
             || (self.speaker.is_same(level_below) && vowel.is_plausible());
-        is_voice && !is_key(self.meter.latest_frame())
+        is_voice && !vowel.may_be_knock(self.envelope) && !is_key(self.meter.latest_frame())
     }
 
     fn follow_candidate(&mut self, level_below: u8) {
         let Some(candidate) = &mut self.candidate else {
-            let is_candidate = self.vowel.is_some_and(|vowel| vowel.is_plausible())
+            let is_candidate = self
+                .vowel
+                .is_some_and(|vowel| vowel.is_plausible() && !vowel.may_be_knock(self.envelope))
                 && self.stands_out(level_below, FOREGROUND_MARGIN_DB);
             self.candidate = is_candidate.then(|| Candidate {
                 frames: self.sound_frames,

@@ -25,6 +25,9 @@ pub(super) struct Pitch {
     period: f32,
     /// About 0.2 for white noise, and 1 for an exact repetition.
     pub(super) correlation: f32,
+    /// The depth of the correlation below zero, within the period. It equals [`Self::correlation`] for a pure tone, and
+    /// exceeds it for a narrow band of noise. The harmonics of a voice make it shallower.
+    pub(super) trough: f32,
 }
 
 impl Pitch {
@@ -42,7 +45,28 @@ impl Pitch {
         Some(Self {
             period: lag as f32 + offset,
             correlation: peak + (rise - fall) * offset / 4.0,
+            trough: 0.0,
         })
+    }
+
+    /// Measures the trough, which only the best peak needs.
+    #[expect(
+        clippy::cast_possible_truncation,
+        clippy::cast_sign_loss,
+        reason = "periods are small and positive"
+    )]
+    fn with_trough(self, correlations: &[f32]) -> Self {
+        let lag = (self.period + 0.5) as usize;
+        // The troughs of formants come earlier. That of a thud does not, even if it has a chance peak at a long period.
+        let first = MIN_PERIOD.min(lag / 3);
+        let lowest = correlations[first..=lag * 2 / 3]
+            .iter()
+            .copied()
+            .fold(0.0, f32::min);
+        Self {
+            trough: -lowest,
+            ..self
+        }
     }
 
     pub(super) fn is_deep(self) -> bool {
@@ -85,6 +109,10 @@ impl PitchMeter {
     /// Takes 20 ms at a multiple of 8 kHz.
     pub(super) fn push(&mut self, samples: &[i16]) {
         self.samples.copy_within(FRAME_LEN.., 0);
+        if samples.len() == FRAME_LEN {
+            self.samples[FRAME_LEN..].copy_from_slice(samples);
+            return;
+        }
         // No low-pass filter is needed: vowels have little power above 4 kHz, and the alias of a noise is a noise.
         let step = (samples.len() / FRAME_LEN).max(1);
         for (kept, group) in self.samples[FRAME_LEN..]
@@ -102,6 +130,8 @@ impl PitchMeter {
     /// The pitch of the latest frame, preferably one that follows the `previous` frame's. `None` for noise.
     pub(super) fn pitch(&self, previous: Option<Pitch>) -> Option<Pitch> {
         let correlations = self.correlations();
+        // A formant or a hiss must not hold the search away from the true pitch.
+        let previous = previous.filter(|pitch| pitch.trough < pitch.correlation);
         let score = |pitch: Pitch| {
             if previous.is_some_and(|previous| pitch.follows(previous)) {
                 pitch.correlation * CONTINUITY_FACTOR
@@ -118,9 +148,10 @@ impl PitchMeter {
                     best
                 }
             })
+            .map(|pitch| pitch.with_trough(&correlations))
     }
 
-    /// The correlation at each possible period and its neighbours, indexed by the lag.
+    /// The correlation at each possible period and trough, indexed by the lag.
     fn correlations(&self) -> [f32; MAX_PERIOD + 2] {
         // The sum of two neighbours damps the high harmonics, which stop matching as soon as the pitch moves.
         let mut audio = [0.0; 2 * FRAME_LEN];
@@ -130,15 +161,17 @@ impl PitchMeter {
         let frame = &audio[FRAME_LEN..];
         let energy = dot(frame, frame);
         let mut earlier_energy = energy;
-        let mut correlations = [0.0; MAX_PERIOD + 2];
-        for (lag, correlation) in correlations.iter_mut().enumerate().skip(1) {
+        let mut products = [0.0; MAX_PERIOD + 2];
+        let mut energies = [0.0; MAX_PERIOD + 2];
+        for lag in 1..products.len() {
             let earlier = &audio[FRAME_LEN - lag..];
             earlier_energy += earlier[0].powi(2) - earlier[FRAME_LEN].powi(2);
-            if lag >= MIN_PERIOD - 1 {
-                *correlation =
-                    2.0 * dot(frame, &earlier[..FRAME_LEN]) / (energy + earlier_energy).max(1.0);
+            energies[lag] = energy + earlier_energy;
+            if lag >= MIN_PERIOD / 3 {
+                products[lag] = dot(frame, &earlier[..FRAME_LEN]);
             }
         }
-        correlations
+        // A loop of its own divides several at once.
+        std::array::from_fn(|lag| 2.0 * products[lag] / energies[lag].max(1.0))
     }
 }

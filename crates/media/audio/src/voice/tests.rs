@@ -190,6 +190,44 @@ fn loud_knocks_and_keys_are_no_voice() {
     }
 }
 
+/// Counts the series of one to three loud knocks that pass for a voice, of 108. `ringing` gives a steady sound at a frequency.
+fn knocks_taken_for_voice(ringing: impl Fn(f32) -> Vec<f32>) -> usize {
+    let mut mistakes = 0;
+    let mut onset = 0;
+    for hertz in [80.0, 130.0, 180.0, 310.0, 700.0, 1_500.0] {
+        let steady = at_level(&ringing(hertz), -12.0);
+        for decay in [0.005, 0.02, 0.035, 0.05, 0.075, 0.12] {
+            for (count, spacing) in [(1, 0.0), (2, 0.11), (3, 0.175)] {
+                let gains = generate(1, |time| {
+                    let earlier = (1..count)
+                        .filter(|index| *index as f32 * spacing <= time)
+                        .count();
+                    ((earlier as f32 * spacing - time) / decay).exp()
+                });
+                onset = (onset + 37) % FRAME_LEN;
+                let mut line = vec![0.0; onset];
+                line.extend(steady.iter().zip(gains).map(|(sample, gain)| sample * gain));
+                mistakes += usize::from(voice_frames(&mut on_quiet_line(), &line) > 0);
+            }
+        }
+    }
+    mistakes
+}
+
+#[test]
+fn ringing_knocks_are_no_voice_wherever_they_begin_in_a_frame() {
+    let tone = |hertz| generate(1, |time| harmonics(hertz, 1, time));
+
+    assert_eq!(knocks_taken_for_voice(tone), 0);
+}
+
+#[test]
+fn dull_knocks_are_seldom_a_voice() {
+    let mistakes = knocks_taken_for_voice(|hertz| generate(1, band(hertz, hertz / 2.0)));
+
+    assert!(mistakes <= 3, "{mistakes}");
+}
+
 #[test]
 fn soft_word_counts_unless_the_caller_is_much_louder() {
     let soft = [speech("Hello?", -42.0), vec![0.0; SECOND]].concat();

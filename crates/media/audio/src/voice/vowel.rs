@@ -1,5 +1,6 @@
 //! Decides whether some frames with a pitch are a vowel. The softer they are, the more evidence this takes.
 
+use super::envelope::Envelope;
 use super::pitch::Pitch;
 
 /// A frame of -20 dBov may be a vowel, however loud the background is.
@@ -22,6 +23,12 @@ const CLEAR_CORRELATION: f32 = 0.8;
 const MIN_GLIDE: f32 = 0.007;
 /// The least mean correlation of a soft vowel in a monotone.
 const EXACT_CORRELATION: f32 = 0.96;
+/// The trough of a vowel that is rich in harmonics is at most this share of its correlation.
+const RICH_TROUGH: f32 = 0.7;
+/// A narrow band of noise seems to have a pitch. After this many frames, a knock of that kind has faded.
+const MIN_NARROW_FRAMES: u8 = 5;
+/// A vowel that glides or holds its level may lie this far below the recent peak.
+const MAX_FALL_DB: u8 = 4;
 
 /// Frames in a row with a similar pitch, which may turn out to be a vowel.
 #[derive(Clone, Copy, Debug)]
@@ -30,6 +37,7 @@ pub(super) struct Vowel {
     first_pitch: Pitch,
     pitch: Pitch,
     correlation_sum: f32,
+    trough_sum: f32,
     /// The levels of the last three frames in dB below full scale, the latest first.
     levels: [u8; 3],
     loudest: u8,
@@ -42,6 +50,7 @@ impl Vowel {
             first_pitch: pitch,
             pitch,
             correlation_sum: pitch.correlation,
+            trough_sum: pitch.trough,
             levels: [level_below; 3],
             loudest: level_below,
         }
@@ -54,6 +63,7 @@ impl Vowel {
             first_pitch: self.first_pitch,
             pitch,
             correlation_sum: self.correlation_sum + pitch.correlation,
+            trough_sum: self.trough_sum + pitch.trough,
             levels: [level_below, self.levels[0], self.levels[1]],
             loudest: self.loudest.min(level_below),
         })
@@ -90,6 +100,34 @@ impl Vowel {
     /// Whether this is evidence enough for a voice if the sound ends as soon as a word does.
     pub(super) fn is_plausible(&self) -> bool {
         self.is_sustained() && self.glides()
+    }
+
+    /// Whether a knock explains these frames too: a dull one that has not had time to fade, or any that is fading.
+    pub(super) fn may_be_knock(&self, envelope: Envelope) -> bool {
+        if self.is_narrow_noise() {
+            self.frames < MIN_NARROW_FRAMES || envelope.fall() > 0
+        } else if self.glides() || self.holds_level() {
+            !self.is_rich() && envelope.fall() > MAX_FALL_DB
+        } else {
+            envelope.fall() > 0
+        }
+    }
+
+    /// Whether the pitch has lasted for more than a frame, which that of a consonant seldom does.
+    pub(super) fn rings(&self) -> bool {
+        self.frames > 1
+    }
+
+    fn holds_level(&self) -> bool {
+        self.frames >= MIN_FRAMES && self.levels.is_sorted()
+    }
+
+    fn is_rich(&self) -> bool {
+        self.trough_sum <= RICH_TROUGH * self.correlation_sum
+    }
+
+    fn is_narrow_noise(&self) -> bool {
+        self.trough_sum >= self.correlation_sum && self.correlation() < EXACT_CORRELATION
     }
 
     fn is_sustained(&self) -> bool {
