@@ -156,7 +156,7 @@ impl Endpointer {
         let heard = self.line.hear(frame);
         self.samples.extend(heard.frame.iter());
         if self.speech.is_none() {
-            if !heard.has_voice {
+            if !heard.has_voice || self.line.is_too_soft_to_interrupt() {
                 self.keep_last(PRE_ROLL + VoiceDetector::MAX_ONSET_DELAY);
                 return None;
             }

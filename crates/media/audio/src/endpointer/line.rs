@@ -7,6 +7,10 @@ use crate::{DtmfDetector, PcmFrame, RateConverter, VoiceDetector, level_below};
 
 /// A shorter time without a prompt is the gap between two clauses: 100 ms.
 const PROMPT_GAP_FRAMES: usize = 5;
+/// A voice must reach -30 dBov to interrupt a prompt. Music and talk around the caller seldom do.
+const BARGE_IN_LEVEL: u8 = 30;
+/// A word may be detected this long after its loudest frame: 300 ms.
+const LOUD_FRAMES: u8 = 15;
 
 /// The detectors of one line.
 pub(super) struct Line {
@@ -22,6 +26,8 @@ pub(super) struct Line {
     /// Hears the audio as it arrives. It knows the true noise, into which the suppressor cuts holes.
     before_suppressor: VoiceDetector,
     after_suppressor: VoiceDetector,
+    /// The frames since one reached [`BARGE_IN_LEVEL`].
+    soft_frames: u8,
 }
 
 /// A frame for the recogniser.
@@ -42,6 +48,7 @@ impl Line {
             delayed: PcmFrame::silence(rate),
             before_suppressor: VoiceDetector::default(),
             after_suppressor: VoiceDetector::default(),
+            soft_frames: u8::MAX,
         }
     }
 
@@ -54,6 +61,10 @@ impl Line {
 
     pub(super) fn is_prompting(&self) -> bool {
         self.suppressor.idle_frames() < PROMPT_GAP_FRAMES
+    }
+
+    pub(super) fn is_too_soft_to_interrupt(&self) -> bool {
+        self.is_prompting() && self.soft_frames > LOUD_FRAMES
     }
 
     pub(super) fn onset_delay(&self) -> Duration {
@@ -92,6 +103,11 @@ impl Line {
         let mut frame = suppressed
             .filter(|_| self.suppressor.has_found_echo())
             .unwrap_or(original);
+        self.soft_frames = if level_below(&frame) <= BARGE_IN_LEVEL {
+            0
+        } else {
+            self.soft_frames.saturating_add(1)
+        };
         self.output_converter.convert(&mut frame, self.rate);
         Heard {
             frame,

@@ -217,6 +217,23 @@ fn voice_interrupts_over_echo() {
 }
 
 #[test]
+fn distant_voice_does_not_interrupt() {
+    let mut speech = Sound::from_text("Are you going home now?")
+        .samples()
+        .to_vec();
+    while speech
+        .chunks(FRAME_LEN)
+        .any(|frame| crate::level_below(frame) < 32)
+    {
+        for sample in &mut speech {
+            *sample = (f32::from(*sample) * 0.9) as i16;
+        }
+    }
+    assert_ne!(Call::quiet().with(500, &speech).events(), []);
+    assert_eq!(Call::prompted().with(500, &speech).events(), []);
+}
+
+#[test]
 fn min_voice_applies_only_during_a_prompt() {
     let is_heard = |mut call: Call, min_voice, millis| {
         call.settings.min_voice = Duration::from_millis(min_voice);
