@@ -2381,7 +2381,7 @@ pub struct MediaStream {
 /// A request to an application, an event of a bot's connection, or a verb. A request is listed when it ends.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ApplicationStep {
-    /// A request: "voice-url" (also an action, a <Redirect> or a waitUrl), "fallback-url", "status-callback", "routing-callback"
+    /// A request: "voice-url" (also an action, a `<Redirect>` or a waitUrl), "fallback-url", "status-callback", "routing-callback"
     /// or "audio-file". A bot: "bot-connect" (the handshake), "bot-message" (one that was dropped) or "bot-close". TwiML: "verb"
     /// (it begins) or "skipped". Speech input: "transcription" (one utterance). Later releases may add kinds.
     #[prost(string, tag = "1")]
@@ -2417,7 +2417,7 @@ pub struct ApplicationStep {
     /// The line of the mistake in a broken document, or of a skipped part, from 1. 0 without one.
     #[prost(uint32, tag = "10")]
     pub line: u32,
-    /// The verb, the skipped part, or the element with the mistake, such as "<Gather>".
+    /// The verb, the skipped part, or the element with the mistake, such as `<Gather>`.
     #[prost(string, tag = "11")]
     pub element: ::prost::alloc::string::String,
     /// The reason code that the failure gives the call, as its end or as a notice, unless a fallback succeeds.
