@@ -14,6 +14,7 @@ use crate::member::Member;
 use crate::network::{OPEN_TIMEOUT, within};
 use crate::peers::{PeerError, Purpose};
 use crate::repair::Repair;
+use crate::schema::SchemaLevel;
 use crate::store::blocking;
 use crate::store::entry::membership_to_wire;
 use crate::transfer;
@@ -31,6 +32,16 @@ pub enum NotAdmitted {
     /// The node belongs to another cluster, has another id, or runs a release with another schema version.
     #[error("it does not accept this cluster ({0}): check its cluster.name, node.id and release")]
     Refuses(String),
+    /// The log may hold changes that the node's release cannot read.
+    #[error(
+        "it runs an older release than all members (schema level {level}, and the cluster's log needs {needed}): upgrade it first"
+    )]
+    OlderRelease {
+        /// The node's schema level.
+        level: u32,
+        /// The lowest schema level among the members.
+        needed: u32,
+    },
 }
 
 /// Answers a request for this node's description, and keeps the leader's report.
@@ -60,6 +71,7 @@ pub(crate) fn describe_self(context: &NodeContext, request: DescribeRequest) -> 
         membership,
         wants_lead: context.profile.prefers_lead && is_fit,
         snapshot_bytes: received.unwrap_or_default(),
+        schema_level: Some(SchemaLevel::own().number()),
     }
 }
 
@@ -122,6 +134,31 @@ pub(crate) fn check_admissible(
     };
     if !known.is_empty() && !others.any(is_known) {
         return Err(NotAdmitted::OtherLog);
+    }
+    let level = description
+        .schema_level
+        .map_or(SchemaLevel::RELEASE_0_2, SchemaLevel::new);
+    check_release(context, Some(node), level)
+}
+
+/// Checks that a node can read all that the members can, and so all that a leader may have recorded.
+pub(crate) fn check_release(
+    context: &NodeContext,
+    node: Option<NodeId>,
+    level: SchemaLevel,
+) -> Result<(), NotAdmitted> {
+    let membership = context.membership();
+    // A node that waits for its disk to be admitted already sends heartbeats, which must not lower the bar for itself.
+    let others = membership
+        .nodes()
+        .map(|(id, _)| id.node)
+        .filter(|member| Some(*member) != node);
+    let needed = context.levels.lowest_reported(others);
+    if level < needed {
+        return Err(NotAdmitted::OlderRelease {
+            level: level.number(),
+            needed: needed.number(),
+        });
     }
     Ok(())
 }

@@ -7,11 +7,12 @@ use std::sync::Arc;
 
 use futures::StreamExt;
 use support::cluster::{Cluster, Net};
+use support::memory::Memory;
 use support::{create_trunk, record_once, trunk};
 use tandem_catalog::{Catalog, Event};
 use tandem_consensus::peers::{Hello, PeerError, Purpose, SCHEMA, Transport, wire};
 use tandem_consensus::{
-    Leader, MembershipError, NotApplied, Role, SchemaLevel, SubmitError, Unknown,
+    Leader, MembershipError, NotAdmitted, NotApplied, Role, SchemaLevel, SubmitError, Unknown,
 };
 use tandem_model::{EventId, Revision};
 use tandem_peers::Channels;
@@ -427,5 +428,37 @@ async fn deltas_wait_for_the_last_member() {
         cluster.node(follower).catalog().inbound_trunk(&large.id),
         Some(&large)
     );
+    cluster.stop_all().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn older_release_joins_only_during_an_upgrade() {
+    let memory = Memory::default();
+    memory.hide_schema_level(3);
+    let mut cluster = Cluster::new(Net::Memory(memory)).with_voters(1).await;
+    let second = cluster.start(2).await;
+    let third = cluster.start(3).await;
+    let leader = cluster.node(1);
+    cluster
+        .change(|| leader.add_learner(2, second.clone()))
+        .await;
+
+    let old = SchemaLevel::RELEASE_0_2;
+    let cause = NotAdmitted::OlderRelease {
+        level: old.number(),
+        needed: SchemaLevel::own().number(),
+    };
+    leader.set_schema_level(2, SchemaLevel::own());
+    assert_eq!(leader.check_release(old), Err(cause.clone()));
+    assert_eq!(
+        leader.add_learner(3, third.clone()).await,
+        Err(MembershipError::NotAdmitted { node: 3, cause })
+    );
+
+    leader.set_schema_level(2, old);
+    assert_eq!(leader.check_release(old), Ok(()));
+    cluster
+        .change(|| leader.add_learner(3, third.clone()))
+        .await;
     cluster.stop_all().await;
 }

@@ -15,10 +15,11 @@ use openraft::{ChangeMembers, EntryPayload};
 use tokio::time::timeout;
 
 use super::Consensus;
-use crate::describe::{NotAdmitted, check_admissible, describe};
+use crate::describe::{NotAdmitted, check_admissible, check_release, describe};
 use crate::generated::raft::DescribeRequest;
 use crate::member::Member;
 use crate::peers::PeerError;
+use crate::schema::SchemaLevel;
 use crate::types::{DiskId, Membership, NodeId, RaftId, TypeConfig, find_member};
 
 /// Timeout for committing a change.
@@ -175,6 +176,14 @@ impl Consensus {
             }
             None => self.change(|members| members.add(id, member)).await,
         }
+    }
+
+    /// Checks the release of a node that does not run yet. [`Self::add_learner`] checks it again.
+    ///
+    /// # Errors
+    /// [`NotAdmitted::OlderRelease`].
+    pub fn check_release(&self, level: SchemaLevel) -> Result<(), NotAdmitted> {
+        check_release(self.context(), None, level)
     }
 
     /// Checks that this node reaches another at the address in `member`, and that the other has this id and cluster.

@@ -402,6 +402,9 @@ pub struct Description {
     /// The number of bytes that the node has of the requested snapshot.
     #[prost(uint64, tag = "7")]
     pub snapshot_bytes: u64,
+    /// The number of fields of tandem.events.v1 that the node can read. Release 0.2.0 leaves it out.
+    #[prost(uint32, optional, tag = "8")]
+    pub schema_level: ::core::option::Option<u32>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RepairRequest {

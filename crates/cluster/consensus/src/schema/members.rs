@@ -59,6 +59,14 @@ impl MemberLevels {
         reported.or_else(enrolled).unwrap_or(SchemaLevel::FIRST)
     }
 
+    /// The lowest level of this node and of the members that have reported theirs.
+    pub(crate) fn lowest_reported(&self, members: impl Iterator<Item = NodeId>) -> SchemaLevel {
+        let levels = self.levels.borrow();
+        members
+            .filter_map(|node| levels.get(&node).copied())
+            .fold(SchemaLevel::own(), Ord::min)
+    }
+
     /// Whether no member is at a lower level than this node.
     pub(crate) fn are_upgraded(
         &self,

@@ -19,6 +19,9 @@ impl SchemaLevel {
     /// The level that every release can read. A member counts with it until it has reported its own.
     pub const FIRST: Self = Self(540);
 
+    /// The level of release 0.2.0, which states it in heartbeats, but not in its description of itself.
+    pub const RELEASE_0_2: Self = Self(574);
+
     /// A reported level; at least [`Self::FIRST`].
     #[must_use]
     pub fn new(number: u32) -> Self {

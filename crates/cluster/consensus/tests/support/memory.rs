@@ -15,6 +15,8 @@ pub(crate) struct Memory {
     services: Arc<Mutex<BTreeMap<NodeId, Service>>>,
     /// Blocked links, each in one direction.
     cut: Arc<watch::Sender<BTreeSet<(NodeId, NodeId)>>>,
+    /// The nodes that describe themselves as release 0.2.0 does.
+    old: Arc<Mutex<BTreeSet<NodeId>>>,
 }
 
 impl Memory {
@@ -30,6 +32,10 @@ impl Memory {
                 cut.extend([(node, *other), (*other, node)]);
             }
         });
+    }
+
+    pub(crate) fn hide_schema_level(&self, node: NodeId) {
+        self.old.lock().expect("not poisoned").insert(node);
     }
 
     pub(crate) fn heal(&self) {
@@ -151,7 +157,19 @@ impl Peer for Linked {
     }
 
     fn describe(&self, request: wire::DescribeRequest) -> Reply<wire::Description> {
-        self.call(move |peer| peer.describe(request))
+        let is_old = self
+            .memory
+            .old
+            .lock()
+            .expect("not poisoned")
+            .contains(&self.hello.to);
+        self.call(move |peer| async move {
+            let mut description = peer.describe(request).await?;
+            if is_old {
+                description.schema_level = None;
+            }
+            Ok(description)
+        })
     }
 
     fn repair(&self, request: wire::RepairRequest) -> Reply<wire::RepairReply> {

@@ -7,8 +7,8 @@ use std::time::Duration;
 use tandem_consensus::peers::PeerError;
 use tandem_consensus::rpc::{self, RaftServer};
 use tandem_consensus::{
-    Forwarding, Lead, Leader, Member, MembershipError, NodeId, NotApplied, RepairOrdered,
-    SchemaLevel, Status,
+    Forwarding, Lead, Leader, Member, MembershipError, NodeId, NotAdmitted, NotApplied,
+    RepairOrdered, SchemaLevel, Status,
 };
 use tandem_peers::Peers;
 use tandem_tasks::lock;
@@ -122,6 +122,14 @@ impl ControlPlane {
         let added = self.consensus().add_learner(node, member).await;
         self.publish_members();
         added
+    }
+
+    /// Checks that a node with this schema level could read the log.
+    ///
+    /// # Errors
+    /// [`NotAdmitted::OlderRelease`]
+    pub fn check_release(&self, level: SchemaLevel) -> Result<(), NotAdmitted> {
+        self.consensus().check_release(level)
     }
 
     /// Checks that a node answers at the address in `member`.

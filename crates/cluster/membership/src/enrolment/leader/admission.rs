@@ -102,7 +102,9 @@ impl Admission {
             return Err(JoinRefusal::KeyEnded(token.id.clone()).into());
         }
         joining.enrol(application, tandem_telemetry::now())?;
-        Ok(())
+        self.plane
+            .check_release(SchemaLevel::new(application.schema_level))
+            .map_err(|cause| JoinError::Refused(format!("this node cannot join, because {cause}")))
     }
 
     /// Gives an id and a certificate to a node that has passed [`Self::check`].
