@@ -256,7 +256,7 @@ impl Node {
         }
 
         let callbacks = Callbacks::start(http()?, keys, &call_tasks);
-        let prompts = Prompts::new(Arc::clone(callbacks.http()), config.speech.voice_table());
+        let prompts = Prompts::new(Arc::clone(callbacks.http()), config.voices());
         let spoken = speak_sounds(config, &prompts).await;
         if let Some(sound) = spoken.get(&config.recordings.announcement) {
             gateway.recording_announcement = Some(sound.clone());

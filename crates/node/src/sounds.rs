@@ -5,7 +5,7 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result, bail};
 use tandem_audio::Sound;
-use tandem_model::{ProjectId, WaitPolicy};
+use tandem_model::{ProjectId, Residency, WaitPolicy};
 use tandem_prompts::Prompts;
 use tandem_ssml::SpokenText;
 
@@ -45,7 +45,11 @@ pub async fn speak_sounds(config: &Config, prompts: &Prompts) -> BTreeMap<String
     let spoken = texts.map(async |(name, text)| {
         let owner = ProjectId::DEFAULT.pool_owner("sounds");
         let text = SpokenText::from_markup(text, None, None);
-        let speech = prompts.speak(&text, ProjectId::DEFAULT, &owner).await.ok()?;
+        // The operator's texts contain nothing of a call.
+        let speech = prompts
+            .speak(&text, ProjectId::DEFAULT, &owner, &Residency::ANYWHERE)
+            .await
+            .ok()?;
         for reason in &speech.notices {
             tracing::warn!(sound = %name, %reason, remedy = reason.remedy(), "a text of [sounds] is not spoken as written");
         }

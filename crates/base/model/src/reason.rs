@@ -343,6 +343,8 @@ reasons! {
     TextNotSpoken = "text-not-spoken", Application, "A text has letters or symbols that the built-in voice cannot speak, and they were left out.", "Write them as English words, or ask the operator to set speech.url or speech.voices.";
     /// The SSML of a text asks for something that no voice here can do.
     SsmlIgnored = "ssml-ignored", Application, "A text has SSML that is not supported or has a wrong value, so its words were spoken without it.", "Use the elements and values that the guide on voices lists.";
+    /// The built-in voice has spoken, because the speech server is not known to be in the regions that the call must never leave.
+    SpeechOutsideRegions = "speech-outside-regions", Node, "The built-in voice has spoken, because the speech server is not known to be in the regions that the call must never leave.", "Ask the operator to run a speech server in these regions, and to name its region in speech.location, or in the location of its entry in speech.voices.";
 }
 
 impl ReasonCode {

@@ -8,7 +8,7 @@ use futures::future::try_join_all;
 use moka::future::Cache;
 use tandem_audio::Sound;
 use tandem_http_client::HttpClient;
-use tandem_model::{CallbackUrl, PoolOwner, ProjectId, ReasonCode};
+use tandem_model::{CallbackUrl, PoolOwner, ProjectId, ReasonCode, Residency};
 use tandem_pools::{Pool, PoolKind};
 use tandem_ssml::{Phrase, SpokenText, Voices};
 use tokio::time::timeout;
@@ -69,8 +69,8 @@ impl Prompts {
         }))
     }
 
-    /// Speaks a text. If a speech server fails, that is logged, and the built-in voice speaks. Sounds are reused only within their
-    /// project, because the speed of a cached one would tell another project what has been said.
+    /// Speaks a text. The built-in voice replaces a speech server that fails, or is outside `residency`. Sounds are reused only
+    /// within their project, because the speed of a cached one would tell another project what has been said.
     ///
     /// # Errors
     /// [`PromptError`] if this node is too busy, or the text lasts more than ten minutes.
@@ -79,11 +79,12 @@ impl Prompts {
         text: &SpokenText,
         project: ProjectId,
         owner: &PoolOwner,
+        residency: &Residency,
     ) -> Result<Speech, PromptError> {
         let clips = Vec::from_iter(
             text.phrases()
                 .into_iter()
-                .map(|phrase| self.clip(phrase, project, owner)),
+                .map(|phrase| self.clip(phrase, project, owner, residency)),
         );
         let passage = Passage::new(try_join_all(clips).await?);
         let notices = passage.notices().chain(text.notice()).collect();
@@ -134,6 +135,7 @@ impl Prompts {
         phrase: Phrase<'_>,
         project: ProjectId,
         owner: &PoolOwner,
+        residency: &Residency,
     ) -> Result<Clip, PromptError> {
         let Inner {
             http,
@@ -160,23 +162,27 @@ impl Prompts {
         let (service, mut wording) = voices.choose(phrase);
         let mut notices = wording.notices().to_vec();
         if let Some(service) = service {
-            let text = wording.text();
-            let load = async {
-                let _turn = self.0.loads.acquire(owner).await;
-                sounds
-                    .decode(service.request(text, rate, http).await?, owner)
-                    .await
-            };
-            let source = format!("{project} {:?} {rate} {text}", service.identity());
-            let key = SoundKey::new("service", source.as_bytes());
-            match within(SPEECH_TIMEOUT, sounds.get_or_load(key, owner, load)).await {
-                Ok(sound) => return Ok(clip(key, sound, notices)),
-                Err(error) => {
-                    tracing::warn!(url = ?service.url, voice = %service.voice, %error, "the speech service has failed");
+            if residency.allows(service.location.as_ref()) {
+                let text = wording.text();
+                let load = async {
+                    let _turn = self.0.loads.acquire(owner).await;
+                    sounds
+                        .decode(service.request(text, rate, http).await?, owner)
+                        .await
+                };
+                let source = format!("{project} {:?} {rate} {text}", service.identity());
+                let key = SoundKey::new("service", source.as_bytes());
+                match within(SPEECH_TIMEOUT, sounds.get_or_load(key, owner, load)).await {
+                    Ok(sound) => return Ok(clip(key, sound, notices)),
+                    Err(error) => {
+                        tracing::warn!(url = ?service.url, voice = %service.voice, %error, "the speech service has failed");
+                    }
                 }
+                notices.push(ReasonCode::SpeechFailed);
+            } else {
+                notices.push(ReasonCode::SpeechOutsideRegions);
             }
             wording = voices.built_in_wording(phrase);
-            notices.push(ReasonCode::SpeechFailed);
             notices.extend(wording.notices());
         }
 

@@ -5,7 +5,7 @@ use http::Request;
 use http::header::{AUTHORIZATION, CONTENT_TYPE};
 use serde_json::json;
 use tandem_http_client::{ChosenBy, HttpClient};
-use tandem_model::WebhookUrl;
+use tandem_model::{Region, WebhookUrl};
 use tandem_ssml::NORMAL_RATE;
 
 use crate::PromptError;
@@ -22,6 +22,8 @@ pub struct SpeechService {
     pub voice: String,
     /// The bearer token, if the server needs one.
     pub api_key: Option<String>,
+    /// The server's region. Without one, the server gets no text of a call that is bound to regions.
+    pub location: Option<Region>,
 }
 
 impl SpeechService {

@@ -27,6 +27,7 @@ use std::path::{Path, PathBuf};
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_prompts::{SpeechService, Voices};
 
 use self::commented::commented;
 use self::mistakes::SettingErrors;
@@ -34,8 +35,8 @@ pub use self::mistakes::{ConfigError, GivenKeys, Position, SettingError};
 use self::schema::Schema;
 use self::sections::{
     Api, Capture, Cluster, Failover, Grpc, History, Http, Limits, Metrics, Node, Oidc, Public,
-    Recordings, Records, Rooms, Rtp, Secrets, Sip, Siprec, Speech, Storage, Streams, Telemetry,
-    Transcription, WebRtc, Webhooks,
+    ReceiverUrl, Recordings, Records, Rooms, Rtp, Secrets, Sip, Siprec, Speech, Storage, Streams,
+    Telemetry, Transcription, WebRtc, Webhooks,
 };
 pub use self::threads::Threads;
 pub use self::warnings::warnings;
@@ -188,6 +189,18 @@ impl Config {
         let mut mistakes = SettingErrors::new("");
         check::check(&self, &mut mistakes);
         mistakes.into_result(self)
+    }
+
+    /// Returns the voices of all speech servers, each with its region.
+    #[must_use]
+    pub fn voices(&self) -> Voices<SpeechService> {
+        self.speech
+            .voice_table(|url| self.assumed_speech_location(url))
+    }
+
+    /// With a recogniser, replies may repeat a caller's words, so the operator must say where a remote speech server is.
+    fn assumed_speech_location(&self, url: &ReceiverUrl) -> Option<&str> {
+        (url.is_loopback() || self.transcription.url.is_none()).then_some(self.node.region.as_str())
     }
 
     /// Returns the complete configuration as a file, with every key and its meaning; secrets are `[hidden]`.

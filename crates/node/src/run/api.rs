@@ -67,7 +67,7 @@ pub(super) fn api_config(
         advertised: None,
         sounds: config.sounds.keys().cloned().collect(),
         has_recogniser: config.transcription.url.is_some(),
-        voices: config.speech.voice_table().without_servers(),
+        voices: config.voices().without_servers(),
         refused: refused_networks(config),
     })
 }

@@ -6,6 +6,7 @@ use tandem_test_kit::{Phone, refusing_socket, until};
 use tempfile::tempdir;
 
 use crate::support::{Node, write_node_config};
+use crate::twiml::rule;
 use crate::waiting::expect_notice;
 use crate::{direct, reason};
 
@@ -49,6 +50,34 @@ fn livekit_server_of_unknown_region_gets_no_bound_call() {
     let node = Node::serve(&write_node_config(dir.path(), "", &sections));
     add_rule(&node, "local");
     expect_refusal(&node);
+}
+
+#[test]
+fn speech_server_outside_gets_no_text_of_a_bound_call() {
+    let twiml = r#"<Response><Say>Hello</Say><Pause length="60"/></Response>"#;
+    for attributes in [
+        json!({"tandem.voice.twiml": twiml}),
+        json!({"tandem.wait.announcement": "say:Hello"}),
+    ] {
+        let dir = tempdir().expect("a folder");
+        let server = std::net::TcpListener::bind("127.0.0.1:0").expect("a port");
+        server.set_nonblocking(true).expect("set");
+        let section = format!(
+            "[speech]\nurl = \"http://{}/\"\nlocation = \"us\"\n",
+            server.local_addr().expect("an address")
+        );
+        let node = Node::serve(&write_node_config(dir.path(), "", &section));
+        let mut bound = rule("100", &attributes);
+        bound["dispatch_rule"]["regions"] = json!(["local"]);
+        node.sip_api("CreateSIPDispatchRule", &bound);
+
+        let mut phone = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 400.0);
+        phone.call();
+
+        expect_notice(node.http, "speech-outside-regions");
+        assert!(server.accept().is_err());
+        phone.bye();
+    }
 }
 
 #[test]

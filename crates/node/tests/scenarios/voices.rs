@@ -9,7 +9,7 @@ use axum::routing::post;
 use axum::{Json, Router};
 use serde_json::{Value, json};
 use tandem_http_client::Networks;
-use tandem_model::{ProjectId, ReasonCode};
+use tandem_model::{ProjectId, ReasonCode, Residency};
 use tandem_prompts::{Prompts, Speech};
 use tandem_rtp_proto::Codec;
 use tandem_ssml::SpokenText;
@@ -51,14 +51,19 @@ impl Speaker {
         let config = tandem_node::config::parse(&settings).expect("valid");
         let http =
             tandem_webhooks::http_client(Networks::public_and(Vec::new()), None).expect("a client");
-        let prompts = Prompts::new(Arc::new(http), config.speech.voice_table());
+        let prompts = Prompts::new(Arc::new(http), config.voices());
         Self { prompts, requests }
     }
 
     async fn speak(&self, markup: &str, project: ProjectId) -> Speech {
         let text = SpokenText::from_markup(markup, None, None);
         self.prompts
-            .speak(&text, project, &project.pool_owner(""))
+            .speak(
+                &text,
+                project,
+                &project.pool_owner(""),
+                &Residency::ANYWHERE,
+            )
             .await
             .expect("spoken")
     }

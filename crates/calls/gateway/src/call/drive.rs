@@ -417,9 +417,14 @@ impl LiveCall {
             && let Some(playing) = self.hold.poll_music(self.hold_music.is_playing())
         {
             let policy = self.profile().wait_policy();
-            let music = self
-                .hold
-                .music(&playing, policy, &self.id, self.slot, cx.node());
+            let music = self.hold.music(
+                &playing,
+                policy,
+                &self.id,
+                &self.info.residency,
+                self.slot,
+                cx.node(),
+            );
             cx.services.media.set_music(leg, music);
         }
         // Before the answer, `sendonly` is early media.

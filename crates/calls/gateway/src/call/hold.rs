@@ -6,7 +6,7 @@
 
 use tandem_audio::Sound;
 use tandem_call_log::CallEvent;
-use tandem_model::{Attributes, CallId, Hold, ReasonCode, WaitPolicy, attribute};
+use tandem_model::{Attributes, CallId, Hold, ReasonCode, Residency, WaitPolicy, attribute};
 use tandem_rtp_io::Music;
 use tandem_rtp_proto::sdp::Direction;
 use tandem_twiml::SpokenText;
@@ -107,6 +107,7 @@ impl CallHold {
         playing: &Playing,
         wait_policy: Option<WaitPolicy>,
         call: &CallId,
+        residency: &Residency,
         slot: Slot,
         node: LocalNode<'_>,
     ) -> Option<Music> {
@@ -131,7 +132,7 @@ impl CallHold {
         };
         let announcement = policy.announcement.as_deref();
         let intro = match announcement.and_then(|name| name.strip_prefix(WaitPolicy::TEXT_PREFIX)) {
-            Some(text) => Some(self.spoken(text, call, slot, node)?),
+            Some(text) => Some(self.spoken(text, call, residency, slot, node)?),
             None => announcement.map(|name| sound(name, Sound::please_hold)),
         };
         // Without music, a caller that is answered hears ringback.
@@ -145,6 +146,7 @@ impl CallHold {
         &mut self,
         text: &str,
         call: &CallId,
+        residency: &Residency,
         slot: Slot,
         node: LocalNode<'_>,
     ) -> Option<Sound> {
@@ -152,11 +154,12 @@ impl CallHold {
             let prompts = node.services.prompts.clone();
             let sender = node.command_sender.clone();
             let text = text.to_owned();
+            let residency = residency.clone();
             let project = call.project();
             let owner = project.pool_owner(ANNOUNCEMENTS);
             let task = node.services.callbacks.spawn("announcement", async move {
                 let text = SpokenText::from_markup(&text, None, None);
-                let speech = prompts.speak(&text, project, &owner).await;
+                let speech = prompts.speak(&text, project, &owner, &residency).await;
                 ScriptEvent::Announcement(speech.map_err(|error| error.reason()))
                     .post(slot, &sender);
             });

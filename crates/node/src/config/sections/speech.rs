@@ -3,11 +3,12 @@
 use schemars::JsonSchema;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize};
-use tandem_model::WebhookUrl;
+use tandem_model::{Region, WebhookUrl};
 use tandem_prompts::SpeechService;
 use tandem_ssml::{Language, VoiceName, Voices};
 
 use super::ReceiverUrl;
+use crate::config::syntax::region_name;
 use crate::config::values::Secret;
 
 /// The voice of `<Say>` and of spoken announcements.
@@ -23,6 +24,10 @@ pub struct Speech {
     pub voice: String,
     /// The bearer token for the server.
     pub api_key: Option<Secret>,
+    /// The `node.region` that the server is in. Calls that are bound to other regions hear the built-in voice. By default this
+    /// node's, but none if `transcription.url` is set and the speech server is not on the loopback.
+    #[serde(deserialize_with = "region_name")]
+    pub location: Option<String>,
     /// The language of `voice`, and of texts that name none, such as `de` or `en-GB`. Without it, such texts count as US English,
     /// but the server gets their amounts and dates as they are written.
     #[serde(deserialize_with = "language")]
@@ -52,6 +57,10 @@ pub struct SpeechVoice {
     pub url: Option<ReceiverUrl>,
     /// The bearer token. By default `speech.api_key`, which is sent only to `speech.url`.
     pub api_key: Option<Secret>,
+    /// The `node.region` that the server is in. By default `speech.location` for `speech.url`, and that setting's default for
+    /// another server.
+    #[serde(deserialize_with = "region_name")]
+    pub location: Option<String>,
 }
 
 impl Default for Speech {
@@ -61,6 +70,7 @@ impl Default for Speech {
             model: "tts-1".to_owned(),
             voice: "alloy".to_owned(),
             api_key: None,
+            location: None,
             language: None,
             multilingual: false,
             voices: Vec::new(),
@@ -69,18 +79,21 @@ impl Default for Speech {
 }
 
 impl Speech {
-    /// Returns the voices of all servers.
-    #[must_use]
-    pub fn voice_table(&self) -> Voices<SpeechService> {
+    /// Returns the voices of all servers. `assumed_location` gives the region of a server for which the settings name none.
+    pub(in crate::config) fn voice_table<'a>(
+        &self,
+        assumed_location: impl Fn(&ReceiverUrl) -> Option<&'a str>,
+    ) -> Voices<SpeechService> {
         let parse = |tag: &Option<String>| tag.as_ref()?.parse::<Language>().ok();
-        let default = self.service(&SpeechVoice {
+        let default_row = SpeechVoice {
             voice: self.voice.clone(),
             ..SpeechVoice::default()
-        });
+        };
+        let default = self.service(&default_row, &assumed_location);
         let mut table =
             Voices::new(default, parse(&self.language)).with_multilingual(self.multilingual);
         for row in &self.voices {
-            if let Some(service) = self.service(row) {
+            if let Some(service) = self.service(row, &assumed_location) {
                 table.add(
                     parse(&row.language),
                     row.name.as_deref().map(VoiceName::new),
@@ -91,12 +104,20 @@ impl Speech {
         table
     }
 
-    fn service(&self, row: &SpeechVoice) -> Option<SpeechService> {
+    fn service<'a>(
+        &self,
+        row: &SpeechVoice,
+        assumed_location: impl Fn(&ReceiverUrl) -> Option<&'a str>,
+    ) -> Option<SpeechService> {
         let url = row.url.as_ref().or(self.url.as_ref())?;
-        let inherited_key = self
-            .api_key
-            .as_ref()
-            .filter(|_| Some(url) == self.url.as_ref());
+        let is_main_server = Some(url) == self.url.as_ref();
+        let inherited_key = self.api_key.as_ref().filter(|_| is_main_server);
+        let inherited_location = self.location.as_deref().filter(|_| is_main_server);
+        let location = row
+            .location
+            .as_deref()
+            .or(inherited_location)
+            .or_else(|| assumed_location(url));
         Some(SpeechService {
             url: WebhookUrl::from(url.clone()),
             model: row.model.as_ref().unwrap_or(&self.model).clone(),
@@ -106,6 +127,7 @@ impl Speech {
                 .as_ref()
                 .or(inherited_key)
                 .map(|key| key.reveal().to_owned()),
+            location: location.and_then(|name| Region::try_new(name).ok()),
         })
     }
 }
@@ -118,6 +140,9 @@ fn language<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<String>
 
 #[cfg(test)]
 mod tests {
+    use tandem_model::Region;
+    use tandem_ssml::SpokenText;
+
     use crate::config::parse;
 
     #[test]
@@ -133,12 +158,44 @@ mod tests {
             ]"#;
         let speech = parse(text).expect("valid").speech;
 
-        let keys = Vec::from_iter(speech.voices.iter().map(|row| speech.service(row)?.api_key));
+        let keys = Vec::from_iter(
+            speech
+                .voices
+                .iter()
+                .map(|row| speech.service(row, |_| None)?.api_key),
+        );
 
         assert_eq!(
             keys,
             [Some("sesame".to_owned()), None, Some("own".to_owned())]
         );
+    }
+
+    #[test]
+    fn location_of_a_server() {
+        let remote = "speech.url = 'https://a.test/'";
+        let local = "speech.url = 'http://127.0.0.1/'";
+        let in_us = "speech.location = 'us'";
+        let recogniser = "transcription.url = 'https://a.test/'";
+        let voice = "[[speech.voices]]\nlanguage = 'de'\nvoice = 'x'";
+        let other = "url = 'https://b.test/'";
+        let text = SpokenText::from_markup("<lang xml:lang='de'>Hallo</lang>", None, None);
+        for (lines, expected) in [
+            (vec![remote], Some("local")),
+            (vec![remote, in_us], Some("us")),
+            (vec![recogniser, remote], None),
+            (vec![recogniser, local], Some("local")),
+            (vec![recogniser, remote, in_us, voice], Some("us")),
+            (vec![recogniser, remote, in_us, voice, other], None),
+            (vec![remote, in_us, voice, "location = 'eu'"], Some("eu")),
+        ] {
+            let voices = parse(&lines.join("\n")).expect("valid").voices();
+
+            let (service, _) = voices.choose(text.phrases()[0]);
+
+            let location = service.expect("a server").location.as_ref();
+            assert_eq!(location.map(Region::as_str), expected, "{lines:?}");
+        }
     }
 
     #[test]

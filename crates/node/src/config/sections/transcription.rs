@@ -1,6 +1,5 @@
 //! The section `[transcription]`.
 
-use std::net::IpAddr;
 use std::time::Duration;
 
 use schemars::JsonSchema;
@@ -57,11 +56,11 @@ impl Transcription {
     /// Returns the recogniser of a node in this region; `None` without a URL.
     #[must_use]
     pub fn recogniser(&self, node_region: &str) -> Option<Recogniser> {
-        let url = WebhookUrl::from(self.url.clone()?);
-        let assumed = is_loopback(&url).then_some(node_region);
+        let url = self.url.clone()?;
+        let assumed = url.is_loopback().then_some(node_region);
         let location = self.location.as_deref().or(assumed);
         Some(Recogniser {
-            url,
+            url: WebhookUrl::from(url),
             model: self.model.clone(),
             api_key: self.api_key.as_ref().map(|key| key.reveal().to_owned()),
             location: location.and_then(|name| Region::try_new(name).ok()),
@@ -70,12 +69,6 @@ impl Transcription {
             max_requests: self.max_requests,
         })
     }
-}
-
-fn is_loopback(url: &WebhookUrl) -> bool {
-    let uri: http::Uri = url.as_str().parse().unwrap_or_default();
-    let host = uri.host().unwrap_or_default().trim_matches(['[', ']']);
-    host == "localhost" || host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback())
 }
 
 #[cfg(test)]

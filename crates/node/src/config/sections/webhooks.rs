@@ -1,5 +1,6 @@
 //! The section `[webhooks]`.
 
+use std::net::IpAddr;
 use std::path::PathBuf;
 use std::str::FromStr;
 use std::time::Duration;
@@ -126,6 +127,15 @@ impl Webhooks {
 #[derive(Clone, PartialEq, Eq, Debug, JsonSchema)]
 #[schemars(with = "String")]
 pub struct ReceiverUrl(WebhookUrl);
+
+impl ReceiverUrl {
+    /// Whether the server runs on this node's machine.
+    pub(in crate::config) fn is_loopback(&self) -> bool {
+        let uri: http::Uri = self.0.as_str().parse().unwrap_or_default();
+        let host = uri.host().unwrap_or_default().trim_matches(['[', ']']);
+        host == "localhost" || host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback())
+    }
+}
 
 impl From<ReceiverUrl> for WebhookUrl {
     fn from(url: ReceiverUrl) -> Self {

@@ -200,6 +200,7 @@ fn listener(call: &LiveCall, cx: &CallContext<'_>) -> Listener {
         call: call.id.clone(),
         slot: call.slot,
         owner: pool_owner(call),
+        residency: call.info.residency.clone(),
         timeline: call.script.timeline(call.profile(), cx.services),
     }
 }

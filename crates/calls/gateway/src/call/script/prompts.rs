@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_audio::Sound;
-use tandem_model::{CallId, CallbackUrl, HttpMethod, PoolOwner, ReasonCode, StepKind};
+use tandem_model::{CallId, CallbackUrl, HttpMethod, PoolOwner, ReasonCode, Residency, StepKind};
 use tandem_prompts::{LoadedSound, PromptError, Speech};
 use tandem_rtp_io::Playback;
 use tandem_twiml::Prompt;
@@ -41,6 +41,7 @@ pub(super) struct Listener {
     pub(super) slot: Slot,
     /// The API key or the rule, in whose share of the node's pools the prompt counts.
     pub(super) owner: PoolOwner,
+    pub(super) residency: Residency,
     pub(super) timeline: Timeline,
 }
 
@@ -149,7 +150,7 @@ async fn load(
         Prompt::Text(text) => {
             return services
                 .prompts
-                .speak(text, listener.call.project(), owner)
+                .speak(text, listener.call.project(), owner, &listener.residency)
                 .await;
         }
         Prompt::File(url) => {
