@@ -7,7 +7,7 @@
 use std::future::Future;
 use std::sync::Arc;
 
-use tandem_model::{ProjectId, RoomConfig, RoomName, Timestamp};
+use tandem_model::{ProjectId, Residency, RoomConfig, RoomName, Timestamp};
 use tandem_peers::PeerChannel;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::rooms_client::RoomsClient;
@@ -161,7 +161,15 @@ impl Cluster {
         &self,
         name: &RoomName,
     ) -> Result<Vec<ParticipantInfo>, NodeUnreachable> {
-        let (local, node) = match self.holder_for(name, Purpose::LookUp).await? {
+        self.participants_within(name, &Residency::ANYWHERE).await
+    }
+
+    async fn participants_within(
+        &self,
+        name: &RoomName,
+        residency: &Residency,
+    ) -> Result<Vec<ParticipantInfo>, NodeUnreachable> {
+        let (local, node) = match self.holder_within(name, Purpose::LookUp, residency).await? {
             Holder::Here | Holder::Nobody => return Ok(self.rooms.list_participants(name)),
             Holder::There(local, node) => (local, node),
         };
@@ -180,21 +188,28 @@ impl Cluster {
 
     /// Whether the agent of `room` is placing a transfer: a call that has begun after `since` rings there, or is in a second
     /// room that belongs to it. Nodes that do not answer count as having no such call.
-    pub async fn is_placing_transfer(&self, room: RoomName, since: Timestamp) -> bool {
-        let participants = self.known_participants(&room).await;
+    ///
+    /// Only nodes within `residency` are asked, because the room's name may contain the caller's number.
+    pub async fn is_placing_transfer(
+        &self,
+        room: RoomName,
+        since: Timestamp,
+        residency: &Residency,
+    ) -> bool {
+        let participants = self.known_participants(&room, residency).await;
         let query = ConsultationQuery::new(room, &participants, since);
         if query.is_dialling(&participants) {
             return true;
         }
         // An external server and a node of 0.2.0 cannot search their rooms, but can be asked for one by name.
         if let Some(usual) = query.usual_room()
-            && query.has_callee(&self.known_participants(&usual).await)
+            && query.has_callee(&self.known_participants(&usual, residency).await)
         {
             return true;
         }
         let mut counts = vec![self.rooms.count_consultations(&query)];
         if let Some(local) = &self.local {
-            counts.extend(local.count_consultations_elsewhere(&query).await);
+            counts.extend(local.count_consultations_elsewhere(&query, residency).await);
         }
         counts
             .into_iter()
@@ -203,10 +218,17 @@ impl Cluster {
     }
 
     /// The participants of a room, also on an external server. Empty if its host does not answer.
-    async fn known_participants(&self, room: &RoomName) -> Vec<ParticipantInfo> {
+    async fn known_participants(
+        &self,
+        room: &RoomName,
+        residency: &Residency,
+    ) -> Vec<ParticipantInfo> {
         match self.backend() {
             Some(backend) => backend.participants(room).await.unwrap_or_default(),
-            None => self.list_participants(room).await.unwrap_or_default(),
+            None => self
+                .participants_within(room, residency)
+                .await
+                .unwrap_or_default(),
         }
     }
 
@@ -310,12 +332,27 @@ impl Cluster {
         name: &RoomName,
         purpose: Purpose,
     ) -> Result<Holder<'_>, NodeUnreachable> {
+        self.holder_within(name, purpose, &Residency::ANYWHERE)
+            .await
+    }
+
+    /// Nodes outside `residency` count as unreachable, so the search does not send them the name.
+    async fn holder_within(
+        &self,
+        name: &RoomName,
+        purpose: Purpose,
+        residency: &Residency,
+    ) -> Result<Holder<'_>, NodeUnreachable> {
         // A node that is not yet a member knows no other node, and serves its clients itself.
         let local = self.local.as_deref();
         let Some(local) = local.filter(|local| !local.view().nodes().is_empty()) else {
             return Ok(Holder::Here);
         };
-        match local.confirm(&self.rooms, Goal::new(name, purpose)).await {
+        let goal = Goal {
+            avoided: local.view().nodes_outside(residency),
+            ..Goal::new(name, purpose)
+        };
+        match local.confirm(&self.rooms, goal).await {
             Location::Here => Ok(Holder::Here),
             Location::Elsewhere(id) | Location::Outside(id) => {
                 let node = local.view().node(id).cloned();
@@ -347,16 +384,18 @@ impl LocalNode {
         list.await?.rooms.into_iter().map(from_wire::room).collect()
     }
 
-    /// The counts of the other nodes that answer.
+    /// The counts of the other nodes within `residency` that answer.
     async fn count_consultations_elsewhere(
         self: &Arc<Self>,
         query: &ConsultationQuery,
+        residency: &Residency,
     ) -> Vec<ConsultationCount> {
         let view = self.view();
         let mut asking = JoinSet::new();
         for node in view
             .room_nodes()
             .filter(|node| node.id != self.id && node.is_reachable())
+            .filter(|node| residency.allows(node.region.as_ref()))
         {
             let local = Arc::clone(self);
             let node = node.clone();

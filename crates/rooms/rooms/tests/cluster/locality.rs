@@ -1,6 +1,6 @@
 //! Rooms in several regions. The tens of a node's id are its region.
 
-use tandem_model::{Residency, RoomName};
+use tandem_model::{Residency, RoomName, Timestamp};
 use tandem_rooms::{Join, NotEntered, RoomEvent};
 use tandem_rtp_proto::Codec;
 use tandem_test_kit::wait_until;
@@ -91,6 +91,33 @@ fn callers_learn_the_regions_of_their_room() {
             .iter()
             .all(|caller| caller.sink.residency() == expected)
     });
+}
+
+#[test]
+fn transfer_check_asks_only_the_regions_of_its_call() {
+    let nodes = nodes(&[11, 12, 21]);
+    let [home, neighbour, abroad] = [&nodes[0], &nodes[1], &nodes[2]];
+    let finds_transfer = |name: &str, residency: &Residency| {
+        let since = Timestamp { unix_nanos: 0 };
+        home.block_on(
+            home.cluster
+                .is_placing_transfer(room(name), since, residency),
+        )
+    };
+    let bound = Residency::within([region(1)]);
+
+    // The first two rooms are looked up by name, and the third is found by a scan.
+    for (number, suffix) in ["", "-human-agent", "-briefing"].iter().enumerate() {
+        let near = format!("near-{number}");
+        let far = format!("far-{number}");
+        let _near_callee = caller(neighbour, &room(&format!("{near}{suffix}")), &[]).joined();
+        let _far_callee = caller(abroad, &room(&format!("{far}{suffix}")), &[]).joined();
+
+        wait_until("both transfers are found", || {
+            finds_transfer(&near, &bound) && finds_transfer(&far, &Residency::ANYWHERE)
+        });
+        assert!(!finds_transfer(&far, &bound), "{far}{suffix}");
+    }
 }
 
 #[test]

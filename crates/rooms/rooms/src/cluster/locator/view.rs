@@ -121,6 +121,13 @@ impl View {
         residency.allows(self.region_of(id))
     }
 
+    pub(crate) fn nodes_outside(&self, residency: &Residency) -> Vec<u64> {
+        self.room_nodes()
+            .filter(|node| !residency.allows(node.region.as_ref()))
+            .map(|node| node.id)
+            .collect()
+    }
+
     /// Whether this node has the role `rooms`.
     pub(crate) fn has_rooms(&self) -> bool {
         self.node(self.own_id).is_some_and(|own| own.has_rooms)
