@@ -146,6 +146,12 @@ impl Spawner {
         }
     }
 
+    /// The runtime of the group's tasks.
+    #[must_use]
+    pub fn runtime(&self) -> &Handle {
+        &self.0.runtime
+    }
+
     /// A token that is cancelled when the shutdown begins.
     #[must_use]
     pub fn stopping(&self) -> CancellationToken {

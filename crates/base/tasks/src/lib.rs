@@ -2,11 +2,12 @@
 //!
 //! Read [`TaskGroup`] first. [`Backoff`] spaces retries, [`coarse_sleep`] paces periodic checks, and [`lock`] takes a
 //! mutex. [`supervise`] ends a node whose critical task has panicked. A [`ProcessorShare`] bounds the threads that one owner occupies.
-//! The SIP and media threads are not tasks, and have owners of their own.
+//! The SIP and media threads are not tasks, and have owners of their own. Such a thread can run [`LocalTasks`].
 
 mod backoff;
 mod coarse;
 mod group;
+mod local;
 mod panics;
 mod processor_share;
 
@@ -15,6 +16,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 pub use backoff::Backoff;
 pub use coarse::{coarse_deadline, coarse_interval, coarse_sleep};
 pub use group::{Spawner, TaskGroup};
+pub use local::LocalTasks;
 pub use panics::{
     CriticalPanic, catch_panic, count_panics, critical_panic, panic_count, stop_on_panic, supervise,
 };
