@@ -4,14 +4,14 @@
 
 use std::collections::VecDeque;
 use std::net::SocketAddr;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Mutex, MutexGuard};
 use std::time::Instant;
 
+use nix::sys::epoll::{Epoll, EpollEvent, EpollFlags, EpollTimeout};
+use nix::sys::eventfd::{EfdFlags, EventFd};
 use tandem_sip_proto::{Failure, Flow, Message, Transmit};
 use tandem_tasks::lock;
-
-use crate::waker::Waker;
 
 /// The most inputs that may wait for one SIP thread.
 pub const MAX_QUEUED_COMMANDS: usize = 65_536;
@@ -33,7 +33,9 @@ pub(crate) struct Inbox<M> {
     inputs: Mutex<Option<VecDeque<Input<M>>>>,
     /// The size of the waiting messages. Changed only while `inputs` is locked.
     octets: AtomicUsize,
-    pub(crate) waker: Waker,
+    waker: EventFd,
+    /// Whether the thread waits, and no sender has woken it yet. A working thread finds new inputs by itself.
+    is_asleep: AtomicBool,
 }
 
 pub(crate) enum Input<M> {
@@ -83,7 +85,8 @@ impl<M> Inbox<M> {
         Ok(Self {
             inputs: Mutex::new(Some(VecDeque::new())),
             octets: AtomicUsize::new(0),
-            waker: Waker::new()?,
+            waker: EventFd::from_flags(EfdFlags::EFD_NONBLOCK | EfdFlags::EFD_CLOEXEC)?,
+            is_asleep: AtomicBool::new(false),
         })
     }
 
@@ -103,7 +106,7 @@ impl<M> Inbox<M> {
             Some(inputs) if inputs.len() < bound => inputs.push_back(as_input(value)),
             Some(_) | None => return Err(value),
         }
-        self.waker.wake();
+        self.wake_if_asleep();
         Ok(())
     }
 
@@ -124,7 +127,7 @@ impl<M> Inbox<M> {
                 }
             }
         }
-        self.waker.wake();
+        self.wake_if_asleep();
         dropped
     }
 
@@ -133,20 +136,61 @@ impl<M> Inbox<M> {
         self.octets.load(Ordering::Relaxed)
     }
 
-    /// Moves up to `most` inputs to `taken`. Returns whether more are waiting.
-    pub(crate) fn take(&self, most: usize, taken: &mut Vec<Input<M>>) -> bool {
-        self.waker.reset();
-        self.lock().as_mut().is_some_and(|inputs| {
+    /// Moves up to `most` inputs to `taken`. Returns their number.
+    pub(crate) fn take(&self, most: usize, taken: &mut Vec<Input<M>>) -> usize {
+        self.lock().as_mut().map_or(0, |inputs| {
+            let count = most.min(inputs.len());
             self.octets.fetch_sub(
-                inputs.iter().take(most).map(Input::octets).sum(),
+                inputs.iter().take(count).map(Input::octets).sum(),
                 Ordering::Relaxed,
             );
-            taken.extend(inputs.drain(..most.min(inputs.len())));
+            taken.extend(inputs.drain(..count));
             if inputs.is_empty() {
                 inputs.shrink_to(KEPT_CAPACITY);
             }
-            !inputs.is_empty()
+            count
         })
+    }
+
+    /// Lets `epoll` report the wake-ups of this inbox with `token`.
+    pub(crate) fn register(&self, epoll: &Epoll, token: u64) -> nix::Result<()> {
+        // Each write is a new edge, so the eventfd need never be read.
+        let flags = EpollFlags::EPOLLIN | EpollFlags::EPOLLET;
+        epoll.add(&self.waker, EpollEvent::new(flags, token))
+    }
+
+    /// [`Epoll::wait`] on the epoll of [`Self::register`], which also ends as soon as an input is queued.
+    pub(crate) fn wait(
+        &self,
+        epoll: &Epoll,
+        events: &mut [EpollEvent],
+        timeout: EpollTimeout,
+    ) -> nix::Result<usize> {
+        // Set before the queue is checked, so that either this thread sees an input, or its sender sees the flag.
+        self.is_asleep.store(true, Ordering::SeqCst);
+        let is_empty = self.lock().as_ref().is_none_or(VecDeque::is_empty);
+        let ready = epoll.wait(
+            events,
+            if is_empty {
+                timeout
+            } else {
+                EpollTimeout::ZERO
+            },
+        );
+        self.is_asleep.store(false, Ordering::SeqCst);
+        ready
+    }
+
+    /// Ends the current or the next [`Self::wait`].
+    pub(crate) fn wake(&self) {
+        // The write only fails once the counter has reached 2^64.
+        let _ = self.waker.write(1);
+    }
+
+    fn wake_if_asleep(&self) {
+        if self.is_asleep.swap(false, Ordering::SeqCst) {
+            self.wake();
+        }
     }
 
     /// Drops all inputs and refuses further ones, so that no requester waits for a thread that has ended.
@@ -166,9 +210,48 @@ impl<M> Inbox<M> {
 
 #[cfg(test)]
 mod tests {
+    use nix::sys::epoll::EpollCreateFlags;
     use tandem_sip_proto::{Limits, Transport};
 
     use super::*;
+
+    const LONG_WAIT_MS: u16 = 30_000;
+
+    fn registered() -> (Inbox<()>, Epoll) {
+        let inbox = Inbox::new().expect("an eventfd");
+        let epoll = Epoll::new(EpollCreateFlags::empty()).expect("an epoll");
+        inbox.register(&epoll, 0).expect("registered");
+        (inbox, epoll)
+    }
+
+    #[test]
+    fn working_thread_is_not_woken_and_does_not_sleep() {
+        let (inbox, epoll) = registered();
+        inbox.post((), Input::Command).expect("queued");
+        let began = Instant::now();
+        assert_eq!(
+            inbox.wait(&epoll, &mut [EpollEvent::empty()], LONG_WAIT_MS.into()),
+            Ok(0)
+        );
+        assert!(began.elapsed().as_millis() < u128::from(LONG_WAIT_MS));
+    }
+
+    #[test]
+    fn no_wake_up_is_lost() {
+        let (inbox, epoll) = registered();
+        for _ in 0..200 {
+            let began = Instant::now();
+            std::thread::scope(|scope| {
+                scope.spawn(|| inbox.post((), Input::Command));
+                while inbox.take(1, &mut Vec::new()) == 0 {
+                    inbox
+                        .wait(&epoll, &mut [EpollEvent::empty()], LONG_WAIT_MS.into())
+                        .expect("waited");
+                }
+            });
+            assert!(began.elapsed().as_millis() < u128::from(LONG_WAIT_MS));
+        }
+    }
 
     #[test]
     fn commands_leave_room_for_replies() {
@@ -198,7 +281,8 @@ mod tests {
             );
             assert_eq!(inbox.post_received([over(Transport::Tcp)]), 0);
             assert_eq!(inbox.post((), Input::Command), Ok(()));
-            assert!(!inbox.take(usize::MAX, &mut Vec::new()));
+            inbox.take(usize::MAX, &mut Vec::new());
+            assert_eq!(inbox.octets(), 0);
         }
     }
 }

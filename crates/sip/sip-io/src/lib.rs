@@ -31,7 +31,6 @@ mod sip_io;
 mod tcp;
 mod tls;
 mod trace;
-mod waker;
 mod websocket;
 
 pub use advertised::{Advertised, FloatingIp, PortMapping};

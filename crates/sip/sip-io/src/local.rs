@@ -82,7 +82,7 @@ impl Locals {
     /// The flow to a peer, whose TLS certificate must have this name. `None` without a listener of this transport and
     /// IP family. Sending on a WebSocket flow fails, because only the peer can open its connection (RFC 7118 §5).
     ///
-    /// May ask the kernel for a route: do not call it on the SIP thread.
+    /// May ask the kernel for a route, which takes several system calls.
     #[must_use]
     pub fn flow(&self, transport: Transport, peer: SocketAddr, name: &str) -> Option<Flow> {
         self.flow_from(None, transport, peer, name)

@@ -135,7 +135,7 @@ impl<T: TransactionUser> Shard<T> {
         shared: Arc<Shared>,
     ) -> io::Result<Self> {
         let epoll = Epoll::new(EpollCreateFlags::EPOLL_CLOEXEC)?;
-        watch(&epoll, sender.inbox().waker.event(), WAKER)?;
+        sender.inbox().register(&epoll, WAKER)?;
         // Only the first thread reads. `SO_REUSEPORT` would choose the thread by source address, and a carrier sends
         // all calls from one.
         if sender.thread() == 0 {
@@ -185,9 +185,7 @@ impl<T: TransactionUser> Shard<T> {
             let now = Instant::now();
             self.run_timers(now);
             self.sweep(now);
-            let own = &mut self.batches[self.sender.thread()];
-            let has_more = self.sender.inbox().take(INBOX_BUDGET, own);
-            self.handle_batch();
+            let has_more = self.handle_inbox();
             let datagrams = std::mem::take(&mut reader.count);
             let has_more = has_more || datagrams >= BATCH;
             let has_more = self.serve_strangers(has_more) || has_more;
@@ -201,7 +199,7 @@ impl<T: TransactionUser> Shard<T> {
             } else {
                 self.epoll_timeout()
             };
-            let count = match self.epoll.wait(&mut events, timeout) {
+            let count = match self.sender.inbox().wait(&self.epoll, &mut events, timeout) {
                 Ok(count) => count,
                 Err(Errno::EINTR) => 0,
                 Err(error) => {
@@ -244,6 +242,22 @@ impl<T: TransactionUser> Shard<T> {
             self.user.handle_timeout(&mut self.endpoint, now);
             self.drain_endpoint(now);
         }
+    }
+
+    /// Handles queued inputs, and those that they cause, as one call of a bridge does for the other. Returns whether the
+    /// budget is used up.
+    fn handle_inbox(&mut self) -> bool {
+        let mut budget = INBOX_BUDGET;
+        while budget > 0 {
+            let own = &mut self.batches[self.sender.thread()];
+            let taken = self.sender.inbox().take(budget, own);
+            self.handle_batch();
+            if taken == 0 {
+                return false;
+            }
+            budget -= taken;
+        }
+        true
     }
 
     /// Handles this thread's batch, and sends all output.

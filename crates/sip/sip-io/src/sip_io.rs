@@ -185,7 +185,7 @@ impl<M> SipIo<M> {
         self.shared.stop.store(true, Ordering::Release);
         for (thread, sender) in self.threads.into_iter().zip(self.command_sender.to_each()) {
             // The thread might otherwise sleep for another second before it sees the flag.
-            sender.inbox().waker.wake();
+            sender.inbox().wake();
             if thread.join().is_err() {
                 tracing::error!("a SIP thread panicked");
             }
