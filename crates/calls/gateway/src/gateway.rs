@@ -126,7 +126,7 @@ impl Gateway {
                 byes: PendingByes::new(services.clone()),
                 failover: Failover::default(),
                 fallback_calls: FallbackCalls::default(),
-                ringing: Ringing::default(),
+                ringing: Ringing::new(&services.ringer, sender.clone()),
                 transfers: PendingTransfers::default(),
                 revocations: Revocations::new(Instant::now()),
                 siprec: RecordingSessions::new(Arc::clone(&config), services.clone(), sender),

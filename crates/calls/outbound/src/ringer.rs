@@ -9,7 +9,7 @@ use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use tandem_model::{BranchRole, ReasonCode};
 use tandem_registrar_io::phones::PhoneRegistry;
-use tandem_tasks::Spawner;
+use tandem_tasks::{LocalTasks, Spawner};
 use tokio::sync::oneshot;
 use tracing::Instrument as _;
 
@@ -22,7 +22,7 @@ use crate::{
 pub struct Ringer {
     outbound: Arc<Outbound>,
     phones: Arc<PhoneRegistry>,
-    /// A task for each caller whose callees ring. Each has a call at some gateway, so the limits on calls bound them.
+    /// Each task has a call at some gateway, so the limits on calls bound them.
     tasks: Spawner,
 }
 
@@ -57,7 +57,7 @@ impl RingHandle {
 }
 
 impl Ringer {
-    /// The shutdown of `tasks` aborts all ringing.
+    /// The shutdown of `tasks` aborts the ringing of [`Self::call_phones`].
     #[must_use]
     pub fn new(outbound: Arc<Outbound>, phones: Arc<PhoneRegistry>, tasks: &Spawner) -> Self {
         Self {
@@ -67,14 +67,23 @@ impl Ringer {
         }
     }
 
-    /// Rings callees, from any thread. `report` receives the branch that was answered first, once it is in its room.
+    /// The tasks for [`Self::ring`] on one thread. See [`LocalTasks::new`] for `on_ready`.
+    pub fn local_tasks(&self, on_ready: impl Fn() + Send + Sync + 'static) -> LocalTasks {
+        LocalTasks::new(self.tasks.runtime().clone(), on_ready)
+    }
+
+    /// Rings callees, as one of the `tasks` of the caller's thread. `report` receives the branch that was answered first, once it is in its room.
     pub fn ring(
         &self,
         steps: RingSteps,
+        tasks: &LocalTasks,
         report: impl FnOnce(Result<Branch, PlaceError>) + Send + 'static,
     ) -> RingHandle {
         let (handle, stop) = RingHandle::new(ReasonCode::Cancelled);
-        self.spawn_ring(steps, stop, None, report);
+        tasks.spawn(
+            "ringing",
+            self.ringing(steps, stop, None, report).in_current_span(),
+        );
         handle
     }
 
@@ -109,12 +118,8 @@ impl Ringer {
         request.role = Some(BranchRole::Lead);
         // The requester may have disconnected.
         let report = |result| drop(outcome_sender.send(result));
-        self.spawn_ring(
-            vec![RingStep::All(vec![request])],
-            stop,
-            lead_sender,
-            report,
-        );
+        let steps = vec![RingStep::All(vec![request])];
+        self.spawn_for_call(self.ringing(steps, stop, lead_sender, report));
         // The sender is dropped if the requester waits for the answer, or if no lead was placed.
         match lead.await {
             Ok(lead) => Ok(lead),
@@ -124,19 +129,20 @@ impl Ringer {
         }
     }
 
-    fn spawn_ring(
+    fn ringing(
         &self,
         steps: RingSteps,
         stop: BoxFuture<'static, ReasonCode>,
         lead: Option<oneshot::Sender<Branch>>,
         report: impl FnOnce(Result<Branch, PlaceError>) + Send + 'static,
-    ) {
+    ) -> BoxFuture<'static, ()> {
         let outbound = Arc::clone(&self.outbound);
         let phones = Arc::clone(&self.phones);
-        self.spawn_for_call(async move {
+        // Boxed at once, because the future is large, and each wrapper would copy it.
+        Box::pin(async move {
             Ring::new(&outbound, &phones, stop, lead)
                 .run(steps, report)
                 .await;
-        });
+        })
     }
 }

@@ -194,9 +194,11 @@ impl ReferOutcome {
     }
 }
 
-/// A command of the task that rings callees.
+/// A command of the tasks that ring callees.
 #[derive(Debug)]
 pub enum RingCommand {
+    /// One of these tasks can continue.
+    Continue,
     /// The ring with this sequence number is over, for the call in this slot.
     Outcome {
         slot: u64,

@@ -23,9 +23,11 @@ use tandem_dispatch::BuiltInRule;
 use tandem_model::{Fallback, ParticipantSid, ReasonCode, RoomName};
 use tandem_outbound::{
     Branch, CallFailed, OutboundRequest, PlaceError, PlacedCall, RingHandle, RingStep, RingSteps,
-    Settlement, TransferError, Transferred,
+    Ringer, Settlement, TransferError, Transferred,
 };
 use tandem_rtp_io::Music;
+use tandem_sip_io::CommandSender;
+use tandem_tasks::LocalTasks;
 use tandem_telemetry::spans;
 use tokio::sync::oneshot;
 
@@ -36,7 +38,7 @@ use super::node::LocalNode;
 use super::options::CallProfile;
 use super::room::move_room;
 use super::{CallContext, LiveCall, Side};
-use crate::command::RingCommand;
+use crate::command::{GatewayCommand, RingCommand};
 use crate::services::Services;
 use crate::sip::headers;
 use crate::slot::Slot;
@@ -44,8 +46,9 @@ use crate::slot::Slot;
 const LOOP_DETECTED: RingOutcome = RingOutcome::Failed(482, ReasonCode::LoopDetected);
 
 /// The calls of one SIP thread that wait for callees, or for their room.
-#[derive(Default)]
 pub(crate) struct Ringing {
+    /// A task for each ring. Its branches are usually calls of this thread too, so it wakes no other.
+    tasks: LocalTasks,
     callers: SparseSecondaryMap<Slot, PendingRing>,
     /// The rings that `loop_guard` has queued.
     queued: SparseSecondaryMap<Slot, (RingSteps, Purpose)>,
@@ -59,6 +62,29 @@ pub(crate) struct Ringing {
 }
 
 impl Ringing {
+    pub(crate) fn new(ringer: &Ringer, sender: CommandSender<GatewayCommand>) -> Self {
+        Self {
+            tasks: ringer.local_tasks(move || RingCommand::Continue.post(&sender)),
+            callers: SparseSecondaryMap::default(),
+            queued: SparseSecondaryMap::default(),
+            loop_guard: LoopGuard::default(),
+            connecting: SparseSecondaryMap::default(),
+            moving: SparseSecondaryMap::default(),
+            sequence: 0,
+        }
+    }
+
+    /// Rings a callee that no call of this thread waits for, so that it rings on if the call that has asked for it ends.
+    pub(super) fn ring_detached(
+        &self,
+        request: OutboundRequest,
+        ringer: &Ringer,
+        report: impl FnOnce(Result<Branch, PlaceError>) + Send + 'static,
+    ) {
+        let steps = vec![RingStep::All(vec![request])];
+        ringer.ring(steps, &self.tasks, report).detach();
+    }
+
     /// Whether a call waits for callees, or for its room.
     pub(super) fn involves(&self, slot: Slot) -> bool {
         self.purpose(slot).is_some()
@@ -179,14 +205,17 @@ impl Ringing {
         let sender = node.command_sender.clone();
         // The call's own span must not be entered: it would end with the ringing.
         let _ringing = spans::ring(call.span).entered();
-        let handle = node.services.ringer.ring(steps, move |result| {
-            RingCommand::Outcome {
-                slot,
-                sequence,
-                result,
-            }
-            .post(&sender);
-        });
+        let handle = node
+            .services
+            .ringer
+            .ring(steps, &self.tasks, move |result| {
+                RingCommand::Outcome {
+                    slot,
+                    sequence,
+                    result,
+                }
+                .post(&sender);
+            });
         self.callers.insert(
             call.slot,
             PendingRing {
@@ -329,6 +358,7 @@ fn set_rule_ringback(call: CallProfile<'_>, rings: bool, media: &CallMedia, serv
 
 pub(crate) fn handle_command(command: RingCommand, cx: &mut CallContext<'_>) {
     match command {
+        RingCommand::Continue => cx.ringing.tasks.run_ready(),
         RingCommand::Settle(id, settlement, requester) => {
             cx.with_call_by_id(&id, |call, cx| {
                 settle_branch(call, settlement, requester, cx)

@@ -11,7 +11,7 @@ use std::collections::HashMap;
 use std::time::Duration;
 
 use tandem_model::{CallId, ReasonCode, attribute};
-use tandem_outbound::{OutboundRequest, RingStep};
+use tandem_outbound::OutboundRequest;
 use tandem_sip_proto::ReferRequest;
 
 use crate::call::node::LocalNode;
@@ -103,7 +103,7 @@ pub(super) fn ring(referrer: Slot, id: &CallId, target: OutboundRequest, cx: &Ca
     }
     let sender = cx.command_sender.clone();
     let ringer = &cx.services.ringer;
-    let handle = ringer.ring(vec![RingStep::All(vec![target])], move |result| {
+    cx.ringing.ring_detached(target, ringer, move |result| {
         let Err(error) = result else {
             return ReferOutcome::ANSWERED.post(referrer, &sender);
         };
@@ -113,7 +113,6 @@ pub(super) fn ring(referrer: Slot, id: &CallId, target: OutboundRequest, cx: &Ca
         let status = ringing::status_for_caller(&error);
         ReferOutcome::failed(status, error.reason()).post(referrer, &sender);
     });
-    handle.detach();
 }
 
 /// Tells the referrer the final status of its target, or takes care of its other party if it has hung up.
@@ -157,12 +156,11 @@ impl TransferredParty {
         tracing::debug!(call = %request.call, "a phone is called back after its transfer has failed");
         let sender = cx.command_sender.clone();
         let ringer = &cx.services.ringer;
-        let handle = ringer.ring(vec![RingStep::All(vec![request])], move |result| {
+        cx.ringing.ring_detached(request, ringer, move |result| {
             if result.is_err() {
                 RingCommand::LeaveBridge(self.bridge).post(&sender);
             }
         });
-        handle.detach();
     }
 }
 
