@@ -315,7 +315,7 @@ impl LocalGateway {
                 text: text.into(),
             })
         };
-        match self.nodes.heartbeat().state(Duration::ZERO) {
+        match self.nodes.own_state() {
             GatewayState::Draining => {
                 no(ReasonCode::GatewaysDraining, "the gateway is shutting down")
             }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use crate::member::Member;
 use crate::types::{NodeId, StoredMembership, find_member};
 
 /// The members at one moment. Taking it costs no copy of them.
@@ -23,6 +24,11 @@ impl Members {
     #[must_use]
     pub fn contains(&self, node: NodeId) -> bool {
         find_member(self.newest.membership(), node).is_some()
+    }
+
+    /// The voters and learners of the newest membership.
+    pub fn iter(&self) -> impl Iterator<Item = (NodeId, &Member)> {
+        self.newest.nodes().map(|(id, member)| (id.node, member))
     }
 
     /// The address of each member. A node counts until its removal is committed, because a leader that removes itself

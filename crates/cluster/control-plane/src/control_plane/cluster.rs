@@ -7,7 +7,7 @@ use std::time::Duration;
 use tandem_consensus::peers::PeerError;
 use tandem_consensus::rpc::{self, RaftServer};
 use tandem_consensus::{
-    Forwarding, Lead, Leader, Member, MembershipError, NodeId, NotAdmitted, NotApplied,
+    Forwarding, Lead, Leader, Member, Members, MembershipError, NodeId, NotAdmitted, NotApplied,
     RepairOrdered, SchemaLevel, Status,
 };
 use tandem_peers::Peers;
@@ -74,6 +74,12 @@ impl ControlPlane {
     /// Forgets the reports of nodes that are no longer members.
     pub fn retain_schema_levels(&self, is_member: impl Fn(NodeId) -> bool) {
         self.reported_levels().retain(|node, _| is_member(*node));
+    }
+
+    /// The cluster's members. Far cheaper than [`Self::status`].
+    #[must_use]
+    pub fn members(&self) -> Members {
+        self.consensus().members()
     }
 
     /// The state of the log and of the cluster's members.

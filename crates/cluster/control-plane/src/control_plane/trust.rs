@@ -26,13 +26,13 @@ impl ControlPlane {
     /// The address of each voter.
     #[must_use]
     pub fn voters(&self) -> BTreeMap<NodeId, String> {
-        self.consensus().members().voters()
+        self.members().voters()
     }
 
     /// The version of the newest membership, if the node is in it.
     #[must_use]
     pub fn membership_with(&self, node: NodeId) -> Option<u64> {
-        let members = self.consensus().members();
+        let members = self.members();
         members.contains(node).then(|| members.version())
     }
 
@@ -71,13 +71,12 @@ impl ControlPlane {
     }
 
     pub(super) fn publish_members(&self) {
-        self.peers()
-            .set_members(|| self.consensus().members().addresses());
+        self.peers().set_members(|| self.members().addresses());
         let Some(trust) = self.trust() else {
             return;
         };
         trust.set_member_list(|| {
-            let members = self.consensus().members();
+            let members = self.members();
             MemberList {
                 version: members.version(),
                 addresses: members.addresses(),

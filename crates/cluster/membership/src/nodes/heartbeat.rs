@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use tandem_catalog::Cut;
 use tandem_consensus::{NodeId, SchemaLevel};
-use tandem_dispatch::placement::{GatewayState, Load};
+use tandem_dispatch::placement::{GatewayState, GatewayView, Load};
 use tandem_model::{CountryCode, Region, Revision};
 use tandem_sip_proto::Transport;
 
@@ -42,6 +42,42 @@ pub struct NodeInfo {
     pub rtp_ip: Option<IpAddr>,
     /// The UDP ports of RTP, as people write them: `10000-20000`. Empty for a node of release 0.2.0.
     pub rtp_ports: String,
+}
+
+impl NodeInfo {
+    /// The node as a candidate for a call, while it has the floating addresses `held_ips`; `None` if it is no gateway.
+    pub(super) fn gateway_view(
+        &self,
+        node: NodeId,
+        state: GatewayState,
+        held_ips: &[IpAddr],
+    ) -> Option<GatewayView> {
+        self.is_gateway.then(|| GatewayView {
+            node,
+            state,
+            source_ips: self.source_ips(held_ips),
+            region: self.region.clone(),
+            countries: self.countries.clone(),
+        })
+    }
+
+    /// The addresses from which the node can send SIP, as peers see them.
+    pub(super) fn source_ips(&self, held_ips: &[IpAddr]) -> Vec<IpAddr> {
+        let mut ips: Vec<_> = self
+            .current_sip_addresses(held_ips)
+            .map(|sip| sip.address.ip())
+            .collect();
+        ips.sort_unstable();
+        ips.dedup();
+        ips
+    }
+
+    fn current_sip_addresses(&self, held_ips: &[IpAddr]) -> impl Iterator<Item = SipAddress> {
+        self.sip_addresses
+            .iter()
+            .copied()
+            .filter(|sip| sip.floating_ip.is_none_or(|ip| held_ips.contains(&ip)))
+    }
 }
 
 /// An address at which peers reach a SIP listener. Behind a NAT or a TLS terminator it differs from the socket's own.
@@ -117,22 +153,7 @@ impl Heartbeat {
 
     /// The node's SIP addresses, without the floating ones that it does not have now.
     pub fn current_sip_addresses(&self) -> impl Iterator<Item = SipAddress> {
-        self.facts
-            .sip_addresses
-            .iter()
-            .copied()
-            .filter(|sip| sip.floating_ip.is_none_or(|ip| self.held_ips.contains(&ip)))
-    }
-
-    /// The addresses from which the node can send SIP now, as peers see them.
-    pub(super) fn source_ips(&self) -> Vec<IpAddr> {
-        let mut ips: Vec<_> = self
-            .current_sip_addresses()
-            .map(|sip| sip.address.ip())
-            .collect();
-        ips.sort_unstable();
-        ips.dedup();
-        ips
+        self.facts.current_sip_addresses(&self.held_ips)
     }
 
     /// Whether the node accepts calls, given that `since` has passed since it was last known to run.

@@ -284,18 +284,12 @@ impl Nodes {
     pub fn heartbeat(&self) -> Heartbeat {
         let facts = lock(&self.facts).clone();
         let held_ips = self.held_ips();
-        let load = Load {
-            calls: u32::try_from(self.plane.calls().live()).unwrap_or(u32::MAX),
-            most_calls: facts.most_calls,
-            cpu_permille: self.cpu_permille.load(Ordering::Relaxed),
-            is_overloaded: self.capacity.is_exhausted(),
-        };
         Heartbeat {
             version: env!("CARGO_PKG_VERSION").to_owned(),
             facts,
-            load,
+            load: self.load(),
             held_ips,
-            is_ready: self.is_ready.load(Ordering::Relaxed) && self.plane.has_log(),
+            is_ready: self.has_started(),
             is_draining: self.is_draining(),
             unreachable_leader: self.missed_leader(),
             revision: self.plane.revision(),
@@ -306,6 +300,32 @@ impl Nodes {
             journal_cut: self.plane().journal_cut(),
             disk: *lock(&self.disk),
             certificate: CertificateReport::own(&self.plane),
+        }
+    }
+
+    /// Whether this node accepts calls now, as its next heartbeat will say. Cheap enough for each call.
+    #[must_use]
+    pub fn own_state(&self) -> GatewayState {
+        if self.is_draining() {
+            GatewayState::Draining
+        } else if self.has_started() {
+            GatewayState::Ready(self.load())
+        } else {
+            GatewayState::Starting
+        }
+    }
+
+    fn has_started(&self) -> bool {
+        self.is_ready.load(Ordering::Relaxed) && self.plane.has_log()
+    }
+
+    fn load(&self) -> Load {
+        let most_calls = lock(&self.facts).most_calls;
+        Load {
+            calls: u32::try_from(self.plane.calls().live()).unwrap_or(u32::MAX),
+            most_calls,
+            cpu_permille: self.cpu_permille.load(Ordering::Relaxed),
+            is_overloaded: self.capacity.is_exhausted(),
         }
     }
 
@@ -321,7 +341,10 @@ impl Nodes {
     /// Whether this node has the source address of a trunk now. Every node fits a trunk without one.
     #[must_use]
     pub fn can_send_from(&self, source_ip: Option<IpAddr>) -> bool {
-        source_ip.is_none_or(|ip| self.heartbeat().source_ips().contains(&ip))
+        source_ip.is_none_or(|ip| {
+            let held_ips = self.held_ips();
+            lock(&self.facts).source_ips(&held_ips).contains(&ip)
+        })
     }
 
     /// This node, as the deciding node for placement.
@@ -336,13 +359,12 @@ impl Nodes {
     /// All gateways of the cluster, as this node sees them. A node without a cluster sees only itself.
     #[must_use]
     pub fn gateways(&self) -> Vec<GatewayView> {
-        let members = self.plane.status().members;
+        let members = self.plane.members();
         let others = members
             .iter()
-            .filter(|(id, _)| **id != self.plane.node_id())
-            .filter_map(|(id, status)| self.gateway(*id, Some(&status.member)));
-        let own = self.gateway(self.plane.node_id(), None);
-        own.into_iter().chain(others).collect()
+            .filter(|(node, _)| *node != self.plane.node_id())
+            .filter_map(|(node, member)| self.other_gateway(node, member));
+        self.own_gateway().into_iter().chain(others).collect()
     }
 
     /// Like [`Self::gateways`], but a gateway whose process has ended is away at once, and not only when its heartbeat
@@ -361,11 +383,17 @@ impl Nodes {
         gateways
     }
 
-    fn gateway(&self, node: NodeId, member: Option<&Member>) -> Option<GatewayView> {
-        let Some((heartbeat, since)) = self.heartbeat_of(node) else {
+    fn own_gateway(&self) -> Option<GatewayView> {
+        let state = self.own_state();
+        let held_ips = self.held_ips();
+        lock(&self.facts).gateway_view(self.plane.node_id(), state, &held_ips)
+    }
+
+    fn other_gateway(&self, node: NodeId, member: &Member) -> Option<GatewayView> {
+        let detector = self.members.detector();
+        let Some(heartbeat) = detector.heartbeat(node) else {
             // Without a heartbeat, only the membership says that the node is a gateway.
-            let member = member.filter(|member| member.roles.gateway)?;
-            return Some(GatewayView {
+            return member.roles.gateway.then(|| GatewayView {
                 node,
                 region: Region::try_new(&member.region).ok(),
                 countries: Vec::new(),
@@ -373,12 +401,9 @@ impl Nodes {
                 state: GatewayState::Away,
             });
         };
-        heartbeat.facts.is_gateway.then(|| GatewayView {
-            node,
-            state: heartbeat.state(since),
-            source_ips: heartbeat.source_ips(),
-            region: heartbeat.facts.region,
-            countries: heartbeat.facts.countries,
-        })
+        let state = heartbeat.state(detector.unheard_for(node, Instant::now()));
+        heartbeat
+            .facts
+            .gateway_view(node, state, &heartbeat.held_ips)
     }
 }
