@@ -14,13 +14,9 @@ use crate::sip::evidence;
 /// The user in From of a call to a phone, if the caller is hidden.
 pub(super) const ANONYMOUS: &str = "anonymous";
 
-/// The origin of a call that a phone dials, which is withheld if the phone has asked for that.
-pub(super) fn dialled_by(call: CallProfile<'_>) -> CallOrigin {
-    CallOrigin {
-        is_withheld: call.info.is_private && call.info.account.is_some(),
-        forwarded: None,
-        evidence: evidence_of(call),
-    }
+/// Whether the peer is a phone that has asked to withhold its number.
+pub(super) fn is_withheld(call: CallProfile<'_>) -> bool {
+    call.info.is_private && call.info.account.is_some()
 }
 
 /// The evidence that a carrier has sent. `call` is the carrier's inbound call, or the call that has rung the phone of
@@ -35,21 +31,26 @@ pub(super) fn evidence_of(call: CallProfile<'_>) -> Evidence {
     }
 }
 
-/// The origin of a call that passes `call` on. A call that was placed from here has no caller to pass on.
+/// The origin of a call that passes `call` on.
 pub(super) fn forwarded(call: CallProfile<'_>, reason: ForwardingReason) -> CallOrigin {
+    CallOrigin {
+        forwarded: forwarding(call, reason),
+        is_withheld: is_withheld(call),
+        evidence: evidence_of(call),
+    }
+}
+
+/// Describes `call` to the callee that it is passed on to. A call that was placed from here has no caller to pass on.
+pub(super) fn forwarding(call: CallProfile<'_>, reason: ForwardingReason) -> Option<Forwarded> {
     let caller = match &call.info.account {
         Some(account) => account.spec.caller_id(),
         None => &call.info.caller,
     };
-    let forwarded = matches!(call.side, Side::Inbound(_)).then(|| Forwarded {
+    matches!(call.side, Side::Inbound(_)).then(|| Forwarded {
         caller: known(caller).filter(|_| !call.hides_number()),
         called: PhoneNumber::new(&call.info.called),
         reason,
-    });
-    CallOrigin {
-        forwarded,
-        ..dialled_by(call)
-    }
+    })
 }
 
 /// Describes a call that a phone forwards or transfers. `to_phone` is the call that has rung the phone, and `own` is

@@ -127,7 +127,7 @@ impl Callees<'_> {
             ForwardingReason::NoAnswer
         };
         let mut request = self.number(number, trunk)?;
-        request.dial.origin = origin::forwarded(self.call, reason);
+        request.dial.origin.forwarded = origin::forwarding(self.call, reason);
         Some(request)
     }
 
@@ -220,7 +220,7 @@ impl Callees<'_> {
         let mut request = self.request(trunk.number.clone());
         request.dial.use_trunk(trunk.with_first_number())?;
         request.owner.account = self.call.info.account_id().cloned();
-        request.dial.origin = origin::dialled_by(self.call);
+        request.dial.origin.is_withheld = origin::is_withheld(self.call);
         Some(self.with_own_identity(request))
     }
 
