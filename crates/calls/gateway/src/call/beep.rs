@@ -22,10 +22,13 @@ pub(super) fn listen(call: CallProfile<'_>, media: &CallMedia, services: &Servic
     if !call.media_options().beep_detection.unwrap_or(is_over_trunk) {
         return;
     }
-    let record = services.plane.calls().get(call.id);
-    let age = record
-        .filter(|record| record.details.beep.is_none())
-        .and_then(|record| since_answer(&record, tandem_telemetry::now()));
+    let age = services
+        .plane
+        .calls()
+        .read_live(call.id, |record| {
+            since_answer(record, tandem_telemetry::now()).filter(|_| record.details.beep.is_none())
+        })
+        .flatten();
     if let Some(rest) = age.and_then(|age| WINDOW.checked_sub(age)) {
         media.with_leg(services, |media, leg| media.await_beep(leg, rest));
     }

@@ -273,6 +273,14 @@ impl CallLog {
         Some(record.sip_call_id)
     }
 
+    /// Reads from the record of a live call, without copying the record. `read` must not use the call log.
+    pub fn read_live<T>(&self, id: &CallId, read: impl FnOnce(&CallRecord) -> T) -> Option<T> {
+        if !self.sees(id.as_str()) {
+            return None;
+        }
+        self.shard(id).get(id).map(|record| read(record))
+    }
+
     /// The record of a call, live or ended. Takes a linear search over the ended calls.
     #[must_use]
     pub fn get(&self, id: &CallId) -> Option<CallRecord> {

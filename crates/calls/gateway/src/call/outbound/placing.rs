@@ -8,6 +8,7 @@ use std::net::SocketAddr;
 use std::time::Instant;
 
 use tandem_call::{Call, Input, OutboundCall, OutboundConfig};
+use tandem_call_log::CallRecord;
 use tandem_dispatch::PseudonymKey;
 use tandem_model::{
     Attributes, BranchRole, CallId, Dialtone, DispatchRuleId, ParticipantSid, PhoneNumber,
@@ -415,7 +416,6 @@ pub(in crate::call) fn request_into_room(
     hiding_key: Option<&PseudonymKey>,
     services: &Services,
 ) -> OutboundRequest {
-    let record = services.plane.calls().get(origin.id);
     OutboundRequest {
         call,
         rule: None,
@@ -431,8 +431,10 @@ pub(in crate::call) fn request_into_room(
         is_emergency: false,
         passes_early_media: false,
         correlation_id: Some(origin.correlation_id()),
-        other_parties: record
-            .map(|record| record.party_numbers())
+        other_parties: services
+            .plane
+            .calls()
+            .read_live(origin.id, CallRecord::party_numbers)
             .unwrap_or_default(),
         role: None,
         revision: services.plane.revision(),

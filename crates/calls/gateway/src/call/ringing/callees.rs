@@ -45,17 +45,20 @@ pub(super) struct Callees<'a> {
 impl<'a> Callees<'a> {
     /// `None` unless the call is in a room.
     pub(super) fn of(call: CallProfile<'a>, node: LocalNode<'a>) -> Option<Self> {
-        let record = node.services.plane.calls().get(call.id)?;
-        Some(Self {
-            node,
-            call,
-            catalog: node.services.plane.catalog_of(call.id.project()),
-            identity: record.identity?,
-            codec: record.codec,
-            room: record.room?,
-            bridge: call.info.bridge.clone(),
-            timeout: None,
-        })
+        let plane = &node.services.plane;
+        let catalog = plane.catalog_of(call.id.project());
+        plane.calls().read_live(call.id, |record| {
+            Some(Self {
+                node,
+                call,
+                catalog,
+                identity: record.identity.clone()?,
+                codec: record.codec,
+                room: record.room.clone()?,
+                bridge: call.info.bridge.clone(),
+                timeout: None,
+            })
+        })?
     }
 }
 
