@@ -1,11 +1,13 @@
 //! Runs the file operations of several recordings on one blocking thread, because waking a thread costs more than a write.
 
-use std::sync::Mutex;
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use futures::future::join_all;
 use tandem_tasks::lock;
 use tokio::sync::oneshot;
+use tokio::task::JoinSet;
 
 use crate::error::blocking;
 
@@ -21,58 +23,63 @@ type Job = Box<dyn FnOnce() -> Reply + Send>;
 /// Passes the result of a job to its task.
 type Reply = Box<dyn FnOnce() + Send>;
 
-/// Collects jobs into batches. As in a group commit, the task of a batch's first job runs all of them.
+/// Collects jobs into batches, as in a group commit.
 #[derive(Default)]
 pub(crate) struct Batcher {
     /// At most one job of each recording.
-    waiting: Mutex<Vec<Job>>,
+    waiting: Arc<Mutex<Vec<Job>>>,
+    /// Each batch has a task of its own, so that it does not depend on any of its callers.
+    batches: Mutex<JoinSet<()>>,
 }
 
 impl Batcher {
-    /// Runs `work` outside the threads of the runtime. Not cancel-safe: the callers may only be dropped all together.
+    /// Runs `work` outside the threads of the runtime, also if this future is dropped after its first poll.
+    ///
+    /// # Panics
+    /// `work` has panicked. The other jobs of its batch are not affected.
     pub(crate) async fn run<T: Send + 'static>(
         &self,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> T {
         let (sender, result) = oneshot::channel();
-        let is_first = self.push(Box::new(move || -> Reply {
-            let value = work();
-            Box::new(move || drop(sender.send(value)))
+        self.push(Box::new(move || -> Reply {
+            let outcome = catch_unwind(AssertUnwindSafe(work));
+            Box::new(move || drop(sender.send(outcome)))
         }));
-        if is_first {
-            self.run_batch().await;
-        }
-        result.await.expect("a batch answers all its jobs")
+        let outcome = result.await.expect("a batch answers all its jobs");
+        outcome.unwrap_or_else(|panic| resume_unwind(panic))
     }
 
-    /// Returns whether the job is the first of a batch.
-    fn push(&self, job: Job) -> bool {
+    fn push(&self, job: Job) {
         let mut waiting = lock(&self.waiting);
-        let is_first = waiting.len().is_multiple_of(MAX_JOBS);
+        if waiting.len().is_multiple_of(MAX_JOBS) {
+            let mut batches = lock(&self.batches);
+            // The set keeps a finished task until it is joined.
+            while batches.try_join_next().is_some() {}
+            batches.spawn(run_batch(Arc::clone(&self.waiting)));
+        }
         waiting.push(job);
-        is_first
     }
+}
 
-    async fn run_batch(&self) {
-        tokio::time::sleep(LINGER).await;
-        let jobs = self.take_batch();
-        let (replies, rest) = blocking(move || run_in_turn(jobs)).await;
-        // Sent from the blocking thread, each reply would wake a thread of the runtime.
-        for reply in replies {
-            reply();
-        }
-        let mut running = Vec::new();
-        for job in rest {
-            running.push(blocking(move || job()()));
-        }
-        join_all(running).await;
+async fn run_batch(waiting: Arc<Mutex<Vec<Job>>>) {
+    tokio::time::sleep(LINGER).await;
+    let jobs = take_batch(&mut lock(&waiting));
+    let (replies, rest) = blocking(move || run_in_turn(jobs)).await;
+    // Sent from the blocking thread, each reply would wake a thread of the runtime.
+    for reply in replies {
+        reply();
     }
+    let mut running = Vec::new();
+    for job in rest {
+        running.push(blocking(move || job()()));
+    }
+    join_all(running).await;
+}
 
-    fn take_batch(&self) -> Vec<Job> {
-        let mut waiting = lock(&self.waiting);
-        let count = waiting.len().min(MAX_JOBS);
-        waiting.drain(..count).collect()
-    }
+fn take_batch(waiting: &mut Vec<Job>) -> Vec<Job> {
+    let count = waiting.len().min(MAX_JOBS);
+    waiting.drain(..count).collect()
 }
 
 /// Returns the replies, and the jobs that have not begun within [`MAX_BATCH_TIME`]. Blocks.
@@ -90,7 +97,30 @@ fn run_in_turn(jobs: Vec<Job>) -> (Vec<Reply>, Vec<Job>) {
 
 #[cfg(test)]
 mod tests {
+    use futures::FutureExt as _;
+
     use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn batch_outlives_its_first_caller() {
+        let batcher = Batcher::default();
+        assert_eq!(batcher.run(|| 1).now_or_never(), None);
+
+        let second = tokio::time::timeout(MAX_BATCH_TIME, batcher.run(|| 2)).await;
+
+        assert_eq!(second, Ok(2));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn panic_reaches_only_its_caller() {
+        let batcher = Batcher::default();
+        let failing = AssertUnwindSafe(batcher.run::<u8>(|| panic!("planted"))).catch_unwind();
+
+        let (first, second, third) =
+            futures::future::join3(batcher.run(|| 1), failing, batcher.run(|| 3)).await;
+
+        assert_eq!((first, second.ok(), third), (1, None, 3));
+    }
 
     #[tokio::test(start_paused = true)]
     async fn jobs_share_threads_and_keep_their_results() {
