@@ -92,6 +92,20 @@ impl Dial {
         Some(())
     }
 
+    /// Drops the numbers of a stored trunk that the call does not show. A trunk may have thousands, and each failover
+    /// copy of the call would have them all.
+    pub fn drop_unused_numbers(&mut self) {
+        // The numbers of a request's own trunk decide its home country, and are stored nowhere else.
+        if self.trunk_id.is_none() {
+            return;
+        }
+        let called = self.origin.forwarded.as_ref().map(|call| &call.called);
+        self.trunk
+            .numbers
+            .retain(|number| *number == self.from_number || Some(number) == called);
+        self.trunk.numbers.shrink_to_fit();
+    }
+
     /// Sets a header field of the INVITE, over whichever trunk of a route set it is sent.
     pub fn set_header(&mut self, name: &str, value: &str) {
         let overrides = self.route.as_mut().map(|route| &mut route.overrides);

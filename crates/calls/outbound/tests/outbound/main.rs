@@ -5,7 +5,7 @@ mod support;
 use std::sync::atomic::Ordering;
 
 use support::{Node, call, cluster, hear, route, stop};
-use tandem_model::{ReasonCode, Residency, RoutePolicy};
+use tandem_model::{PhoneNumber, ReasonCode, Residency, RoutePolicy};
 use tandem_outbound::{CallFailed, CallPlaced, OutboundRequest, PlaceError};
 use tandem_test_kit::wait_until_async;
 use tandem_wire::internal as wire;
@@ -22,6 +22,17 @@ fn waiting(request: OutboundRequest) -> OutboundRequest {
         wait_until_answered: true,
         ..request
     }
+}
+
+#[test]
+fn saved_request_does_not_grow_with_the_numbers_of_its_trunk() {
+    let mut small = call("SCL_1", "DE");
+    small.dial.trunk.numbers = vec![small.dial.from_number.clone()];
+    let mut large = small.clone();
+    let block = (0..1000).map(|line| PhoneNumber::new(&format!("+4940555{line:03}")));
+    large.dial.trunk.numbers.extend(block);
+    large.dial.drop_unused_numbers();
+    assert_eq!(large, small);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -75,7 +75,7 @@ struct Prepared {
     uac: Uac,
 }
 
-fn start(order: CallOrder, prepared: Prepared, cx: &mut CallContext<'_>) {
+fn start(mut order: CallOrder, prepared: Prepared, cx: &mut CallContext<'_>) {
     let Prepared {
         sip_call_id,
         flow,
@@ -83,6 +83,7 @@ fn start(order: CallOrder, prepared: Prepared, cx: &mut CallContext<'_>) {
         offered,
         uac,
     } = prepared;
+    order.request.dial.drop_unused_numbers();
     // Each phone of an account has a Request-URI of its own, and the record has that of the first.
     let contact = order.contacts.first().map(|contact| contact.uri.as_bytes());
     let invite = SentInvite {

@@ -174,6 +174,7 @@ fn change_trunk(
     };
     let before = outbound.entry(&call.id).attributes;
     outbound.request = request.clone();
+    outbound.request.dial.drop_unused_numbers();
     outbound.failure = None;
     if let Some(attempt) = &mut outbound.attempt {
         attempt.begin(cx.now);
