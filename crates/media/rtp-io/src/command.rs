@@ -16,7 +16,9 @@ use crate::relay::{RelayEnd, RelayedFrame, RelayedLeg};
 use crate::shared_port::{Datagram, SharedPort};
 use crate::sockets::PortChange;
 use crate::stream::{StreamEnds, Tap, TapSide};
-use crate::{ForkTarget, LegConfig, LegId, MixId, Reservation, Toward, TrackSink, VoiceSink};
+use crate::{
+    ForkTarget, LegConfig, LegId, MixId, Reservation, SampleSink, Toward, TrackSink, VoiceSink,
+};
 
 /// A message to a media thread.
 pub(crate) enum Command {
@@ -65,6 +67,7 @@ pub(crate) enum Command {
     /// Also send the peer's audio as a track, or stop that.
     SetTrack(LegId, Option<Arc<dyn TrackSink>>),
     Record(LegId, Weak<dyn VoiceSink>),
+    RecordLeg(LegId, Weak<dyn SampleSink>),
     Close(LegId),
     /// The leg is on its way from another shard: keep its commands.
     Await(LegId),
@@ -115,6 +118,7 @@ impl Command {
             | Self::Deafen(leg, _)
             | Self::SetUnheard(leg, _)
             | Self::Record(leg, _)
+            | Self::RecordLeg(leg, _)
             | Self::Close(leg)
             | Self::Await(leg)
             | Self::Move(leg, _) => Some(*leg),

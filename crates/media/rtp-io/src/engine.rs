@@ -320,8 +320,11 @@ impl Engine {
             Command::Deafen(leg, is_deaf) => self.with(leg, |leg| leg.set_deaf(is_deaf)),
             Command::SetUnheard(leg, others) => self.with(leg, |leg| leg.set_unheard(others)),
             Command::SetTrack(leg, sink) => self.with(leg, |leg| leg.set_track(sink)),
-            Command::Record(leg, sink) => {
-                self.with(leg, |leg| leg.transcoder_mut().recorder = Some(sink))
+            Command::Record(leg, sink) => self.with(leg, |leg| {
+                leg.transcoder_mut().recorders.set_room_sink(sink)
+            }),
+            Command::RecordLeg(leg, sink) => {
+                self.with(leg, |leg| leg.transcoder_mut().recorders.add_leg_sink(sink))
             }
             Command::Close(leg) => self.close(leg, now),
             Command::Await(leg) => self.handover.awaits(leg),

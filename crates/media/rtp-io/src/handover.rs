@@ -204,7 +204,7 @@ impl Kind {
             Command::Music(..) => Self::Music,
             Command::Playback(..) => Self::Playback,
             Command::Fork(..) => Self::Fork,
-            Command::Tap(..) => Self::Tap,
+            Command::Tap(..) | Command::RecordLeg(..) => Self::Tap,
             Command::Dial(..) => Self::Dial,
             Command::Signal(_, Toward::Peer, _) => Self::SignalToPeer,
             Command::Signal(_, Toward::Room, _) => Self::SignalToRoom,
@@ -281,6 +281,7 @@ mod tests {
             | Command::SetSensitive(..)
             | Command::SetTrack(..)
             | Command::Record(..)
+            | Command::RecordLeg(..)
             | Command::Mute(..)
             | Command::Deafen(..)
             | Command::SetUnheard(..)

@@ -76,5 +76,5 @@ pub use sockets::PortChange;
 pub use stream::{FrameSink, FrameSource, StreamAudio, TapSide};
 pub use tandem_rtp_proto::Codec;
 pub use track::{MAX_PLAYOUT_DELAY, TrackPacket, TrackSink};
-pub use voice_sink::VoiceSink;
+pub use voice_sink::{SampleSink, VoiceSink};
 pub use webrtc::{Dtls, IceCheck, MediaRoute, dtls_fingerprint};

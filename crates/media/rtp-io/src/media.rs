@@ -37,7 +37,7 @@ use crate::ports::{Ports, PortsByAddress};
 use crate::queue::bounded;
 use crate::relay::{RelayEnd, RelayedLeg};
 use crate::router::Router;
-use crate::{ForkTarget, NoPort, PortChange, Reservation, TrackSink, VoiceSink};
+use crate::{ForkTarget, NoPort, PortChange, Reservation, SampleSink, TrackSink, VoiceSink};
 
 /// Commands that may wait for a media thread, which takes them every 5 ms. From half of that on, new calls get no
 /// port, so that the commands of existing calls find room. Only a full queue blocks the sender.
@@ -424,6 +424,12 @@ impl Media {
     /// its echo.
     pub fn record(&self, leg: LegId, sink: Weak<dyn VoiceSink>) {
         self.send(leg, Command::Record(leg, sink));
+    }
+
+    /// Also sends a phone's decoded audio to `sink` until that is dropped, wherever the leg is. The audio keeps its path.
+    /// A leg takes 8 sinks; further ones get nothing.
+    pub fn record_leg(&self, leg: LegId, sink: Weak<dyn SampleSink>) {
+        self.send(leg, Command::RecordLeg(leg, sink));
     }
 
     /// Closes the leg; [`MediaEvent::Closed`](crate::MediaEvent::Closed) follows.

@@ -59,6 +59,7 @@ impl Mixer {
         if leg.place() == Route::Relayed {
             leg.relay_signal(now);
             leg.relay_stream(now);
+            leg.record_relayed(now);
             leg.end_frame();
             return;
         }
@@ -70,7 +71,8 @@ impl Mixer {
             return leg.echo(now);
         }
         // The frame has no listener, but taking it drains the jitter buffer and detects DTMF tones.
-        leg.next_frame(now);
+        let input = leg.next_frame(now);
+        leg.transcoder_mut().decode_for_recording(&input);
         if !leg.transcoder().is_prompting() {
             leg.send_frame(None);
         }

@@ -6,10 +6,10 @@
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-use tandem_audio::{VoiceDetector, level_below};
+use tandem_audio::{SpeechDetector, VoiceDetector, level_below};
 use tandem_model::{CallId, Residency, RoomName, StreamSides};
 use tandem_rooms::RecorderSink as _;
-use tandem_rtp_io::{FrameSink, LegId, Media, StreamAudio, TapSide};
+use tandem_rtp_io::{FrameSink, LegId, Media, SampleSink, StreamAudio, TapSide};
 use tandem_tasks::lock;
 
 use crate::participant::Participant;
@@ -20,6 +20,10 @@ use crate::{Labels, RecordingId, SampleRate};
 const FRAME: Duration = Duration::from_millis(20);
 /// 20 ms at 16 kHz.
 const MAX_FRAME_SAMPLES: usize = 320;
+/// How far speech may be placed ahead of the clock: as much as a jitter buffer keeps of a stall.
+const MAX_LEAD: Duration = Duration::from_millis(2_500);
+/// The same in a pause: the longest usual packet.
+const MAX_LEAD_IN_PAUSE: Duration = Duration::from_millis(120);
 
 /// A request to record a leg as WAV.
 pub struct LegRequest {
@@ -55,7 +59,7 @@ pub struct LegRecording {
 struct Tap {
     participant: Arc<Participant>,
     channels: Channels,
-    /// Only the leg's media thread writes this.
+    /// The leg's media thread takes this lock for each frame.
     state: Mutex<TapState>,
 }
 
@@ -63,7 +67,8 @@ struct Tap {
 struct TapState {
     /// The place of the next frame in the recording.
     next_at: Option<Instant>,
-    detector: VoiceDetector,
+    pauses: SpeechDetector,
+    detector: Option<VoiceDetector>,
     last_speech_at: Option<Instant>,
 }
 
@@ -75,9 +80,8 @@ impl LegRecording {
         rate: SampleRate,
         media: &Media,
     ) -> Self {
-        let audio = StreamAudio::Linear(rate.hertz());
-        let tap = |side, channels, left_out_by| {
-            let tap = Arc::new(Tap {
+        let tap = |channels| {
+            Arc::new(Tap {
                 participant: Arc::clone(&participant),
                 channels: if request.is_dual {
                     channels
@@ -85,18 +89,33 @@ impl LegRecording {
                     Channels::Both
                 },
                 state: Mutex::default(),
-            });
-            if request.sides != left_out_by {
-                media.tap(request.leg, side, audio, Arc::<Tap>::downgrade(&tap));
-            }
-            tap
+            })
         };
+        let received = tap(Channels::Left);
+        let sent = tap(Channels::Right);
+        if request.sides != StreamSides::Outbound {
+            media.record_leg(request.leg, Arc::<Tap>::downgrade(&received));
+        }
+        if request.sides != StreamSides::Inbound {
+            let audio = StreamAudio::Linear(rate.hertz());
+            media.tap(
+                request.leg,
+                TapSide::Sent,
+                audio,
+                Arc::<Tap>::downgrade(&sent),
+            );
+        }
         Self {
             id,
-            received: tap(TapSide::Received, Channels::Left, StreamSides::Outbound),
-            _sent: tap(TapSide::Sent, Channels::Right, StreamSides::Inbound),
             participant,
+            received,
+            _sent: sent,
         }
+    }
+
+    /// Begins to look for the peer's voice, which costs more than decoding G.711.
+    pub fn detect_speech(&self) {
+        lock(&self.received.state).detector.get_or_insert_default();
     }
 
     /// The id in the API.
@@ -117,7 +136,7 @@ impl LegRecording {
         self.participant.state().ended_at.is_some()
     }
 
-    /// When the peer has last spoken; `None` if it has not.
+    /// When the peer has last spoken since [`Self::detect_speech`]; `None` if it has not.
     #[must_use]
     pub fn last_speech_at(&self) -> Option<Instant> {
         lock(&self.received.state).last_speech_at
@@ -146,16 +165,61 @@ impl FrameSink for Tap {
         for (sample, octets) in buffer.iter_mut().zip(audio.as_chunks().0) {
             *sample = i16::from_le_bytes(*octets);
         }
-        let samples = &buffer[..audio.len() / size_of::<i16>()];
+        self.samples(&buffer[..audio.len() / size_of::<i16>()]);
+    }
+}
+
+impl SampleSink for Tap {
+    fn samples(&self, samples: &[i16]) {
         let now = Instant::now();
+        let level = level_below(samples);
         let mut state = lock(&self.state);
-        // Frames come with the jitter of their packets, so they are counted. A clock that has drifted too far is set again.
-        let is_on_time = |at: &Instant| now - *at < MEDIA_DELAY / 2 && *at - now < MEDIA_DELAY;
-        let at = state.next_at.filter(is_on_time).unwrap_or(now);
-        state.next_at = Some(at + FRAME);
-        if state.detector.hears_voice(samples, level_below(samples)) {
+        if state
+            .detector
+            .as_mut()
+            .is_some_and(|detector| detector.hears_voice(samples, level))
+        {
             state.last_speech_at = Some(now);
         }
-        self.participant.add(self.channels, at, samples);
+        if let Some(at) = state.place(level, now) {
+            self.participant.add(self.channels, at, samples);
+        }
+    }
+}
+
+impl TapState {
+    /// The time of the next frame, whose level is in dB below full scale. `None` if it is left out to catch up.
+    fn place(&mut self, level: u8, now: Instant) -> Option<Instant> {
+        self.pauses.push(level);
+        // Frames come with the jitter of their packets, so they are counted. After a gap, the clock is set again.
+        let at = self
+            .next_at
+            .filter(|at| now - *at < MEDIA_DELAY / 2)
+            .unwrap_or(now);
+        let max_lead = if self.pauses.is_pause() {
+            MAX_LEAD_IN_PAUSE
+        } else {
+            MAX_LEAD
+        };
+        if at > now + max_lead {
+            return None;
+        }
+        self.next_at = Some(at + FRAME);
+        Some(at)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn burst_keeps_its_speech_and_shortens_its_pause() {
+        let now = Instant::now();
+        let mut state = TapState::default();
+        for frame in 0..100_u32 {
+            assert_eq!(state.place(20, now), Some(now + FRAME * frame));
+        }
+        assert_eq!((0..100).filter_map(|_| state.place(127, now)).count(), 4);
     }
 }

@@ -3,7 +3,7 @@
 //! A *leg* is the audio of one call, and a *mix* is the legs of one room. A leg's *track* carries its peer's audio to
 //! the WebRTC participants of the room.
 
-use std::sync::{Arc, Weak};
+use std::sync::Arc;
 use std::time::Instant;
 
 use tandem_audio::{PcmFrame, level_below};
@@ -50,8 +50,19 @@ impl Leg {
         Some(voice.frame)
     }
 
+    /// Decodes 20 ms for the recordings of a leg whose room is on another node. The frame is not counted or searched for
+    /// DTMF, because its packet has been.
+    pub(crate) fn record_relayed(&mut self, now: Instant) {
+        if let Some(reception) = &mut self.reception
+            && reception.jitter.has_stream()
+        {
+            self.transcoder
+                .decode_for_recording(&reception.next_frame(now));
+        }
+    }
+
     fn publish_voice(&mut self, voice: &Voice, now: Instant) {
-        if let Some(sink) = self.transcoder.recorder.as_ref().and_then(Weak::upgrade) {
+        if let Some(sink) = self.transcoder.recorders.room_sink() {
             sink.voice(voice.at, &voice.frame);
         }
         if let Some(track) = &mut self.track {

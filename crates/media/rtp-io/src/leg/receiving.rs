@@ -273,12 +273,14 @@ impl Leg {
         if let Some(level) = level {
             reception.level.add(level.below);
         }
+        let needs_frames = relay.is_none() || self.transcoder.recorders.has_leg_sink();
         if let Some(relay) = relay {
             if let Some(inband_dtmf) = self.detectors.dtmf() {
                 inband_dtmf.detect_in_packet(packet);
             }
             relay.relay_packet(format, relay::Kind::Audio, packet, now);
-        } else {
+        }
+        if needs_frames {
             let jitter = &mut reception.jitter;
             // A packet that has waited for this thread says nothing about the network, and must not change the delay of
             // the buffer.

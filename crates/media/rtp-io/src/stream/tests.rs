@@ -16,7 +16,7 @@ use crate::config::{LegConfig, MediaConfig};
 use crate::leg::{Leg, Route};
 use crate::mixer::Mixer;
 use crate::ports::{PortRange, Ports};
-use crate::{LegId, MixId, TrackPacket, TrackSink, VoiceSink};
+use crate::{LegId, MixId, SampleSink, TrackPacket, TrackSink, VoiceSink};
 
 const HOST: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 const SILENCE: [u8; 160] = [0xff; 160];
@@ -337,7 +337,10 @@ fn recorder_and_subscribers_get_the_stream() {
         let mut call = Call::new(Codec::Pcmu, audio);
         let observer = Arc::new(Observer::default());
         call.stream.set_track(Some(observer.clone()));
-        call.stream.transcoder_mut().recorder = Some(Arc::<Observer>::downgrade(&observer));
+        call.stream
+            .transcoder_mut()
+            .recorders
+            .set_room_sink(Arc::<Observer>::downgrade(&observer));
         call.bot.say_tone(audio, 1_000.0);
         call.talk(10);
         let voices = observer.voices.lock().unwrap();
@@ -346,6 +349,48 @@ fn recorder_and_subscribers_get_the_stream() {
         for codec in [audio.codec(), Codec::Opus] {
             assert_eq!(codecs.iter().filter(|other| **other == codec).count(), 10);
         }
+    }
+}
+
+impl SampleSink for Observer {
+    fn samples(&self, samples: &[i16]) {
+        self.voices.lock().unwrap().extend(samples);
+    }
+}
+
+#[test]
+fn recording_of_a_leg_is_continuous_across_its_paths() {
+    for codec in Codec::ALL {
+        let mut call = Call::new(codec, StreamAudio::Pcmu);
+        let mut callee = Call::new(codec, StreamAudio::Pcmu).phone;
+        let observer = Arc::new(Observer::default());
+        let sink = Arc::<Observer>::downgrade(&observer);
+        call.phone.transcoder_mut().recorders.add_leg_sink(sink);
+        let mut decoder = Decoder::new(codec);
+        let mut said: Vec<i16> = Vec::new();
+        let room = Route::Mix(MixId(1));
+        for place in [Route::Alone, Route::Echo, Route::Relayed, room] {
+            call.phone.replace_place(place);
+            for frame in 0..20 {
+                let mut packet = call.peer.tone_packet(call.peer.timestamp());
+                let payload = RtpPacket::parse(&packet).unwrap().payload;
+                said.extend(decoder.decode(payload, &mut [0; EDGE_FRAME]));
+                call.phone
+                    .receive(&mut packet, call.peer.address(), call.now, true);
+                call.now += Duration::from_millis(20);
+                // A deaf callee ends the forwarding.
+                callee.set_deaf(frame >= 5);
+                if place == room {
+                    call.mixer
+                        .run(&mut [&mut call.phone, &mut callee], call.now);
+                } else {
+                    call.mixer.solo(&mut call.phone, call.now);
+                }
+            }
+        }
+        let recorded = observer.voices.lock().unwrap();
+        assert!(said.starts_with(&recorded), "{codec:?}");
+        assert!(recorded.len() >= 78 * codec.frame_samples(), "{codec:?}");
     }
 }
 

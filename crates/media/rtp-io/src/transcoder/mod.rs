@@ -4,9 +4,8 @@
 //! Two phones with the same codec get each other's frames without decoding (`forward`). Codecs have state, so the last
 //! forwarded frames are kept as a *history*. When decoding or encoding resumes, they are run through the codec first.
 
+mod recorders;
 mod splicer;
-
-use std::sync::Weak;
 
 use tandem_audio::{
     Decoder, EDGE_FRAME, Encoder, LevelMeter, NoiseSuppressor, PcmFrame, RateConverter, Signal,
@@ -15,9 +14,9 @@ use tandem_audio::{
 use tandem_rtp_proto::sdp::OpusPreferences;
 use tandem_rtp_proto::{Codec, prefetch};
 
+use self::recorders::Recorders;
 use self::splicer::{Source, Splicer};
 use crate::MediaEvent;
-use crate::VoiceSink;
 use crate::input::{InputFrame, Payload};
 use crate::player::{Clip, Music, Playback, Player, SoundFrame, Toward};
 
@@ -55,8 +54,7 @@ pub(crate) struct Transcoder {
     to_room: Option<Box<SignalTone>>,
     /// The DTMF tone that is being sent.
     key: Option<Box<SignalTone>>,
-    /// Receives the decoded audio of the peer.
-    pub(crate) recorder: Option<Weak<dyn VoiceSink>>,
+    pub(crate) recorders: Recorders,
     /// The measured level of the peer's speech.
     pub(crate) level: LevelMeter,
     /// Forwarded frames until the next measurement of the level.
@@ -72,6 +70,8 @@ struct FrameHistory {
     count: usize,
     /// How many of the last frames are repetitions.
     repeats: usize,
+    /// The decoder has already had these frames, for a recording.
+    is_decoded: bool,
 }
 
 impl Transcoder {
@@ -91,7 +91,7 @@ impl Transcoder {
             to_peer: None,
             to_room: None,
             key: None,
-            recorder: None,
+            recorders: Recorders::default(),
             level: LevelMeter::default(),
             unmeasured: 0,
             quiet_frames: 0,
@@ -109,7 +109,7 @@ impl Transcoder {
         *self = Self {
             player: self.player.take(),
             noise: self.noise.take(),
-            recorder: self.recorder.take(),
+            recorders: std::mem::take(&mut self.recorders),
             level: self.level,
             ..Self::new(codec, preferences)
         };
@@ -150,11 +150,15 @@ impl Transcoder {
     pub(crate) fn forward(&mut self, input: &InputFrame) -> Option<Payload> {
         match input {
             InputFrame::Payload(payload) => {
-                FrameHistory::get_or_create(&mut self.received, self.codec).push(payload);
+                self.decode_for_recording(input);
+                let history = FrameHistory::get_or_create(&mut self.received, self.codec);
+                history.push(payload);
+                history.is_decoded = self.recorders.has_leg_sink();
                 self.measure();
                 Some(Payload::from(*payload))
             }
             InputFrame::Lost if self.codec == Codec::G722 => {
+                self.decode_for_recording(input);
                 self.received.as_mut()?.repeat().map(Payload::from)
             }
             // The peer's decoder has adapted to another encoder, so a gap disturbs it less than our noise would.
@@ -163,7 +167,7 @@ impl Transcoder {
             | InputFrame::LostBefore(_)
             | InputFrame::Parts(_)
             | InputFrame::Noise(_) => {
-                let frame = decoded(self.decoder(self.rate()), input)?;
+                let frame = self.decode_frame(input, self.rate())?;
                 Some(self.encoded(&frame))
             }
             InputFrame::Samples(frame) => Some(self.encoded(frame)),
@@ -216,12 +220,28 @@ impl Transcoder {
         if let InputFrame::Samples(frame) = input {
             return Some(PcmFrame::clone(frame));
         }
-        let mut frame = decoded(self.decoder(mix_rate), input)?;
+        let mut frame = self.decode_frame(input, mix_rate)?;
         if matches!(input, InputFrame::Payload(_) | InputFrame::Parts(_)) {
             self.level.add(level_below(&frame));
         }
         if let Some(noise) = &mut self.noise {
             noise.process(&mut frame);
+        }
+        Some(frame)
+    }
+
+    /// Takes a frame that no mix needs, and decodes it only if the leg is being recorded.
+    pub(crate) fn decode_for_recording(&mut self, input: &InputFrame) {
+        if self.recorders.has_leg_sink() {
+            self.decode_frame(input, self.rate());
+        }
+    }
+
+    /// Decodes the next frame, and shares it with the recordings of the leg.
+    fn decode_frame(&mut self, input: &InputFrame, opus_rate: u32) -> Option<PcmFrame> {
+        let frame = decoded(self.decoder(opus_rate), input)?;
+        for sink in self.recorders.leg_sinks() {
+            sink.samples(&frame);
         }
         Some(frame)
     }
@@ -244,11 +264,9 @@ impl Transcoder {
         Some(self.encode_for_peer(frame))
     }
 
-    /// Whether the peer's audio must be decoded even if no other leg hears it.
+    /// Whether a recording of the room needs the peer in a mix, even if no other leg hears it.
     pub(crate) fn is_recorded(&self) -> bool {
-        self.recorder
-            .as_ref()
-            .is_some_and(|sink| sink.strong_count() > 0)
+        self.recorders.room_sink().is_some()
     }
 
     /// Encodes the peer's audio for the peer itself.
@@ -370,7 +388,7 @@ impl Transcoder {
     /// The decoder, brought up to date with the forwarded frames.
     fn decoder(&mut self, opus_rate: u32) -> &mut Decoder {
         let codec = self.codec;
-        let received = self.received.take();
+        let received = self.received.take_if(|received| !received.is_decoded);
         // Frames are missing between the old decoder's state and the history, so a new decoder starts from the history
         // alone.
         if received
@@ -450,6 +468,7 @@ impl FrameHistory {
                 frames: vec![[0; Codec::FRAME_OCTETS]; frames],
                 count: 0,
                 repeats: 0,
+                is_decoded: false,
             })
         })
     }

@@ -70,6 +70,10 @@ impl CallRecordings {
                 }
             })
             .ok()?;
+        // Only `<Record>` ends in silence, and is transcribed.
+        if spec.source == RecordingSource::Record {
+            leg.detect_speech();
+        }
         let id = leg.id();
         let account = application.signer.name();
         let url = format!(
