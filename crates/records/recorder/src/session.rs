@@ -1,4 +1,4 @@
-//! The task that writes one recording to its file. Twice a second it takes the audio that the recording's participant
+//! The task that writes one recording to its file. At each [`WRITE_INTERVAL`] it takes the audio that the recording's participant
 //! has collected in the room, and appends it. Beside that, it syncs the file and publishes changes of the status.
 
 use std::fs::File;
@@ -19,8 +19,8 @@ use crate::recording::Store;
 use crate::timeline::MEDIA_DELAY;
 use crate::{Recording, RecordingEvent, RecordingLimit, SampleRate, Status};
 
-/// How often audio is written. With [`MEDIA_DELAY`], this is the most that a killed process loses.
-const WRITE_INTERVAL: Duration = Duration::from_millis(500);
+/// How often audio is written. With [`MEDIA_DELAY`], this is the most that a killed process loses, which must stay below a second.
+const WRITE_INTERVAL: Duration = Duration::from_millis(650);
 
 /// How long the rest of an ended recording waits for a full disk. Shorter than the timeout of a request to stop.
 const END_TIMEOUT: Duration = Duration::from_secs(20);
