@@ -109,6 +109,9 @@ async def follow_planned_move(world, is_at_gateway):
     assert await ids(call) == before
     recordings = await world.twirp("Egress/ListEgress", {"room_name": call.room, "active": True})
     assert len(recordings["items"]) == 1, recordings
+    # With the name of the first file, this one could replace it in a bucket.
+    continued = recordings["items"][0]
+    assert continued["egress_id"] in continued["file"]["filename"], continued
 
     await world.heal()
     await world.twirp("RoomService/DeleteRoom", {"room": call.room})

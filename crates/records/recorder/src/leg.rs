@@ -43,6 +43,8 @@ pub struct LegRequest {
     pub is_dual: bool,
     /// Whether the recording begins paused.
     pub is_paused: bool,
+    /// Whether the call has come from another process, which may have recorded it too.
+    pub is_continuation: bool,
     /// By these, an erasure finds the recording.
     pub labels: Labels,
 }

@@ -136,6 +136,7 @@ impl Recorder {
             format: Format::Wav,
             sample_rate,
             stem: format!("calls/{}", leg.call),
+            is_continuation: leg.is_continuation,
             bucket: None,
             socket: None,
             labels: leg.labels.clone(),
@@ -218,6 +219,9 @@ impl Recorder {
             regions: None,
             is_foreign: false,
         });
+        if request.is_continuation {
+            saved.send_modify(Recording::make_name_unique);
+        }
         archive.budget.reserve(&saved.borrow());
         live.insert(
             id,

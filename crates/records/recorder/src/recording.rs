@@ -19,6 +19,9 @@ pub struct Request {
     /// The path below the directory or in the bucket, without the extension. It must not be absolute or contain `..`.
     /// If a file has this name already, the id is appended.
     pub stem: String,
+    /// Whether another node may have recorded an earlier part under this name. The id is then always appended, because
+    /// a bucket shows no object during its upload, and none to credentials that may only write.
+    pub is_continuation: bool,
     /// Replaces the store of the node.
     pub bucket: Option<Bucket>,
     /// Gets the audio of [`Layout::Track`] in place of a file. The settings of files then have no effect.

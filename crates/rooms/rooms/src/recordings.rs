@@ -3,9 +3,14 @@
 //! When a room moves, its recordings end on the old node. The next node *inherits* the requests with which API clients
 //! have started them, and repeats those requests.
 
+use std::time::{Duration, Instant};
+
 use bytes::Bytes;
 use tandem_model::{CallStatus, ParticipantSid};
 use tandem_room::{ParticipantInfo, Room};
+
+/// Longer than the participants of a room need to follow it, and so to get their next recordings.
+const CONTINUATION_TIME: Duration = Duration::from_secs(60);
 
 /// The request of an API client for a recording. It is not interpreted here.
 #[derive(Clone, PartialEq, Eq)]
@@ -36,6 +41,8 @@ pub(crate) struct Recordings {
     inherited: SavedRecordings,
     /// The callers that have heard the announcement of the recording on the former node.
     informed: Vec<ParticipantSid>,
+    /// When the room, or the latest caller of a lost room, has come from another process.
+    moved_at: Option<Instant>,
 }
 
 impl Recordings {
@@ -49,7 +56,18 @@ impl Recordings {
             running: Vec::new(),
             informed: informed.map(|one| one.sid.clone()).collect(),
             inherited: saved,
+            moved_at: Some(Instant::now()),
         }
+    }
+
+    pub(crate) fn note_failover(&mut self) {
+        self.moved_at = Some(Instant::now());
+    }
+
+    /// Whether a recording that begins now may continue one of the former node.
+    pub(crate) fn are_continued(&self) -> bool {
+        self.moved_at
+            .is_some_and(|at| at.elapsed() < CONTINUATION_TIME)
     }
 
     /// `is_paused` tells whether a recorder of `room` is paused.

@@ -79,6 +79,7 @@ impl Automatic {
     ) {
         let room = &new.room.info;
         let mut request = plan.lenient();
+        request.is_continuation = new.is_continuation;
         self.endpoints.replace_forbidden(&mut request);
         let started = if is_paused || new.is_paused {
             self.recorder.start_paused(request)

@@ -38,6 +38,7 @@ impl Plan {
             format: Format::Ogg,
             sample_rate: SampleRate::FULLBAND,
             stem: template.to_owned(),
+            is_continuation: false,
             bucket: None,
             socket: None,
             labels: Labels {

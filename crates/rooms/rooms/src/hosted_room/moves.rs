@@ -95,6 +95,9 @@ impl HostedRoom {
         // Paused and stopped recordings are inherited even by a room that is no heir: a caller who has objected to a
         // recording must not get a new one.
         self.update(|room| room.inherit_halts(former));
+        if *self.state.sid() != former.sid {
+            self.recordings.note_failover();
+        }
         if !self.is_heir_of(former, at) {
             return;
         }
@@ -163,5 +166,9 @@ impl HostedRoom {
 
     pub(crate) fn poll_inherited_recordings(&mut self) -> SavedRecordings {
         self.recordings.poll_inherited(&self.state)
+    }
+
+    pub(crate) fn continues_recordings(&self) -> bool {
+        self.recordings.are_continued()
     }
 }

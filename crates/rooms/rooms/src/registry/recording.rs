@@ -26,6 +26,8 @@ pub struct NewSubjects {
     pub inherited: Vec<RecordingRequest>,
     /// Whether a recording was paused on the former node of a planned move, so that all new ones must begin paused.
     pub is_paused: bool,
+    /// Whether the room has just moved or failed over, so that its former node may have files of these subjects.
+    pub is_continuation: bool,
 }
 
 impl Rooms {
@@ -81,6 +83,7 @@ impl Rooms {
                 subjects,
                 inherited: inherited.requests,
                 is_paused: inherited.is_paused,
+                is_continuation: room.continues_recordings(),
                 room: room.state().snapshot(),
                 egress: room.state().egress().cloned(),
             })

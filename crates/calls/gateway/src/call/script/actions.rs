@@ -259,8 +259,10 @@ fn start_recording(
     let leg = call.media.leg();
     let codec_rate = call.media.stream().map(|stream| stream.codec.sample_rate());
     let owner = pool_owner(call);
+    let is_resumed = call.details.is_resumed();
     let started = lend(call, |script, call| {
-        let request = recordings::leg_request(&spec, leg?, codec_rate, call, cx.services)?;
+        let request =
+            recordings::leg_request(&spec, leg?, codec_rate, is_resumed, call, cx.services)?;
         let application = script.application(call, cx.services);
         let callback = spec.transcribe_callback.clone();
         let running = &mut script.running().recordings;

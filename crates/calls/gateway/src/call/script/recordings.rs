@@ -202,6 +202,7 @@ pub(super) fn leg_request(
     spec: &RecordingSpec,
     leg: LegId,
     codec_rate: Option<u32>,
+    is_continuation: bool,
     call: CallProfile<'_>,
     services: &Services,
 ) -> Option<LegRequest> {
@@ -216,6 +217,7 @@ pub(super) fn leg_request(
         sides: spec.sides,
         is_dual: spec.is_dual,
         is_paused: spec.is_paused,
+        is_continuation,
         labels: Labels {
             call: call.id.to_string(),
             // An erasure finds a hidden number by its pseudonym in the identity, which a conference extends.
