@@ -18,8 +18,10 @@ const PRE_ROLL: Duration = Duration::from_millis(360);
 const POST_ROLL: Duration = Duration::from_millis(300);
 /// The detected voice that begins an utterance while no prompt plays. The shortest word has that much.
 const MIN_VOICE: Duration = Duration::from_millis(60);
-/// The part of a word that has passed when its voice is detected.
-const DETECTION_TIME: Duration = Duration::from_millis(80);
+/// At least this much of a word is taken to have passed when its voice is detected. The onset delay omits the "s" before the gap in "stop".
+const MIN_ONSET: Duration = Duration::from_millis(100);
+/// At most this much sound before a voice counts as speech, since a longer one may be a noise.
+const MAX_ONSET: Duration = Duration::from_millis(200);
 /// After this silence, a voice that has not become an utterance is forgotten.
 const FALSE_START_PAUSE: Duration = Duration::from_millis(300);
 
@@ -184,10 +186,8 @@ impl Endpointer {
 
     fn min_voice(&self) -> Duration {
         if self.line.is_prompting() {
-            self.settings
-                .min_voice
-                .saturating_sub(DETECTION_TIME)
-                .max(MIN_VOICE)
+            let onset = self.line.onset_delay().clamp(MIN_ONSET, MAX_ONSET);
+            self.settings.min_voice.saturating_sub(onset).max(MIN_VOICE)
         } else {
             MIN_VOICE
         }

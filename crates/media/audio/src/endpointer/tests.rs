@@ -76,13 +76,19 @@ fn vowel(millis: usize) -> Vec<i16> {
     (0..millis * PER_MS).map(|at| sample(at) as i16).collect()
 }
 
-fn knock() -> Vec<i16> {
+fn noise() -> impl Iterator<Item = i16> {
     let mut random = 1_u32;
-    let sample = |at: u16| {
+    std::iter::repeat_with(move || {
         random = random.wrapping_mul(1_664_525).wrapping_add(1_013_904_223);
-        (f32::from((random >> 16) as i16) / 2.0 * (-f32::from(at) / 1_200.0).exp()) as i16
-    };
-    (0..4_800).map(sample).collect()
+        (random >> 16) as i16
+    })
+}
+
+fn knock() -> Vec<i16> {
+    (0..4_800_u16)
+        .zip(noise())
+        .map(|(at, sample)| (f32::from(sample) / 2.0 * (-f32::from(at) / 1_200.0).exp()) as i16)
+        .collect()
 }
 
 #[test]
@@ -247,4 +253,50 @@ fn min_voice_applies_only_during_a_prompt() {
         );
         assert!(is_heard(Call::quiet(), min_voice, too_short), "{min_voice}");
     }
+}
+
+/// A deep vowel of 140 ms that fades from its first pulse on. The pulses come unevenly, and ring at 600 Hz.
+fn creaky_vowel() -> Vec<i16> {
+    let ringing = |at: usize| {
+        let time = at as f32 / RATE as f32;
+        (TAU * 600.0 * time).sin() * (-time / 0.002).exp()
+    };
+    [110, 112, 116, 113, 111, 115]
+        .repeat(2)
+        .into_iter()
+        .flat_map(|tenths_of_ms| (0..tenths_of_ms * PER_MS / 10).map(ringing))
+        .enumerate()
+        .map(|(at, sample)| {
+            (sample * 16_000.0 * (-(at as f32) / (80 * PER_MS) as f32).exp()) as i16
+        })
+        .collect()
+}
+
+/// A soft "s".
+fn hiss(millis: usize) -> Vec<i16> {
+    noise()
+        .map(|sample| sample / 40)
+        .take(millis * PER_MS)
+        .collect()
+}
+
+/// Asserts that `speech` interrupts a prompt within 400 ms, wherever it begins in a frame. Jitter buffers may add 100 ms.
+fn assert_interrupts_in_time(speech: &[i16]) {
+    for at_ms in (1_500..1_520).step_by(4) {
+        let events = Call::prompted().with(at_ms, speech).events();
+        assert!(
+            matches!(events[..], [(began, VoiceEvent::Began), ..] if began <= at_ms + 400),
+            "from {at_ms} ms: {events:?}"
+        );
+    }
+}
+
+#[test]
+fn word_with_a_creaky_vowel_interrupts() {
+    assert_interrupts_in_time(&[creaky_vowel(), hiss(100)].concat());
+}
+
+#[test]
+fn consonants_before_the_vowel_count_towards_an_interruption() {
+    assert_interrupts_in_time(&[hiss(140), vowel(100)].concat());
 }

@@ -5,6 +5,8 @@ use crate::conceal::dot;
 const FRAME_LEN: usize = 160;
 /// The shortest period, in samples: 500 Hz. A higher pitch is found at a multiple of its period.
 const MIN_PERIOD: usize = 16;
+/// The shortest lag that is correlated, in samples. No trough is sought before it.
+const MIN_LAG: usize = MIN_PERIOD / 3;
 /// The longest period, in samples: 64 Hz. Mains hum is lower.
 const MAX_PERIOD: usize = 125;
 /// The shortest period of a deep voice, in samples: 160 Hz.
@@ -28,6 +30,8 @@ pub(super) struct Pitch {
     /// The depth of the correlation below zero, within the period. It equals [`Self::correlation`] for a pure tone, and
     /// exceeds it for a narrow band of noise. The harmonics of a voice make it shallower.
     pub(super) trough: f32,
+    /// The lesser peaks of the correlation within the period. A formant makes one with each of its cycles.
+    pub(super) ripples: usize,
 }
 
 impl Pitch {
@@ -46,16 +50,17 @@ impl Pitch {
             period: lag as f32 + offset,
             correlation: peak + (rise - fall) * offset / 4.0,
             trough: 0.0,
+            ripples: 0,
         })
     }
 
-    /// Measures the trough, which only the best peak needs.
+    /// Measures the trough and the ripples, which only the best peak needs.
     #[expect(
         clippy::cast_possible_truncation,
         clippy::cast_sign_loss,
         reason = "periods are small and positive"
     )]
-    fn with_trough(self, correlations: &[f32]) -> Self {
+    fn with_shape(self, correlations: &[f32]) -> Self {
         let lag = (self.period + 0.5) as usize;
         // The troughs of formants come earlier. That of a thud does not, even if it has a chance peak at a long period.
         let first = MIN_PERIOD.min(lag / 3);
@@ -63,8 +68,13 @@ impl Pitch {
             .iter()
             .copied()
             .fold(0.0, f32::min);
+        let ripples = correlations[MIN_LAG..lag]
+            .windows(3)
+            .filter(|around| around[0] < around[1] && around[1] >= around[2])
+            .count();
         Self {
             trough: -lowest,
+            ripples,
             ..self
         }
     }
@@ -148,7 +158,7 @@ impl PitchMeter {
                     best
                 }
             })
-            .map(|pitch| pitch.with_trough(&correlations))
+            .map(|pitch| pitch.with_shape(&correlations))
     }
 
     /// The correlation at each possible period and trough, indexed by the lag.
@@ -167,7 +177,7 @@ impl PitchMeter {
             let earlier = &audio[FRAME_LEN - lag..];
             earlier_energy += earlier[0].powi(2) - earlier[FRAME_LEN].powi(2);
             energies[lag] = energy + earlier_energy;
-            if lag >= MIN_PERIOD / 3 {
+            if lag >= MIN_LAG {
                 products[lag] = dot(frame, &earlier[..FRAME_LEN]);
             }
         }

@@ -29,6 +29,12 @@ const RICH_TROUGH: f32 = 0.7;
 const MIN_NARROW_FRAMES: u8 = 5;
 /// A vowel that glides or holds its level may lie this far below the recent peak.
 const MAX_FALL_DB: u8 = 4;
+/// The mean correlation of a creaky vowel is lower than this. Chords and ringing objects repeat more exactly.
+const CREAKY_CORRELATION: f32 = 0.85;
+/// The trough of a creaky vowel is at most this share of its correlation. That of babble or a thud is deeper.
+const CREAKY_TROUGH: f32 = 0.65;
+/// The least mean of [`Pitch::ripples`] in a creaky vowel. A knock has most of its power at its lowest frequency, and so has fewer.
+const MIN_CREAKY_RIPPLES: usize = 2;
 
 /// Frames in a row with a similar pitch, which may turn out to be a vowel.
 #[derive(Clone, Copy, Debug)]
@@ -38,6 +44,7 @@ pub(super) struct Vowel {
     pitch: Pitch,
     correlation_sum: f32,
     trough_sum: f32,
+    ripple_sum: usize,
     /// The levels of the last three frames in dB below full scale, the latest first.
     levels: [u8; 3],
     loudest: u8,
@@ -51,6 +58,7 @@ impl Vowel {
             pitch,
             correlation_sum: pitch.correlation,
             trough_sum: pitch.trough,
+            ripple_sum: pitch.ripples,
             levels: [level_below; 3],
             loudest: level_below,
         }
@@ -64,6 +72,7 @@ impl Vowel {
             pitch,
             correlation_sum: self.correlation_sum + pitch.correlation,
             trough_sum: self.trough_sum + pitch.trough,
+            ripple_sum: self.ripple_sum + pitch.ripples,
             levels: [level_below, self.levels[0], self.levels[1]],
             loudest: self.loudest.min(level_below),
         })
@@ -86,7 +95,11 @@ impl Vowel {
             && self.frames >= 2
             && self.levels[0] <= self.levels[1]
             && self.correlation() >= ROUGH_CORRELATION;
-        is_short_vowel || is_loud_vowel || is_soft_vowel || self.is_monotone()
+        let is_creaky_vowel = self.loudest <= LOUD
+            && self.frames >= MIN_FRAMES
+            && self.correlation() >= ROUGH_CORRELATION
+            && self.is_creaky();
+        is_short_vowel || is_loud_vowel || is_creaky_vowel || is_soft_vowel || self.is_monotone()
     }
 
     /// Whether this is evidence enough that a voice goes on.
@@ -104,6 +117,9 @@ impl Vowel {
 
     /// Whether a knock explains these frames too: a dull one that has not had time to fade, or any that is fading.
     pub(super) fn may_be_knock(&self, envelope: Envelope) -> bool {
+        if self.is_creaky() {
+            return false;
+        }
         if self.is_narrow_noise() {
             self.frames < MIN_NARROW_FRAMES || envelope.fall() > 0
         } else if self.glides() || self.holds_level() {
@@ -124,6 +140,14 @@ impl Vowel {
 
     fn is_rich(&self) -> bool {
         self.trough_sum <= RICH_TROUGH * self.correlation_sum
+    }
+
+    /// Whether slow, uneven pulses ring at a formant far above their pitch. Such a vowel may fade as quickly as a knock.
+    fn is_creaky(&self) -> bool {
+        self.pitch.is_deep()
+            && self.correlation() < CREAKY_CORRELATION
+            && self.trough_sum <= CREAKY_TROUGH * self.correlation_sum
+            && self.ripple_sum >= MIN_CREAKY_RIPPLES * usize::from(self.frames)
     }
 
     fn is_narrow_noise(&self) -> bool {
