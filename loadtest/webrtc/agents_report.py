@@ -29,13 +29,16 @@ ROWS = {
     "cpu_percent_per_call": "Processor time of each, % of a core",
     "program.cpu_percent_per_call": "The SDK's own time for each, % of a core",
     "kb_per_call": "Memory of each, kB",
+    "files.mb_per_hour": "File of each, MB an hour",
+    "files.lost": "Files: silent frames in all rounds",
+    "files.packets": "Files: frames in all rounds",
     "cpu_percent": "The node, % of a core",
     "busiest_thread": "Busiest thread",
     "busiest_thread_percent": "Its share of the node's time, %",
     **{f"{direction}.{key}": f"{way}: {label}" for direction, way in DIRECTIONS.items() for key, label in CLIENT_ROWS.items()},
     "generator_cpu_percent": "The generator, % of a core",
 }
-WITH_RATIO = {"calls", "cpu_percent_per_call", "program.cpu_percent_per_call", "kb_per_call"}
+WITH_RATIO = {"calls", "cpu_percent_per_call", "program.cpu_percent_per_call", "kb_per_call", "files.mb_per_hour"}
 DELAY_GOALS = {f"{direction}.delay_{share}_ms": goal for direction in DIRECTIONS for share, goal in [("p50", "≤ 5"), ("p99", "≤ 10")]}
 GOALS = {
     "calls": {"busiest_thread_percent": "≤ 65", **DELAY_GOALS},
