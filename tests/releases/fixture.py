@@ -2,6 +2,7 @@
 
 The fixtures of earlier releases contain the numbers and passwords below, so these must not change.
 """
+import datetime
 import json
 import shutil
 import subprocess
@@ -23,9 +24,12 @@ ACCOUNT_USER, ACCOUNT_PASSWORD = "anna", "password of the account"
 WEBHOOK_ADDRESS = "127.0.0.1", 8000
 UNDELIVERED = {"filter": {"state": "failed"}}
 AUDIO_PACKETS = 25
+# Makes an object so large that its changes are stored as deltas.
+LONG_TEXT = " ".join(f"word{index}" for index in range(200))
 # Fields of answers that depend on the time of the request, or on the node's folder. A registration lasts a day at most.
 VOLATILE = {
     "Admin/Export": {"revision"},
+    "Admin/GetCallFeed": {"cursor"},
     "Admin/ListCalls": {"listed_at"},
     "Admin/ListHistory": {"revision"},
     "Admin/ListKeys": {"last_used_at"},
@@ -82,6 +86,21 @@ def undelivered_webhooks(node):
     return node.api("Admin/ListWebhookEvents", UNDELIVERED)["events"]
 
 
+def add_compacted_history(node):
+    """Leaves a base with a large trunk and a closed project, and deltas on top of it. Returns the oldest revision."""
+    numbers = [f"+1510556{index:04}" for index in range(10)]
+    trunk = {"name": "large", "numbers": numbers, "metadata": LONG_TEXT, "auth_username": TRUNK_USER, "auth_password": TRUNK_PASSWORD}
+    large = node.api("SIP/CreateSIPInboundTrunk", {"trunk": trunk})["sip_trunk_id"]
+    project = node.api("Admin/CreateProject", {"settings": {"name": "former customer"}})["project"]["id"]
+    node.api("Admin/UpdateProject", {"id": project, "settings": {"state": "closed"}})
+    oldest = str(node.revision())
+    node.api("Admin/CompactHistory", {"before": oldest})
+    until("the node takes a snapshot", lambda: any((node.storage / "log/snapshot").iterdir()), 120)
+    for update in {"metadata": f"{LONG_TEXT} more"}, {"numbers": {"add": ["+15105569999"], "remove": [numbers[4]]}}:
+        node.api("SIP/UpdateSIPInboundTrunk", {"sip_trunk_id": large, "update": update})
+    return oldest
+
+
 def add_objects(node):
     """Creates objects of every kind, changes one, and deletes one."""
     credentials = {"numbers": [NUMBER], "auth_username": TRUNK_USER, "auth_password": TRUNK_PASSWORD}
@@ -90,8 +109,10 @@ def add_objects(node):
     node.apply([
         {"dispatch_rule": {"name": "recorded", "trunk_ids": [inbound], "attributes": {"sip.recording": "true"},
                            "rule": {"dispatch_rule_individual": {"room_prefix": "call"}}}},
-        {"dispatch_rule": {"name": "conference", "trunk_ids": [node.write()], "room_config": {"agents": [{"agent_name": "notes"}]},
+        {"dispatch_rule": {"name": "conference", "trunk_ids": [node.write()], "priority": 2, "room_config": {"agents": [{"agent_name": "notes"}]},
                            "rule": {"dispatch_rule_direct": {"room_name": "conference", "pin": "4711"}}}},
+        {"inbound_trunk": {"name": "over TLS", "numbers": ["+15105550101"], "tls_name": "sip.example.com"}},
+        {"outbound_trunk": {"name": "fixed", "address": "192.0.2.3", "numbers": [NUMBER], "source_ip": "192.0.2.100"}},
         {"route_set": {"name": "carriers", "routes": [{"prefix": "+49", "targets": [{"trunk_id": outbound}]}]}},
         {"country_route": {"country": "DE", "regions": ["eu"]}},
         {"webhook": {"url": "https://example.com/calls?token=sealed", "events": ["call-transferred"]}},
@@ -109,21 +130,37 @@ def add_keys(node):
     """Creates API keys and a project, and returns the keys that stay valid."""
     editor = node.api("Admin/CreateKey", {"role": "editor", "limits": {"calls_per_day": 100}})
     node.api("Admin/RevokeKey", {"id": node.api("Admin/CreateKey", {"role": "viewer"})["key"]["id"]})
-    project = node.api("Admin/CreateProject", {"settings": {"name": "customer"}})
+    limits = {"object_megabytes": 2, "log_megabytes_per_day": 3, "rule_work": 4000, "webhook_megabytes": 5, "metadata_megabytes": 6,
+              "concurrent_recordings": 7, "recording_megabytes": 800}
+    settings = {"name": "customer", "own_trunks": "operator-carriers", "carriers": {"values": ["carriers", "over TLS"]}, "limits": limits}
+    project = node.api("Admin/CreateProject", {"settings": settings})
     project_key = project["project"]["first_key"], project["secret"]
     trunk = {"name": "of the customer", "numbers": ["+15105550199"], "allowed_addresses": ["192.0.2.2"]}
     ask(node, "SIP/CreateSIPInboundTrunk", {"trunk": trunk}, project_key)
+    ask(node, "SIP/CreateSIPOutboundTrunk", {"trunk": {"address": "sip.example.com", "numbers": trunk["numbers"]}}, project_key)
     return [(editor["key"]["id"], editor["secret"]), project_key]
 
 
+def call_failing_application(node, callers):
+    """Leaves records with a caller's name, a diversion, and the timeline of an application that cannot be reached."""
+    number = node.add_route({"tandem.voice.url": "http://%s:%d/voice" % WEBHOOK_ADDRESS})["name"]
+    for caller in callers:
+        with Phone(caller, node.sip_address) as phone:
+            shown = f'"Anna" <sip:{caller};verstat=TN-Validation-Passed@example.com;user=phone>'
+            dialog = phone.call(number, shown, Diversion="<sip:+15105550196@example.com>")
+            if dialog.final().status == 200:
+                dialog.gets("BYE")
+
+
 def add_calls(node):
-    """Leaves a registration, records with traces, a recording, an undelivered webhook, and an audit entry."""
+    """Leaves a registration, records with traces, a recording, an undelivered webhook, a tombstone in the feed, and an audit entry."""
     register(node)
     call(node, "wrong password", status=403)
     call(node)
-    until("the webhook fails", lambda: undelivered_webhooks(node))
+    call_failing_application(node, ["+15105550197", "+15105550198"])
+    until("the webhook of each call fails", lambda: len(undelivered_webhooks(node)) == 4)
     until("the recording ends", lambda: node.api("Egress/ListEgress", {})["items"][0]["status"] == "EGRESS_COMPLETE")
-    node.api("Admin/EraseCalls", {"number": "+15105550198"})
+    assert node.api("Admin/EraseCalls", {"number": "+15105550198"})["call_ids"]
 
 
 def without(names, value):
@@ -132,15 +169,22 @@ def without(names, value):
     return [without(names, item) for item in value] if isinstance(value, list) else value
 
 
-def read_answers(node, keys):
+def read_answers(node, keys, oldest_revision):
     """Returns requests with their answers: under `log` those that a backup covers, and under `node` the others."""
     def exchange(method, key=None, **request):
         answer = without(PROSE | VOLATILE.get(method, set()), ask(node, method, request, key))
         return {"method": method, "request": request, "key": key, "answer": answer}
 
+    today = datetime.datetime.now(datetime.UTC).date()
+    day = datetime.timedelta(days=1)
     of_node = [
         exchange("Admin/ListCalls", which="all"),
         *(exchange("Admin/TraceCall", call=record["call_id"]) for record in node.calls("ended")),
+        exchange("Admin/GetCallFeed"),
+        # A billing program keeps its cursor during an upgrade.
+        exchange("Admin/GetCallFeed", cursor=node.api("Admin/GetCallFeed", {"limit": 1})["cursor"]),
+        exchange("Admin/GetCallStats", by="reason", since=f"{today - day}T00:00:00Z", until=f"{today + day}T00:00:00Z"),
+        exchange("Admin/GetProjectUsage", month=f"{today:%Y-%m}"),
         exchange("Admin/ListSIPPresence"),
         exchange("Admin/ListWebhookEvents", **UNDELIVERED),
         exchange("Egress/ListEgress"),
@@ -149,9 +193,11 @@ def read_answers(node, keys):
     of_log = [
         exchange("Admin/Export"),
         exchange("Admin/ListHistory", until=str(node.revision()), limit=node.revision()),
+        exchange("Admin/GetObjects", at=oldest_revision),
         exchange("Admin/ListKeys", include_revoked=True),
         exchange("Admin/ListProjects"),
         *(exchange("SIP/ListSIPInboundTrunk", key) for key in keys),
+        *(exchange("SIP/ListSIPOutboundTrunk", key) for key in keys),
     ]
     return {"log": of_log, "node": of_node}
 
@@ -162,6 +208,8 @@ def write(releases):
     if release.exists():
         sys.exit(f"{release} exists. Delete it only if that version is not released yet.")
     with work_folder() as folder, ReleaseNode(folder, releases) as node:
+        # First, so that the history keeps the events of all later steps.
+        oldest_revision = add_compacted_history(node)
         add_objects(node)
         keys = add_keys(node)
         add_calls(node)
@@ -169,8 +217,9 @@ def write(releases):
         node.stop()
         node.start()
         node.await_ready()
-        (folder / ANSWERS).write_text(json.dumps(read_answers(node, keys), indent=1) + "\n")
+        (folder / ANSWERS).write_text(json.dumps(read_answers(node, keys, oldest_revision), indent=1) + "\n")
         node.run("backup", BACKUP)
+        assert (folder / BACKUP).read_bytes().count(LONG_TEXT.encode()) == 1, "the changes of the large trunk are not stored as deltas"
         node.stop()
         subprocess.run(["tar", "-caf", DATA, node.storage.name], cwd=folder, check=True)
         release.mkdir()
