@@ -51,6 +51,14 @@ class Stream:
         self.socket.sendto(self.encode(payload), destination)
         self.packets_sent += 1
 
+    def send_digit(self, digit, destination):
+        """Sends the packets of a DTMF digit of 60 ms at once (RFC 4733 §2.3)."""
+        begun = self.packets_sent * PACKET_SAMPLES
+        for packets, end_bit in (1, 0), (2, 0), (3, 0x80):
+            event = struct.pack("!BBH", digit, end_bit, packets * PACKET_SAMPLES)
+            self.socket.sendto(packet(event, self.packets_sent, TELEPHONE_EVENT, begun, self.socket.getsockname()[1]), destination)
+            self.packets_sent += 1
+
     def encode(self, payload):
         return packet(payload, self.packets_sent, ssrc=self.socket.getsockname()[1])
 

@@ -12,6 +12,7 @@ import threading
 import time
 
 from . import rtp
+from .wait import until
 
 # Below 32 s, after which a gateway gives up a transaction, and sends messages that a test must not take for the expected ones.
 TIMEOUT_SECONDS = 30
@@ -115,8 +116,8 @@ class Phone:
         # A connected socket reports ICMP errors here, and a closed one that it is closed.
         with contextlib.suppress(OSError):
             octets, source = self.socket.recvfrom(65535, flags)
-            # Keep-alives are only line ends.
-            if octets.strip():
+            # Keep-alives are only line ends. RTCP has its first bit set, and arrives if another phone's RTP port is the one below.
+            if octets.strip() and octets[0] < 0x80:
                 self.receive(octets, source)
 
     def receive(self, octets, source):
@@ -378,6 +379,63 @@ class TalkingPhone(Phone):
     def hang_up(self):
         self.is_over = True
         self.dialog.send("BYE")
+
+
+class FollowingPhone(Phone):
+    """Speaks in one call, which it dials or answers, and follows re-INVITEs to other gateways, as a carrier does."""
+
+    retransmits = True
+
+    def __init__(self, user, gateway, ip="127.0.0.1"):
+        super().__init__(user, gateway, rtp.udp_socket(ip))
+        self.stream = rtp.Stream(rtp.udp_socket(ip), has_keys=True)
+        self.sdp = self.stream.sdp
+        self.dialog = None
+        self.digits = []
+        self.heard_at = 0
+        self.heard_seconds = 0
+        self.longest_gap = 0
+
+    def dial(self, number):
+        self.dialog = self.call(number)
+        answer = self.dialog.final()
+        assert answer.status == 200, answer
+        self.follow(answer)
+        return self
+
+    def react(self, message):
+        super().react(message)
+        if message.method == "INVITE":
+            self.dialog = self.dialog or self.dialog_of(message)
+            self.follow(message)
+            self.respond(message, 200, self.sdp)
+
+    def follow(self, message):
+        is_talking = self.dialog.media_address is not None
+        self.dialog.follow(message)
+        if not is_talking:
+            threading.Thread(target=self.talk, daemon=True).start()
+
+    def press(self, digit):
+        self.digits.append(digit)
+
+    def talk(self):
+        begun = time.monotonic()
+        while self.is_open:
+            if self.digits:
+                self.stream.send_digit(self.digits.pop(0), self.dialog.media_address)
+            self.stream.send(TalkingPhone.TONE, self.dialog.media_address)
+            now = time.monotonic()
+            for payload_type, payload in self.stream.received():
+                if payload_type == rtp.PCMU and rtp.is_louder(payload, TalkingPhone.threshold):
+                    self.longest_gap = max(self.longest_gap, now - (self.heard_at or now))
+                    self.heard_seconds += rtp.PACKET_SECONDS
+                    self.heard_at = now
+            time.sleep(max(0, begun + self.stream.packets_sent * rtp.PACKET_SECONDS - now))
+
+    def await_audio(self, seconds=TIMEOUT_SECONDS):
+        since = time.monotonic()
+        until(f"{self.user} hears {self.dialog.peer} after {self.unread}", lambda: self.heard_at > since, seconds)
 
 
 def audio_returns(phones):

@@ -3,56 +3,14 @@ import base64
 import contextlib
 import json
 import shlex
-import threading
-import time
 
 from installation import NUMBER, TIMEOUT_SECONDS
-from kit import rtp
 from kit.api import ApiKey, admin_token
-from kit.sip import Phone, TalkingPhone
+from kit.sip import FollowingPhone
 from kit.wait import until
 
 # Far more than a handover needs, and far less than a name stays in a DNS cache.
 MAX_GAP_SECONDS = 10
-
-
-class Caller(Phone):
-    """Speaks in one call, and follows re-INVITEs to other gateways, as a carrier does."""
-
-    retransmits = True
-
-    def __init__(self, ip, gateway):
-        super().__init__("carrier", gateway, rtp.udp_socket(ip))
-        self.stream = rtp.Stream(rtp.udp_socket(ip))
-        self.sdp = self.stream.sdp
-        self.dialog = self.call(NUMBER)
-        answer = self.dialog.final()
-        assert answer.status == 200, answer
-        self.dialog.follow(answer)
-        self.heard_at = time.monotonic()
-        self.longest_gap = 0
-        threading.Thread(target=self.talk, daemon=True).start()
-
-    def react(self, message):
-        super().react(message)
-        if message.method == "INVITE":
-            self.dialog.follow(message)
-            self.respond(message, 200, self.sdp)
-
-    def talk(self):
-        begun = time.monotonic()
-        while self.is_open:
-            self.stream.send(TalkingPhone.TONE, self.dialog.media_address)
-            now = time.monotonic()
-            for _, payload in self.stream.received():
-                if rtp.is_louder(payload, TalkingPhone.threshold):
-                    self.longest_gap = max(self.longest_gap, now - self.heard_at)
-                    self.heard_at = now
-            time.sleep(max(0, begun + self.stream.packets_sent * rtp.PACKET_SECONDS - now))
-
-    def await_audio(self):
-        since = time.monotonic()
-        until(f"audio from {self.dialog.peer} after {self.unread}", lambda: self.heard_at > since, MAX_GAP_SECONDS)
 
 
 class Calls(contextlib.ExitStack):
@@ -66,17 +24,18 @@ class Calls(contextlib.ExitStack):
         """Leaves each pod with a live call, and with the record of an ended one."""
         ip = self.release.own_ip()
         for address in self.release.sip_addresses():
-            with Caller(ip, address) as short:
-                short.await_audio()
+            with FollowingPhone("carrier", address, ip).dial(NUMBER) as short:
+                short.await_audio(MAX_GAP_SECONDS)
                 short.dialog.hang_up()
-            long = self.enter_context(Caller(ip, address))
+            long = self.enter_context(FollowingPhone("carrier", address, ip).dial(NUMBER))
+            long.await_audio(MAX_GAP_SECONDS)
             self.live.append(long)
             self.ids += [short.dialog.call_id, long.dialog.call_id]
 
     def finish(self):
         """Checks that no call and no record is lost, and returns a summary."""
         for caller in self.live:
-            caller.await_audio()
+            caller.await_audio(MAX_GAP_SECONDS)
         gap = max(caller.longest_gap for caller in self.live)
         for caller in self.live:
             caller.dialog.hang_up()
