@@ -1,0 +1,262 @@
+"""Calls of two projects that go on while nodes restart, and the checks that nothing of them is lost."""
+import base64
+import collections
+import contextlib
+import http.server
+import io
+import itertools
+import threading
+import urllib.parse
+import wave
+
+from kit.api import Api, ApiKey
+from kit.resources import free_port
+from kit.sip import FollowingPhone
+from kit.wait import until
+from kit.webhooks import Webhooks
+
+SETTINGS = {
+    "webhooks.allowed_networks": ["127.0.0.0/8"],
+    # Release 0.2.0 would give a webhook up after a minute, and a busy machine takes longer for an upgrade.
+    "webhooks.attempts": 1000,
+    # A busy machine must cause neither elections nor failovers. The end of a process is still noticed at once.
+    "cluster.timing": "regions",
+    "failover.silence_timeout": "5s",
+}
+# The pause between two attempts grows to a minute.
+WEBHOOK_SECONDS = 120
+# Allows for a busy machine. tests/regions/rolling-restart checks the gap that the guide promises.
+MAX_GAP_SECONDS = 5
+# A crash may lose the last second of a file.
+MAX_UNRECORDED_SECONDS = 1.5
+NORMAL_ENDS = {"caller-hangup", "other-party-hangup"}
+
+_serials = itertools.count()
+
+
+class Menu(http.server.BaseHTTPRequestHandler):
+    """A phone menu with two levels. Its server has the path and the digits of each request in `visits`, by called number."""
+
+    DOCUMENTS = {
+        "/main": '<Gather numDigits="1" timeout="600" action="/sales"><Say>Main</Say></Gather>',
+        "/sales": '<Gather numDigits="1" timeout="600" action="/choice"><Say>Sales</Say></Gather>',
+        "/choice": '<Say loop="0">Thanks</Say>',
+    }
+
+    def do_POST(self):
+        form = dict(urllib.parse.parse_qsl(self.rfile.read(int(self.headers["Content-Length"])).decode()))
+        self.server.visits[form["To"]].append((self.path, form.get("Digits")))
+        self.send_response_only(200)
+        self.send_header("Content-Type", "text/xml")
+        self.end_headers()
+        self.wfile.write(f"<Response>{self.DOCUMENTS[self.path]}</Response>".encode())
+
+
+class Project(Api):
+    """A project whose receiver of webhooks is down. `phones` has one phone for each of its calls."""
+
+    def __init__(self, node, key, project_id=None):
+        super().__init__(node.url)
+        self.key = key
+        self.id = project_id
+        self.phones = []
+        self.pending_ids = set()
+        self.receiver_address = "127.0.0.1", free_port()
+        self.apply([{"webhook": {"url": "http://%s:%d/" % self.receiver_address, "events": ["livekit"]}}])
+
+    def webhook_ids(self, state):
+        request = {"filter": {"state": state}, "limit": 1000}
+        return {event["id"] for event in self.api("Admin/ListWebhookEvents", request)["events"]}
+
+    def recordings(self):
+        return self.api("Egress/ListEgress", {})["items"]
+
+    def audible_seconds(self, recording):
+        """Downloads a recording, and returns for how long both of its channels have sound."""
+        octets = b""
+        request = {"egress_id": recording["egress_id"]}
+        while request.get("position") != "0":
+            part = self.api("Egress/ReadEgress", request)
+            octets += base64.b64decode(part["data"])
+            request["position"] = part["next_position"]
+        with wave.open(io.BytesIO(octets)) as file:
+            tenths = (memoryview(tenth).cast("h") for tenth in iter(lambda: file.readframes(file.getframerate() // 10), b""))
+            return sum(min(max(samples[0::2]), max(samples[1::2])) > 1000 for samples in tenths) / 10
+
+    def expect_records(self, nodes):
+        """Every node lists each call once, with a normal end, and no call of another project. Returns the records by Call-ID."""
+        expected = sorted(phone.dialog.call_id for phone in self.phones)
+        for node in nodes:
+            self.url = node.url
+            until(f"{node} lists all calls as ended", lambda: not self.calls("live") and len(self.calls("ended")) >= len(expected))
+            records = self.calls("ended")
+            assert sorted(record["sip_call_id"] for record in records) == expected, records
+            for record in records:
+                assert record["reason"] in NORMAL_ENDS and record["answered_at"] and not record["end_is_estimated"], record
+        return {record["sip_call_id"]: record for record in records}
+
+    def expect_distinct_file_names(self):
+        """In a bucket, one part of a recording would replace another with its name."""
+        names = [recording["file"]["filename"] for recording in self.recordings()]
+        assert len(set(names)) == len(names), names
+
+    def expect_feed(self):
+        def feed():
+            return {item["call"]["sip_call_id"] for item in self.api("Admin/GetCallFeed", {})["items"]}
+
+        until("the feed has every call", lambda: feed() == {phone.dialog.call_id for phone in self.phones})
+
+    def expect_webhooks(self, receiver):
+        until("no webhook is pending", lambda: not self.webhook_ids("pending"), WEBHOOK_SECONDS)
+        # A repeated delivery has the same id.
+        events = {event["id"]: event for event in receiver.events}
+        assert self.pending_ids <= events.keys(), f"lost webhooks: {self.pending_ids - events.keys()}"
+
+        def subjects(name, field, key):
+            return sorted(event[field][key] for event in events.values() if event["event"] == name)
+
+        calls = sorted(record["call_id"] for record in self.calls("ended"))
+        for name in "call_started", "call_answered", "call_ended":
+            assert subjects(name, "call", "callId") == calls, f"{name}: {subjects(name, 'call', 'callId')}, and not {calls}"
+        files = sorted(recording["egress_id"] for recording in self.recordings())
+        for name in "egress_started", "egress_ended":
+            assert subjects(name, "egressInfo", "egressId") == files, f"{name}: {subjects(name, 'egressInfo', 'egressId')}, and not {files}"
+        assert subjects("participant_joined", "participant", "sid") == subjects("participant_left", "participant", "sid")
+        return len(events)
+
+
+class Traffic(contextlib.ExitStack):
+    """For a `with` block. `node` takes the requests, so it must run whenever a method is called."""
+
+    def __init__(self, cluster, node):
+        super().__init__()
+        self.cluster = cluster
+        created = node.api("Admin/CreateProject", {"settings": {"name": "customer"}})
+        cluster.await_same_revision()
+        self.operator = Project(node, node.key)
+        self.customer = Project(node, ApiKey(created["project"]["first_key"], created["secret"]), created["project"]["id"])
+        self.projects = [self.operator, self.customer]
+        self.lent = {"numbers": {"values": []}, "carriers": {"values": []}}
+        self.menu = self.enter_context(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Menu))
+        self.menu.visits = collections.defaultdict(list)
+        threading.Thread(target=self.menu.serve_forever, daemon=True).start()
+        self.callback(self.menu.shutdown)
+        self.callers = []
+        self.callees = []
+        self.in_menu = {}
+        self.recorded = []
+
+    def lend(self, project, kind, value):
+        if project is self.customer:
+            self.lent[kind]["values"].append(value)
+            self.operator.api("Admin/UpdateProject", {"id": project.id, "settings": self.lent})
+
+    def new_number(self, project, attributes=None):
+        """Returns a number whose callers meet in one room, and get these attributes."""
+        number = f"+1510555{next(_serials):04}"
+        self.lend(project, "numbers", number)
+        project.api("SIP/CreateSIPInboundTrunk", {"trunk": {"numbers": [number], "allowed_addresses": ["127.0.0.1"]}})
+        rule = {"numbers": [number], "attributes": attributes or {}, "rule": {"dispatch_rule_callee": {}}}
+        project.api("SIP/CreateSIPDispatchRule", {"dispatch_rule": rule})
+        self.cluster.await_same_revision()
+        return number
+
+    def new_phone(self, project, node):
+        phone = self.enter_context(FollowingPhone(f"+1415555{next(_serials):04}", node.sip_address))
+        project.phones.append(phone)
+        return phone
+
+    def add_conversation(self, project, nodes, attributes=None):
+        number = self.new_number(project, attributes)
+        phones = [self.new_phone(project, node).dial(number) for node in nodes]
+        self.callers += phones
+        return phones
+
+    def add_forwarded_call(self, project, node):
+        callee = self.new_phone(project, node)
+        trunk = {"address": callee.address, "numbers": ["+15105559999"]}
+        carrier = self.operator.api("SIP/CreateSIPOutboundTrunk", {"trunk": trunk})["sip_trunk_id"]
+        self.lend(project, "carriers", carrier)
+        # The account has no registered phone, so the call goes to the fallback at once.
+        user = f"absent{next(_serials)}"
+        project.api("Admin/CreateSIPAccount", {"account": {"user": user, "password": "password of the account"}})
+        ringing = {"tandem.ring.accounts": user, "tandem.ring.fallback": f"number:{callee.user}", "tandem.ring.trunk": carrier}
+        self.add_conversation(project, [node], ringing)
+        self.callees.append(callee)
+
+    def add_caller_in_menu(self, project, node):
+        number = self.new_number(project, {"tandem.voice.url": "http://%s:%d/main" % self.menu.server_address})
+        phone = self.in_menu[number] = self.new_phone(project, node).dial(number)
+        until("the menu speaks", lambda: phone.heard_at)
+        phone.press(1)
+        until("the caller is at the second level", lambda: len(self.menu.visits[number]) == 2)
+
+    def add_calls(self, project, node, other):
+        """Starts a call of each kind at `node`. The partners of its callers are at the node `other`."""
+        self.add_caller_in_menu(project, node)
+        self.add_forwarded_call(project, node)
+        # A room is at the node of its first caller, so there is one at each.
+        self.add_conversation(project, [other, node])
+        self.recorded += self.add_conversation(project, [node, other], {"sip.recording": "true"})
+
+    def add_ended_calls(self, node):
+        for project in self.projects:
+            with self.new_phone(project, node) as phone:
+                phone.dial(self.new_number(project)).dialog.hang_up()
+
+    def note_pending_webhooks(self):
+        for project in self.projects:
+            project.pending_ids |= until("webhooks are pending", lambda: project.webhook_ids("pending"))
+
+    def expect_audio(self):
+        """Waits until each party has heard so much more that the loss of this part of a recording would fail the test."""
+        goals = {phone: phone.heard_seconds + 2 * MAX_UNRECORDED_SECONDS for phone in self.callers + self.callees}
+        for phone, seconds in goals.items():
+            until(f"{phone.user} hears its partner after {phone.unread}", lambda: phone.heard_seconds > seconds)
+
+    def expect_calls_to_leave(self, node):
+        phones = [*self.callers, *self.callees, *self.in_menu.values()]
+        until(f"all calls have left {node}", lambda: all(phone.dialog.peer != node.sip_address for phone in phones))
+        self.expect_audio()
+
+    def hang_up(self):
+        """Every call still works, and ends when its caller hangs up."""
+        self.expect_audio()
+        for number, phone in self.in_menu.items():
+            phone.press(2)
+            visits = self.menu.visits[number]
+            until("the menu gets the choice", lambda: len(visits) > 2)
+            assert visits == [("/main", None), ("/sales", "1"), ("/choice", "2")], visits
+            phone.await_audio()
+        for phone in [*self.callers, *self.in_menu.values()]:
+            phone.dialog.hang_up()
+            phone.close()
+        for phone in self.callees:
+            phone.dialog.gets("BYE")
+            phone.close()
+
+    def unrecorded_seconds(self, project, records):
+        """Yields for each recorded call how much of the conversation its files lack."""
+        until("the recordings end", lambda: all(int(recording["ended_at"]) for recording in project.recordings()))
+        for phone in set(self.recorded) & set(project.phones):
+            record = project.api("Admin/GetCall", {"call_id": records[phone.dialog.call_id]["call_id"]})
+            files = [recording for recording in project.recordings() if recording["sip_call_id"] == record["call_id"]]
+            assert sorted(file["egress_id"] for file in files) == sorted(record["recording_ids"]), (files, record)
+            assert files and all(file["status"] == "EGRESS_COMPLETE" for file in files), files
+            yield phone.heard_seconds - sum(map(project.audible_seconds, files))
+
+    def finish(self):
+        """Starts the receivers, ends the calls, checks that nothing is lost, and returns a summary."""
+        receivers = [self.enter_context(Webhooks(project.receiver_address)) for project in self.projects]
+        self.hang_up()
+        unrecorded = 0
+        webhooks = 0
+        for project, receiver in zip(self.projects, receivers):
+            records = project.expect_records(self.cluster.running())
+            unrecorded = max(unrecorded, *self.unrecorded_seconds(project, records))
+            webhooks += project.expect_webhooks(receiver)
+        gap = max(phone.longest_gap for phone in self.callers + self.callees)
+        calls = sum(len(project.phones) for project in self.projects)
+        summary = f"{calls} calls, {webhooks} webhooks, longest gap {gap:.1f} s, at most {unrecorded:.1f} s of a call not recorded"
+        assert gap < MAX_GAP_SECONDS and unrecorded < MAX_UNRECORDED_SECONDS, summary
+        return summary
