@@ -230,6 +230,10 @@ pub(crate) fn nightly(_: &[&str]) -> bool {
                 "docs",
                 "env RUSTDOCFLAGS=-Dwarnings cargo doc --workspace --no-deps --quiet",
             ),
+            Step::new(
+                "doc tests",
+                &format!("{CARGO} test --workspace --doc --quiet"),
+            ),
             Step::new("fuzzers", "tests/fuzz/run 60"),
             Step::new("feed", "tests/feed/run"),
             Step::new("more seeds", "tests/cluster/simulation"),
@@ -317,10 +321,6 @@ fn check_files(report: &Report) {
     report.run(&Step::new("workflows", workflows));
     report.run_each(&["book", "proto", "compatibility", "references"].map(suite));
     check_dependencies(report);
-    report.run(&Step::new(
-        "doc tests",
-        &format!("{CARGO} test --workspace --doc --quiet"),
-    ));
 }
 
 /// Format, tidy, the build and its lints. Returns whether all have passed.
