@@ -14,10 +14,9 @@ use tandem_tasks::lock;
 
 use crate::participant::Participant;
 use crate::route::Channels;
-use crate::timeline::MEDIA_DELAY;
+use crate::timeline::{FRAME, MEDIA_DELAY};
 use crate::{Labels, RecordingId, SampleRate};
 
-const FRAME: Duration = Duration::from_millis(20);
 /// 20 ms at 16 kHz.
 const MAX_FRAME_SAMPLES: usize = 320;
 /// How far speech may be placed ahead of the clock: as much as a jitter buffer keeps of a stall.
@@ -214,6 +213,16 @@ impl TapState {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::{Layout, PauseKeys};
+
+    #[test]
+    fn hang_up_keeps_the_speech_of_a_burst() {
+        let start = Instant::now();
+        let participant = Participant::new(Layout::Mix, PauseKeys::default(), start, false);
+        participant.add(Channels::Left, start + MAX_LEAD, &[1; 160]);
+        participant.end();
+        assert!(participant.state().ended_at >= Some(start + MAX_LEAD + FRAME));
+    }
 
     #[test]
     fn burst_keeps_its_speech_and_shortens_its_pause() {

@@ -201,7 +201,10 @@ impl RecorderSink for Participant {
     }
 
     fn end(&self) {
-        self.state().ended_at.get_or_insert_with(Instant::now);
+        let mut state = self.state();
+        // After a stall of the network, the peer's last words lie ahead of the clock.
+        let end = state.timeline.end().max(Instant::now());
+        state.ended_at.get_or_insert(end);
         self.changed.notify_one();
     }
 }

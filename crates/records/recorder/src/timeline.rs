@@ -5,7 +5,7 @@ use crate::voices::Voices;
 
 /// Audio is complete when it is this old, because a media thread catches up on 200 ms after a stall.
 pub(crate) const MEDIA_DELAY: Duration = Duration::from_millis(220);
-const FRAME_MS: u128 = 20;
+pub(crate) const FRAME: Duration = Duration::from_millis(20);
 /// Frames that may wait for a slow disk: 30 s, or 1 MB at 8 kHz and 6 MB at 48 kHz. Later ones are dropped.
 const MAX_FRAMES: usize = 1_500;
 
@@ -61,6 +61,12 @@ impl Timeline {
         Some(frame)
     }
 
+    /// The end of the latest frame.
+    pub(crate) fn end(&self) -> Instant {
+        let frames = u32::try_from(self.taken + self.frames.len()).unwrap_or(u32::MAX);
+        self.start + FRAME * frames
+    }
+
     /// Whether audio was lost because too much was waiting.
     pub(crate) fn has_dropped(&self) -> bool {
         self.has_dropped
@@ -68,7 +74,7 @@ impl Timeline {
 
     /// `None` if the frame is before the start, or has been taken.
     fn index(&self, at: Instant) -> Option<usize> {
-        let number = at.checked_duration_since(self.start)?.as_millis() / FRAME_MS;
+        let number = at.checked_duration_since(self.start)?.as_millis() / FRAME.as_millis();
         usize::try_from(number).ok()?.checked_sub(self.taken)
     }
 }
