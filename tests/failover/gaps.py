@@ -27,6 +27,9 @@ class SippCallers:
 
     def __init__(self, folder, gateway, count, port):
         sockets = [rtp.udp_socket() for _ in range(count)]
+        for one in sockets:
+            # The smallest buffer holds a few packets, so a socket that has not been read is soon empty.
+            one.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 0)
         self.sockets = {str(one.getsockname()[1]): one for one in sockets}
         self.log, self.heard, self.targets = folder / "sipp.log", {}, {}
         self.rounds = 0
@@ -46,15 +49,21 @@ class SippCallers:
             self.targets = {own: (ip, int(port)) for own, ip, port in map(str.split, self.log.read_text().split("\n")[:-1])}
             for own, target in self.targets.items():
                 self.sockets[own].sendto(rtp.packet(TONE, self.rounds, ssrc=int(own)), target)
-                with contextlib.suppress(BlockingIOError):
-                    while packet := self.sockets[own].recv(2048, socket.MSG_DONTWAIT):
-                        if own not in self.heard and len(packet[12:].translate(None, QUIET_OCTETS)) > 100:
-                            self.heard[own] = time.monotonic()
+                # This thread could not read all packets of 1,000 calls, and its delay would count as the gap.
+                if own not in self.heard:
+                    self.listen(own)
             self.rounds += 1
             time.sleep(max(0, start + self.rounds * 0.02 - time.monotonic()))
 
+    def listen(self, own):
+        with contextlib.suppress(BlockingIOError):
+            while packet := self.sockets[own].recv(2048, socket.MSG_DONTWAIT):
+                if len(packet[12:].translate(None, QUIET_OCTETS)) > 100:
+                    self.heard.setdefault(own, time.monotonic())
+
     def gaps(self, since):
         # A whole round empties the sockets of the killed node's packets. With many calls, that takes longer than 20 ms.
+        self.heard.clear()
         emptied = self.rounds + 2
         until("the sockets are empty", lambda: self.rounds >= emptied)
         self.heard.clear()
