@@ -244,23 +244,23 @@ impl<T: TransactionUser> Shard<T> {
         }
     }
 
-    /// Handles queued inputs, and those that they cause, as one call of a bridge does for the other. Returns whether the
-    /// budget is used up.
+    /// Handles this thread's batch, the queued inputs, and those that they cause, as one call of a bridge does for the other.
+    /// Then sends all output. Returns whether the budget is used up.
     fn handle_inbox(&mut self) -> bool {
         let mut budget = INBOX_BUDGET;
         while budget > 0 {
             let own = &mut self.batches[self.sender.thread()];
             let taken = self.sender.inbox().take(budget, own);
-            self.handle_batch();
-            if taken == 0 {
-                return false;
+            if own.is_empty() {
+                break;
             }
+            self.handle_batch();
             budget -= taken;
         }
-        true
+        self.send_datagrams();
+        budget == 0
     }
 
-    /// Handles this thread's batch, and sends all output.
     fn handle_batch(&mut self) {
         let mut batch = std::mem::take(&mut self.batches[self.sender.thread()]);
         for input in batch.drain(..) {
@@ -269,7 +269,6 @@ impl<T: TransactionUser> Shard<T> {
             self.drain_endpoint(now);
         }
         self.batches[self.sender.thread()] = batch;
-        self.send_datagrams();
     }
 
     fn handle_input(&mut self, input: Input<T::Command>, now: Instant) {

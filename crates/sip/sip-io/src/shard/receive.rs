@@ -122,7 +122,7 @@ impl<T: TransactionUser> Shard<T> {
         for (batch, inbox) in others.filter(|(batch, _)| !batch.is_empty()) {
             self.dropped += inbox.post_received(batch.drain(..)) as u64;
         }
-        self.handle_batch();
+        self.handle_inbox();
     }
 
     /// Notifies the endpoints of all threads.
