@@ -2,7 +2,6 @@
 
 The fixtures of earlier releases contain the numbers and passwords below, so these must not change.
 """
-import datetime
 import json
 import shutil
 import subprocess
@@ -175,16 +174,13 @@ def read_answers(node, keys, oldest_revision):
         answer = without(PROSE | VOLATILE.get(method, set()), ask(node, method, request, key))
         return {"method": method, "request": request, "key": key, "answer": answer}
 
-    today = datetime.datetime.now(datetime.UTC).date()
-    day = datetime.timedelta(days=1)
+    # Statistics and usage are not asked for, because they expire after 400 days, whatever the settings.
     of_node = [
         exchange("Admin/ListCalls", which="all"),
         *(exchange("Admin/TraceCall", call=record["call_id"]) for record in node.calls("ended")),
         exchange("Admin/GetCallFeed"),
         # A billing program keeps its cursor during an upgrade.
         exchange("Admin/GetCallFeed", cursor=node.api("Admin/GetCallFeed", {"limit": 1})["cursor"]),
-        exchange("Admin/GetCallStats", by="reason", since=f"{today - day}T00:00:00Z", until=f"{today + day}T00:00:00Z"),
-        exchange("Admin/GetProjectUsage", month=f"{today:%Y-%m}"),
         exchange("Admin/ListSIPPresence"),
         exchange("Admin/ListWebhookEvents", **UNDELIVERED),
         exchange("Egress/ListEgress"),
