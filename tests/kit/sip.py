@@ -116,8 +116,8 @@ class Phone:
         # A connected socket reports ICMP errors here, and a closed one that it is closed.
         with contextlib.suppress(OSError):
             octets, source = self.socket.recvfrom(65535, flags)
-            # Keep-alives are only line ends. RTCP has its first bit set, and arrives if another phone's RTP port is the one below.
-            if octets.strip() and octets[0] < 0x80:
+            # Keep-alives are only line ends.
+            if octets.strip():
                 self.receive(octets, source)
 
     def receive(self, octets, source):
@@ -402,6 +402,11 @@ class FollowingPhone(Phone):
         assert answer.status == 200, answer
         self.follow(answer)
         return self
+
+    def receive(self, octets, source):
+        # RTCP has its first bit set, and arrives if another phone's RTP port is the one below.
+        if octets[0] < 0x80:
+            super().receive(octets, source)
 
     def react(self, message):
         super().react(message)
