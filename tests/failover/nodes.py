@@ -1,4 +1,4 @@
-"""Nodes that tests kill, pause and restart, on default settings except for `sip.answer`."""
+"""Nodes that tests kill, pause and restart, on default settings except for `sip.answer` and `limits.thread_load`."""
 import functools
 import subprocess
 
@@ -49,6 +49,8 @@ class Gateways(Cluster):
     def create_nodes(self):
         self.webhooks = self.cleanup.enter_context(Webhooks())
         settings = {"webhooks.urls": [self.webhooks.url], "webhooks.allowed_networks": ["127.0.0.0/8"]}
+        # The callers share the cores, so a node on a small machine would reject some of 1,000 calls.
+        settings["limits.thread_load"] = 100
         network = own_network()
         return [Gateway(self.folder, settings, number, f"{network}.{number}") for number in self.numbers]
 
