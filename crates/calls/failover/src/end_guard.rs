@@ -35,6 +35,8 @@ struct HeldEnd {
     reason: ReasonCode,
     since: Instant,
     asked_at: Instant,
+    /// Only audio after this time counts. Audio that returns as a partition heals is faster than the news of a move.
+    proof_from: Instant,
     /// Whether the peer has shown by SIP that it talks to this process.
     is_confirmed: bool,
 }
@@ -49,6 +51,7 @@ impl EndGuard {
             reason,
             since: now,
             asked_at: now,
+            proof_from: now,
             is_confirmed: false,
         });
         true
@@ -70,12 +73,15 @@ impl EndGuard {
         match ownership {
             Ownership::Certain => true,
             Ownership::InDoubt if !has_paused => {
-                let has_media = self.media == PeerMedia::Flowing && now >= held.since + MEDIA_PROOF;
-                held.is_confirmed || has_media
+                if self.media != PeerMedia::Flowing {
+                    held.proof_from = now;
+                }
+                held.is_confirmed || now >= held.proof_from + MEDIA_PROOF
             }
             // This process may have just woken up, and then all that it has seen of the peer is old.
             Ownership::InDoubt | Ownership::Asking | Ownership::Moved => {
                 held.since = now;
+                held.proof_from = now;
                 held.is_confirmed = false;
                 false
             }
@@ -162,6 +168,18 @@ mod tests {
         guard.handle_media(false);
         assert!(!guard.may_end(InDoubt, now + MEDIA_PROOF));
         assert!(guard.may_end(Certain, now));
+    }
+
+    #[test]
+    fn audio_that_returns_must_last() {
+        let now = Instant::now();
+        let mut guard = holding(now);
+        guard.handle_media(false);
+        let healed_at = now + MEDIA_PROOF;
+        assert!(!guard.may_end(InDoubt, healed_at));
+        guard.handle_media(true);
+        assert!(!guard.may_end(InDoubt, healed_at));
+        assert!(guard.may_end(InDoubt, healed_at + MEDIA_PROOF));
     }
 
     #[test]
