@@ -126,12 +126,17 @@ impl HeldCopies {
 
     /// Drops the copies of a call from epochs before this one.
     pub(crate) fn drop_before(&mut self, id: &CallId, epoch: u32) {
+        self.drop_if(id, |copy| copy.epoch < epoch);
+    }
+
+    /// Drops the copies of attempts that have a later epoch than this take-over, but began without knowing of it.
+    pub(crate) fn drop_rival_attempts(&mut self, id: &CallId, epoch: u32) {
+        self.drop_if(id, |copy| copy.saved_epoch < epoch && epoch < copy.epoch);
+    }
+
+    fn drop_if(&mut self, id: &CallId, is_obsolete: impl Fn(&CallCopy) -> bool) {
         for replica in self.0.values_mut() {
-            if replica
-                .copies()
-                .get(id)
-                .is_some_and(|copy| copy.epoch < epoch)
-            {
+            if replica.copies().get(id).is_some_and(&is_obsolete) {
                 replica.remove(id);
             }
         }

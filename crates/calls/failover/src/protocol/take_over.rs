@@ -508,6 +508,10 @@ impl Protocol {
     fn record(&mut self, id: &CallId, tombstone: Tombstone) {
         self.tombstones.record(id, tombstone);
         self.held.drop_before(id, tombstone.epoch);
+        // A later tombstone may mean that the peer has accepted such an attempt.
+        if self.tombstones.after(id, tombstone.epoch).is_none() {
+            self.held.drop_rival_attempts(id, tombstone.epoch);
+        }
     }
 }
 

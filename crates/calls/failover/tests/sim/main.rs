@@ -137,6 +137,16 @@ fn healing_partition_ends_a_call_once() {
 }
 
 #[test]
+fn latched_audio_that_returns_ends_no_moved_call() {
+    run_mix(398, Mix::Sbcs);
+}
+
+#[test]
+fn attempt_on_a_disk_ends_no_call_that_its_restarted_primary_took_back() {
+    run_mix(573, Mix::Full);
+}
+
+#[test]
 fn standbys_with_one_epoch_end_a_call_once() {
     for seed in [445, 505, 522, 804] {
         run_mix(seed, Mix::Full);
