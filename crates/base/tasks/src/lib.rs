@@ -2,10 +2,13 @@
 //!
 //! Read [`TaskGroup`] first. [`Backoff`] spaces retries, [`coarse_sleep`] paces periodic checks, and [`lock`] takes a
 //! mutex. [`supervise`] ends a node whose critical task has panicked. A [`ProcessorShare`] bounds the threads that one owner occupies.
-//! The SIP and media threads are not tasks, and have owners of their own. Such a thread can run [`LocalTasks`].
+//! The SIP and media threads are not tasks, and have owners of their own. Such a thread can run [`LocalTasks`], and
+//! keeps the panic of one call away from the others with [`contain_panic`].
 
 mod backoff;
 mod coarse;
+mod containment;
+mod fail_point;
 mod group;
 mod local;
 mod panics;
@@ -15,6 +18,10 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 pub use backoff::Backoff;
 pub use coarse::{coarse_deadline, coarse_interval, coarse_sleep};
+pub use containment::{contain_panic, escalate_panic};
+#[cfg(debug_assertions)]
+pub use fail_point::enable_fail_points;
+pub use fail_point::fail_point;
 pub use group::{Spawner, TaskGroup};
 pub use local::LocalTasks;
 pub use panics::{
