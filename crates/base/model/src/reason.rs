@@ -345,6 +345,8 @@ reasons! {
     SsmlIgnored = "ssml-ignored", Application, "A text has SSML that is not supported or has a wrong value, so its words were spoken without it.", "Use the elements and values that the guide on voices lists.";
     /// The built-in voice has spoken, because the speech server is not known to be in the regions that the call must never leave.
     SpeechOutsideRegions = "speech-outside-regions", Node, "The built-in voice has spoken, because the speech server is not known to be in the regions that the call must never leave.", "Ask the operator to run a speech server in these regions, and to name its region in speech.location, or in the location of its entry in speech.voices.";
+    /// Calls of this source or project have caused so many panics that the gateway refuses new ones for a moment.
+    PanicLimit = "panic-limit", Node, "Calls of this source or project keep causing internal errors, so the gateway refuses new ones for a moment.", "Look at the calls that have ended with internal, and report the bug with the lines around `panicked at` in the gateway's log.";
 }
 
 impl ReasonCode {

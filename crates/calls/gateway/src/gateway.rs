@@ -5,18 +5,20 @@ use std::sync::{Arc, MutexGuard};
 use std::time::Instant;
 
 use tandem_call::Input;
-use tandem_model::ReasonCode;
+use tandem_model::{ProjectId, ReasonCode};
 use tandem_rooms::Cluster;
 use tandem_sip_io::{CommandSender, Resolver, TransactionUser};
 use tandem_sip_proto::{
     ClientTx, Endpoint, Event, Failure, Flow, Message, Method, Reply, ServerTx, Transmit, contact,
 };
+use tandem_tasks::contain_panic;
 
 use crate::auth::guessing::DelayedRequests;
 use crate::auth::{Authenticator, SharedAuth, StaleCredentials};
 use crate::call::failover::{Failover, fence, hand_over, save};
 use crate::call::inbound::{intake, routing};
 use crate::call::outbound::{placing, reroute};
+use crate::call::panics::PANIC_STATUS;
 use crate::call::ringing::revocation::Revocations;
 use crate::call::ringing::{Ringing, revocation};
 use crate::call::room::events;
@@ -31,6 +33,7 @@ use crate::config::GatewayConfig;
 use crate::edge::Edge;
 use crate::leg_admission::LegAdmission;
 use crate::login::CallSource;
+use crate::panic_throttle::Culprit;
 use crate::pending_byes::PendingByes;
 use crate::phones::Phones;
 use crate::phones::lookups::{Lookups, NextStep};
@@ -38,7 +41,7 @@ use crate::relay;
 use crate::services::Services;
 use crate::shared::Shared;
 use crate::sip::headers;
-use crate::sip::request::{IncomingRequest, capabilities};
+use crate::sip::request::{IncomingRequest, Refused, capabilities};
 use crate::siprec::RecordingSessions;
 use crate::siprec::session::ALLOW;
 use crate::slot::Slot;
@@ -161,6 +164,22 @@ impl Gateway {
         }
     }
 
+    /// Runs a step in serving a request. If that panics outside any call, the request gets 500.
+    fn for_request(
+        &mut self,
+        tx: ServerTx,
+        flow: Flow,
+        endpoint: &mut Endpoint,
+        now: Instant,
+        step: impl FnOnce(&mut Self, &mut Endpoint),
+    ) {
+        if contain_panic(|| step(self, endpoint)).is_none() {
+            tracing::error!("a SIP request has caused a panic, and gets 500");
+            self.shared.panics().count(sender_of(flow), now);
+            endpoint.respond(tx, &Reply::new(PANIC_STATUS), now);
+        }
+    }
+
     /// Handles a request now, or after a delay if its sender has sent wrong passwords before.
     fn screen_request(
         &mut self,
@@ -239,6 +258,14 @@ impl Gateway {
             | Method::Info
             | Method::Refer => {
                 route::request(request, &mut self.context(endpoint, now));
+            }
+            Method::Register | Method::Subscribe
+                if self
+                    .shared
+                    .panics()
+                    .is_throttled(sender_of(request.flow), now) =>
+            {
+                request.refuse(&Refused::new(503, ReasonCode::PanicLimit), endpoint, now);
             }
             Method::Register => self.phones.handle_register(
                 request,
@@ -355,25 +382,12 @@ impl Gateway {
         }
     }
 
-    fn set_draining(&mut self, is_draining: bool) {
-        tracing::debug!(is_draining, "the gateway changes its state");
-        self.is_draining = is_draining;
-        self.phones.set_draining(is_draining);
-    }
-
-    /// The trunk monitor, on the thread that sends its requests.
-    fn own_trunk_monitor(&self) -> Option<MutexGuard<'_, TrunkMonitor>> {
-        (self.command_sender.thread() == 0).then(|| self.shared.trunk_monitor())
-    }
-}
-
-impl TransactionUser for Gateway {
-    type Command = GatewayCommand;
-
-    fn handle_event(&mut self, event: Event, endpoint: &mut Endpoint, now: Instant) {
+    fn route_event(&mut self, event: Event, endpoint: &mut Endpoint, now: Instant) {
         match event {
             Event::Request { tx, message, flow } => {
-                self.screen_request(tx, message, flow, endpoint, now)
+                self.for_request(tx, flow, endpoint, now, |gateway, endpoint| {
+                    gateway.screen_request(tx, message, flow, endpoint, now)
+                });
             }
             // The INVITE waits for its password check or for a look-up, or it belongs to a call, so all places are tried.
             Event::Cancelled { tx, message } => {
@@ -414,7 +428,7 @@ impl TransactionUser for Gateway {
         }
     }
 
-    fn handle_command(&mut self, command: GatewayCommand, endpoint: &mut Endpoint, now: Instant) {
+    fn route_command(&mut self, command: GatewayCommand, endpoint: &mut Endpoint, now: Instant) {
         let cx = &mut self.context(endpoint, now);
         match command {
             GatewayCommand::Media(slot, event) => route::media_event(Slot::of(slot), event, cx),
@@ -520,6 +534,38 @@ impl TransactionUser for Gateway {
         }
     }
 
+    fn set_draining(&mut self, is_draining: bool) {
+        tracing::debug!(is_draining, "the gateway changes its state");
+        self.is_draining = is_draining;
+        self.phones.set_draining(is_draining);
+    }
+
+    /// The trunk monitor, on the thread that sends its requests.
+    fn own_trunk_monitor(&self) -> Option<MutexGuard<'_, TrunkMonitor>> {
+        (self.command_sender.thread() == 0).then(|| self.shared.trunk_monitor())
+    }
+}
+
+/// The party that a panic counts for while the project of a request is unknown.
+fn sender_of(flow: Flow) -> Culprit<'static> {
+    Culprit::from_peer(ProjectId::DEFAULT, flow.peer.ip())
+}
+
+impl TransactionUser for Gateway {
+    type Command = GatewayCommand;
+
+    fn handle_event(&mut self, event: Event, endpoint: &mut Endpoint, now: Instant) {
+        if contain_panic(|| self.route_event(event, endpoint, now)).is_none() {
+            tracing::error!("a SIP event has caused a panic, and is dropped");
+        }
+    }
+
+    fn handle_command(&mut self, command: GatewayCommand, endpoint: &mut Endpoint, now: Instant) {
+        if contain_panic(|| self.route_command(command, endpoint, now)).is_none() {
+            tracing::error!("a command has caused a panic, and is dropped");
+        }
+    }
+
     fn handle_keep_alive(&mut self, flow: Flow) {
         let phones = &self.services.phones;
         phones.with_locations(|locations| locations.handle_keep_alive(flow));
@@ -555,19 +601,22 @@ impl TransactionUser for Gateway {
                 message: &message,
                 flow,
             };
-            self.serve_request(request, endpoint, now);
+            self.for_request(tx, flow, endpoint, now, |gateway, endpoint| {
+                gateway.serve_request(request, endpoint, now)
+            });
         }
         for waiting in self.lookups.take_ready(now) {
             let request = waiting.request();
-            match waiting.next() {
-                NextStep::Register(account) => {
-                    self.phones.finish_register(request, account, endpoint, now)
-                }
-                NextStep::Subscribe(account) => self
+            let resume = |gateway: &mut Self, endpoint: &mut Endpoint| match waiting.next() {
+                NextStep::Register(account) => gateway
+                    .phones
+                    .finish_register(request, account, endpoint, now),
+                NextStep::Subscribe(account) => gateway
                     .phones
                     .finish_subscribe(request, account, endpoint, now),
-                NextStep::Invite => self.serve_request(request, endpoint, now),
-            }
+                NextStep::Invite => gateway.serve_request(request, endpoint, now),
+            };
+            self.for_request(request.tx, request.flow, endpoint, now, resume);
         }
         self.phones.handle_timeout(endpoint, now);
         self.byes.handle_timeout(endpoint, now);

@@ -22,6 +22,7 @@ mod guard;
 mod leg_admission;
 mod login;
 mod outbound;
+mod panic_throttle;
 mod pending_byes;
 mod phone_route;
 mod phones;

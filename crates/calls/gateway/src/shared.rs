@@ -8,12 +8,14 @@ use tandem_model::ProjectId;
 use tandem_tasks::lock;
 
 use crate::leg_admission::LegAdmission;
+use crate::panic_throttle::PanicThrottle;
 use crate::trunks::monitor::TrunkMonitor;
 
 /// The number of calls of the node, their admission, and its trunk monitor.
 pub(crate) struct Shared {
     calls: AtomicUsize,
     legs: LegAdmission,
+    panics: PanicThrottle,
     /// Probes and registers outbound trunks. The first SIP thread sends these requests, and the other threads only read
     /// the results.
     trunk_monitor: Mutex<TrunkMonitor>,
@@ -24,6 +26,7 @@ impl Shared {
         Self {
             calls: AtomicUsize::new(0),
             legs,
+            panics: PanicThrottle::default(),
             trunk_monitor: Mutex::new(trunk_monitor),
         }
     }
@@ -44,6 +47,10 @@ impl Shared {
 
     pub(crate) fn legs(&self) -> &LegAdmission {
         &self.legs
+    }
+
+    pub(crate) fn panics(&self) -> &PanicThrottle {
+        &self.panics
     }
 
     pub(crate) fn trunk_monitor(&self) -> MutexGuard<'_, TrunkMonitor> {

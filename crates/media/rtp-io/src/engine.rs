@@ -7,6 +7,7 @@
 
 mod arrival;
 mod idle;
+mod panics;
 mod pause;
 mod receive;
 mod shared;
@@ -21,6 +22,7 @@ use std::time::{Duration, Instant};
 
 use ahash::RandomState;
 use nix::sys::epoll::EpollEvent;
+use tandem_tasks::contain_panic;
 
 use crate::activity::Activity;
 use crate::audience::MIN_PHONES;
@@ -262,7 +264,7 @@ impl Engine {
         match command {
             Command::Open(leg, open) => {
                 let (reservation, config) = *open;
-                self.begin(Leg::new(leg, reservation, &config, &self.config, now));
+                self.open(leg, reservation, &config, now);
             }
             Command::OpenRelayed(leg, begin) => self.begin(Leg::relayed(leg, *begin, now)),
             Command::OpenStream(leg, ends) => self.begin(Leg::of_stream(leg, ends, now)),
@@ -350,10 +352,17 @@ impl Engine {
     }
 
     fn with(&mut self, leg: LegId, act: impl FnOnce(&mut Leg)) {
-        let index = self.index_by_leg.get(&leg).copied();
-        if let Some(leg) = index.and_then(|index| self.legs[index].as_mut()) {
-            act(leg);
+        if let Some(&index) = self.index_by_leg.get(&leg) {
+            self.with_index(index, act);
         }
+    }
+
+    fn with_index(&mut self, index: usize, act: impl FnOnce(&mut Leg)) {
+        self.for_leg(index, |engine| {
+            if let Some(leg) = &mut engine.legs[index] {
+                act(leg);
+            }
+        });
     }
 
     fn change_port(&mut self, id: LegId, change: PortChange) {
@@ -388,26 +397,33 @@ impl Engine {
         let Some(mut leg) = self.take(id) else {
             return;
         };
-        leg.send_bye();
-        self.unreported += leg.take_stats_delta();
+        let report = contain_panic(|| {
+            leg.send_bye();
+            self.unreported += leg.take_stats_delta();
+            leg.summary()
+        });
+        let report = report.unwrap_or_default();
         self.counters.add(std::mem::take(&mut self.unreported));
-        let report = leg.summary();
         self.counters.legs.fetch_sub(1, Ordering::Relaxed);
         self.counters.lost.fetch_add(report.lost, Ordering::Relaxed);
         self.counters.dropped.add(DropReason::Late, report.late);
         let cookie = leg.cookie();
         let events = self.events_of(&leg);
-        // A port of its own outlives the call. It remembers the peer, whose late packets must not reach the next call.
+        self.leave_port(&leg, now);
+        // Frees the port before the event, so that a handler can reserve it.
+        drop(leg);
+        events.media_event(cookie, MediaEvent::Closed(report));
+    }
+
+    /// A port of its own outlives a leg. It remembers the peer, whose late packets must not reach the next call.
+    fn leave_port(&mut self, leg: &Leg, now: Instant) {
         if let Some(sockets) = leg.sockets()
             && !sockets.is_shared()
         {
             let rtp = sockets.rtp();
             rtp.last_use().peer = Some((leg.peer(), now + self.config.quarantine));
-            self.table.end(rtp.id(), cookie, now);
+            self.table.end(rtp.id(), leg.cookie(), now);
         }
-        // Frees the port before the event, so that a handler can reserve it.
-        drop(leg);
-        events.media_event(cookie, MediaEvent::Closed(report));
     }
 
     /// The receiver of a leg's events.
@@ -513,10 +529,12 @@ impl Engine {
         // Taken out for the duration, because the methods below borrow the whole engine.
         let Slot { solos, mixes } = std::mem::take(&mut self.slots[slot]);
         for index in &solos {
-            self.tick(*index, ntp, now);
-            if let Some(leg) = self.legs[*index].as_mut() {
-                self.mixer.solo(leg, now);
-            }
+            self.for_leg(*index, |engine| {
+                engine.tick(*index, ntp, now);
+                if let Some(leg) = engine.legs[*index].as_mut() {
+                    engine.mixer.solo(leg, now);
+                }
+            });
         }
         // The state of a leg leaves the cache between two frames. It is requested for several mixes at once, so that
         // the waits overlap.
@@ -528,10 +546,12 @@ impl Engine {
             );
             for members in waiting.by_ref().take(PREFETCHED_MIXES) {
                 for index in members {
-                    self.tick(*index, ntp, now);
+                    self.for_leg(*index, |engine| engine.tick(*index, ntp, now));
                 }
-                self.run_mix(members, now);
-                self.follow_speech(members);
+                self.for_mix(members, |engine| {
+                    engine.run_mix(members, now);
+                    engine.follow_speech(members);
+                });
             }
         }
         self.slots[slot] = Slot { solos, mixes };

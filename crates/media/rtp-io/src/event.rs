@@ -54,6 +54,8 @@ pub enum MediaEvent {
     WebRtcFailed,
     /// A DTLS handshake is complete. Another process needs its keys to continue the call. `Debug` does not show them.
     DtlsKeys(SrtpKeys),
+    /// The leg has panicked. It has given up its port, and carries no audio any more. Its owner must still close it.
+    Failed,
     /// The statistics so far, about every 5 s.
     Report(LegReport),
     /// The leg is closed.

@@ -13,6 +13,7 @@ mod forwarding;
 mod mixing;
 mod prefetch;
 mod receiving;
+mod recovery;
 mod relaying;
 mod reports;
 mod sending;
@@ -31,6 +32,7 @@ use self::dialling::Dialler;
 use self::direct::{DirectSpeaker, Lead};
 use self::mixing::Unheard;
 use self::receiving::Receiving;
+use self::recovery::Condition;
 use self::sending::Sending;
 use crate::batch::SendBatch;
 use crate::config::{LegConfig, MediaConfig};
@@ -119,6 +121,7 @@ pub(crate) struct Leg {
     detectors: Detectors,
     /// The leg may send and receive audio.
     is_open: bool,
+    condition: Condition,
     /// `None` if the peer hears all other legs of its mix, as nearly all do.
     unheard: Option<Box<Unheard>>,
     clock: Clock,
@@ -184,6 +187,7 @@ impl Leg {
             receiving: Receiving::new(config.detects_dtmf),
             detectors: Detectors::default(),
             is_open: false,
+            condition: Condition::default(),
             unheard: None,
             clock: Clock::new(
                 config.media_timeout,
@@ -227,6 +231,7 @@ impl Leg {
             receiving: Receiving::new(Some(false)),
             detectors: Detectors::default(),
             is_open: true,
+            condition: Condition::default(),
             unheard: None,
             clock: Clock::of_relayed(now),
             stats: LegStats::default(),

@@ -95,7 +95,10 @@ impl Mixer {
                 other.forward_to(one, now);
             }
             (_, legs) => {
-                let inputs: Vec<_> = legs.iter_mut().map(|leg| leg.next_frame(now)).collect();
+                let inputs: Vec<_> = legs
+                    .iter_mut()
+                    .map(|leg| leg.attribute(|leg| leg.next_frame(now)))
+                    .collect();
                 self.room(legs, &inputs, now);
             }
         }
@@ -107,7 +110,7 @@ impl Mixer {
         self.mix.begin(rate);
         self.voices.clear();
         for (leg, input) in legs.iter_mut().zip(inputs) {
-            let voice = leg.decode_voice(input, rate, now);
+            let voice = leg.attribute(|leg| leg.decode_voice(input, rate, now));
             if let Some(voice) = &voice {
                 self.mix.add(voice);
             }
@@ -175,10 +178,10 @@ impl Mixer {
                 leg.send_frame(None);
                 continue;
             }
-            match audience.payload_for(leg.transcoder_mut()) {
+            leg.attribute(|leg| match audience.payload_for(leg.transcoder_mut()) {
                 Some(payload) => leg.send_frame(Some(&payload)),
                 None => leg.send_audio(self.mix.minus(own)),
-            }
+            });
         }
     }
 }

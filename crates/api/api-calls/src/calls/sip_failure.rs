@@ -42,6 +42,7 @@ pub(super) fn not_placed(unplaced: &Unplaced) -> ApiError {
         ReasonCode::MinutesPerDay,
         ReasonCode::CallsAtOnce,
         ReasonCode::CallsPerSecond,
+        ReasonCode::PanicLimit,
     ]) {
         Code::ResourceExhausted
     } else if is(&[ReasonCode::IdentityTaken]) {

@@ -16,6 +16,7 @@ use tandem_model::{DtmfMethod, ProjectId, ReasonCode, SpeechEvent, StatusEvent, 
 use tandem_registrar_io::phones::DialogState;
 use tandem_rtp_io::{LegReport, Media};
 use tandem_rtp_proto::sdp::AudioStream;
+use tandem_tasks::{contain_panic, escalate_panic, fail_point};
 use tandem_telemetry::instruments;
 use tandem_twiml::Action;
 
@@ -70,6 +71,7 @@ impl LiveCall {
     pub(crate) fn handle_timeout(&mut self, cx: &mut CallContext<'_>) {
         // The table has already removed the deadline that was due. `drive` sets the next one.
         self.deadline = None;
+        fail_point("timer", &self.id);
         self.state_machine.handle_timeout(cx.now);
         if self.hold_music.handle_timeout(cx.now) {
             self.media.with_leg(cx.services, Media::await_speech);
@@ -161,6 +163,7 @@ impl LiveCall {
         reason = "`script::carry_out` names every action"
     )]
     fn carry_out_action(&mut self, action: Action, cx: &mut CallContext<'_>) -> Option<Input> {
+        fail_point("script", &self.id);
         match action {
             Action::Dial(dial) => return ringing::dial::begin(self, &dial, cx),
             Action::CancelDial => return Some(ringing::dial::leave(self, cx)),
@@ -280,7 +283,10 @@ impl LiveCall {
             Output::Enter => return routing::begin(self, cx).or_else(|| self.enter(cx)),
             Output::Answer => self.answer(cx),
             Output::Refuse { status, reason } => self.refuse(status, reason, cx),
-            Output::Hangup(reason) => self.send_bye(reason, cx),
+            Output::Hangup(reason) => {
+                fail_point("hang-up", &self.id);
+                self.send_bye(reason, cx);
+            }
             Output::Play(prompt) => self.media.play(prompt, cx.node()),
             Output::CheckPin(pin) => {
                 return Some(Input::PinChecked(self.check_pin(pin.as_deref(), cx)));
@@ -465,43 +471,62 @@ impl LiveCall {
     /// Releases the resources of an ended call. [`Self::finish`] follows when its media leg has reported its
     /// statistics.
     pub(super) fn release(&mut self, reason: ReasonCode, cx: &mut CallContext<'_>) {
+        escalate_panic(|| self.release_parts(reason, cx));
+    }
+
+    /// Each step that reads the call's own state runs in [`Self::clean_up`], because that state may be broken. The others
+    /// change the tables of all calls.
+    fn release_parts(&mut self, reason: ReasonCode, cx: &mut CallContext<'_>) {
         self.details.note_end();
-        let reason = self
-            .agent
-            .end_reason(reason, self.profile(), cx.services, cx.now);
-        self.agent.finish(&self.id, cx.services, cx.now);
+        let refined = self.clean_up(cx, |call, cx| {
+            let reason = call
+                .agent
+                .end_reason(reason, call.profile(), cx.services, cx.now);
+            call.agent.finish(&call.id, cx.services, cx.now);
+            reason
+        });
+        let reason = refined.unwrap_or(reason);
         self.failover
             .end(&self.id, reason, self.slot, cx.failover, cx.services);
-        cx.siprec.end(&self.id, cx.endpoint, cx.now);
-        script::end(self, reason, cx);
-        fallback_call::end(self, reason, cx);
-        ringing::end(self, reason, cx);
+        self.clean_up(cx, |call, cx| cx.siprec.end(&call.id, cx.endpoint, cx.now));
+        self.clean_up(cx, |call, cx| {
+            fail_point("release", &call.id);
+            script::end(call, reason, cx);
+        });
+        self.clean_up(cx, |call, cx| fallback_call::end(call, reason, cx));
+        self.clean_up(cx, |call, cx| ringing::end(call, reason, cx));
+        fail_point("call-table", &self.id);
         cx.calls.set_deadline(self.slot, &mut self.deadline, None);
         cx.calls.release(self.slot, &self.id);
         cx.services.usage.end(&self.id);
-        self.transfer.end(cx.services);
-        let mut referrer = None;
-        match &mut self.side {
+        self.clean_up(cx, |call, cx| call.transfer.end(cx.services));
+        let referrer = self.clean_up(cx, |call, cx| match &mut call.side {
             Side::Inbound(inbound) => {
                 if let Some(invite) = inbound.invite.take() {
                     cx.calls.end_ack_wait(invite);
                 }
+                None
             }
             Side::Outbound(outbound) => {
-                referrer = outbound.take_referrer();
+                let referrer = outbound.take_referrer();
                 outbound.end(reason);
+                referrer
             }
-        }
-        self.details.keep_attributes(&self.participant, cx.services);
-        self.participant
-            .depart(&self.side, self.final_status, reason, cx.services);
+        });
+        self.clean_up(cx, |call, cx| {
+            call.details.keep_attributes(&call.participant, cx.services);
+        });
+        self.clean_up(cx, |call, cx| {
+            call.participant
+                .depart(&call.side, call.final_status, reason, cx.services);
+        });
         self.closing = Some(reason);
         // Without a leg no statistics will arrive, so the record is complete now.
         if !self.media.close(cx.services) {
             self.finish(None, cx);
         }
         // The referrer must get a final NOTIFY even if this call has ended without a final response.
-        if let Some((referrer, status)) = referrer {
+        if let Some((referrer, status)) = referrer.flatten() {
             ReferOutcome::failed(status, reason).post(referrer, cx.command_sender);
         }
     }
@@ -511,9 +536,18 @@ impl LiveCall {
         if std::mem::replace(&mut self.is_finished, true) {
             return;
         }
-        cx.calls.remove(self.slot);
-        cx.shared.remove_call(self.id.project(), cx.now);
         let reason = self.closing.unwrap_or(ReasonCode::Internal);
+        self.clean_up(cx, |call, cx| call.measure_end(reason, report, cx.services));
+        escalate_panic(|| {
+            cx.calls.remove(self.slot);
+            cx.shared.remove_call(self.id.project(), cx.now);
+            self.end_record(reason, report, cx);
+        });
+        tracing::debug!(call = %self.id, %reason, status = self.final_status, "a call ended");
+    }
+
+    /// Adds the end of the call to the metrics, its spans and its trace.
+    fn measure_end(&mut self, reason: ReasonCode, report: Option<LegReport>, services: &Services) {
         instruments::call_ended(reason.code(), self.final_status);
         if let Some((report, mos)) = report.and_then(|report| Some((report, report.mos()?))) {
             instruments::call_jitter(std::time::Duration::from_micros(report.jitter_us));
@@ -523,37 +557,55 @@ impl LiveCall {
             instruments::call_level(below);
         }
         self.spans.ended(self.final_status, reason, report.as_ref());
-        trace::ended(self.side.sip_call_id(), report.as_ref(), cx.services);
+        trace::ended(self.side.sip_call_id(), report.as_ref(), services);
+    }
+
+    fn end_record(
+        &mut self,
+        reason: ReasonCode,
+        report: Option<LegReport>,
+        cx: &mut CallContext<'_>,
+    ) {
+        let id = self.id.clone();
         let now = self.details.note_end();
         let calls = cx.services.plane.calls();
-        let voice_policy = self.profile().voice_policy();
-        let application = self.profile().application_name();
-        let complete = |entry: &mut CallRecord| {
-            record::ended(entry, self.final_status, reason, report.as_ref());
-            self.details.finish(entry, report.as_ref());
-            count_attempt(entry);
-            count_application(entry, application.as_deref());
-            if let Some(policy) = &voice_policy {
-                self.status_callbacks.report(
-                    StatusEvent::Completed,
-                    policy,
-                    entry,
-                    self.script.words(&self.side),
-                    cx.services,
-                );
-            }
-        };
         let is_flood = cx.edge.shares().remove(self.slot, Instant::now());
         // A call that was taken over goes on at the other node, so its end is not reported here.
         if reason == ReasonCode::TakenOver || self.failover.is_reported_elsewhere() {
-            calls.hand_over(&self.id);
-            cx.calls.forget_ended(&self.id);
-        } else if is_flood {
-            calls.end_in_flood(&self.id, now, complete);
-        } else {
-            calls.end(&self.id, now, complete);
+            calls.hand_over(&id);
+            return cx.calls.forget_ended(&id);
         }
-        tracing::debug!(call = %self.id, %reason, status = self.final_status, "a call ended");
+        let complete = |entry: &mut CallRecord| {
+            record::ended(entry, self.final_status, reason, report.as_ref());
+            // A panic here would otherwise drop the record.
+            contain_panic(|| self.complete_record(entry, report, cx.services));
+        };
+        if is_flood {
+            calls.end_in_flood(&id, now, complete);
+        } else {
+            calls.end(&id, now, complete);
+        }
+    }
+
+    /// Adds the details to the record of an ended call, counts it, and sends its last status callback.
+    fn complete_record(
+        &mut self,
+        entry: &mut CallRecord,
+        report: Option<LegReport>,
+        services: &Services,
+    ) {
+        self.details.finish(entry, report.as_ref());
+        count_attempt(entry);
+        count_application(entry, self.profile().application_name().as_deref());
+        if let Some(policy) = self.profile().voice_policy() {
+            self.status_callbacks.report(
+                StatusEvent::Completed,
+                &policy,
+                entry,
+                self.script.words(&self.side),
+                services,
+            );
+        }
     }
 
     /// Sends the status callback for an event that the call's record has, if its rule or request asks for that.

@@ -91,6 +91,7 @@ pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContex
         MediaEvent::RelayLost => {
             tracing::debug!(call = %call.id, "no audio arrives from the node of the room");
         }
+        MediaEvent::Failed => call.end_after_panic(cx),
         MediaEvent::WebRtcFailed => call.end(ReasonCode::WebRtcFailed, cx),
         MediaEvent::DtlsKeys(keys) => {
             call.media.session_mut().set_dtls_keys(keys);

@@ -32,6 +32,7 @@ mod node;
 mod options;
 mod origin;
 pub(crate) mod outbound;
+pub(crate) mod panics;
 mod peer;
 mod recording;
 pub(crate) mod ringing;
@@ -49,7 +50,7 @@ pub(crate) mod wait;
 use std::sync::Arc;
 use std::time::Instant;
 
-use tandem_call::Call;
+use tandem_call::{Call, InboundCall, OutboundCall};
 use tandem_model::{CallId, DispatchRule, InboundTrunk, ProjectId, ReasonCode};
 use tandem_rooms::{Cluster, Join};
 use tandem_sip_io::{CommandSender, Resolver};
@@ -57,6 +58,7 @@ use tandem_sip_proto::{
     Dialog, DialogClient, DialogError, DialogRequest, Endpoint, Flow, ForkingUac, Message,
     Reliable, ServerTx,
 };
+use tandem_tasks::{contain_panic, escalate_panic};
 use tandem_telemetry::instruments::{TrunkCall, TrunkSeries};
 
 use self::agent::AgentMonitor;
@@ -140,6 +142,8 @@ pub(crate) struct LiveCall {
     closing: Option<ReasonCode>,
     /// Its record is complete, and it has left the table.
     is_finished: bool,
+    /// A further panic ends the call without its state machine.
+    has_panicked: bool,
     /// Its part in the metrics of its trunk; `None` without a trunk.
     trunk_call: Option<TrunkCall>,
     spans: CallSpans,
@@ -182,6 +186,17 @@ impl Side {
                 TrunkSeries::outbound(outbound.request().dial.trunk_id.as_ref()?)
             }
         })
+    }
+
+    /// The state machine of a call that is answered and confirmed, and lasts until `ends_at` at most.
+    fn active_state_machine(&self, ends_at: Instant, flow: Flow, cx: &CallContext<'_>) -> Call {
+        match self {
+            Self::Inbound(_) => {
+                let config = inbound::intake::call_config(None, false, flow, cx);
+                Call::Inbound(InboundCall::resumed(config, ends_at))
+            }
+            Self::Outbound(_) => Call::Outbound(OutboundCall::resumed(ends_at)),
+        }
     }
 
     /// The dialog, once there is one.
@@ -322,7 +337,8 @@ impl<'a> CallContext<'a> {
         }
     }
 
-    /// Runs `work` on a call. Returns `None` if the call is gone, as it may be for any late event.
+    /// Runs `work` on a call. Returns `None` if the call is gone, as it may be for any late event, or if `work` has
+    /// panicked, which ends the call.
     ///
     /// The call is out of the table meanwhile, so `work` can reach a second call in the same way, but not this one.
     fn try_with_call<T>(
@@ -331,9 +347,12 @@ impl<'a> CallContext<'a> {
         work: impl FnOnce(&mut LiveCall, &mut Self) -> T,
     ) -> Option<T> {
         let mut call = self.calls.lend(slot)?;
-        let result = work(&mut call, self);
+        let result = contain_panic(|| work(&mut call, self));
+        if result.is_none() {
+            escalate_panic(|| call.end_after_panic(self));
+        }
         self.calls.take_back(call);
-        Some(result)
+        result
     }
 
     /// Runs `work` on the call in this slot, unless it is gone.
@@ -439,6 +458,7 @@ impl LiveCall {
             final_status: 0,
             closing: None,
             is_finished: false,
+            has_panicked: false,
             spans: call.spans,
         }
     }

@@ -16,7 +16,9 @@ use tandem_rtp_io::MediaEvent;
 use tandem_sip_io::LookupResult;
 use tandem_sip_proto::{DialogError, ServerTx};
 use tandem_sip_trace::MediaFact;
+use tandem_tasks::fail_point;
 
+use super::panics::PANIC_STATUS;
 use super::room::{RoomParticipant, move_room};
 use super::{
     CallContext, Side, media_events, recording, ringing, script, sensitive_input, transfer,
@@ -24,26 +26,27 @@ use super::{
 use crate::command::ScriptEvent;
 use crate::command::orders::{MoveOrder, ScriptOrder, SensitiveInputOrder, TransferOrder};
 use crate::sip::dialog_tags::named_call;
-use crate::sip::request::IncomingRequest;
+use crate::sip::request::{IncomingRequest, Refused};
 use crate::slot::Slot;
 
 /// Passes a request inside a dialog to the call whose tag it has in `To`.
 pub(crate) fn request(request: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
     let tag = request.message.to().ok().and_then(|to| to.tag());
-    let handled = tag
-        .and_then(|tag| cx.calls.slot_of(named_call(tag)))
-        .and_then(|slot| {
-            cx.try_with_call(slot, |call, cx| {
-                if !call
-                    .failover
-                    .intercept(&call.id, request, cx.endpoint, cx.now)
-                {
-                    call.handle_request(request, cx);
-                }
-            })
-        });
+    let Some(slot) = tag.and_then(|tag| cx.calls.slot_of(named_call(tag))) else {
+        return request.refuse(&DialogError::Elsewhere.into(), cx.endpoint, cx.now);
+    };
+    let handled = cx.try_with_call(slot, |call, cx| {
+        fail_point("sip-message", &call.id);
+        if !call
+            .failover
+            .intercept(&call.id, request, cx.endpoint, cx.now)
+        {
+            call.handle_request(request, cx);
+        }
+    });
     if handled.is_none() {
-        request.refuse(&DialogError::Elsewhere.into(), cx.endpoint, cx.now);
+        let refused = Refused::new(PANIC_STATUS, ReasonCode::Internal);
+        request.refuse(&refused, cx.endpoint, cx.now);
     }
 }
 

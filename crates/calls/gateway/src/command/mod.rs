@@ -252,6 +252,16 @@ pub(crate) enum Restoration {
     Reported,
 }
 
+impl Restoration {
+    /// How long no process has carried the call; `None` if this gateway has no loss to report.
+    pub(crate) fn outage(&self) -> Option<Duration> {
+        match self {
+            Self::TakeOver { outage, .. } | Self::Lost { outage } => Some(*outage),
+            Self::HandOver(_) | Self::Reported => None,
+        }
+    }
+}
+
 /// A step in the hand-over of this gateway's calls, as in [`MovableCalls`](tandem_failover_io::MovableCalls).
 #[derive(Debug)]
 pub(crate) enum HandOverOrder {

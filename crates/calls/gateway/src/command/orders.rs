@@ -58,6 +58,15 @@ pub(crate) struct Placed {
     pub(crate) sip_call_id: Box<str>,
 }
 
+impl Drop for Requester {
+    fn drop(&mut self) {
+        // Without an answer, the requester would try the next gateway, and cause the same panic there.
+        if std::thread::panicking() {
+            self.report_refused(ReasonCode::Internal, ReasonCode::Internal.cause());
+        }
+    }
+}
+
 impl Requester {
     /// For a call without a requester to report to.
     pub(crate) fn none(span: Span) -> Self {

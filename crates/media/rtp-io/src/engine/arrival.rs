@@ -7,6 +7,7 @@ use std::time::Instant;
 
 use super::Engine;
 use crate::LegId;
+use crate::leg::Leg;
 use crate::relay::RelayedFrame;
 use crate::tick_clock::TickClock;
 
@@ -36,10 +37,12 @@ impl Engine {
         let Some(index) = self.index_by_leg.get(&id).copied() else {
             return;
         };
-        if let Some(leg) = &mut self.legs[index] {
-            leg.receive_relayed(arrived, now);
-        }
-        self.pass_on(index, arrived.at);
+        self.for_leg(index, |engine| {
+            if let Some(leg) = &mut engine.legs[index] {
+                leg.receive_relayed(arrived, now);
+            }
+            engine.pass_on(index, arrived.at);
+        });
     }
 
     /// Called after a packet has arrived for the leg at `index`. On a direct path, sends the frames that are now in
@@ -79,17 +82,17 @@ impl Engine {
         gaps.sort_unstable();
         gaps.dedup();
         for index in gaps {
-            self.pass_on(index, now);
+            self.for_leg(index, |engine| engine.pass_on(index, now));
         }
     }
 
     /// Sends the collected packets, and wakes the readers of tracks, streams and taps.
     pub(super) fn flush(&mut self) {
         self.unsent.flush();
-        for index in self.fed_sinks.drain(..) {
-            if let Some(leg) = &mut self.legs[index] {
-                leg.flush_sinks();
-            }
+        let mut fed_sinks = std::mem::take(&mut self.fed_sinks);
+        for index in fed_sinks.drain(..) {
+            self.with_index(index, Leg::flush_sinks);
         }
+        self.fed_sinks = fed_sinks;
     }
 }

@@ -8,6 +8,7 @@ use std::time::Instant;
 
 use nix::sys::epoll::{EpollEvent, EpollTimeout};
 use tandem_rtp_proto::RtpPacket;
+use tandem_tasks::fail_point;
 
 use super::Engine;
 use crate::batch::BATCH;
@@ -57,11 +58,8 @@ impl Engine {
                 else {
                     continue;
                 };
-                if token.is_rtcp {
-                    self.receive_rtcp(index, &mut buffer[..count], source, now)
-                } else {
-                    self.receive_rtp(index, &mut buffer[..count], source, now, is_punctual)
-                }
+                let octets = &mut buffer[..count];
+                self.receive(index, octets, source, token.is_rtcp, now, is_punctual);
             }
             if !has_more {
                 break;
@@ -85,13 +83,27 @@ impl Engine {
         }
     }
 
-    pub(super) fn receive_rtcp(
+    /// Gives a datagram to its leg.
+    pub(super) fn receive(
         &mut self,
         index: usize,
         octets: &mut [u8],
         source: SocketAddr,
+        is_rtcp: bool,
         now: Instant,
+        is_punctual: bool,
     ) {
+        self.for_leg(index, |engine| {
+            fail_point("rtp-packet", source.port());
+            if is_rtcp {
+                engine.receive_rtcp(index, octets, source, now);
+            } else {
+                engine.receive_rtp(index, octets, source, now, is_punctual);
+            }
+        });
+    }
+
+    fn receive_rtcp(&mut self, index: usize, octets: &mut [u8], source: SocketAddr, now: Instant) {
         let Some(leg) = self.legs[index].as_mut() else {
             return;
         };
@@ -101,7 +113,7 @@ impl Engine {
         }
     }
 
-    pub(super) fn receive_rtp(
+    fn receive_rtp(
         &mut self,
         index: usize,
         octets: &mut [u8],

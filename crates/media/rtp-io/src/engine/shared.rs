@@ -79,8 +79,9 @@ impl Engine {
         );
         for (leg, (packet, source)) in legs.into_iter().zip(batch.packets()) {
             match leg {
-                Ok((_, Some(index))) if is_rtcp => self.receive_rtcp(index, packet, source, now),
-                Ok((_, Some(index))) => self.receive_rtp(index, packet, source, now, is_punctual),
+                Ok((_, Some(index))) => {
+                    self.receive(index, packet, source, is_rtcp, now, is_punctual)
+                }
                 Ok((leg, None)) => {
                     let datagram = Datagram {
                         octets: packet.to_vec(),
@@ -110,10 +111,8 @@ impl Engine {
             is_rtcp,
             is_punctual,
         } = datagram;
-        match self.index_by_leg.get(&leg).copied() {
-            Some(index) if is_rtcp => self.receive_rtcp(index, &mut octets, source, now),
-            Some(index) => self.receive_rtp(index, &mut octets, source, now, is_punctual),
-            None => {}
+        if let Some(&index) = self.index_by_leg.get(&leg) {
+            self.receive(index, &mut octets, source, is_rtcp, now, is_punctual);
         }
     }
 }

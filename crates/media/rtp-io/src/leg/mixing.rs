@@ -8,6 +8,7 @@ use std::time::Instant;
 
 use tandem_audio::{PcmFrame, level_below};
 use tandem_rtp_proto::RtpPacket;
+use tandem_tasks::fail_point;
 
 use super::{Leg, Route};
 use crate::input::{InputFrame, Voice};
@@ -26,6 +27,7 @@ impl Leg {
         rate: u32,
         now: Instant,
     ) -> Option<PcmFrame> {
+        fail_point("mix", self.stream.remote.port());
         let frame = self.transcoder.decode(input, rate)?;
         let level_below = level_below(&frame);
         // Concealment repeats the last audio, and so would give a knock the pitch of a voice.

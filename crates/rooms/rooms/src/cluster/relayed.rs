@@ -540,7 +540,7 @@ impl ParticipantSink for EventForwarder {
 impl MediaEvents for EventForwarder {
     fn media_event(&self, _: u64, event: MediaEvent) {
         match event {
-            MediaEvent::RelayLost => self.forward(ParticipantEvent::RelayLost),
+            MediaEvent::RelayLost | MediaEvent::Failed => self.forward(ParticipantEvent::RelayLost),
             MediaEvent::Speech(_) if self.0.capacity() <= RESERVED_NOTICES => {}
             MediaEvent::Speech(event) => self.forward(ParticipantEvent::Speech(event)),
             MediaEvent::Digit(_)

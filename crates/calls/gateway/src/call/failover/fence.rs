@@ -205,7 +205,11 @@ pub(super) fn give_back(call: &mut LiveCall, cx: &mut CallContext<'_>) {
 }
 
 /// Removes a call without a BYE. At once, so that no late event reaches its state machine.
-pub(super) fn drop_call(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<'_>) {
+pub(in crate::call) fn drop_call(
+    call: &mut LiveCall,
+    reason: ReasonCode,
+    cx: &mut CallContext<'_>,
+) {
     call.failover.take_over = None;
     // A closing leg sends an RTCP BYE, onto which a peer that has just moved could latch.
     call.media.pause_sending(true, cx.services);

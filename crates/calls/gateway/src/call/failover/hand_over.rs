@@ -58,8 +58,8 @@ fn mobility(call: &LiveCall, cx: &CallContext<'_>) -> Mobility {
     if !is_established(call) {
         return Mobility::Unanswered;
     }
-    // A drain and an operator may both want to move the call.
-    if call.failover.is_frozen() {
+    // A drain and an operator may both want to move the call. One that has panicked is about to end.
+    if call.failover.is_frozen() || call.has_panicked {
         return Mobility::Busy;
     }
     let is_transferring = call.transfer.poll_timeout().is_some();
@@ -119,7 +119,7 @@ pub(crate) fn hang_up_all(cx: &mut CallContext<'_>) {
     for slot in cx.calls.slots() {
         cx.with_call(slot, |call, cx| {
             call.failover.dialog_owner.reclaim(call.side.dialog());
-            end(call, cx);
+            end(call, ReasonCode::Draining, cx);
         });
     }
 }
@@ -133,7 +133,7 @@ pub(crate) fn leave_all(ending: &[CallId], cx: &mut CallContext<'_>) -> usize {
             if !ending.contains(&call.id) && leave(call, cx) {
                 left += 1;
             } else {
-                end(call, cx);
+                end(call, ReasonCode::Draining, cx);
             }
         });
     }
@@ -141,19 +141,19 @@ pub(crate) fn leave_all(ending: &[CallId], cx: &mut CallContext<'_>) -> usize {
 }
 
 /// Ends a call, unless it is still on its way here: another process carries that one, and a BYE would end it there.
-fn end(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+pub(in crate::call) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<'_>) {
     let is_arriving = call.failover.arrival.is_some() || call.failover.is_resuming();
     if is_arriving && cx.services.replication.is_contested(&call.id) {
         call.failover.arrival = None;
         return fence::give_back(call, cx);
     }
-    call.end(ReasonCode::Draining, cx);
+    call.end(reason, cx);
 }
 
 /// Saves an established call, and leaves it to another process. Returns `false` if the call is not established, or has
 /// no copy from which it can be continued.
 fn leave(call: &mut LiveCall, cx: &CallContext<'_>) -> bool {
-    if call.closing.is_some() || !is_established(call) {
+    if call.closing.is_some() || call.has_panicked || !is_established(call) {
         return false;
     }
     // A call in the middle of a take-over cannot be saved, but still has the copy that it came with.

@@ -7,7 +7,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use tandem_call::{Call, InboundCall, OutboundCall, Resumption};
+use tandem_call::Resumption;
 use tandem_call_log::CallRecord;
 use tandem_dispatch::BuiltInRule;
 use tandem_failover_io::Approach;
@@ -15,7 +15,8 @@ use tandem_model::{DispatchRule, DispatchRuleId, ReasonCode};
 use tandem_registrar_io::phones::DialogState;
 use tandem_rtp_io::Reservation;
 use tandem_rtp_proto::sdp;
-use tandem_sip_proto::Flow;
+use tandem_sip_proto::{DialogClient, Flow};
+use tandem_tasks::{contain_panic, fail_point};
 use tandem_telemetry::instruments;
 
 use super::address_check::AddressCheck;
@@ -26,7 +27,6 @@ use super::resume::TakeOver;
 use super::{CallFailover, arrival, fence, resume};
 use crate::call::beep;
 use crate::call::details::DetailsWriter;
-use crate::call::inbound::intake;
 use crate::call::inbound::routing::CallRouting;
 use crate::call::media::{CallMedia, trace};
 use crate::call::outbound::Outbound;
@@ -41,13 +41,44 @@ use crate::failover::resumer::abandon;
 use crate::login::outbound_login;
 use crate::saved_call::{SavedCall, last_carried};
 
-/// Adds the call, and sends its re-INVITE, or the BYE of a lost one.
+/// Adds the call, and sends its re-INVITE, or the BYE of a lost one. If the saved state causes a panic, the call is given
+/// up, so that no further process tries to continue it.
 pub(super) fn restore(
-    mut saved: SavedCall,
+    saved: SavedCall,
     flow: Flow,
     restoration: Restoration,
     cx: &mut CallContext<'_>,
 ) {
+    let mut record = saved.record.clone();
+    let dialog = saved.dialog.clone();
+    let request = saved.request.clone();
+    let outage = restoration.outage();
+    let is_offered = matches!(restoration, Restoration::HandOver(_));
+    if contain_panic(|| rebuild(saved, flow, restoration, cx)).is_some() {
+        return;
+    }
+    let id = record.id.clone();
+    tracing::error!(call = %id, "a saved call has caused a panic, and is not continued");
+    // Otherwise the call's former process may still carry it.
+    if !is_offered && !cx.services.replication.is_contested(&id) {
+        let dialog = dialog
+            .resume(flow)
+            .with_refused_networks(cx.endpoint.refused_networks());
+        cx.send_plain_bye(&id, dialog, |token| {
+            DialogClient::new(token, None, rand::random())
+        });
+    }
+    record.notice(ReasonCode::Internal);
+    abandon(
+        cx.services,
+        &id,
+        outage.map(|_| record),
+        request.as_ref(),
+        outage.unwrap_or_default(),
+    );
+}
+
+fn rebuild(mut saved: SavedCall, flow: Flow, restoration: Restoration, cx: &mut CallContext<'_>) {
     let id = saved.record.id.clone();
     let is_reported = matches!(restoration, Restoration::Reported);
     let is_lost = is_reported || matches!(restoration, Restoration::Lost { .. });
@@ -59,10 +90,8 @@ pub(super) fn restore(
         }
         fence::drop_call(stale, ReasonCode::TakenOver, cx);
     });
-    let outage = match restoration {
-        Restoration::TakeOver { outage, .. } | Restoration::Lost { outage } => Some(outage),
-        Restoration::HandOver(_) | Restoration::Reported => None,
-    };
+    fail_point("restore", &id);
+    let outage = restoration.outage();
     let address_check = match restoration {
         // Only a browser can open its WebSocket, and that shows where its packets go.
         _ if flow.transport.is_websocket() => None,
@@ -214,6 +243,7 @@ pub(super) fn restore(
         call.profile()
             .report_dialog(DialogState::Confirmed, cx.services);
         call.open_leg(cx);
+        fail_point("resume", &call.id);
         if call.failover.address_check().is_some() {
             call.media.pause_sending(true, cx.services);
         }
@@ -306,15 +336,10 @@ fn restore_call(
         .checked_sub(Duration::from_nanos(age))
         .unwrap_or(cx.now);
     let ends_at = began + max_duration;
-    let (state_machine, direction) = match &side {
-        Side::Inbound(_) => (
-            Call::Inbound(InboundCall::resumed(
-                intake::call_config(None, false, flow, cx),
-                ends_at,
-            )),
-            "inbound",
-        ),
-        Side::Outbound(_) => (Call::Outbound(OutboundCall::resumed(ends_at)), "outbound"),
+    let state_machine = side.active_state_machine(ends_at, flow, cx);
+    let direction = match side {
+        Side::Inbound(_) => "inbound",
+        Side::Outbound(_) => "outbound",
     };
     NewCall {
         spans: CallSpans::resumed(record, direction),

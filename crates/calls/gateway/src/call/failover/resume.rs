@@ -13,6 +13,7 @@ use tandem_model::{CallId, ReasonCode, Timestamp};
 use tandem_rtp_io::{Media, dtls_fingerprint};
 use tandem_rtp_proto::sdp::SavedSession;
 use tandem_sip_proto::{Dialog, DialogClient, DialogRequest, Endpoint, glare_wait};
+use tandem_tasks::fail_point;
 use tandem_telemetry::instruments;
 
 use super::address_check::AddressCheck;
@@ -248,6 +249,7 @@ pub(super) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
 /// Ends a call on request. A call that is being taken over may still belong to its former primary, so it ends only once
 /// its peer has accepted this gateway.
 pub(crate) fn end_on_order(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<'_>) {
+    fail_point("api-command", &call.id);
     match &mut call.failover.take_over {
         Some(take_over) => take_over.deferred_end = Some(reason),
         None => call.end(reason, cx),

@@ -199,6 +199,7 @@ fn answered_call(call: &mut LiveCall, node: LocalNode<'_>, now: Instant) -> Opti
         deadline: _,
         closing: _,
         is_finished: _,
+        has_panicked: _,
         trunk_call: _,
         spans: _,
     } = call;

@@ -32,18 +32,21 @@ use tandem_model::{
 };
 use tandem_registrar_io::phones::DialogState;
 use tandem_sip_proto::{Dialog, Flow, Message, Reliable, Reply, ServerTx, is_emergency_urn};
+use tandem_tasks::{contain_panic, fail_point};
 use tandem_telemetry::{instruments, spans};
 use tracing::Span;
 
 use crate::auth::{CredentialCheck, TrunkCredentials};
 use crate::call::inbound::routing::CallRouting;
 use crate::call::media::{CallMedia, trace};
+use crate::call::panics::PANIC_STATUS;
 use crate::call::session_timer::SessionRefresh;
 use crate::call::spans::{CallSpans, note_decision};
 use crate::call::{CallContext, Inbound, NewCall, Side};
 use crate::call_info::CallInfo;
 use crate::config::GatewayConfig;
 use crate::edge::call_shares::{Admission, Load, ShareRequest, TrustLevel};
+use crate::panic_throttle::Culprit;
 use crate::services::Services;
 use crate::sip::header_filter::HeaderFilter;
 use crate::sip::offer::{accept_invite, inbound_media, is_from_firefox};
@@ -81,7 +84,29 @@ struct Prepared {
 
 /// Handles an INVITE that would begin a call.
 pub(crate) fn handle_invite(invite: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
-    let mut intake = Intake::new(invite, cx);
+    let intake = Intake::new(invite, cx);
+    let id = intake.id.clone();
+    if contain_panic(|| screen(intake, cx)).is_none() {
+        refuse_after_panic(id, invite, cx);
+    }
+}
+
+#[cold]
+fn refuse_after_panic(id: CallId, invite: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
+    let refused = Refused::new(PANIC_STATUS, ReasonCode::Internal);
+    let culprit = Culprit::from_peer(id.project(), invite.flow.peer.ip());
+    if cx.undo_set_up(&id, culprit) {
+        return invite.refuse(&refused, cx.endpoint, cx.now);
+    }
+    let intake = Intake {
+        id,
+        ..Intake::new(invite, cx)
+    };
+    intake.refuse(None, &refused, cx);
+}
+
+fn screen(mut intake: Intake<'_>, cx: &mut CallContext<'_>) {
+    let invite = intake.request();
     intake.spans = CallSpans::new(&intake.id, "inbound", &Span::none());
     if intake.is_project_provisional {
         return intake.challenge_for_project(cx);
@@ -89,6 +114,11 @@ pub(crate) fn handle_invite(invite: IncomingRequest<'_>, cx: &mut CallContext<'_
     let overload = || cx.overload().filter(|_| !intake.may_be_emergency(cx));
     if let Some(reason) = cx.unavailable().or_else(overload) {
         return intake.refuse(None, &try_later(reason, cx.config), cx);
+    }
+    let culprit = Culprit::from_peer(intake.project(), invite.flow.peer.ip());
+    if cx.shared.panics().is_throttled(culprit, cx.now) && !intake.may_be_emergency(cx) {
+        // With Retry-After, a carrier would keep the calls of other projects away too (RFC 3261 §21.5.4).
+        return intake.refuse(None, &Refused::new(503, ReasonCode::PanicLimit), cx);
     }
     let decision = intake.decide(None, cx.services);
     // Before the trunk's challenge, so that a phone is asked for its account's password and not for that of a trunk.
@@ -392,6 +422,7 @@ impl Intake<'_> {
         prepared: Prepared,
         cx: &mut CallContext<'_>,
     ) {
+        fail_point("invite", &self.info.caller);
         let sip_call_id = self.invite.call_id().unwrap_or_default();
         let trunk = decision.trunk.as_deref();
         let peer = self.flow.peer.ip();

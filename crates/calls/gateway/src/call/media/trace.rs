@@ -80,6 +80,7 @@ pub(in crate::call) fn media_event(
         | MediaEvent::Returned
         | MediaEvent::Flowing(_)
         | MediaEvent::RelayLost
+        | MediaEvent::Failed
         | MediaEvent::WebRtcFailed
         | MediaEvent::DtlsKeys(_)
         | MediaEvent::Closed(_)

@@ -4,7 +4,7 @@
 //! `prepare` admits the call, reserves a port and builds the INVITE. `start` creates the record and the call. The
 //! call's state machine then asks for `send_invite`, normally after the callee's participant has entered the room.
 
-use std::net::SocketAddr;
+use std::net::{Ipv4Addr, SocketAddr};
 use std::time::Instant;
 
 use tandem_call::{Call, Input, OutboundCall, OutboundConfig};
@@ -20,6 +20,7 @@ use tandem_rtp_io::{NoPort, Toward};
 use tandem_rtp_proto::sdp::Session;
 use tandem_rtp_proto::{DialString, Trust};
 use tandem_sip_proto::{Endpoint, Flow, ForkingUac, Uac, UacPolicy};
+use tandem_tasks::{contain_panic, fail_point};
 use tandem_telemetry::instruments;
 use tandem_usage::CallOwner;
 use tracing::Span;
@@ -30,6 +31,7 @@ use super::redirect::Redirects;
 use super::{Outbound, Stage};
 use crate::call::media::{CallMedia, ringback, trace};
 use crate::call::options::CallProfile;
+use crate::call::panics::PANIC_STATUS;
 use crate::call::session_timer::SessionRefresh;
 use crate::call::spans::CallSpans;
 use crate::call::{CallContext, LiveCall, NewCall, Side, authority};
@@ -38,6 +40,7 @@ use crate::command::ReferOutcome;
 use crate::command::orders::{CallOrder, Placed, ReferTarget};
 use crate::login::outbound_login;
 use crate::outbound::trunk_search::TrunkSearch;
+use crate::panic_throttle::Culprit;
 use crate::record::{SentInvite, steps};
 use crate::services::Services;
 use crate::sip::next_hop::is_at_trunk;
@@ -48,7 +51,31 @@ use crate::token::Token;
 use crate::{record, toll};
 
 /// Begins a call, or reports to the requester why it cannot.
-pub(crate) fn begin(mut order: CallOrder, cx: &mut CallContext<'_>) {
+pub(crate) fn begin(order: CallOrder, cx: &mut CallContext<'_>) {
+    let id = order.request.call.clone();
+    let api_key = order.request.owner.key.clone();
+    let culprit = culprit(&order, &api_key);
+    let referrer = order.referral.as_ref().map(|referral| referral.referrer);
+    if contain_panic(|| place(order, cx)).is_some() {
+        return;
+    }
+    cx.undo_set_up(&id, culprit);
+    if let Some(referrer) = referrer {
+        ReferOutcome::failed(PANIC_STATUS, ReasonCode::Internal).post(referrer, cx.command_sender);
+    }
+}
+
+/// The key is an argument, so that the result can outlive the order.
+fn culprit<'a>(order: &CallOrder, api_key: &'a str) -> Culprit<'a> {
+    let target = order.targets.first().map(|flow| flow.peer.ip());
+    Culprit {
+        project: order.request.call.project(),
+        api_key,
+        peer: target.unwrap_or(Ipv4Addr::UNSPECIFIED.into()),
+    }
+}
+
+fn place(mut order: CallOrder, cx: &mut CallContext<'_>) {
     let trunk = order.request.dial.trunk_id.as_ref();
     cx.shared
         .trunk_monitor()
@@ -179,6 +206,11 @@ fn admit_targets(order: &mut CallOrder, cx: &CallContext<'_>) -> Result<(), (Rea
 
 /// Admits a call, reserves an RTP port, and builds the offer and the INVITE.
 fn prepare(order: &mut CallOrder, cx: &CallContext<'_>) -> Result<Prepared, (ReasonCode, String)> {
+    let culprit = culprit(order, &order.request.owner.key);
+    if cx.shared.panics().is_throttled(culprit, cx.now) && !order.request.is_emergency {
+        let reason = ReasonCode::PanicLimit;
+        return Err((reason, reason.cause().to_owned()));
+    }
     order.request.residency = admit(&order.request, cx)?;
     admit_targets(order, cx)?;
     let request = &order.request;
@@ -286,6 +318,7 @@ pub(super) fn invite(
 fn add_call(mut outbound: Outbound, media: CallMedia, flow: Flow, cx: &mut CallContext<'_>) {
     let request = &outbound.request;
     let id = request.call.clone();
+    fail_point("place", request.dial.number.as_str());
     let limits = request.limits;
     let config = OutboundConfig {
         ringing_timeout: cx.config.ringing_timeout_with(limits.ringing_timeout),
