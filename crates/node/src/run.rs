@@ -67,7 +67,7 @@ const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);
 const TRANSCRIPTION_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a stopping node may copy data whose replica is down. If that is not enough, `cluster remove` refuses the node.
 const HAND_OVER_TIMEOUT: Duration = Duration::from_secs(10);
-/// How long the node may take to shut down after a critical task has panicked.
+/// How long the node may take to shut down after a critical task or a thread has panicked.
 const PANIC_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The command that has started the node.
@@ -93,6 +93,10 @@ pub(crate) fn run(config: &Config, managed: Option<Managed>, mode: Mode) -> Resu
     };
     raise_descriptor_limit();
     count_panics();
+    #[cfg(debug_assertions)]
+    if let Some(folder) = std::env::var_os("TANDEM_FAIL_POINTS") {
+        tandem_tasks::enable_fail_points(folder.into());
+    }
     let node = Box::pin(serve(config, managed, mode));
     let outcome = runtime.block_on(supervise(PANIC_TIMEOUT, node));
     // Also after a failure: the last spans may show its cause.
@@ -131,10 +135,12 @@ async fn serve(config: &Config, managed: Option<Managed>, mode: Mode) -> Result<
             last_calls = node.hand_over(config.sip.drain_deadline) => last_calls,
             () = signals.interrupted() => LastCalls::End,
         },
-        StopReason::Now
-        | StopReason::TaskLost
-        | StopReason::ThreadLost(_)
-        | StopReason::Refused(_) => LastCalls::End,
+        // The calls of the lost thread have their copies, and the other threads can still pass theirs on.
+        StopReason::ThreadLost(_) => {
+            let hand_over = tokio::time::timeout(PANIC_TIMEOUT, node.hand_over(Duration::ZERO));
+            hand_over.await.unwrap_or(LastCalls::End)
+        }
+        StopReason::Now | StopReason::TaskLost | StopReason::Refused(_) => LastCalls::End,
     };
     node.shut_down(last_calls).await?;
     stop.into_result()
@@ -501,7 +507,8 @@ enum StopReason {
     Drain,
     /// SIGINT: calls end at once.
     Now,
-    /// A SIP, media or WebRTC thread has panicked, and its calls are lost. Only a new process can recover.
+    /// A SIP, media or WebRTC thread has panicked outside any call, so the state of all its calls may be broken. They
+    /// move to other nodes, or wait on disk for the next start.
     ThreadLost(&'static str),
     /// A critical task has panicked. [`supervise`] returns the error.
     TaskLost,
