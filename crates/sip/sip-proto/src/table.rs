@@ -34,6 +34,13 @@ impl<K: Eq + Hash, V> Table<K, V> {
         self.0.get_mut(key)
     }
 
+    pub(crate) fn get_or_default(&mut self, key: K) -> &mut V
+    where
+        V: Default,
+    {
+        self.0.entry(key).or_default()
+    }
+
     pub(crate) fn insert(&mut self, key: K, value: V) {
         self.0.insert(key, value);
     }

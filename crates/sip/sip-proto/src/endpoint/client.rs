@@ -14,6 +14,7 @@ use std::time::Instant;
 use bytes::Bytes;
 
 use super::send_plan::{Fallbacks, SendPlan};
+use super::shares::Owner;
 use super::{ClientTx, Endpoint, Event};
 use crate::digest::DigestClient;
 use crate::transaction::{ClientDue, ClientInvite, ClientNonInvite, InviteResponse, Key, Timing};
@@ -62,6 +63,7 @@ pub(super) struct Client {
     unwanted: Option<Box<UnwantedDialog>>,
     /// `None` once there is a response, or if the request has only one way.
     fallbacks: Option<Box<Fallbacks>>,
+    owner: Owner,
     /// Its share of [`Endpoint::held_octets`].
     octets: usize,
     deadline: Option<Instant>,
@@ -267,6 +269,8 @@ impl Endpoint {
             .client(branch.as_bytes(), request.method.as_bytes());
         self.client_by_key.insert(key, id);
         self.flows.watch_client(flow, id);
+        let owner = self.shares.peer_owner(flow);
+        self.shares.add(owner);
         let client = Client {
             state_machine,
             flow,
@@ -276,6 +280,7 @@ impl Endpoint {
             reports_events: true,
             unwanted: None,
             fallbacks,
+            owner,
             octets: 0,
             deadline: None,
         };
@@ -668,8 +673,8 @@ impl Endpoint {
             return self.drop_client(id);
         }
         let octets = client.kept_octets();
-        self.held_octets += octets;
-        self.held_octets -= std::mem::replace(&mut client.octets, octets);
+        let before = std::mem::replace(&mut client.octets, octets);
+        self.shares.resize(client.owner, before, octets);
         let next = client.poll_timeout();
         self.deadlines
             .set(id, std::mem::replace(&mut client.deadline, next), next);
@@ -678,7 +683,7 @@ impl Endpoint {
     fn drop_client(&mut self, id: u64) {
         if let Some(client) = self.clients.remove(&id) {
             self.client_by_key.remove(&client.key);
-            self.held_octets -= client.octets;
+            self.shares.remove(client.owner, client.octets);
             self.flows.forget_client(client.flow, id);
             self.deadlines.set(id, client.deadline, None);
         }

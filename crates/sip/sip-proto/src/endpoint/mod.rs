@@ -13,6 +13,7 @@ mod reachability;
 mod reply;
 mod send_plan;
 mod server;
+mod shares;
 #[cfg(test)]
 mod tests;
 
@@ -37,6 +38,7 @@ use reachability::UnresponsiveTargets;
 use send_plan::SendPlanner;
 pub(crate) use send_plan::is_same_server;
 use server::Server;
+use shares::{Owner, TransactionShares, Usage};
 
 /// The transaction layer of one thread: takes messages and time, and produces messages and [`Event`]s.
 ///
@@ -49,17 +51,16 @@ pub struct Endpoint {
     server_by_merge_key: Table<Key, u64>,
     server_by_ack_key: Table<Key, u64>,
     /// Compact remains of server transactions that only wait for retransmissions.
-    finished: Finished,
+    finished: Finished<Owner>,
     /// INVITEs that got 503 because they had waited too long in an overloaded thread. Their retransmissions get 503
     /// too.
-    late: Finished,
+    late: Finished<()>,
     clients: Table<u64, Box<Client>>,
     client_by_key: Table<Key, u64>,
     flows: FlowIndex,
     planner: SendPlanner,
     unresponsive: UnresponsiveTargets,
-    /// The total size of the messages that transactions hold.
-    held_octets: usize,
+    shares: TransactionShares,
     deadlines: Deadlines<u64>,
     transmits: VecDeque<Transmit>,
     events: VecDeque<Event>,
@@ -75,10 +76,10 @@ pub struct EndpointConfig {
     pub timing: Timing,
     /// Size limits of messages.
     pub limits: Limits,
-    /// The maximum number of transactions; further requests get 503. 1,000,000 by default, enough for 15,000 calls a
-    /// second.
+    /// The maximum number of transactions. One source gets seven eighths of them, and then 503 for all requests but BYE
+    /// and CANCEL. 1,000,000 by default, enough for 13,000 calls a second from one source.
     pub max_transactions: usize,
-    /// The maximum total size of the messages that transactions hold; further requests get 503. 512 MiB by default.
+    /// The maximum total size of the messages that transactions hold, which sources share in the same way. 512 MiB by default.
     pub max_held_octets: usize,
     /// Part of branches and tags. Must differ between endpoints, so that these are unique.
     pub seed: u64,
@@ -221,6 +222,10 @@ impl Endpoint {
     pub fn new(config: EndpointConfig) -> Self {
         Self {
             planner: SendPlanner::new(config.tcp_port),
+            shares: TransactionShares::new(Usage {
+                transactions: config.max_transactions,
+                octets: config.max_held_octets,
+            }),
             config,
             keys: Keys::default(),
             servers: Table::default(),
@@ -233,7 +238,6 @@ impl Endpoint {
             client_by_key: Table::default(),
             flows: FlowIndex::default(),
             unresponsive: UnresponsiveTargets::default(),
-            held_octets: 0,
             deadlines: Deadlines::default(),
             transmits: VecDeque::new(),
             events: VecDeque::new(),
@@ -318,15 +322,10 @@ impl Endpoint {
         &mut self.unresponsive
     }
 
-    fn is_full(&self) -> bool {
-        self.servers.len() + self.finished.len() + self.clients.len()
-            >= self.config.max_transactions
-            || self.held_octets >= self.config.max_held_octets
-    }
-
     /// Handles all deadlines that have passed.
     pub fn handle_timeout(&mut self, now: Instant) {
-        self.finished.handle_timeout(now);
+        self.finished
+            .handle_timeout(now, |owner| self.shares.remove(owner, 0));
         while let Some((_, id)) = self.deadlines.pop_due(now) {
             // Both kinds of transactions take their ids from one counter, so an id is never in both tables.
             if self.servers.contains_key(&id) {
@@ -382,7 +381,7 @@ impl Endpoint {
     /// The total size of the messages that transactions hold.
     #[must_use]
     pub fn held_octets(&self) -> usize {
-        self.held_octets
+        self.shares.total().octets
     }
 
     fn repeat(&mut self, flow: Flow, bytes: Bytes) {

@@ -1,8 +1,8 @@
 //! Server transactions of the endpoint. The *user* is the transaction user (RFC 3261 §6).
 //!
 //! `handle_request` first looks for the transaction of a request, which is then a retransmission or an ACK. Other ACKs
-//! and CANCELs look for their INVITE. Any other request is refused if it is late, merged or unsupported, or if the
-//! endpoint is full. Otherwise it gets a `Server` and is reported to the user.
+//! and CANCELs look for their INVITE. Any other request is refused if it is late, merged or unsupported, or if its
+//! sender has its share (`shares.rs`). Otherwise it gets a `Server` and is reported to the user.
 //!
 //! A request is *late* if it has waited too long in an overloaded thread. A transaction is *finished* when it only
 //! waits for retransmissions, and has been replaced by a small entry in `Finished`.
@@ -16,6 +16,7 @@ use bytes::Bytes;
 use super::finished::Repetition;
 use super::policy::is_outside_dialog;
 use super::reply::{reply_flow, reply_port};
+use super::shares::{Admission, Owner};
 use super::{Endpoint, Event, Reply, ServerTx};
 use crate::transaction::{Key, ServerDue, ServerInvite, ServerNonInvite, Timing};
 use crate::{Flow, Limits, Message, Method, Transmit};
@@ -46,6 +47,9 @@ pub(super) struct Server {
     ack_key: Option<Key>,
     is_cancelled: bool,
     first_status: Option<u16>,
+    owner: Owner,
+    /// See [`Admission::Transient`].
+    is_transient: bool,
     /// Its share of [`Endpoint::held_octets`].
     octets: usize,
     deadline: Option<Instant>,
@@ -201,10 +205,10 @@ impl Endpoint {
     /// has crossed the 503 must not become a call, because the caller has gone elsewhere.
     fn was_ever_late(&mut self, key: Key, is_late: bool, now: Instant) -> bool {
         // The table is only read here, so it is cleaned here and needs no timer.
-        self.late.handle_timeout(now);
+        self.late.handle_timeout(now, |()| {});
         if is_late && self.late.len() < self.config.max_transactions {
             self.late
-                .insert(key.short(), key, now + self.config.timing.t2);
+                .insert(key.short(), key, (), now + self.config.timing.t2);
         }
         is_late || self.late.find(key.short(), key).is_some()
     }
@@ -217,8 +221,11 @@ impl Endpoint {
     fn finish_server(&mut self, id: u64) {
         if let Some(server) = self.servers.get(&id)
             && let Some((request, ends_at)) = server.request_key.zip(server.poll_timeout())
-            && self.finished.insert(request, server.key, ends_at)
+            && self
+                .finished
+                .insert(request, server.key, server.owner, ends_at)
         {
+            self.shares.add(server.owner);
             self.drop_server(id);
         }
     }
@@ -367,11 +374,12 @@ impl Endpoint {
             });
         }
         // A CANCEL ends a call, so it is served even when no transaction is left for it.
-        if self.is_full() {
-            self.answer_statelessly(&cancel, flow, &answer);
-        } else {
-            let cancel_tx = self.begin(cancel, key, None, flow, now);
+        let owner = self.shares.request_owner(&cancel, flow);
+        if self.shares.admission(owner, Method::Cancel) == Admission::Kept {
+            let cancel_tx = self.begin(cancel, key, None, owner, flow, now);
             self.respond(cancel_tx, &answer, now);
+        } else {
+            self.answer_statelessly(&cancel, flow, &answer);
         }
     }
 
@@ -391,10 +399,17 @@ impl Endpoint {
         if self.refuse_unserved(&request, flow) {
             return;
         }
-        if self.is_full() {
+        let owner = self.shares.request_owner(&request, flow);
+        let admission = self.shares.admission(owner, request.method());
+        if admission == Admission::Refused {
             return self.refuse_overloaded(&request, flow, RETRY_AFTER_S);
         }
-        let tx = self.begin(request.clone(), key, merge_key, flow, now);
+        let tx = self.begin(request.clone(), key, merge_key, owner, flow, now);
+        if admission == Admission::Transient
+            && let Some(server) = self.servers.get_mut(&tx.0)
+        {
+            server.is_transient = true;
+        }
         self.events.push_back(Event::Request {
             tx,
             message: request,
@@ -408,6 +423,7 @@ impl Endpoint {
         request: Message,
         key: Key,
         merge_key: Option<Key>,
+        owner: Owner,
         flow: Flow,
         now: Instant,
     ) -> ServerTx {
@@ -434,10 +450,13 @@ impl Endpoint {
             ack_key: None,
             is_cancelled: false,
             first_status: None,
+            owner,
+            is_transient: false,
             octets: 0,
             deadline: None,
         };
         self.servers.insert(id, Box::new(server));
+        self.shares.add(owner);
         self.flows.watch_connection(flow, id);
         self.counters.server_transactions += 1;
         self.update_server(id);
@@ -493,6 +512,9 @@ impl Endpoint {
                 flow: server.reply_flow(),
                 bytes,
             });
+        }
+        if server.is_transient && status >= 200 {
+            return self.drop_server(tx.0);
         }
         if is_reproducible {
             self.finish_server(tx.0);
@@ -550,8 +572,8 @@ impl Endpoint {
             return self.drop_server(id);
         }
         let octets = server.kept_octets();
-        self.held_octets += octets;
-        self.held_octets -= std::mem::replace(&mut server.octets, octets);
+        let before = std::mem::replace(&mut server.octets, octets);
+        self.shares.resize(server.owner, before, octets);
         let next = server.poll_timeout();
         self.deadlines
             .set(id, std::mem::replace(&mut server.deadline, next), next);
@@ -562,7 +584,7 @@ impl Endpoint {
             return;
         };
         self.deadlines.set(id, server.deadline, None);
-        self.held_octets -= server.octets;
+        self.shares.remove(server.owner, server.octets);
         self.flows.forget_connection(server.flow, id);
         // A later request under the same branch may have taken the key: see `is_next_request`.
         if self.server_by_key.get(&server.key) == Some(&id) {

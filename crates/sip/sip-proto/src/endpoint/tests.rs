@@ -89,6 +89,7 @@ fn assert_consistent(endpoint: &Endpoint) {
         servers
     );
     assert_eq!(endpoint.client_by_key.len(), clients);
+    assert_eq!(endpoint.shares.total().transactions, servers + clients);
     assert!(endpoint.server_by_merge_key.len() <= servers);
     assert!(endpoint.server_by_ack_key.len() <= servers);
     assert!(endpoint.flows.len_by_connection() <= servers + clients);
@@ -98,7 +99,11 @@ fn assert_consistent(endpoint: &Endpoint) {
 fn no_state_remains() {
     for seed in 0..300 {
         let mut rng = Rng(seed);
-        let mut endpoint = Endpoint::new(EndpointConfig::default());
+        // Every other run has a table that is crowded and full at times.
+        let mut endpoint = Endpoint::new(EndpointConfig {
+            max_transactions: if seed % 2 == 0 { 1000 } else { 12 },
+            ..EndpointConfig::default()
+        });
         let mut now = Instant::now();
         for _ in 0..200 {
             step(&mut endpoint, &mut rng, now);
@@ -122,6 +127,7 @@ fn no_state_remains() {
         assert!(endpoint.server_by_merge_key.is_empty(), "seed {seed}");
         assert!(endpoint.server_by_ack_key.is_empty(), "seed {seed}");
         assert!(endpoint.flows.is_empty(), "seed {seed}");
+        assert!(!endpoint.shares.has_owners(), "seed {seed}");
     }
 }
 

@@ -21,7 +21,7 @@ pub struct SipLimits {
     /// Maximum size of a body in bytes; larger ones get 413.
     #[schemars(range(min = 1 << 10, max = 1 << 30))]
     pub body_bytes: usize,
-    /// Maximum concurrent transactions of each signalling thread; further requests get 503.
+    /// Maximum concurrent transactions of each signalling thread. One source gets seven eighths, and then 503.
     #[schemars(range(min = 1, max = 10_000_000))]
     pub transactions: usize,
     /// Maximum concurrent TCP connections; beyond that, the unknown source with the most loses one.

@@ -44,7 +44,8 @@ impl Endpoint {
         };
         // A caller without a provisional response repeats its INVITE, which is then a new call of this process.
         if !self.server_by_key.contains_key(&key) {
-            let tx = self.begin(invite, key, None, received.flow, now);
+            let owner = self.shares.request_owner(&invite, received.flow);
+            let tx = self.begin(invite, key, None, owner, received.flow, now);
             self.respond(tx, refusal, now);
         }
     }
