@@ -37,6 +37,7 @@ kinds! {
         Probes = "OPTIONS to trunks without a response yet", "The project, which gets at most 64", "4,096", "The request waits";
         WebrtcConnections = "WebRTC connections of clients and agents", "The identity", "10,000", "503";
         EmergencyPorts = "RTP ports of emergency calls", "The account and its project, which each get at most half", "`rtp.ports`", "503 with `no-port`";
+        CarrierConnections = "Reserved SIP connections of the carriers of trunks", "The project; in the default project, the network that a trunk lists, or the server", "An eighth of `sip.limits.connections` for the default project, and an eighth for all others", "The connection counts among the other SIP connections";
     }
     others: {
         "Unanswered API requests", "The project. The default project has no limit", "For each project, bodies of 64 MiB, or 256 changes", "`resource_exhausted`";
@@ -48,11 +49,11 @@ kinds! {
         "Calls that wait for a trunk's `calls_per_second`", "The project. Projects take turns", "10,000 for each trunk", "`calls-per-second`";
         "Trunks with OPTIONS or a registration", "The project", "4,096", "The last trunks of the largest project are not monitored";
         "OPTIONS and REGISTER of a customer's trunks", "The project", "200 a second for each project", "The request waits";
-        "SIP connections", "The source; also the project, if the node has opened them", "`sip.limits.connections`", "The new one is closed, or the oldest of the largest source";
+        "Other SIP connections", "The source; also the project, if the node has opened them", "`sip.limits.connections`, less the reserved ones in use", "The new one is closed, or the oldest of the largest source";
         "Addresses of the operator's carriers", "The host name, which only the operator chooses", "256 for each name", "The oldest is forgotten";
         "Host names of TLS servers", "The project", "4,096", "The oldest of the largest project is looked up again";
         "SIP messages that wait for their thread", "The source, because the project is not known yet. Only the operator can exempt one", "16 MiB of unknown sources", "The message is dropped, or gets 503";
-        "SIP transactions", "None. The limits of sources, calls and subscriptions bound them", "`sip.limits.transactions`", "503";
+        "SIP transactions, and the bytes of their messages", "The source. Once a quarter is in use, also the call", "`sip.limits.transactions` and 512 MiB for each SIP thread", "503. A BYE or CANCEL is always served";
         "Wrong SIP passwords", "The user and the source, within a project", "100,000", "The oldest counts are forgotten";
         "Used digest nonces", "None", "100,000 of trunks, and as many of accounts", "The oldest are challenged again";
         "Registrations of phones", "The account, within its project's `objects`", "No common limit", "None for other accounts";

@@ -193,6 +193,10 @@ impl Matcher {
         self.listed.contains(source)
     }
 
+    pub(crate) fn listed_networks(&self) -> &ListedNetworks {
+        &self.listed
+    }
+
     /// Decides a call.
     #[must_use]
     pub fn evaluate(&self, attempt: &Attempt<'_>) -> Match<'_> {
@@ -477,7 +481,7 @@ impl Matcher {
         self.formats.update_count(trunk, is_added);
         self.number_headers.update_count(trunk, is_added);
         self.listed
-            .update_count(&trunk.spec.allowed_addresses, is_added);
+            .update_count((), &trunk.spec.allowed_addresses, is_added);
     }
 
     fn put_rule(&mut self, rule: &Arc<DispatchRule>) {

@@ -5,14 +5,16 @@
 
 mod search;
 
+use std::net::IpAddr;
 use std::sync::Arc;
 
 use imbl::OrdMap;
 use tandem_catalog::{Catalog, ObjectId};
-use tandem_model::{InboundTrunk, ProjectId};
+use tandem_model::{InboundTrunk, PoolOwner, ProjectId};
 
 use self::search::{Choice, ProjectSearch};
 use crate::formats::{Formats, NumberHeaders};
+use crate::listed_networks::ListedNetworks;
 use crate::{Attempt, CallNumbers, Invite, Matcher, Routing};
 
 /// The project that gets an inbound call, also if it rejects the call.
@@ -35,6 +37,8 @@ pub struct ClusterRouting {
     formats: Formats,
     /// Likewise.
     number_headers: NumberHeaders,
+    /// Likewise.
+    listed: ListedNetworks<ProjectId>,
 }
 
 impl ClusterRouting {
@@ -46,6 +50,7 @@ impl ClusterRouting {
             matchers: OrdMap::new(),
             formats: Formats::default(),
             number_headers: NumberHeaders::default(),
+            listed: ListedNetworks::default(),
         }
     }
 
@@ -74,17 +79,31 @@ impl ClusterRouting {
             if let Some(ObjectId::InboundTrunk(id)) = event.object_id()
                 && let Some(old) = before.inbound_trunk(&id)
             {
-                self.count_settings(old, false);
+                self.count_settings(after.project_id(), old, false);
             }
             if let Some(new) = event.inbound_trunk() {
-                self.count_settings(new, true);
+                self.count_settings(after.project_id(), new, true);
             }
         }
     }
 
-    fn count_settings(&mut self, trunk: &InboundTrunk, is_added: bool) {
+    fn count_settings(&mut self, project: ProjectId, trunk: &InboundTrunk, is_added: bool) {
         self.formats.update_count(trunk, is_added);
         self.number_headers.update_count(trunk, is_added);
+        self.listed
+            .update_count(project, &trunk.spec.allowed_addresses, is_added);
+    }
+
+    /// The owner of a carrier's units in a pool: the operator's network that contains the source, or else the project whose
+    /// trunk lists it. `None` if no trunk does. This grants no rights, because a project can list any address.
+    #[must_use]
+    pub fn carrier_owner(&self, source: IpAddr) -> Option<PoolOwner> {
+        match self.root.matcher().listed_networks().narrowest(source) {
+            Some((first, host_bits)) => {
+                Some(ProjectId::DEFAULT.pool_owner(&format!("{first:x}/{host_bits:x}")))
+            }
+            None => Some(self.listed.project(source)?.pool_owner("")),
+        }
     }
 
     /// The catalog with all projects.

@@ -5,7 +5,7 @@ use std::sync::{Arc, MutexGuard};
 use std::time::Instant;
 
 use tandem_call::Input;
-use tandem_model::{ProjectId, ReasonCode};
+use tandem_model::{PoolOwner, ProjectId, ReasonCode};
 use tandem_rooms::Cluster;
 use tandem_sip_io::{CommandSender, Resolver, TransactionUser};
 use tandem_sip_proto::{
@@ -637,6 +637,10 @@ impl TransactionUser for Gateway {
 
     fn lists(&self, peer: IpAddr) -> bool {
         self.edge.is_listed(peer)
+    }
+
+    fn carrier_owner(&self, peer: IpAddr) -> Option<PoolOwner> {
+        self.services.plane.cluster_routing().carrier_owner(peer)
     }
 
     fn poll_timeout(&self) -> Option<Instant> {

@@ -28,12 +28,8 @@ impl PeerProjects {
         }
     }
 
-    /// The default project for an unknown server, and for one that several projects use.
-    pub(crate) fn get(&self, peer: SocketAddr) -> ProjectId {
-        lock(&self.0)
-            .get(&peer)
-            .copied()
-            .flatten()
-            .unwrap_or_default()
+    /// `None` for a peer that was not looked up, and the default project for one that several projects use.
+    pub(crate) fn get(&self, peer: SocketAddr) -> Option<ProjectId> {
+        lock(&self.0).get(&peer).copied().flatten()
     }
 }

@@ -21,6 +21,7 @@ use std::time::{Duration, Instant};
 
 use nix::errno::Errno;
 use nix::sys::epoll::{Epoll, EpollCreateFlags, EpollEvent, EpollFlags, EpollTimeout};
+use tandem_model::PoolOwner;
 use tandem_sip_proto::{Endpoint, EndpointConfig, Event, Failure, Flow, Message, Method, Transmit};
 use tandem_tasks::lock;
 
@@ -87,6 +88,11 @@ pub trait TransactionUser: Send + 'static {
     /// the strangers while it exceeds their rate.
     fn lists(&self, _peer: IpAddr) -> bool {
         false
+    }
+    /// The owner of a trunk that lists this address, whose carrier then gets a reserved connection. Called on the first
+    /// thread for each accepted connection.
+    fn carrier_owner(&self, _peer: IpAddr) -> Option<PoolOwner> {
+        None
     }
 }
 

@@ -18,6 +18,7 @@ use ahash::HashSet;
 use bytes::Bytes;
 use nix::sys::epoll::{EpollEvent, EpollFlags};
 use tandem_limits::{FairQueue, Rate, RecentMap, Source, TokenBucket};
+use tandem_model::ProjectId;
 use tandem_sip_proto::{Endpoint, Failure, Flow};
 
 use super::{Shard, TransactionUser};
@@ -228,7 +229,24 @@ impl<T: TransactionUser> Shard<T> {
         let peer = connection.peer.ip();
         let now = Instant::now();
         // Until its header has arrived, the connection of a proxy counts for no client.
-        let is_exempt = is_own || connection.awaits_proxy_header();
+        let is_unidentified = connection.awaits_proxy_header();
+        let is_exempt = is_own || is_unidentified;
+        let project = is_own
+            .then(|| self.shared.projects.get(connection.peer))
+            .flatten();
+        let carrier = if is_unidentified {
+            Some(ProjectId::DEFAULT.pool_owner(&peer.to_string()))
+        } else if is_own {
+            project.map(|project| project.pool_owner(&peer.to_string()))
+        } else {
+            self.user.carrier_owner(peer)
+        };
+        let is_reserved = carrier.is_some_and(|owner| self.connection_shares.reserve(id, &owner));
+        // The client may be a carrier, so a full table must not close it yet. It may also be a stranger, so no other
+        // connection gives way to it.
+        if is_unidentified && is_reserved {
+            return;
+        }
         let knows = |other: IpAddr| (is_exempt && other == peer) || self.user.knows(other);
         let requests = if connection.transport().is_secure() {
             HANDSHAKE_REQUESTS
@@ -240,10 +258,8 @@ impl<T: TransactionUser> Shard<T> {
             self.strangers
                 .charge(Sender::Connections(peer.into()), requests, now)
         };
-        let is_within_share = !is_own
-            || self
-                .connection_shares
-                .admit_own(id, self.shared.projects.get(connection.peer));
+        let is_within_share = is_reserved
+            || project.is_none_or(|project| self.connection_shares.admit_own(id, project));
         let excess = if is_within_rate && is_within_share {
             self.connection_shares.insert(id, peer, knows)
         } else {
