@@ -17,6 +17,11 @@ pub enum CallsWithoutTrunk {
     FromLoopback,
     /// Accept all calls.
     Accept,
+    /// The setting of `tandem dev`, which no file can choose: a call from the loopback is accepted, and may play a carrier.
+    Dev {
+        /// Whether calls from other addresses are accepted too, as a container needs for those of its host.
+        admits_all: bool,
+    },
 }
 
 impl CallsWithoutTrunk {
@@ -25,9 +30,17 @@ impl CallsWithoutTrunk {
         match self {
             Self::Refuse => false,
             // A socket of both families reports IPv4 peers as ::ffff:127.0.0.1.
-            Self::FromLoopback => source.to_canonical().is_loopback(),
-            Self::Accept => true,
+            Self::FromLoopback | Self::Dev { admits_all: false } => {
+                source.to_canonical().is_loopback()
+            }
+            Self::Accept | Self::Dev { admits_all: true } => true,
         }
+    }
+
+    /// Whether a call from this address is believed like a carrier's. Behind a proxy on the node's own host, every caller
+    /// is on the loopback, so only `tandem dev` does that.
+    pub(crate) fn believes(self, source: IpAddr) -> bool {
+        matches!(self, Self::Dev { .. }) && source.to_canonical().is_loopback()
     }
 }
 

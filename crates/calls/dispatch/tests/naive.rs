@@ -345,6 +345,7 @@ fn naive(catalog: &Catalog, setting: CallsWithoutTrunk, attempt: &Attempt<'_>) -
     let may_lack_trunk = match setting {
         CallsWithoutTrunk::Refuse => false,
         CallsWithoutTrunk::FromLoopback => attempt.source.is_loopback(),
+        CallsWithoutTrunk::Dev { admits_all } => admits_all || attempt.source.is_loopback(),
         CallsWithoutTrunk::Accept => true,
     };
     if trunk.is_none() && !may_lack_trunk {

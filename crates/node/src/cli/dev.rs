@@ -198,12 +198,12 @@ impl DevArgs {
             advertised_ip: self.advertise,
             threads: self.sip_threads.map(usize::from).and_then(NonZero::new),
             // A first call needs only a rule; calls from other machines still need a trunk.
-            calls_without_trunk: CallsWithoutTrunk::FromLoopback,
+            calls_without_trunk: CallsWithoutTrunk::Dev { admits_all: false },
             ..Sip::default()
         };
         // A container engine forwards the calls of its host from an address of its own.
         if self.advertise.is_some_and(|ip| ip.is_loopback()) {
-            sip.calls_without_trunk = CallsWithoutTrunk::Accept;
+            sip.calls_without_trunk = CallsWithoutTrunk::Dev { admits_all: true };
             sip.refusals = Refusals::Detailed;
         }
         // Only callers on this machine are told why a call is refused.
@@ -305,10 +305,10 @@ mod tests {
         assert_eq!(networks, ["127.0.0.0/8", "::1"]);
         assert_eq!(
             config.sip.calls_without_trunk,
-            CallsWithoutTrunk::FromLoopback
+            CallsWithoutTrunk::Dev { admits_all: false }
         );
         let mut defaults = Config::default();
-        defaults.sip.calls_without_trunk = CallsWithoutTrunk::FromLoopback;
+        defaults.sip.calls_without_trunk = CallsWithoutTrunk::Dev { admits_all: false };
         let loopback = vec![defaults.http.listen.ip()];
         defaults.http.local_sites = Some(LocalSites::new(loopback, Vec::new(), Vec::new()));
         defaults.sip.refusals = Refusals::Detailed;
@@ -329,8 +329,8 @@ mod tests {
     #[test]
     fn dev_behind_forwarded_ports() {
         for (ip, without_trunk) in [
-            ("127.0.0.1", CallsWithoutTrunk::Accept),
-            ("192.0.2.7", CallsWithoutTrunk::FromLoopback),
+            ("127.0.0.1", CallsWithoutTrunk::Dev { admits_all: true }),
+            ("192.0.2.7", CallsWithoutTrunk::Dev { admits_all: false }),
         ] {
             let args = dev_args(&["--bind", "0.0.0.0", "--advertise", ip]);
             let config = args.to_config().expect("no mistakes");

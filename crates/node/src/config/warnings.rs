@@ -156,7 +156,11 @@ fn unreachable_http(config: &Config) -> Option<String> {
 }
 
 fn calls_without_trunk(config: &Config) -> Option<String> {
-    (config.sip.calls_without_trunk == CallsWithoutTrunk::Accept && has_open_sip(config)).then(|| {
+    let admits_all = matches!(
+        config.sip.calls_without_trunk,
+        CallsWithoutTrunk::Accept | CallsWithoutTrunk::Dev { admits_all: true }
+    );
+    (admits_all && has_open_sip(config)).then(|| {
         "sip.calls_without_trunk is true, so every scanner can call: remove it, and create inbound trunks".to_owned()
     })
 }

@@ -34,6 +34,15 @@ fn explain(node: &Node, to: &str, source: &str) -> Value {
     node.post("/twirp/tandem.admin.v1.Admin/Explain", &ask).1
 }
 
+/// The number that has forwarded a call from the loopback with a Diversion, if the node believes that.
+fn forwarded_from(node: &Node) -> Value {
+    let headers = json!({"Diversion": "<sip:+15550003333@carrier.test>"});
+    let ask = json!({"from": "+15550001111", "to": "x", "source": "127.0.0.1", "headers": headers});
+    let (_, mut explained) = node.post("/twirp/tandem.admin.v1.Admin/Explain", &ask);
+    assert_eq!(explained["verdict"], "enter", "{explained}");
+    explained["attributes"]["sip.forwardedFrom"].take()
+}
+
 #[test]
 fn stranger_refused_by_default() {
     let folder = tempfile::tempdir().expect("a folder");
@@ -63,6 +72,7 @@ fn setting_admits_calls_without_trunk() {
         assert_eq!(stranger.call(node.sip, "+15550001111", to, to), 200);
         assert_eq!(explain(&node, to, "192.0.2.1")["verdict"], "enter");
     }
+    assert_eq!(forwarded_from(&node), Value::Null);
 }
 
 #[test]
@@ -74,6 +84,7 @@ fn dev_admits_only_loopback_calls() {
     let caller = CallProbe::at("127.0.0.9");
     assert_eq!(caller.call(node.sip, "+15550001111", "x", "dev"), 200);
     assert_eq!(explain(&node, "x", "127.0.0.9")["verdict"], "enter");
+    assert_eq!(forwarded_from(&node), "+15550003333");
     for source in ["192.0.2.1", "2001:db8::1"] {
         assert_eq!(explain(&node, "x", source)["verdict"], "no-trunk");
     }

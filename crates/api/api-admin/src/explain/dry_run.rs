@@ -168,7 +168,7 @@ impl ExplainService {
         } else {
             self.plane.vault().pseudonym_key()
         };
-        add_participant(&mut answer, &routed, &call, account, request, key);
+        add_participant(&mut answer, routing, &routed, &call, account, request, key);
         let rule = routed.rule().filter(|_| routed.room.is_some());
         let unspoken = rule.and_then(|rule| self.warnings.speech_notice(rule));
         let unheard = rule
@@ -255,6 +255,7 @@ fn add_residency(answer: &mut wire::ExplainResponse, residency: Option<Residency
 
 fn add_participant(
     answer: &mut wire::ExplainResponse,
+    routing: &Routing,
     routed: &Routed,
     call: &Attempt<'_>,
     account: Option<&Account>,
@@ -285,7 +286,14 @@ fn add_participant(
         })
     };
     let from_headers = header_attributes(shown, rules.as_deref());
-    let asserted = asserted_attributes(fields(request), call, routed.trunk(), is_hidden);
+    let without_trunk = routing.matcher().calls_without_trunk();
+    let asserted = asserted_attributes(
+        fields(request),
+        call,
+        routed.trunk(),
+        without_trunk,
+        is_hidden,
+    );
     let attributes = entry
         .attributes
         .into_iter()

@@ -8,9 +8,9 @@ use tandem_model::{AssertedAttribute, Attributes, InboundTrunk, ReceivedFormat};
 use tandem_sip_proto::{NameAddr, Uri};
 
 use self::forwarding::Forwarding;
-use crate::Attempt;
 use crate::entry::is_anonymous;
 use crate::formats::format_of;
+use crate::{Attempt, CallsWithoutTrunk};
 
 /// The most characters of a value. Longer ones are cut.
 const MAX_CHARACTERS: usize = 128;
@@ -20,18 +20,19 @@ const MAX_VALUES: usize = 32;
 /// The attributes that the header fields of an INVITE assert. `fields` returns names and values as they were sent.
 ///
 /// Anybody can write these fields, so they count only from a peer that its trunk knows by password or address (RFC 3325
-/// §5), and never from the phone of an account. A local test call, which comes from the loopback and needs no trunk, may
-/// play the carrier. `is_hidden` leaves out numbers and names.
+/// §5), and never from the phone of an account. With [`CallsWithoutTrunk::Dev`], a call from the loopback that needs no
+/// trunk may play the carrier. `is_hidden` leaves out numbers and names.
 #[must_use]
 pub fn asserted_attributes<'a>(
     fields: impl Iterator<Item = (&'a [u8], &'a [u8])>,
     call: &Attempt<'_>,
     trunk: Option<&InboundTrunk>,
+    without_trunk: CallsWithoutTrunk,
     is_hidden: bool,
 ) -> Attributes {
     let is_known = match trunk {
         Some(trunk) => trunk.identifies(call.source),
-        None => call.source.to_canonical().is_loopback(),
+        None => without_trunk.believes(call.source),
     };
     if !is_known || call.account.is_some() {
         return Attributes::new();

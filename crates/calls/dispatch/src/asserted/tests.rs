@@ -44,7 +44,13 @@ fn fields(lines: &str) -> impl Iterator<Item = (&[u8], &[u8])> {
 /// The attributes of a call from the trunk's carrier, as `name=value` without `sip.`.
 fn asserted(lines: &str, is_hidden: bool) -> String {
     let trunk = trunk("192.0.2.0/24");
-    let attributes = asserted_attributes(fields(lines), &call(), Some(&trunk), is_hidden);
+    let attributes = asserted_attributes(
+        fields(lines),
+        &call(),
+        Some(&trunk),
+        CallsWithoutTrunk::Refuse,
+        is_hidden,
+    );
     let pairs = attributes
         .iter()
         .map(|(name, value)| format!("{}={value}", &name[4..]));
@@ -130,8 +136,9 @@ fn hidden_call_shows_no_number() {
 
 #[test]
 fn only_a_known_carrier_is_believed() {
+    let dev = CallsWithoutTrunk::Dev { admits_all: true };
     let count =
-        |call: &Attempt<'_>, trunk| asserted_attributes(fields(ALL), call, trunk, false).len();
+        |call: &Attempt<'_>, trunk| asserted_attributes(fields(ALL), call, trunk, dev, false).len();
     let listing = trunk("192.0.2.7");
     let open = trunk("0.0.0.0/0");
     let account = AccountId::from_random(1);
@@ -150,4 +157,7 @@ fn only_a_known_carrier_is_believed() {
     };
     assert_eq!(count(&local, None), 5);
     assert_eq!(count(&local, Some(&open)), 0);
+    for setting in [CallsWithoutTrunk::FromLoopback, CallsWithoutTrunk::Accept] {
+        assert!(asserted_attributes(fields(ALL), &local, None, setting, false).is_empty());
+    }
 }

@@ -392,6 +392,10 @@ impl Intake<'_> {
             fields,
             &self.attempt(None),
             trunk,
+            services
+                .plane
+                .matcher_of(self.project())
+                .calls_without_trunk(),
             is_hidden,
         ));
         let sip_call_id = self.invite.call_id().unwrap_or_default();

@@ -255,8 +255,12 @@ fn serialize_calls_without_trunk<S: Serializer>(
 ) -> Result<S::Ok, S::Error> {
     match setting {
         CallsWithoutTrunk::Refuse => serializer.serialize_bool(false),
-        CallsWithoutTrunk::FromLoopback => serializer.serialize_str(FROM_LOOPBACK),
-        CallsWithoutTrunk::Accept => serializer.serialize_bool(true),
+        CallsWithoutTrunk::FromLoopback | CallsWithoutTrunk::Dev { admits_all: false } => {
+            serializer.serialize_str(FROM_LOOPBACK)
+        }
+        CallsWithoutTrunk::Accept | CallsWithoutTrunk::Dev { admits_all: true } => {
+            serializer.serialize_bool(true)
+        }
     }
 }
 
