@@ -17,6 +17,8 @@ from kit.webhooks import Webhooks
 
 SETTINGS = {
     "webhooks.allowed_networks": ["127.0.0.0/8"],
+    # The customer's phones are on the loopback, and need not send before they hear.
+    "sip.outbound.allowed_networks": ["127.0.0.0/8"],
     # Release 0.2.0 would give a webhook up after a minute, and a busy machine takes longer for an upgrade.
     "webhooks.attempts": 1000,
     # A busy machine must cause neither elections nor failovers. The end of a process is still noticed at once.

@@ -81,6 +81,7 @@ const NOT_AGREED: AudioStream = {
         },
         ptime_ms: 20,
         has_address: false,
+        is_withheld: false,
         remote: NOWHERE,
         remote_rtcp: NOWHERE,
         direction: Direction::Inactive,
@@ -372,6 +373,8 @@ impl Leg {
         self.latch.set_encrypted(stream.srtp.is_some());
         if stream != self.stream && !stream.remote.ip().is_unspecified() {
             self.latch.signal(stream.remote, now);
+            // Only together with the address: during a hold by 0.0.0.0, the latch keeps the former one.
+            self.latch.set_withheld(stream.is_withheld);
             if let Some(claim) = self.claim() {
                 claim.port.directory().signal(self.id, stream.remote, now);
             }
@@ -479,6 +482,7 @@ impl Leg {
 fn latch(stream: &AudioStream, signalling: Signalling) -> SourceLatch {
     let mut latch = SourceLatch::new(stream.remote);
     latch.trust(signalling);
+    latch.set_withheld(stream.is_withheld);
     latch.set_encrypted(stream.srtp.is_some());
     latch
 }

@@ -33,7 +33,7 @@ use crate::event::MediaEvents;
 use crate::id::{LegId, MixId};
 use crate::listener::{ListenRequest, UtteranceSink};
 use crate::player::{Clip, Music, Playback, Toward};
-use crate::ports::{Ports, PortsByAddress};
+use crate::ports::{PortRange, Ports, PortsByAddress};
 use crate::queue::bounded;
 use crate::relay::{RelayEnd, RelayedLeg};
 use crate::router::Router;
@@ -52,6 +52,7 @@ pub struct Media {
 struct Shared {
     router: Arc<Router>,
     ports: PortsByAddress,
+    port_range: PortRange,
     shared_ports: Option<SharedPorts>,
     next_leg: AtomicU64,
     counters: Arc<Counters>,
@@ -117,6 +118,7 @@ pub fn start(config: MediaConfig, events: Arc<dyn MediaEvents>) -> io::Result<(M
         shared_ports: config
             .shared_port
             .map(|port| SharedPorts::new(port, &config, senders[0].clone())),
+        port_range: config.ports.clone(),
         next_leg: AtomicU64::new(1),
         counters,
     };
@@ -195,6 +197,14 @@ impl Media {
     #[must_use]
     pub fn port_count(&self) -> usize {
         self.shared.ports.fixed().size()
+    }
+
+    /// Whether a port of this host is one for the RTP or RTCP of calls.
+    #[must_use]
+    pub fn has_port(&self, port: u16) -> bool {
+        let is_shared = |shared: &SharedPorts| matches!(port.checked_sub(shared.port), Some(0 | 1));
+        self.shared.port_range.0.contains(&port)
+            || self.shared.shared_ports.as_ref().is_some_and(is_shared)
     }
 
     /// Whether more than `count` ports are neither in use nor in quarantine.

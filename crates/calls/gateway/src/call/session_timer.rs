@@ -233,7 +233,7 @@ fn refresh(
 
 #[cfg(test)]
 mod tests {
-    use tandem_model::MediaConfig;
+    use tandem_model::{MediaConfig, ProjectId};
     use tandem_rtp_proto::Trust;
     use tandem_sip_proto::{Limits, Transport};
 
@@ -275,7 +275,13 @@ mod tests {
             let local = "192.0.2.1:4000".parse().expect("an address");
             Self {
                 session: SessionRefresh::of_answer(&answer, Instant::now()),
-                media: CallMedia::new(description, None, local, Trust::Admitted),
+                media: CallMedia::new(
+                    ProjectId::DEFAULT,
+                    description,
+                    None,
+                    local,
+                    Trust::Admitted,
+                ),
             }
         }
 

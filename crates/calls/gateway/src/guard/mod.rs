@@ -5,7 +5,7 @@
 
 mod carrier_directory;
 
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -161,6 +161,39 @@ impl DestinationGuard {
             &[server],
         )
         .is_ok()
+    }
+
+    /// Whether the media of a project may go to an address that the peer at `source` has named, before any has come from
+    /// there. `is_own_service` is set for a port of this host that serves no media.
+    pub(crate) fn may_send_media(
+        &self,
+        project: ProjectId,
+        source: Flow,
+        ip: IpAddr,
+        is_own_service: bool,
+    ) -> bool {
+        if project.is_default() || self.networks.is_allowed(ip) {
+            return true;
+        }
+        let ip = ip.to_canonical();
+        // A source on the loopback is a proxy beside this node, and its other ports are inner services.
+        let is_peer = ip == source.peer.ip().to_canonical() && !ip.is_loopback();
+        let is_public = !is_own_service && !self.networks.is_inner(ip);
+        // The media servers of a carrier are in no trunk, so the operator's carriers may name any address.
+        is_peer || is_public || self.is_operators_carrier(project, source.peer)
+    }
+
+    fn is_operators_carrier(&self, project: ProjectId, peer: SocketAddr) -> bool {
+        let ip = peer.ip();
+        // `carriers` leaves out wide networks and the loopback. They count if the operator has lent their trunk.
+        let has_lent_trunk = || {
+            self.plane
+                .catalog_of(project)
+                .lent_inbound_trunks()
+                .flat_map(|trunk| &trunk.spec.allowed_addresses)
+                .any(|address| address.network().prefix_len() > 0 && address.contains(ip))
+        };
+        self.carriers().contains(peer) || has_lent_trunk()
     }
 
     /// Checks the header fields of a REFER to the peer of a call, which may copy them into its INVITE.

@@ -99,8 +99,9 @@ impl Leg {
             return;
         };
         self.latch.count_sent(1);
-        // Behind a NAT, only the source address of the RTP packets is reachable.
-        let peer = if real.ip() == self.stream.remote.ip() {
+        // Behind a NAT, only the source address of the RTP packets is reachable. At a withheld address, the peer must
+        // not choose a port either.
+        let peer = if real.ip() == self.stream.remote.ip() && !self.stream.is_withheld {
             // Only the port of `a=rtcp` is used, because nothing proves that another host in it belongs to the peer.
             SocketAddr::new(real.ip(), self.stream.remote_rtcp.port())
         } else {

@@ -45,6 +45,8 @@ pub struct SourceLatch {
     unproven: u8,
     /// Packets are authenticated by SRTP before they get here, so that each is the peer's.
     is_encrypted: bool,
+    /// The signalled address gets no packets, however far the peer is trusted. It still tells which sources may lock.
+    is_withheld: bool,
     lock: Option<Lock>,
     /// The source that was locked before the last offer and answer. Its packets are accepted until a source locks.
     former: Option<SocketAddr>,
@@ -92,6 +94,7 @@ impl SourceLatch {
             signalling: None,
             unproven: 0,
             is_encrypted: false,
+            is_withheld: false,
             lock: None,
             former: None,
             candidates: Candidates::default(),
@@ -107,6 +110,11 @@ impl SourceLatch {
     /// Sets whether only packets that SRTP has authenticated are judged. Then any source may lock.
     pub fn set_encrypted(&mut self, is_encrypted: bool) {
         self.is_encrypted = is_encrypted;
+    }
+
+    /// Sets whether the signalled address gets no packets before it has sent some. Call this with each new address.
+    pub fn set_withheld(&mut self, is_withheld: bool) {
+        self.is_withheld = is_withheld;
     }
 
     /// Takes the address of a new offer or answer, such as a re-INVITE's. The lock opens, and sources become valid
@@ -251,11 +259,12 @@ impl SourceLatch {
         self.proven().unwrap_or(self.signalled)
     }
 
-    /// The address for the next packet. `None` while the signalled address is not trusted enough.
+    /// The address for the next packet. `None` while the signalled address is withheld, or not trusted enough.
     #[must_use]
     pub fn destination(&self) -> Option<SocketAddr> {
         let may_send = |signalling: Signalling| signalling.allows(self.signalled, self.unproven);
-        let is_allowed = self.proven().is_some() || self.signalling.is_none_or(may_send);
+        let is_allowed =
+            self.proven().is_some() || (!self.is_withheld && self.signalling.is_none_or(may_send));
         is_allowed.then(|| self.target())
     }
 

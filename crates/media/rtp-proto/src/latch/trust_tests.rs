@@ -35,6 +35,21 @@ fn last_verdict(latch: &mut SourceLatch, source: &str) -> Latched {
 }
 
 #[test]
+fn withheld_address_waits_for_the_phone_behind_its_nat() {
+    let mut latch = latch("10.0.0.7:4000", "198.51.100.1", Trust::Admitted);
+    latch.set_withheld(true);
+    for (private, public) in [
+        ("10.0.0.7:4000", "198.51.100.1:61000"),
+        ("10.0.0.7:4002", "198.51.100.1:61002"),
+    ] {
+        latch.signal(address(private), Instant::now());
+        assert_eq!(latch.destination(), None);
+        assert_eq!(last_verdict(&mut latch, public), Latched::Peer);
+        assert_eq!(latch.destination(), Some(address(public)));
+    }
+}
+
+#[test]
 fn packets_to_an_address_that_sends_none() {
     let victim = "203.0.113.1:4000";
     let own = "198.51.100.1:4000";

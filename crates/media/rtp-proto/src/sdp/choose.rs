@@ -262,6 +262,7 @@ fn stream(
         },
         ptime_ms,
         has_address: named.is_some(),
+        is_withheld: false,
         remote,
         remote_rtcp: rtcp_address(description, media, remote),
         direction,

@@ -33,6 +33,9 @@ pub struct AudioStream {
     pub remote: SocketAddr,
     /// The address for our RTCP.
     pub remote_rtcp: SocketAddr,
+    /// Whether nothing may be sent to `remote` until media has come from there. The user of a session sets it for an
+    /// address that this peer must not direct packets to.
+    pub is_withheld: bool,
     /// The direction from our side.
     pub direction: Direction,
     /// The SRTP keys, if the media is encrypted.
@@ -67,6 +70,7 @@ impl AudioStream {
             opus: OpusPreferences::default(),
             ptime_ms: 20,
             has_address: true,
+            is_withheld: false,
             remote,
             remote_rtcp: SocketAddr::new(remote.ip(), remote.port().saturating_add(1)),
             direction: Direction::SendRecv,

@@ -396,6 +396,7 @@ fn without_address(
         remote: nowhere,
         remote_rtcp: nowhere,
         has_address: false,
+        is_withheld: false,
         direction: signalled_direction(description, media),
         ..stream
     }

@@ -7,6 +7,7 @@ mod destinations;
 mod every_method;
 mod failover;
 mod inbound;
+mod inner_media;
 mod lending;
 mod media;
 mod operator;

@@ -378,7 +378,13 @@ fn restore_media(
     let local = reservation
         .as_ref()
         .map_or(flow.local, Reservation::address);
-    CallMedia::new(session, reservation, local, saved.trust)
+    CallMedia::new(
+        saved.record.id.project(),
+        session,
+        reservation,
+        local,
+        saved.trust,
+    )
 }
 
 /// Stands in for a rule that was deleted during the call. Room, participant and codecs come from the saved state.

@@ -369,7 +369,8 @@ impl Intake<'_> {
                 try_later(ReasonCode::NoPort, cx.config)
             })?;
         Ok(Prepared {
-            media: CallMedia::inbound(session, stream, reservation).with_emergency_permit(permit),
+            media: CallMedia::inbound(self.project(), session, stream, reservation)
+                .with_emergency_permit(permit),
             dialog,
             session: session_timer,
         })

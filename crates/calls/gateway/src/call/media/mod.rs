@@ -31,6 +31,8 @@ use crate::slot::Slot;
 
 /// The audio of a call.
 pub(crate) struct CallMedia {
+    /// Decides the networks that media may be sent to.
+    project: ProjectId,
     session: sdp::Session,
     /// The negotiated stream. Absent while our offer has no answer.
     stream: Option<AudioStream>,
@@ -67,12 +69,14 @@ struct MediaHost {
 impl CallMedia {
     /// Media without an agreed stream.
     pub(super) fn new(
+        project: ProjectId,
         session: sdp::Session,
         reservation: Option<Reservation>,
         local: SocketAddr,
         trust: Trust,
     ) -> Self {
         Self {
+            project,
             session,
             stream: None,
             first_offer: None,
@@ -91,12 +95,19 @@ impl CallMedia {
 
     /// The media of an inbound call. `stream` is the result of the INVITE's offer.
     pub(super) fn inbound(
+        project: ProjectId,
         session: sdp::Session,
         stream: Option<AudioStream>,
         reservation: Reservation,
     ) -> Self {
         let local = reservation.address();
-        let mut media = Self::new(session, Some(reservation), local, Trust::Unconfirmed);
+        let mut media = Self::new(
+            project,
+            session,
+            Some(reservation),
+            local,
+            Trust::Unconfirmed,
+        );
         media.stream = stream;
         // An INVITE without an offer gets ours in the 200 (RFC 3261 §13.2.1).
         if stream.is_none() {
@@ -378,7 +389,7 @@ impl CallMedia {
     /// A stream with the addresses that its media is sent to.
     ///
     /// If the SDP has no address that this node can reach, media goes to its port at the host of the peer's SIP. If the
-    /// address is in a refused network, no media is sent until packets arrive, and then it goes to their source.
+    /// address is in a refused network, or closed to the project, no media is sent until packets arrive, and then it goes to their source.
     fn reachable(&self, stream: AudioStream, flow: Flow, services: &Services) -> AudioStream {
         let host = self.host.as_ref().and_then(|host| host.ip);
         let named = if stream.has_address {
@@ -396,6 +407,7 @@ impl CallMedia {
         AudioStream {
             remote: SocketAddr::new(ip, stream.remote.port()),
             remote_rtcp: SocketAddr::new(ip, stream.remote_rtcp.port()),
+            is_withheld: self.is_withheld(ip, &stream, flow, services),
             sends: PayloadTypes {
                 // A leg without a payload type for telephone events sends tones.
                 dtmf: stream.sends.dtmf.filter(|_| !self.sends_tones),
@@ -403,6 +415,31 @@ impl CallMedia {
             },
             ..stream
         }
+    }
+
+    /// Whether the project must not direct the RTP or the RTCP of a stream to the host `ip`.
+    fn is_withheld(
+        &self,
+        ip: IpAddr,
+        stream: &AudioStream,
+        flow: Flow,
+        services: &Services,
+    ) -> bool {
+        let is_open = |named: SocketAddr| {
+            self.is_open_to_project(SocketAddr::new(ip, named.port()), flow, services)
+        };
+        !(ip.is_unspecified() || (is_open(stream.remote) && is_open(stream.remote_rtcp)))
+    }
+
+    fn is_open_to_project(&self, address: SocketAddr, flow: Flow, services: &Services) -> bool {
+        let ip = address.ip().to_canonical();
+        // No firewall stands between a node and its own public address. Its RTP ports stay open, because a PBX may
+        // connect the media of two calls directly, and each leg would wait for the other.
+        let is_own_service = [flow.local.ip(), self.local.ip()].contains(&ip)
+            && !services.media.has_port(address.port());
+        services
+            .guard
+            .may_send_media(self.project, flow, ip, is_own_service)
     }
 
     /// Passes the stream and the settings of ICE and DTLS to the leg, if the call has WebRTC media.
@@ -415,7 +452,9 @@ impl CallMedia {
         // them.
         if let IceRole::Controlling(candidates) = &mut parameters.role {
             candidates.retain(|candidate| {
-                self.reaches(candidate.ip()) && services.may_send(candidate.ip(), flow)
+                self.reaches(candidate.ip())
+                    && services.may_send(candidate.ip(), flow)
+                    && self.is_open_to_project(*candidate, flow, services)
             });
         }
         services.media.update_webrtc(leg, stream, parameters);
@@ -590,8 +629,12 @@ impl CallMedia {
             // The peer has sent another host name since.
             Some(_) | None => return,
         }
+        let is_withheld = |ip| {
+            self.stream
+                .is_some_and(|stream| self.is_withheld(ip, &stream, flow, services))
+        };
         let notice = match (ip, found) {
-            (Some(ip), _) if services.may_send(ip, flow) => None,
+            (Some(ip), _) if services.may_send(ip, flow) && !is_withheld(ip) => None,
             (Some(_), _) | (None, Err(LookupError::Refused)) => Some(ReasonCode::AddressRefused),
             (None, _) => Some(ReasonCode::MediaHostUnknown),
         };

@@ -48,11 +48,17 @@ pub(super) fn agreed(
     let sip_call_id = call.side.sip_call_id();
     let now = Instant::now();
     services.capture.note(sip_call_id, fact, now);
-    if !services.may_send(stream.remote.ip(), call.flow) {
-        let remote = stream.remote;
+    let remote = stream.remote;
+    let is_refused = !services.may_send(remote.ip(), call.flow);
+    let is_withheld = media.is_withheld(remote.ip(), stream, call.flow, services);
+    if is_refused || is_withheld {
+        tracing::debug!(call = %call.id, is_refused, "no media is sent until that of the peer arrives");
         services
             .capture
             .note(sip_call_id, MediaFact::Withheld { remote }, now);
+    }
+    // The private address of a phone behind NAT is ordinary, and gets no notice.
+    if is_refused || (is_withheld && media.signalling(call.flow).can_see(remote.ip())) {
         services.notice(call.id, ReasonCode::AddressRefused);
     }
 }

@@ -250,8 +250,14 @@ fn prepare(order: &mut CallOrder, cx: &CallContext<'_>) -> Result<Prepared, (Rea
     toll::admit_outbound(cx.services, request, replaced.is_some())
         .map_err(|denied| (denied.reason, denied.text))?;
     // The operator has chosen the address of the trunk.
-    let media = CallMedia::new(session, Some(reservation), local, Trust::Admitted)
-        .with_emergency_permit(permit);
+    let media = CallMedia::new(
+        request.call.project(),
+        session,
+        Some(reservation),
+        local,
+        Trust::Admitted,
+    )
+    .with_emergency_permit(permit);
     Ok(Prepared {
         sip_call_id,
         flow,
