@@ -123,6 +123,12 @@ pub struct PoolOwner {
 }
 
 impl PoolOwner {
+    /// The project that it is, or belongs to.
+    #[must_use]
+    pub fn project(&self) -> ProjectId {
+        self.project
+    }
+
     /// A part of this owner, such as its requests to one server. Use it only beside a pool that counts the whole owner.
     #[must_use]
     pub fn part(&self, name: &str) -> Self {

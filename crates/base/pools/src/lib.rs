@@ -1,9 +1,12 @@
 //! Bounded resources that several owners share, so that none of them can use up what the others need.
 //!
 //! Read [`Pool`] first. Each pool has a [`PoolKind`], from which the table in `docs/api-limits.md` is generated.
+//! [`Turns`] shares a server whose capacity is unknown.
 
 mod kind;
 mod pool;
+mod turns;
 
 pub use kind::PoolKind;
 pub use pool::{Permit, Pool};
+pub use turns::{Turn, Turns};
