@@ -262,14 +262,19 @@ impl Node {
         }
 
         let callbacks = Callbacks::start(http()?, keys, &call_tasks);
-        let prompts = Prompts::new(Arc::clone(callbacks.http()), config.voices());
+        let prompts = Prompts::new(
+            Arc::clone(callbacks.http()),
+            config.voices(),
+            config.speech.project_requests,
+            &call_tasks,
+        );
         let spoken = speak_sounds(config, &prompts).await;
         if let Some(sound) = spoken.get(&config.recordings.announcement) {
             gateway.recording_announcement = Some(sound.clone());
         }
         gateway.sounds.extend(spoken);
         let recogniser = config.transcription.recogniser(&config.node.region);
-        let transcriber = Transcriber::new(Arc::clone(callbacks.http()), recogniser);
+        let transcriber = Transcriber::new(Arc::clone(callbacks.http()), recogniser, &call_tasks);
         // With port 0 in the configuration, the ports of the API are known only now.
         let api_ports = [api.http, api.grpc].map(OwnPort::not_sip);
         let services = Services {

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 use std::path::Path;
+use std::sync::Arc;
 
 use anyhow::{Context as _, Result, bail};
 use tandem_audio::Sound;
 use tandem_model::{ProjectId, Residency, WaitPolicy};
-use tandem_prompts::Prompts;
+use tandem_prompts::{Prompts, SpeechRequester, Unmetered};
 use tandem_ssml::SpokenText;
 
 use crate::config::Config;
@@ -43,11 +44,12 @@ pub async fn speak_sounds(config: &Config, prompts: &Prompts) -> BTreeMap<String
         .iter()
         .filter_map(|(name, value)| Some((name, text_of(value)?)));
     let spoken = texts.map(async |(name, text)| {
-        let owner = ProjectId::DEFAULT.pool_owner("sounds");
         let text = SpokenText::from_markup(text, None, None);
-        // The operator's texts contain nothing of a call.
+let requester = SpeechRequester { owner: ProjectId::DEFAULT.pool_owner("sounds"),
+// The operator's texts contain nothing of a call.
+residency: Residency::ANYWHERE, meter: Arc::new(Unmetered) };
         let speech = prompts
-            .speak(&text, ProjectId::DEFAULT, &owner, &Residency::ANYWHERE)
+            .speak(&text, &requester)
             .await
             .ok()?;
         for reason in &speech.notices {

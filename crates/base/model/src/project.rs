@@ -1,6 +1,6 @@
 //! Projects: separate namespaces in one cluster, such as customers, or staging and production.
 
-use crate::{ApiKeyId, PhoneNumber, ProjectId, Quota, Residency, Stamps, TrunkId};
+use crate::{ApiKeyId, PhoneNumber, ProjectId, Quota, Residency, SpeechLimits, Stamps, TrunkId};
 
 /// A project other than the default one.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -137,6 +137,8 @@ pub struct ProjectLimits {
     pub concurrent_recordings: u32,
     /// Size of its recordings on the disk of each node. Default: 50,000.
     pub recording_megabytes: u32,
+    /// Its use of the speech recogniser and of speech servers. Default: no limit.
+    pub speech: SpeechLimits,
 }
 
 impl ProjectLimits {
@@ -165,6 +167,7 @@ impl Default for ProjectLimits {
             metadata_megabytes: 32,
             concurrent_recordings: 100,
             recording_megabytes: 50_000,
+            speech: SpeechLimits::default(),
         }
     }
 }

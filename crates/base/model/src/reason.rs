@@ -334,7 +334,7 @@ reasons! {
     /// The speech recogniser did not respond in time.
     TranscriptionTimeout = "transcription-timeout", Node, "The speech recogniser did not respond in time.", "Ask the operator to use a faster server or model, or to raise transcription.timeout.";
     /// Speech was not recognised, because the project had its whole share of the requests to the recogniser.
-    TranscriptionBusy = "transcription-busy", Node, "Speech was not recognised, because the project had its whole share of the requests to the recogniser.", "Ask the operator to raise transcription.max_requests, or to use a faster server.";
+    TranscriptionBusy = "transcription-busy", Node, "Speech was not recognised, because the project had its whole share of the requests to the recogniser.", "Ask the operator to raise transcription.project_requests and transcription.max_requests, or to use a faster server.";
     /// Speech was not recognised, because the recogniser is not known to be in the regions that the call must never leave.
     TranscriptionOutsideRegions = "transcription-outside-regions", Node, "Speech was not recognised, because the recogniser is not known to be in the regions that the call must never leave.", "Ask the operator to run a recogniser in these regions, and to name its region in transcription.location.";
     /// A text has a language for which no voice is configured.
@@ -345,6 +345,16 @@ reasons! {
     SsmlIgnored = "ssml-ignored", Application, "A text has SSML that is not supported or has a wrong value, so its words were spoken without it.", "Use the elements and values that the guide on voices lists.";
     /// The built-in voice has spoken, because the speech server is not known to be in the regions that the call must never leave.
     SpeechOutsideRegions = "speech-outside-regions", Node, "The built-in voice has spoken, because the speech server is not known to be in the regions that the call must never leave.", "Ask the operator to run a speech server in these regions, and to name its region in speech.location, or in the location of its entry in speech.voices.";
+    /// Speech was not recognised, because the project may not use the recogniser.
+    TranscriptionForbidden = "transcription-forbidden", Node, "Speech was not recognised, because the project may not use the recogniser.", "Ask the operator to run tandem project update with --transcription allowed.";
+    /// Speech was not recognised, because the project has used up its minutes of transcription for today.
+    TranscriptionLimit = "transcription-limit", Node, "Speech was not recognised, because the project has used up its minutes of transcription for today.", "Ask the operator to raise the project's transcription_minutes_per_day, or wait until 00:00 UTC.";
+    /// The built-in voice has spoken, because the project may not use the speech server.
+    SpeechForbidden = "speech-forbidden", Node, "The built-in voice has spoken, because the project may not use the speech server.", "Ask the operator to run tandem project update with --speech-server allowed.";
+    /// The built-in voice has spoken, because the project has used up its characters of speech for today.
+    SpeechLimit = "speech-limit", Node, "The built-in voice has spoken, because the project has used up its characters of speech for today.", "Ask the operator to raise the project's speech_characters_per_day, or wait until 00:00 UTC.";
+    /// The built-in voice has spoken, because the project had its whole share of the requests to the speech server.
+    SpeechBusy = "speech-busy", Node, "The built-in voice has spoken, because the project had its whole share of the requests to the speech server.", "Ask the operator to raise speech.project_requests, or to use a faster server.";
     /// Calls of this source or project have caused so many panics that the gateway refuses new ones for a moment.
     PanicLimit = "panic-limit", Node, "Calls of this source or project keep causing internal errors, so the gateway refuses new ones for a moment.", "Look at the calls that have ended with internal, and report the bug with the lines around `panicked at` in the gateway's log.";
 }

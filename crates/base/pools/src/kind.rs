@@ -40,6 +40,8 @@ kinds! {
         CarrierConnections = "Reserved SIP connections of the carriers of trunks", "The project; in the default project, the network that a trunk lists, or the server", "An eighth of `sip.limits.connections` for the default project, and an eighth for all others", "The connection counts among the other SIP connections";
     }
     others: {
+        "Turns at the speech recogniser", "The project; in the default project, the API key or else the rule", "For each owner `transcription.project_requests`, and more while the server keeps up", "The request waits for `transcription.timeout`, and then has `transcription-busy`";
+        "Turns at each speech server", "The project; in the default project, the API key or else the rule", "For each owner `speech.project_requests`, and more while the server keeps up", "The text waits for 5 s, and then has the built-in voice and `speech-busy`";
         "Unanswered API requests", "The project. The default project has no limit", "For each project, bodies of 64 MiB, or 256 changes", "`resource_exhausted`";
         "Threads that serve API requests", "The project. The default project has no limit", "For each project, one, and one more for dry runs and the history", "The request waits";
         "Changes that wait for the log", "The project. The default project has no limit", "For each project, one change of objects and one of keys", "The change waits";

@@ -37,6 +37,7 @@ mod shared;
 mod sip;
 mod siprec;
 mod slot;
+mod speech_meter;
 mod stats;
 mod status_callbacks;
 mod test_phone;

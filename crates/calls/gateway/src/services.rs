@@ -29,6 +29,7 @@ use crate::callbacks::Callbacks;
 use crate::guard::DestinationGuard;
 use crate::record::{repair, steps};
 use crate::sip::dialog_tags::DialogTags;
+use crate::speech_meter::CallMeter;
 use crate::timeline::Timeline;
 
 /// The services that a gateway uses.
@@ -92,6 +93,10 @@ impl Services {
         self.plane
             .calls()
             .update(call, |record| record.notice(reason));
+    }
+
+    pub(crate) fn speech_meter(&self, call: &CallId) -> Arc<CallMeter> {
+        Arc::new(CallMeter::new(call, &self.plane, &self.usage))
     }
 
     /// Gives a call's trace a timeline, so use it only for a call that has an application.

@@ -108,6 +108,8 @@ impl Node {
             prompts: tandem_prompts::Prompts::new(
                 callbacks.http().clone(),
                 tandem_prompts::Voices::default(),
+                1,
+                tasks,
             ),
             transcriber: tandem_transcriber::Transcriber::default(),
             recordings: None,

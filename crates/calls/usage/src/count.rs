@@ -2,7 +2,7 @@
 //!
 //! An *owner* is a trunk, API key or account. Times are Unix time in milliseconds.
 
-use tandem_model::ReasonCode;
+use tandem_model::{ReasonCode, SpeechUsage};
 
 use crate::{Budget, Denied};
 
@@ -23,6 +23,7 @@ pub(crate) struct Count {
     pub(crate) day: u64,
     pub(crate) calls: u32,
     pub(crate) talk_ms: u64,
+    pub(crate) speech: SpeechUsage,
     pub(crate) live: u32,
     /// The calls that began in each step up to `updated_at`, latest first.
     pub(crate) recent: [u32; STEPS],
@@ -36,6 +37,7 @@ impl Count {
             self.day = now / DAY_MS;
             self.calls = 0;
             self.talk_ms = 0;
+            self.speech = SpeechUsage::default();
         }
         let steps = steps_between(self.updated_at, now);
         self.recent.rotate_right(steps);
@@ -71,6 +73,8 @@ pub struct Totals {
     pub calls: u64,
     /// Milliseconds of answered calls since 00:00 UTC.
     pub talk_ms: u64,
+    /// The work of the speech recogniser and of speech servers since 00:00 UTC. Only projects have any.
+    pub speech: SpeechUsage,
     /// Calls that ring or talk.
     pub live: u64,
     pub(crate) last_second: u64,

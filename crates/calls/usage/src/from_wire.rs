@@ -1,6 +1,6 @@
 //! Reads a report of usage counts from protobuf.
 
-use tandem_model::{AccountId, ProjectId, TrunkId};
+use tandem_model::{AccountId, ProjectId, SpeechUsage, TrunkId};
 use tandem_wire::internal::{self as wire, usage_count};
 
 use crate::QuotaOwner;
@@ -22,6 +22,10 @@ pub(crate) fn report(report: wire::UsageReport) -> Report {
             day: sent.day,
             calls: sent.calls,
             talk_ms: sent.talk_ms,
+            speech: SpeechUsage {
+                transcription_ms: sent.transcription_ms,
+                speech_characters: sent.speech_characters,
+            },
             live: sent.live,
             recent: sent.recent.try_into().unwrap_or_default(),
         };

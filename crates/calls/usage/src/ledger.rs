@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use tandem_consensus::NodeId;
-use tandem_model::CallId;
+use tandem_model::{CallId, SpeechUsage};
 
 use crate::count::{Count, DAY_MS};
 use crate::{Budget, Denied, QuotaOwner, Totals};
@@ -157,6 +157,10 @@ impl Ledger {
         }
     }
 
+    pub(crate) fn add_speech(&mut self, owner: &QuotaOwner, usage: SpeechUsage, now: u64) {
+        self.change(owner, now, |count| count.speech.add(usage));
+    }
+
     /// Counts the talk time up to now, and forgets past days and calls that never began.
     pub(crate) fn advance(&mut self, is_live: impl Fn(&CallId) -> bool, now: u64) {
         let mut calls = std::mem::take(&mut self.calls);
@@ -194,6 +198,7 @@ impl Ledger {
             let count = count.at(now);
             totals.calls += u64::from(count.calls);
             totals.talk_ms = totals.talk_ms.saturating_add(count.talk_ms);
+            totals.speech.add(count.speech);
             totals.last_second += count.recent.into_iter().map(u64::from).sum::<u64>();
         }
         totals

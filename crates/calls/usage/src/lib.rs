@@ -18,7 +18,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 
 use tandem_membership::nodes::Nodes;
-use tandem_model::{ACCOUNTS_TRUNK, CallId};
+use tandem_model::{ACCOUNTS_TRUNK, CallId, ProjectId, SpeechUsage};
 use tandem_tasks::lock;
 use tandem_telemetry::instruments;
 use tokio::sync::Notify;
@@ -108,6 +108,11 @@ impl Usage {
     /// Takes back the admission of a call that has not begun.
     pub fn cancel(&self, call: &CallId) {
         self.change_call(call, Ledger::cancel);
+    }
+
+    /// Counts work of the speech recogniser or of a speech server for a project's daily limits.
+    pub fn add_speech(&self, project: ProjectId, usage: SpeechUsage) {
+        self.change(|ledger, now| ledger.add_speech(&QuotaOwner::Project(project), usage, now));
     }
 
     /// Remembers a destination, and reports it if the owner has never called it.

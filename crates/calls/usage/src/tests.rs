@@ -22,6 +22,26 @@ fn admit(ledger: &mut Ledger, number: u32, quota: Quota, now: u64) -> Result<(),
 }
 
 #[test]
+fn speech_of_all_nodes_counts_until_midnight() {
+    let owner = QuotaOwner::Project(ProjectId::from_random(1));
+    let usage = |times: u64| SpeechUsage {
+        transcription_ms: 1_500 * times,
+        speech_characters: 20 * times,
+    };
+    let [mut first, mut second] = [1, 2].map(ledger);
+    first.add_speech(&owner, usage(1), NOON);
+    second.add_speech(&owner, usage(2), NOON);
+
+    second.merge(
+        from_wire::report(to_wire::report(first.full_report())),
+        NOON,
+    );
+
+    assert_eq!(second.totals(&owner, NOON).speech, usage(3));
+    assert_eq!(second.totals(&owner, NOON + DAY_MS / 2).speech, usage(0));
+}
+
+#[test]
 fn daily_calls_last_until_midnight() {
     let mut first = ledger(1);
     let quota = Quota {

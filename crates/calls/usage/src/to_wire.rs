@@ -21,6 +21,8 @@ pub(crate) fn report(report: Report) -> wire::UsageReport {
             day: count.day,
             calls: count.calls,
             talk_ms: count.talk_ms,
+            transcription_ms: count.speech.transcription_ms,
+            speech_characters: count.speech.speech_characters,
             live: count.live,
             recent: count.recent.into(),
         });

@@ -2,7 +2,7 @@
 
 use tandem_model::{
     ApiKeyForm, OwnTrunks, PhoneNumber, ProjectId, ProjectLimits, ProjectSpec, ProjectState,
-    Residency, Sealed, TrunkId,
+    Residency, Sealed, ServerAccess, SpeechLimits, TrunkId,
 };
 
 use crate::merge::set;
@@ -65,6 +65,14 @@ pub struct ProjectUpdate {
     pub concurrent_recordings: Option<u32>,
     /// Size of its recordings on the disk of each node.
     pub recording_megabytes: Option<u32>,
+    /// Whether its calls may use the speech recogniser.
+    pub transcription: Option<ServerAccess>,
+    /// Minutes of transcribed audio in a day (UTC).
+    pub transcription_minutes_per_day: Option<u32>,
+    /// Whether its texts may go to a speech server.
+    pub speech_server: Option<ServerAccess>,
+    /// Characters that speech servers speak in a day (UTC).
+    pub speech_characters_per_day: Option<u32>,
 }
 
 impl ProjectUpdate {
@@ -80,6 +88,7 @@ impl ProjectUpdate {
         set(&mut spec.own_trunks, self.own_trunks.as_ref());
         set(&mut spec.residency, self.residency.as_ref());
         self.set_limits(&mut spec.limits);
+        self.set_speech_limits(&mut spec.limits.speech);
         spec.domain.make_ascii_lowercase();
         if spec.state == ProjectState::Closed {
             spec.domain = Box::default();
@@ -87,6 +96,19 @@ impl ProjectUpdate {
             spec.carriers.clear();
         }
         spec
+    }
+
+    fn set_speech_limits(&self, limits: &mut SpeechLimits) {
+        set(&mut limits.transcription, self.transcription.as_ref());
+        set(
+            &mut limits.transcription_minutes_per_day,
+            self.transcription_minutes_per_day.as_ref(),
+        );
+        set(&mut limits.speech_server, self.speech_server.as_ref());
+        set(
+            &mut limits.speech_characters_per_day,
+            self.speech_characters_per_day.as_ref(),
+        );
     }
 
     fn set_limits(&self, limits: &mut ProjectLimits) {

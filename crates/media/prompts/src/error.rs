@@ -20,6 +20,9 @@ pub enum PromptError {
     /// The sound was not ready in time.
     #[error("the server or this node has taken too long")]
     Late,
+    /// The owner has had its share of the requests to the speech server for the whole wait.
+    #[error("too many texts wait for the speech server: see speech.project_requests")]
+    NoTurn,
     /// The response is no audio.
     #[error("the file cannot be played: {0}")]
     Sound(#[from] SoundError),
@@ -42,7 +45,7 @@ impl PromptError {
             }
             Self::InvalidRequest | Self::Sound(_) | Self::Internal => StepError::Invalid,
             Self::Late => StepError::Timeout,
-            Self::Busy => StepError::Busy,
+            Self::Busy | Self::NoTurn => StepError::Busy,
         };
         step.fail(error, self);
         step.reason = Some(self.reason());

@@ -4,6 +4,7 @@
 
 mod error;
 mod files;
+mod meter;
 mod passage;
 mod prompts;
 mod sounds;
@@ -11,7 +12,8 @@ mod speech;
 mod worker;
 
 pub use error::PromptError;
-pub use prompts::{Prompts, Speech};
+pub use meter::{SpeechMeter, Unmetered};
+pub use prompts::{Prompts, Speech, SpeechRequester};
 pub use sounds::LoadedSound;
 pub use speech::SpeechService;
 pub use tandem_ssml::Voices;

@@ -9,14 +9,15 @@ use moka::future::Cache;
 use tandem_audio::Sound;
 use tandem_http_client::HttpClient;
 use tandem_model::{CallbackUrl, PoolOwner, ProjectId, ReasonCode, Residency};
-use tandem_pools::{Pool, PoolKind};
+use tandem_pools::{Pool, PoolKind, Turns};
 use tandem_ssml::{Phrase, SpokenText, Voices};
-use tokio::time::timeout;
+use tandem_tasks::Spawner;
+use tokio::time::{timeout, timeout_at};
 
 use crate::files::{KnownFile, download};
 use crate::passage::{Clip, Passage};
 use crate::sounds::{SoundKey, Sounds};
-use crate::{LoadedSound, PromptError, SpeechService};
+use crate::{LoadedSound, PromptError, SpeechMeter, SpeechService};
 
 /// The time for fetching and decoding a file, or for the built-in voice.
 const LOAD_TIMEOUT: Duration = Duration::from_secs(15);
@@ -43,6 +44,19 @@ struct Inner {
     files: Cache<SoundKey, KnownFile>,
     loads: Pool,
     loads_by_server: Pool,
+    /// Each speech server is a part of the owner.
+    speech_turns: Turns,
+}
+
+/// The call that a text is spoken for.
+#[derive(Clone)]
+pub struct SpeechRequester {
+    /// The text counts in this owner's share.
+    pub owner: PoolOwner,
+    /// The regions that the call must never leave.
+    pub residency: Residency,
+    /// The limits and the bill of the call's project.
+    pub meter: Arc<dyn SpeechMeter>,
 }
 
 /// A spoken text.
@@ -55,9 +69,15 @@ pub struct Speech {
 }
 
 impl Prompts {
-    /// With an empty table of `voices`, the built-in voice speaks.
+    /// With an empty table of `voices`, the built-in voice speaks. Each project may always have `project_requests` under way
+    /// at each speech server, and gets more while the server keeps up.
     #[must_use]
-    pub fn new(http: Arc<HttpClient>, voices: Voices<SpeechService>) -> Self {
+    pub fn new(
+        http: Arc<HttpClient>,
+        voices: Voices<SpeechService>,
+        project_requests: usize,
+        tasks: &Spawner,
+    ) -> Self {
         Self(Arc::new(Inner {
             http,
             voices,
@@ -66,25 +86,24 @@ impl Prompts {
             loads: Pool::new(PoolKind::PromptLoads, MAX_LOADS),
             // It only counts. `loads` is the bound.
             loads_by_server: Pool::new(PoolKind::PromptLoads, usize::MAX),
+            speech_turns: Turns::new(project_requests, SPEECH_TIMEOUT, tasks.clone()),
         }))
     }
 
-    /// Speaks a text. The built-in voice replaces a speech server that fails, or is outside `residency`. Sounds are reused only
-    /// within their project, because the speed of a cached one would tell another project what has been said.
+    /// Speaks a text. The built-in voice replaces a speech server that fails, or that the requester may not use. Sounds are reused
+    /// only within their project, because the speed of a cached one would tell another project what has been said.
     ///
     /// # Errors
     /// [`PromptError`] if this node is too busy, or the text lasts more than ten minutes.
     pub async fn speak(
         &self,
         text: &SpokenText,
-        project: ProjectId,
-        owner: &PoolOwner,
-        residency: &Residency,
+        requester: &SpeechRequester,
     ) -> Result<Speech, PromptError> {
         let clips = Vec::from_iter(
             text.phrases()
                 .into_iter()
-                .map(|phrase| self.clip(phrase, project, owner, residency)),
+                .map(|phrase| self.clip(phrase, requester)),
         );
         let passage = Passage::new(try_join_all(clips).await?);
         let notices = passage.notices().chain(text.notice()).collect();
@@ -92,6 +111,7 @@ impl Prompts {
             return Ok(Speech { sound, notices });
         }
         let sounds = &self.0.sounds;
+        let owner = &requester.owner;
         let key = passage.key();
         let load = sounds.assemble(owner, move || passage.join());
         let sound = within(LOAD_TIMEOUT, sounds.get_or_load(key, owner, load)).await?;
@@ -133,16 +153,11 @@ impl Prompts {
     async fn clip(
         &self,
         phrase: Phrase<'_>,
-        project: ProjectId,
-        owner: &PoolOwner,
-        residency: &Residency,
+        requester: &SpeechRequester,
     ) -> Result<Clip, PromptError> {
-        let Inner {
-            http,
-            voices,
-            sounds,
-            ..
-        } = &*self.0;
+        let Inner { voices, sounds, .. } = &*self.0;
+        let owner = &requester.owner;
+        let project = owner.project();
         let rate = phrase.rate();
         let clip = |key, sound, notices| Clip {
             key,
@@ -162,25 +177,12 @@ impl Prompts {
         let (service, mut wording) = voices.choose(phrase);
         let mut notices = wording.notices().to_vec();
         if let Some(service) = service {
-            if residency.allows(service.location.as_ref()) {
-                let text = wording.text();
-                let load = async {
-                    let _turn = self.0.loads.acquire(owner).await;
-                    sounds
-                        .decode(service.request(text, rate, http).await?, owner)
-                        .await
-                };
-                let source = format!("{project} {:?} {rate} {text}", service.identity());
-                let key = SoundKey::new("service", source.as_bytes());
-                match within(SPEECH_TIMEOUT, sounds.get_or_load(key, owner, load)).await {
-                    Ok(sound) => return Ok(clip(key, sound, notices)),
-                    Err(error) => {
-                        tracing::warn!(url = ?service.url, voice = %service.voice, %error, "the speech service has failed");
-                    }
-                }
-                notices.push(ReasonCode::SpeechFailed);
-            } else {
-                notices.push(ReasonCode::SpeechOutsideRegions);
+            match self
+                .speak_at(service, wording.text(), rate, requester)
+                .await
+            {
+                Ok((key, sound)) => return Ok(clip(key, sound, notices)),
+                Err(notice) => notices.push(notice),
             }
             wording = voices.built_in_wording(phrase);
             notices.extend(wording.notices());
@@ -191,6 +193,60 @@ impl Prompts {
         let load = sounds.synthesize(text, rate, owner);
         let sound = within(LOAD_TIMEOUT, sounds.get_or_load(key, owner, load)).await?;
         Ok(clip(key, sound, notices))
+    }
+
+    /// The error is the notice that says why the built-in voice must speak.
+    async fn speak_at(
+        &self,
+        service: &SpeechService,
+        text: &str,
+        rate: u16,
+        requester: &SpeechRequester,
+    ) -> Result<(SoundKey, Arc<LoadedSound>), ReasonCode> {
+        let SpeechRequester {
+            owner,
+            residency,
+            meter,
+        } = requester;
+        if !residency.allows(service.location.as_ref()) {
+            return Err(ReasonCode::SpeechOutsideRegions);
+        }
+        // Before the cache, so that a caller does not hear two voices by turns.
+        meter.check()?;
+        let source = format!("{} {:?} {rate} {text}", owner.project(), service.identity());
+        let key = SoundKey::new("service", source.as_bytes());
+        let deadline = tokio::time::Instant::now() + SPEECH_TIMEOUT;
+        let load = async {
+            let turn = timeout_at(
+                deadline,
+                self.0
+                    .speech_turns
+                    .acquire(&owner.part(service.url.as_str())),
+            )
+            .await
+            .map_err(|_| PromptError::NoTurn)?;
+            let permit = self.0.loads.acquire(owner).await;
+            let service = service.clone();
+            let text = text.to_owned();
+            let http = Arc::clone(&self.0.http);
+            let meter = Arc::clone(meter);
+            let request = async move {
+                let wav = service.request(&text, rate, &http).await?;
+                meter.count(text.chars().count());
+                Ok((wav, permit))
+            };
+            let (wav, _permit) = turn.run(request).await.unwrap_or(Err(PromptError::Late))?;
+            self.0.sounds.decode(wav, owner).await
+        };
+        let loaded = timeout_at(deadline, self.0.sounds.get_or_load(key, owner, load)).await;
+        match loaded.unwrap_or(Err(PromptError::Late)) {
+            Ok(sound) => Ok((key, sound)),
+            Err(PromptError::NoTurn) => Err(ReasonCode::SpeechBusy),
+            Err(error) => {
+                tracing::warn!(url = ?service.url, voice = %service.voice, %error, "the speech service has failed");
+                Err(ReasonCode::SpeechFailed)
+            }
+        }
     }
 
     async fn fetch_unless_fresh(

@@ -13,8 +13,13 @@ pub enum TranscriptionError {
     /// The call's audio must not go to the recogniser's region.
     #[error("the speech recogniser is outside the call's regions: see transcription.location")]
     OutsideRegions,
+    /// The call's project may not use the recogniser, or has reached its daily limit.
+    #[error("{}", .0.cause())]
+    Denied(ReasonCode),
     /// The owner has had its share of the requests for the whole wait, or of the waiting messages.
-    #[error("too many requests wait for the speech recogniser: see transcription.max_requests")]
+    #[error(
+        "too many requests wait for the speech recogniser: see transcription.project_requests and transcription.max_requests"
+    )]
     Busy,
     /// The response was not complete within this time.
     #[error("the speech recogniser has not responded within {0:.1?}: see transcription.timeout")]
@@ -49,6 +54,7 @@ impl TranscriptionError {
         match self {
             Self::NotConfigured => ReasonCode::TranscriptionNotConfigured,
             Self::OutsideRegions => ReasonCode::TranscriptionOutsideRegions,
+            Self::Denied(reason) => *reason,
             Self::Busy => ReasonCode::TranscriptionBusy,
             Self::Timeout(_) | Self::Stopping => ReasonCode::TranscriptionTimeout,
             Self::NoRecording => ReasonCode::RecordingFailed,
@@ -64,7 +70,7 @@ impl TranscriptionError {
     #[must_use]
     pub fn step_error(&self) -> StepError {
         match self {
-            Self::OutsideRegions => StepError::Forbidden,
+            Self::OutsideRegions | Self::Denied(_) => StepError::Forbidden,
             Self::Busy => StepError::Busy,
             Self::Timeout(_) | Self::Stopping => StepError::Timeout,
             Self::Request(error) => error.step_error(),

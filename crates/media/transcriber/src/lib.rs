@@ -5,11 +5,13 @@
 
 mod error;
 mod form;
+mod meter;
 mod recogniser;
 mod response;
 mod transcriber;
 
 pub use error::TranscriptionError;
+pub use meter::TranscriptionMeter;
 pub use recogniser::Recogniser;
 pub use response::parse_response;
 pub use transcriber::{PendingMessage, Transcriber, TranscriptionRequest};

@@ -31,6 +31,8 @@ pub struct Recogniser {
     pub timeout: Duration,
     /// The most requests under way.
     pub max_requests: usize,
+    /// The utterances that each project may always have under way. It gets more while the server keeps up.
+    pub project_requests: usize,
 }
 
 impl Recogniser {

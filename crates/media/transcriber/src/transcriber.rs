@@ -7,13 +7,14 @@ use bytes::Bytes;
 use tandem_audio::wav_header;
 use tandem_http_client::HttpClient;
 use tandem_model::{PoolOwner, Residency, Transcript};
-use tandem_pools::{Permit, Pool, PoolKind};
+use tandem_pools::{Permit, Pool, PoolKind, Turns};
+use tandem_tasks::Spawner;
 use tandem_telemetry::instruments;
 use tokio::sync::watch;
 use tokio::time::{Instant, timeout, timeout_at};
 
 use crate::form::Form;
-use crate::{Recogniser, TranscriptionError};
+use crate::{Recogniser, TranscriptionError, TranscriptionMeter};
 
 /// One quick retry, because the caller waits in silence.
 const UTTERANCE_RETRY_PAUSES: &[Duration] = &[Duration::from_millis(100)];
@@ -36,6 +37,8 @@ pub struct Transcriber(Option<Arc<Shared>>);
 struct Shared {
     http: Arc<HttpClient>,
     recogniser: Recogniser,
+    /// An utterance takes a turn first, and then a unit of `requests`.
+    turns: Turns,
     requests: Pool,
     /// The request of a message takes a unit here first, and then one of `requests`.
     message_requests: Pool,
@@ -59,12 +62,15 @@ pub struct TranscriptionRequest<'a> {
     pub owner: &'a PoolOwner,
     /// The regions that the call must never leave.
     pub residency: &'a Residency,
+    /// The limits and the bill of the call's project.
+    pub meter: &'a Arc<dyn TranscriptionMeter>,
 }
 
 /// A message that has been accepted for transcription, from the beginning of its recording.
 pub struct PendingMessage {
     shared: Arc<Shared>,
     owner: PoolOwner,
+    meter: Arc<dyn TranscriptionMeter>,
     is_stopped: watch::Receiver<bool>,
     _permit: Permit,
 }
@@ -72,20 +78,24 @@ pub struct PendingMessage {
 impl Transcriber {
     /// Without `recogniser`, every request fails with [`TranscriptionError::NotConfigured`].
     #[must_use]
-    pub fn new(http: Arc<HttpClient>, recogniser: Option<Recogniser>) -> Self {
-        Self(recogniser.map(|recogniser| Arc::new(Shared::new(http, recogniser))))
+    pub fn new(http: Arc<HttpClient>, recogniser: Option<Recogniser>, tasks: &Spawner) -> Self {
+        Self(recogniser.map(|recogniser| Arc::new(Shared::new(http, recogniser, tasks))))
     }
 
     /// Checks that a call in these regions can be transcribed, before its caller is asked to speak.
     ///
     /// # Errors
-    /// [`TranscriptionError::NotConfigured`] and [`TranscriptionError::OutsideRegions`].
-    pub fn check(&self, residency: &Residency) -> Result<(), TranscriptionError> {
-        self.shared()?.check(residency)
+    /// [`TranscriptionError::NotConfigured`], [`TranscriptionError::OutsideRegions`] and [`TranscriptionError::Denied`].
+    pub fn check(
+        &self,
+        residency: &Residency,
+        meter: &dyn TranscriptionMeter,
+    ) -> Result<(), TranscriptionError> {
+        self.shared()?.check(residency, meter)
     }
 
     /// Returns the words of an utterance within [`Recogniser::timeout`]; `None` if it has none. Dropping the future cancels
-    /// the request.
+    /// only a request that has not been sent.
     ///
     /// # Errors
     /// [`TranscriptionError`]. Failures of the recogniser are logged.
@@ -104,9 +114,10 @@ impl Transcriber {
         &self,
         owner: PoolOwner,
         residency: &Residency,
+        meter: Arc<dyn TranscriptionMeter>,
     ) -> Result<PendingMessage, TranscriptionError> {
         let shared = self.shared()?;
-        shared.check(residency)?;
+        shared.check(residency, &*meter)?;
         let permit = shared
             .messages
             .try_acquire(&owner)
@@ -114,6 +125,7 @@ impl Transcriber {
         Ok(PendingMessage {
             shared: Arc::clone(shared),
             owner,
+            meter,
             is_stopped: shared.is_stopped.subscribe(),
             _permit: permit,
         })
@@ -135,10 +147,15 @@ impl Transcriber {
 }
 
 impl Shared {
-    fn new(http: Arc<HttpClient>, recogniser: Recogniser) -> Self {
+    fn new(http: Arc<HttpClient>, recogniser: Recogniser, tasks: &Spawner) -> Self {
         let max_requests = recogniser.max_requests;
         Self {
             http,
+            turns: Turns::new(
+                recogniser.project_requests,
+                recogniser.timeout,
+                tasks.clone(),
+            ),
             recogniser,
             requests: Pool::new(PoolKind::Transcriptions, max_requests),
             message_requests: Pool::new(
@@ -150,29 +167,57 @@ impl Shared {
         }
     }
 
-    fn check(&self, residency: &Residency) -> Result<(), TranscriptionError> {
+    fn check(
+        &self,
+        residency: &Residency,
+        meter: &dyn TranscriptionMeter,
+    ) -> Result<(), TranscriptionError> {
         if !residency.allows(self.recogniser.location.as_ref()) {
             return Err(TranscriptionError::OutsideRegions);
         }
-        Ok(())
+        meter.check().map_err(TranscriptionError::Denied)
     }
 
-    async fn transcribe_utterance(&self, request: TranscriptionRequest<'_>) -> Outcome {
-        self.check(request.residency)?;
+    async fn transcribe_utterance(self: &Arc<Self>, request: TranscriptionRequest<'_>) -> Outcome {
+        self.check(request.residency, &**request.meter)?;
         let limit = self.recogniser.timeout;
         let deadline = Instant::now() + limit;
-        let _permit = acquire(&self.requests, request.owner, deadline).await?;
+        let turn = busy_after(deadline, self.turns.acquire(request.owner)).await?;
+        let permit = busy_after(deadline, self.requests.acquire(request.owner)).await?;
+        let shared = Arc::clone(self);
+        let meter = Arc::clone(request.meter);
         let form = Form::new(request.language, request.hints);
-        let text =
-            self.recogniser
-                .recognise(form, request.to_wav(), UTTERANCE_RETRY_PAUSES, &self.http);
+        let wav = request.to_wav();
+        let length = request.length();
+        let text = turn.run(async move {
+            let _permit = permit;
+            shared
+                .recogniser
+                .recognise(form, wav, UTTERANCE_RETRY_PAUSES, &shared.http)
+                .await
+                .inspect(|_| meter.count(length))
+        });
         timeout_at(deadline, text)
             .await
+            .ok()
+            .flatten()
             .unwrap_or(Err(TranscriptionError::Timeout(limit)))
+    }
+
+    /// A message may keep the server for minutes, so its response time cannot show whether the server keeps up.
+    fn max_message_requests(&self, owner: &PoolOwner) -> usize {
+        if owner.project().is_default() {
+            return usize::MAX;
+        }
+        self.recogniser.project_requests.div_ceil(2)
     }
 }
 
 impl TranscriptionRequest<'_> {
+    fn length(self) -> Duration {
+        Duration::from_secs(self.samples.len() as u64) / self.sample_rate.max(1)
+    }
+
     fn to_wav(self) -> Bytes {
         let mut wav = wav_header(1, self.sample_rate, size_of_val(self.samples));
         wav.extend(self.samples.iter().copied().flat_map(i16::to_le_bytes));
@@ -210,21 +255,32 @@ impl PendingMessage {
         length: Duration,
         residency: &Residency,
     ) -> Outcome {
-        let Self { shared, owner, .. } = self;
-        shared.check(residency)?;
+        let Self {
+            shared,
+            owner,
+            meter,
+            ..
+        } = self;
+        shared.check(residency, &**meter)?;
         // In whole seconds, because a recording ends a moment after its `maxLength`.
         if length.as_secs() > MAX_MESSAGE_LENGTH.as_secs() {
             return Err(TranscriptionError::TooLong(MAX_MESSAGE_LENGTH));
         }
         let deadline = Instant::now() + MAX_MESSAGE_WAIT;
-        let _message_permit = acquire(&shared.message_requests, owner, deadline).await?;
-        let _permit = acquire(&shared.requests, owner, deadline).await?;
+        let message_turn = shared
+            .message_requests
+            .acquire_up_to(owner, shared.max_message_requests(owner));
+        let _message_permit = busy_after(deadline, message_turn).await?;
+        let _permit = busy_after(deadline, shared.requests.acquire(owner)).await?;
+        // The messages before this one may have used up the day's minutes.
+        meter.check().map_err(TranscriptionError::Denied)?;
         let text = async {
             let wav = read_wav.await.ok_or(TranscriptionError::NoRecording)?;
             shared
                 .recogniser
                 .recognise(Form::new("", ""), wav, MESSAGE_RETRY_PAUSES, &shared.http)
                 .await
+                .inspect(|_| meter.count(length))
         };
         let limit = shared.recogniser.timeout + length;
         timeout(limit, text)
@@ -233,12 +289,11 @@ impl PendingMessage {
     }
 }
 
-async fn acquire(
-    pool: &Pool,
-    owner: &PoolOwner,
+async fn busy_after<T>(
     deadline: Instant,
-) -> Result<Permit, TranscriptionError> {
-    timeout_at(deadline, pool.acquire(owner))
+    wait: impl Future<Output = T>,
+) -> Result<T, TranscriptionError> {
+    timeout_at(deadline, wait)
         .await
         .map_err(|_| TranscriptionError::Busy)
 }

@@ -10,9 +10,10 @@ use axum::{Json, Router};
 use serde_json::{Value, json};
 use tandem_http_client::Networks;
 use tandem_model::{ProjectId, ReasonCode, Residency};
-use tandem_prompts::{Prompts, Speech};
+use tandem_prompts::{Prompts, Speech, SpeechRequester, Unmetered};
 use tandem_rtp_proto::Codec;
 use tandem_ssml::SpokenText;
+use tandem_tasks::TaskGroup;
 use tandem_test_kit::Phone;
 use tokio::net::TcpListener;
 
@@ -21,13 +22,14 @@ use crate::twiml::rule;
 use crate::waiting::expect_notice;
 
 /// 16 bits at 8 kHz, for 4,096 bytes of samples.
-const WAV_HEADER: &[u8] = b"RIFF\x24\x10\0\0WAVEfmt \x10\0\0\0\x01\0\x01\0\x40\x1f\0\0\x80\x3e\0\0\x02\0\x10\0data\0\x10\0\0";
+pub(crate) const WAV_HEADER: &[u8] = b"RIFF\x24\x10\0\0WAVEfmt \x10\0\0\0\x01\0\x01\0\x40\x1f\0\0\x80\x3e\0\0\x02\0\x10\0data\0\x10\0\0";
 const WAV_LENGTH: Duration = Duration::from_millis(256);
 
 /// Prompts with a speech server whose Russian voice fails.
 struct Speaker {
     prompts: Prompts,
     requests: Receiver<Value>,
+    _tasks: TaskGroup,
 }
 
 impl Speaker {
@@ -51,21 +53,28 @@ impl Speaker {
         let config = tandem_node::config::parse(&settings).expect("valid");
         let http =
             tandem_webhooks::http_client(Networks::public_and(Vec::new()), None).expect("a client");
-        let prompts = Prompts::new(Arc::new(http), config.voices());
-        Self { prompts, requests }
+        let tasks = TaskGroup::current();
+        let prompts = Prompts::new(
+            Arc::new(http),
+            config.voices(),
+            config.speech.project_requests,
+            &tasks,
+        );
+        Self {
+            prompts,
+            requests,
+            _tasks: tasks,
+        }
     }
 
     async fn speak(&self, markup: &str, project: ProjectId) -> Speech {
         let text = SpokenText::from_markup(markup, None, None);
-        self.prompts
-            .speak(
-                &text,
-                project,
-                &project.pool_owner(""),
-                &Residency::ANYWHERE,
-            )
-            .await
-            .expect("spoken")
+        let requester = SpeechRequester {
+            owner: project.pool_owner(""),
+            residency: Residency::ANYWHERE,
+            meter: Arc::new(Unmetered),
+        };
+        self.prompts.speak(&text, &requester).await.expect("spoken")
     }
 }
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use tandem_model::{
-    AnsweredBy, Conversation, CountryCode, PartyNumbers, Residency, Timestamp, TrunkId,
+    AnsweredBy, Conversation, CountryCode, PartyNumbers, Residency, SpeechUsage, Timestamp, TrunkId,
 };
 
 use crate::{ApplicationRecord, PeerKind};
@@ -51,6 +51,8 @@ pub struct CallDetails {
     pub route: Option<Box<RouteRecord>>,
     /// The failed requests and the skipped TwiML of the call's application.
     pub application: ApplicationRecord,
+    /// The work of the operator's speech recogniser and speech servers for the call.
+    pub speech: SpeechUsage,
     /// The attributes of the call's participant when the call ended.
     pub attributes: Vec<(Box<str>, Box<str>)>,
     /// The quality of the audio that the peer has received, from its RTCP reports; `None` if it sent none.

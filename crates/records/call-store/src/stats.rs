@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use tandem_call_log::{CallRecord, PeerKind};
 use tandem_model::{
-    Blame, Conversation, CountryCode, DispatchRuleId, ProjectId, ReasonCode, TrunkId,
+    Blame, Conversation, CountryCode, DispatchRuleId, ProjectId, ReasonCode, SpeechUsage, TrunkId,
 };
 use tandem_wire::internal as wire;
 
@@ -156,6 +156,8 @@ enum Sum {
     CarrierFailures,
     ApplicationFailures,
     NodeFailures,
+    TranscriptionMillis,
+    SpeechCharacters,
 }
 
 impl Sum {
@@ -171,7 +173,7 @@ impl Sum {
 }
 
 /// The names of the columns, in the order of [`Sum`]. Nodes exchange the sums in this order, so add new ones at the end.
-pub(crate) const SUM_COLUMNS: [&str; 25] = [
+pub(crate) const SUM_COLUMNS: [&str; 27] = [
     "attempts",
     "answered",
     "effective",
@@ -197,6 +199,8 @@ pub(crate) const SUM_COLUMNS: [&str; 25] = [
     "carrier_failures",
     "application_failures",
     "node_failures",
+    "transcription_ms",
+    "speech_characters",
 ];
 
 /// The sums over some ended calls. They are integers, so that a replaced record can be taken out exactly.
@@ -233,6 +237,9 @@ impl Sums {
         if let Some(conversation) = &record.details.conversation {
             sums.set_conversation(conversation);
         }
+        let speech = record.details.speech;
+        sums.set(Sum::TranscriptionMillis, speech.transcription_ms.into());
+        sums.set(Sum::SpeechCharacters, speech.speech_characters.into());
         sums
     }
 
@@ -348,6 +355,15 @@ impl Sums {
     #[must_use]
     pub fn billed_minutes(&self) -> u64 {
         self.get(Sum::BilledMinutes)
+    }
+
+    /// The work of the speech recogniser and of speech servers.
+    #[must_use]
+    pub fn speech(&self) -> SpeechUsage {
+        SpeechUsage {
+            transcription_ms: self.get(Sum::TranscriptionMillis),
+            speech_characters: self.get(Sum::SpeechCharacters),
+        }
     }
 
     /// The mean duration of answered calls, in seconds.

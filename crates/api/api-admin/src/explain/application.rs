@@ -13,13 +13,18 @@ use tandem_wire::admin as wire;
 const MIN_ABANDONED_WAIT: Duration = Duration::from_secs(3);
 
 /// The notices for a part of the TwiML that has had no effect, the gravest first. None of them fails a call.
-const SKIPPED_WORK: [ReasonCode; 11] = [
+const SKIPPED_WORK: [ReasonCode; 16] = [
     ReasonCode::TranscriptionNotConfigured,
     ReasonCode::TranscriptionOutsideRegions,
+    ReasonCode::TranscriptionForbidden,
+    ReasonCode::TranscriptionLimit,
     ReasonCode::TranscriptionFailed,
     ReasonCode::TranscriptionTimeout,
     ReasonCode::TranscriptionBusy,
     ReasonCode::SpeechOutsideRegions,
+    ReasonCode::SpeechForbidden,
+    ReasonCode::SpeechLimit,
+    ReasonCode::SpeechBusy,
     ReasonCode::SpeechFailed,
     ReasonCode::VoiceMissing,
     ReasonCode::TextNotSpoken,

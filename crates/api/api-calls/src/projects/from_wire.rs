@@ -3,7 +3,7 @@
 use chrono::{Datelike as _, NaiveDate};
 use tandem_api_base::ApiError;
 use tandem_catalog::{Catalog, ProjectUpdate};
-use tandem_model::{OwnTrunks, PhoneNumber, ProjectState, TrunkId};
+use tandem_model::{OwnTrunks, PhoneNumber, ProjectState, ServerAccess, TrunkId};
 use tandem_settings::read_residency;
 use tandem_wire::admin as wire;
 
@@ -47,6 +47,10 @@ pub(super) fn update(
         metadata_megabytes: limits.metadata_megabytes,
         concurrent_recordings: limits.concurrent_recordings,
         recording_megabytes: limits.recording_megabytes,
+        transcription: access("transcription", settings.transcription.as_deref())?,
+        transcription_minutes_per_day: limits.transcription_minutes_per_day,
+        speech_server: access("speech_server", settings.speech_server.as_deref())?,
+        speech_characters_per_day: limits.speech_characters_per_day,
     })
 }
 
@@ -66,6 +70,18 @@ fn own_trunks(name: &str) -> Result<OwnTrunks, ApiError> {
         ))
         .with("field", "own_trunks")
     })
+}
+
+fn access(field: &'static str, name: Option<&str>) -> Result<Option<ServerAccess>, ApiError> {
+    name.map(|name| {
+        ServerAccess::from_name(name).ok_or_else(|| {
+            ApiError::invalid(format!(
+                "{field} is {name:.40?}: write allowed or forbidden"
+            ))
+            .with("field", field)
+        })
+    })
+    .transpose()
 }
 
 fn carriers(texts: &[String], root: &Catalog) -> Result<Vec<TrunkId>, ApiError> {

@@ -3,11 +3,11 @@
 use serde_json::{Map, Value};
 use tandem_api_base::messages::to_wire::timestamp;
 use tandem_catalog::ProjectEvent;
-use tandem_model::{OwnTrunks, Project, ProjectLimits};
+use tandem_model::{OwnTrunks, Project, ProjectLimits, ServerAccess};
 use tandem_wire::admin as wire;
 
 /// The limits that release 0.2.0 did not have.
-const LATER_LIMITS: [&str; 7] = [
+const LATER_LIMITS: [&str; 9] = [
     "object_megabytes",
     "log_megabytes_per_day",
     "rule_work",
@@ -15,6 +15,8 @@ const LATER_LIMITS: [&str; 7] = [
     "metadata_megabytes",
     "concurrent_recordings",
     "recording_megabytes",
+    "transcription_minutes_per_day",
+    "speech_characters_per_day",
 ];
 
 pub(super) fn project(project: &Project) -> wire::Project {
@@ -31,6 +33,8 @@ pub(super) fn project(project: &Project) -> wire::Project {
             .collect(),
         carriers: spec.carriers.iter().map(ToString::to_string).collect(),
         own_trunks: spec.own_trunks.name().to_owned(),
+        transcription: spec.limits.speech.transcription.name().to_owned(),
+        speech_server: spec.limits.speech.speech_server.name().to_owned(),
         regions: spec.residency.names(),
         limits: Some(limits(&spec.limits)),
         first_key: project.first_key.to_string(),
@@ -56,6 +60,8 @@ fn limits(limits: &ProjectLimits) -> wire::ProjectLimits {
         metadata_megabytes: Some(limits.metadata_megabytes),
         concurrent_recordings: Some(limits.concurrent_recordings),
         recording_megabytes: Some(limits.recording_megabytes),
+        transcription_minutes_per_day: Some(limits.speech.transcription_minutes_per_day),
+        speech_characters_per_day: Some(limits.speech.speech_characters_per_day),
     }
 }
 
@@ -68,6 +74,10 @@ fn recorded_settings(changed: &Project) -> Map<String, Value> {
     if changed.spec.own_trunks == OwnTrunks::default() {
         settings.remove("own_trunks");
     }
+    settings.retain(|name, value| {
+        !matches!(name.as_str(), "transcription" | "speech_server")
+            || *value != ServerAccess::default().name()
+    });
     let defaults = serde_json::to_value(limits(&ProjectLimits::default())).unwrap_or_default();
     if let Some(Value::Object(shown)) = settings.get_mut("limits") {
         shown.retain(|name, value| {
@@ -89,6 +99,8 @@ pub fn change(event: &ProjectEvent) -> wire::ObjectChange {
                 "numbers",
                 "carriers",
                 "own_trunks",
+                "transcription",
+                "speech_server",
                 "regions",
                 "limits",
             ];

@@ -7,7 +7,7 @@ use tandem_api_base::Handles;
 use tandem_api_base::time::rfc3339;
 use tandem_call_log::{Direction, PeerKind};
 use tandem_call_store::{CallStore, ClusterStats, Dimension, Period, RecordPeers, Stats};
-use tandem_model::{ProjectId, Timestamp};
+use tandem_model::{ProjectId, SpeechUsage, Timestamp};
 use tandem_wire::admin as wire;
 use tandem_wire::internal::{StatsRequest, StatsRow};
 
@@ -51,6 +51,8 @@ impl UsageReader {
         .flat_map(|stats| problems(&stats.missing_nodes, &stats.problems))
         .chain(losses)
         .collect();
+        let mut speech = inbound.speech();
+        speech.add(outbound.speech());
         let part = |kind| wire::UsagePart {
             inbound: Some(inbound.of_kind(kind)),
             outbound: Some(outbound.of_kind(kind)),
@@ -67,6 +69,8 @@ impl UsageReader {
                 inbound: Some(inbound.unclassified()),
                 outbound: Some(outbound.unclassified()),
             }),
+            transcription_seconds: speech.transcription_ms.div_ceil(1_000),
+            speech_characters: speech.speech_characters,
             problems: problems.into_iter().collect(),
         }
     }
@@ -118,6 +122,10 @@ struct UsageRows {
 }
 
 impl UsageRows {
+    fn speech(&self) -> SpeechUsage {
+        added(self.all.rows.iter()).sums().speech()
+    }
+
     fn of_kind(&self, kind: PeerKind) -> wire::DirectionUsage {
         sum(self
             .by_kind
@@ -144,11 +152,16 @@ impl UsageRows {
     }
 }
 
-fn sum<'a>(rows: impl Iterator<Item = &'a StatsRow>) -> wire::DirectionUsage {
+fn added<'a>(rows: impl Iterator<Item = &'a StatsRow>) -> Stats {
     let mut stats = Stats::default();
     for row in rows {
         stats.add(row);
     }
+    stats
+}
+
+fn sum<'a>(rows: impl Iterator<Item = &'a StatsRow>) -> wire::DirectionUsage {
+    let stats = added(rows);
     let sums = stats.sums();
     wire::DirectionUsage {
         calls: sums.answered(),

@@ -1854,6 +1854,12 @@ pub struct Project {
     /// "operator-carriers" (also to those).
     #[prost(string, tag = "20")]
     pub own_trunks: ::prost::alloc::string::String,
+    /// Whether its calls may use the speech recogniser: "allowed" (the default) or "forbidden".
+    #[prost(string, tag = "21")]
+    pub transcription: ::prost::alloc::string::String,
+    /// Whether its texts may go to a speech server: "allowed" (the default), or "forbidden" for only the built-in voice.
+    #[prost(string, tag = "22")]
+    pub speech_server: ::prost::alloc::string::String,
     /// The regions that its calls never leave. Empty for all.
     #[prost(string, repeated, tag = "7")]
     pub regions: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
@@ -1915,6 +1921,12 @@ pub struct ProjectLimits {
     /// Size of its recordings on the disk of each node. Default: 50,000.
     #[prost(uint32, optional, tag = "15")]
     pub recording_megabytes: ::core::option::Option<u32>,
+    /// Minutes of audio that the speech recogniser transcribes in a day (UTC), in the whole cluster. Default: 0.
+    #[prost(uint32, optional, tag = "16")]
+    pub transcription_minutes_per_day: ::core::option::Option<u32>,
+    /// Characters that speech servers speak in a day (UTC), in the whole cluster. Default: 0.
+    #[prost(uint32, optional, tag = "17")]
+    pub speech_characters_per_day: ::core::option::Option<u32>,
 }
 /// The settings that a request sets, as in Project. An absent field keeps its value or its default.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1934,6 +1946,10 @@ pub struct ProjectSettings {
     pub carriers: ::core::option::Option<ProjectValues>,
     #[prost(string, optional, tag = "8")]
     pub own_trunks: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(string, optional, tag = "9")]
+    pub transcription: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(string, optional, tag = "10")]
+    pub speech_server: ::core::option::Option<::prost::alloc::string::String>,
     #[prost(message, optional, tag = "6")]
     pub regions: ::core::option::Option<ProjectValues>,
     #[prost(message, optional, tag = "7")]
@@ -2037,6 +2053,12 @@ pub struct ProjectUsage {
     /// Calls that a node with release 0.2.0 has counted, which does not tell the three kinds apart.
     #[prost(message, optional, tag = "9")]
     pub unclassified: ::core::option::Option<UsagePart>,
+    /// The audio that the speech recogniser has transcribed for its calls, rounded up to a whole second.
+    #[prost(uint64, tag = "10")]
+    pub transcription_seconds: u64,
+    /// The characters that speech servers have spoken for its calls. Cached texts and the built-in voice do not count.
+    #[prost(uint64, tag = "11")]
+    pub speech_characters: u64,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct UsagePart {

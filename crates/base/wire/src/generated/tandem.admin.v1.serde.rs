@@ -26932,6 +26932,12 @@ impl serde::Serialize for Project {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Project", len)?;
         if true {
             struct_ser.serialize_field("id", &self.id)?;
@@ -26953,6 +26959,12 @@ impl serde::Serialize for Project {
         }
         if true {
             struct_ser.serialize_field("own_trunks", &self.own_trunks)?;
+        }
+        if true {
+            struct_ser.serialize_field("transcription", &self.transcription)?;
+        }
+        if true {
+            struct_ser.serialize_field("speech_server", &self.speech_server)?;
         }
         if true {
             struct_ser.serialize_field("regions", &self.regions)?;
@@ -26981,6 +26993,9 @@ impl<'de> serde::Deserialize<'de> for Project {
             "carriers",
             "own_trunks",
             "ownTrunks",
+            "transcription",
+            "speech_server",
+            "speechServer",
             "regions",
             "limits",
             "first_key",
@@ -27000,6 +27015,8 @@ impl<'de> serde::Deserialize<'de> for Project {
             Numbers,
             Carriers,
             OwnTrunks,
+            Transcription,
+            SpeechServer,
             Regions,
             Limits,
             FirstKey,
@@ -27034,6 +27051,8 @@ impl<'de> serde::Deserialize<'de> for Project {
                             "numbers" => Ok(GeneratedField::Numbers),
                             "carriers" => Ok(GeneratedField::Carriers),
                             "ownTrunks" | "own_trunks" => Ok(GeneratedField::OwnTrunks),
+                            "transcription" => Ok(GeneratedField::Transcription),
+                            "speechServer" | "speech_server" => Ok(GeneratedField::SpeechServer),
                             "regions" => Ok(GeneratedField::Regions),
                             "limits" => Ok(GeneratedField::Limits),
                             "firstKey" | "first_key" => Ok(GeneratedField::FirstKey),
@@ -27065,6 +27084,8 @@ impl<'de> serde::Deserialize<'de> for Project {
                 let mut numbers__ = None;
                 let mut carriers__ = None;
                 let mut own_trunks__ = None;
+                let mut transcription__ = None;
+                let mut speech_server__ = None;
                 let mut regions__ = None;
                 let mut limits__ = None;
                 let mut first_key__ = None;
@@ -27114,6 +27135,18 @@ impl<'de> serde::Deserialize<'de> for Project {
                             }
                             own_trunks__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Transcription => {
+                            if transcription__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("transcription"));
+                            }
+                            transcription__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::SpeechServer => {
+                            if speech_server__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("speechServer"));
+                            }
+                            speech_server__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::Regions => {
                             if regions__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("regions"));
@@ -27157,6 +27190,8 @@ impl<'de> serde::Deserialize<'de> for Project {
                     numbers: numbers__.unwrap_or_default(),
                     carriers: carriers__.unwrap_or_default(),
                     own_trunks: own_trunks__.unwrap_or_default(),
+                    transcription: transcription__.unwrap_or_default(),
+                    speech_server: speech_server__.unwrap_or_default(),
                     regions: regions__.unwrap_or_default(),
                     limits: limits__,
                     first_key: first_key__.unwrap_or_default(),
@@ -27176,6 +27211,12 @@ impl serde::Serialize for ProjectLimits {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -27267,6 +27308,12 @@ impl serde::Serialize for ProjectLimits {
         if let Some(v) = self.recording_megabytes.as_ref() {
             struct_ser.serialize_field("recording_megabytes", v)?;
         }
+        if let Some(v) = self.transcription_minutes_per_day.as_ref() {
+            struct_ser.serialize_field("transcription_minutes_per_day", v)?;
+        }
+        if let Some(v) = self.speech_characters_per_day.as_ref() {
+            struct_ser.serialize_field("speech_characters_per_day", v)?;
+        }
         struct_ser.end()
     }
 }
@@ -27304,6 +27351,10 @@ impl<'de> serde::Deserialize<'de> for ProjectLimits {
             "concurrentRecordings",
             "recording_megabytes",
             "recordingMegabytes",
+            "transcription_minutes_per_day",
+            "transcriptionMinutesPerDay",
+            "speech_characters_per_day",
+            "speechCharactersPerDay",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -27323,6 +27374,8 @@ impl<'de> serde::Deserialize<'de> for ProjectLimits {
             MetadataMegabytes,
             ConcurrentRecordings,
             RecordingMegabytes,
+            TranscriptionMinutesPerDay,
+            SpeechCharactersPerDay,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -27360,6 +27413,8 @@ impl<'de> serde::Deserialize<'de> for ProjectLimits {
                             "metadataMegabytes" | "metadata_megabytes" => Ok(GeneratedField::MetadataMegabytes),
                             "concurrentRecordings" | "concurrent_recordings" => Ok(GeneratedField::ConcurrentRecordings),
                             "recordingMegabytes" | "recording_megabytes" => Ok(GeneratedField::RecordingMegabytes),
+                            "transcriptionMinutesPerDay" | "transcription_minutes_per_day" => Ok(GeneratedField::TranscriptionMinutesPerDay),
+                            "speechCharactersPerDay" | "speech_characters_per_day" => Ok(GeneratedField::SpeechCharactersPerDay),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -27394,6 +27449,8 @@ impl<'de> serde::Deserialize<'de> for ProjectLimits {
                 let mut metadata_megabytes__ = None;
                 let mut concurrent_recordings__ = None;
                 let mut recording_megabytes__ = None;
+                let mut transcription_minutes_per_day__ = None;
+                let mut speech_characters_per_day__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::CallsPerDay => {
@@ -27516,6 +27573,22 @@ impl<'de> serde::Deserialize<'de> for ProjectLimits {
                                 map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
                             ;
                         }
+                        GeneratedField::TranscriptionMinutesPerDay => {
+                            if transcription_minutes_per_day__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("transcriptionMinutesPerDay"));
+                            }
+                            transcription_minutes_per_day__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::SpeechCharactersPerDay => {
+                            if speech_characters_per_day__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("speechCharactersPerDay"));
+                            }
+                            speech_characters_per_day__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -27537,6 +27610,8 @@ impl<'de> serde::Deserialize<'de> for ProjectLimits {
                     metadata_megabytes: metadata_megabytes__,
                     concurrent_recordings: concurrent_recordings__,
                     recording_megabytes: recording_megabytes__,
+                    transcription_minutes_per_day: transcription_minutes_per_day__,
+                    speech_characters_per_day: speech_characters_per_day__,
                 })
             }
         }
@@ -27551,6 +27626,12 @@ impl serde::Serialize for ProjectSettings {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -27590,6 +27671,12 @@ impl serde::Serialize for ProjectSettings {
         if let Some(v) = self.own_trunks.as_ref() {
             struct_ser.serialize_field("own_trunks", v)?;
         }
+        if let Some(v) = self.transcription.as_ref() {
+            struct_ser.serialize_field("transcription", v)?;
+        }
+        if let Some(v) = self.speech_server.as_ref() {
+            struct_ser.serialize_field("speech_server", v)?;
+        }
         struct_ser.serialize_field("regions", &self.regions)?;
         struct_ser.serialize_field("limits", &self.limits)?;
         struct_ser.end()
@@ -27609,6 +27696,9 @@ impl<'de> serde::Deserialize<'de> for ProjectSettings {
             "carriers",
             "own_trunks",
             "ownTrunks",
+            "transcription",
+            "speech_server",
+            "speechServer",
             "regions",
             "limits",
         ];
@@ -27621,6 +27711,8 @@ impl<'de> serde::Deserialize<'de> for ProjectSettings {
             Numbers,
             Carriers,
             OwnTrunks,
+            Transcription,
+            SpeechServer,
             Regions,
             Limits,
             __SkipField__,
@@ -27651,6 +27743,8 @@ impl<'de> serde::Deserialize<'de> for ProjectSettings {
                             "numbers" => Ok(GeneratedField::Numbers),
                             "carriers" => Ok(GeneratedField::Carriers),
                             "ownTrunks" | "own_trunks" => Ok(GeneratedField::OwnTrunks),
+                            "transcription" => Ok(GeneratedField::Transcription),
+                            "speechServer" | "speech_server" => Ok(GeneratedField::SpeechServer),
                             "regions" => Ok(GeneratedField::Regions),
                             "limits" => Ok(GeneratedField::Limits),
                             _ => Ok(GeneratedField::__SkipField__),
@@ -27678,6 +27772,8 @@ impl<'de> serde::Deserialize<'de> for ProjectSettings {
                 let mut numbers__ = None;
                 let mut carriers__ = None;
                 let mut own_trunks__ = None;
+                let mut transcription__ = None;
+                let mut speech_server__ = None;
                 let mut regions__ = None;
                 let mut limits__ = None;
                 while let Some(k) = map_.next_key()? {
@@ -27718,6 +27814,18 @@ impl<'de> serde::Deserialize<'de> for ProjectSettings {
                             }
                             own_trunks__ = map_.next_value()?;
                         }
+                        GeneratedField::Transcription => {
+                            if transcription__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("transcription"));
+                            }
+                            transcription__ = map_.next_value()?;
+                        }
+                        GeneratedField::SpeechServer => {
+                            if speech_server__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("speechServer"));
+                            }
+                            speech_server__ = map_.next_value()?;
+                        }
                         GeneratedField::Regions => {
                             if regions__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("regions"));
@@ -27742,6 +27850,8 @@ impl<'de> serde::Deserialize<'de> for ProjectSettings {
                     numbers: numbers__,
                     carriers: carriers__,
                     own_trunks: own_trunks__,
+                    transcription: transcription__,
+                    speech_server: speech_server__,
                     regions: regions__,
                     limits: limits__,
                 })
@@ -27785,6 +27895,12 @@ impl serde::Serialize for ProjectUsage {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ProjectUsage", len)?;
         if true {
             struct_ser.serialize_field("id", &self.id)?;
@@ -27801,6 +27917,16 @@ impl serde::Serialize for ProjectUsage {
         struct_ser.serialize_field("own_carriers", &self.own_carriers)?;
         struct_ser.serialize_field("extensions", &self.extensions)?;
         struct_ser.serialize_field("unclassified", &self.unclassified)?;
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("transcription_seconds", ToString::to_string(&self.transcription_seconds).as_str())?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("speech_characters", ToString::to_string(&self.speech_characters).as_str())?;
+        }
         struct_ser.end()
     }
 }
@@ -27822,6 +27948,10 @@ impl<'de> serde::Deserialize<'de> for ProjectUsage {
             "ownCarriers",
             "extensions",
             "unclassified",
+            "transcription_seconds",
+            "transcriptionSeconds",
+            "speech_characters",
+            "speechCharacters",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -27835,6 +27965,8 @@ impl<'de> serde::Deserialize<'de> for ProjectUsage {
             OwnCarriers,
             Extensions,
             Unclassified,
+            TranscriptionSeconds,
+            SpeechCharacters,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -27866,6 +27998,8 @@ impl<'de> serde::Deserialize<'de> for ProjectUsage {
                             "ownCarriers" | "own_carriers" => Ok(GeneratedField::OwnCarriers),
                             "extensions" => Ok(GeneratedField::Extensions),
                             "unclassified" => Ok(GeneratedField::Unclassified),
+                            "transcriptionSeconds" | "transcription_seconds" => Ok(GeneratedField::TranscriptionSeconds),
+                            "speechCharacters" | "speech_characters" => Ok(GeneratedField::SpeechCharacters),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -27894,6 +28028,8 @@ impl<'de> serde::Deserialize<'de> for ProjectUsage {
                 let mut own_carriers__ = None;
                 let mut extensions__ = None;
                 let mut unclassified__ = None;
+                let mut transcription_seconds__ = None;
+                let mut speech_characters__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Id => {
@@ -27950,6 +28086,22 @@ impl<'de> serde::Deserialize<'de> for ProjectUsage {
                             }
                             unclassified__ = map_.next_value()?;
                         }
+                        GeneratedField::TranscriptionSeconds => {
+                            if transcription_seconds__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("transcriptionSeconds"));
+                            }
+                            transcription_seconds__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::SpeechCharacters => {
+                            if speech_characters__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("speechCharacters"));
+                            }
+                            speech_characters__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -27965,6 +28117,8 @@ impl<'de> serde::Deserialize<'de> for ProjectUsage {
                     own_carriers: own_carriers__,
                     extensions: extensions__,
                     unclassified: unclassified__,
+                    transcription_seconds: transcription_seconds__.unwrap_or_default(),
+                    speech_characters: speech_characters__.unwrap_or_default(),
                 })
             }
         }

@@ -2534,6 +2534,11 @@ pub struct StoredDetails {
     /// The W3C trace context of the call's span. Empty unless its gateway exports spans.
     #[prost(string, tag = "141")]
     pub traceparent: ::prost::alloc::string::String,
+    /// The work of the speech recogniser and of speech servers for the call.
+    #[prost(uint64, tag = "150")]
+    pub transcription_ms: u64,
+    #[prost(uint64, tag = "151")]
+    pub speech_characters: u64,
 }
 /// Unknown values are empty.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -9688,6 +9693,11 @@ pub struct UsageCount {
     /// The calls that began in each tenth of the last second, latest first.
     #[prost(uint32, repeated, tag = "9")]
     pub recent: ::prost::alloc::vec::Vec<u32>,
+    /// The work of the speech recogniser and of speech servers on that day. Only projects have these.
+    #[prost(uint64, tag = "12")]
+    pub transcription_ms: u64,
+    #[prost(uint64, tag = "13")]
+    pub speech_characters: u64,
     #[prost(oneof = "usage_count::Owner", tags = "1, 2, 10, 11")]
     pub owner: ::core::option::Option<usage_count::Owner>,
 }

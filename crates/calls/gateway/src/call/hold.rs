@@ -7,6 +7,7 @@
 use tandem_audio::Sound;
 use tandem_call_log::CallEvent;
 use tandem_model::{Attributes, CallId, Hold, ReasonCode, Residency, WaitPolicy, attribute};
+use tandem_prompts::SpeechRequester;
 use tandem_rtp_io::Music;
 use tandem_rtp_proto::sdp::Direction;
 use tandem_twiml::SpokenText;
@@ -154,12 +155,14 @@ impl CallHold {
             let prompts = node.services.prompts.clone();
             let sender = node.command_sender.clone();
             let text = text.to_owned();
-            let residency = residency.clone();
-            let project = call.project();
-            let owner = project.pool_owner(ANNOUNCEMENTS);
+            let requester = SpeechRequester {
+                owner: call.project().pool_owner(ANNOUNCEMENTS),
+                residency: residency.clone(),
+                meter: node.services.speech_meter(call),
+            };
             let task = node.services.callbacks.spawn("announcement", async move {
                 let text = SpokenText::from_markup(&text, None, None);
-                let speech = prompts.speak(&text, project, &owner, &residency).await;
+                let speech = prompts.speak(&text, &requester).await;
                 ScriptEvent::Announcement(speech.map_err(|error| error.reason()))
                     .post(slot, &sender);
             });

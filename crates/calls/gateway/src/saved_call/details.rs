@@ -73,6 +73,10 @@ mod tests {
                 vec!["<Enqueue>".into()],
                 Vec::new(),
             ),
+            speech: tandem_model::SpeechUsage {
+                transcription_ms: 1_500,
+                speech_characters: 20,
+            },
             route_set: tandem_model::TrunkId::try_new("SRS_all").ok(),
             attempts: vec![DialAttempt {
                 trunk: tandem_model::TrunkId::try_new("ST_first").ok(),

@@ -184,6 +184,8 @@ impl Bench {
             prompts: tandem_prompts::Prompts::new(
                 callbacks.http().clone(),
                 tandem_prompts::Voices::default(),
+                1,
+                &tasks,
             ),
             transcriber: tandem_transcriber::Transcriber::default(),
             recordings: None,

@@ -20,6 +20,12 @@ pub(super) struct Settings {
     /// Whether it may use trunks of its own; only operator-carriers lets them lead to your carriers [new projects: allowed]
     #[arg(long, value_parser = ["allowed", "forbidden", "operator-carriers"])]
     own_trunks: Option<String>,
+    /// Whether its calls may use your speech recogniser [new projects: allowed]
+    #[arg(long, value_parser = ["allowed", "forbidden"])]
+    transcription: Option<String>,
+    /// Whether its texts may go to your speech server; if not, the built-in voice speaks [new projects: allowed]
+    #[arg(long, value_parser = ["allowed", "forbidden"])]
+    speech_server: Option<String>,
     /// Regions that its calls never leave; "" for all
     #[arg(long, value_delimiter = ',')]
     regions: Option<Vec<String>>,
@@ -68,6 +74,12 @@ pub(super) struct Settings {
     /// Most megabytes of recordings on each node's disk [new projects: 50000]
     #[arg(long, value_name = "N", help_heading = LIMITS)]
     recording_megabytes: Option<u32>,
+    /// Most minutes of audio for the speech recogniser in a day (UTC)
+    #[arg(long, value_name = "N", help_heading = LIMITS)]
+    transcription_minutes_per_day: Option<u32>,
+    /// Most characters for the speech server in a day (UTC)
+    #[arg(long, value_name = "N", help_heading = LIMITS)]
+    speech_characters_per_day: Option<u32>,
 }
 
 impl Settings {
@@ -88,6 +100,8 @@ impl Settings {
             metadata_megabytes: self.metadata_megabytes,
             concurrent_recordings: self.concurrent_recordings,
             recording_megabytes: self.recording_megabytes,
+            transcription_minutes_per_day: self.transcription_minutes_per_day,
+            speech_characters_per_day: self.speech_characters_per_day,
         };
         ProjectSettings {
             name,
@@ -96,6 +110,8 @@ impl Settings {
             numbers: self.numbers.map(list),
             carriers: self.carriers.map(list),
             own_trunks: self.own_trunks,
+            transcription: self.transcription,
+            speech_server: self.speech_server,
             regions: self.regions.map(list),
             limits: Some(limits),
         }

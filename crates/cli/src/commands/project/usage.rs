@@ -44,6 +44,11 @@ const UNCLASSIFIED: Column<ProjectUsage> = ("UNCLASSIFIED MIN", |usage| {
     Cell::text(&minutes(usage.unclassified))
 });
 
+const TRANSCRIBED: Column<ProjectUsage> = ("TRANSCRIBED SEC", |usage| {
+    Cell::text(&usage.transcription_seconds)
+});
+const SPOKEN: Column<ProjectUsage> = ("SPOKEN CHARS", |usage| Cell::text(&usage.speech_characters));
+
 /// Programs read these by title or by position, so a new column goes to the end.
 const CSV_COLUMNS: &[CsvColumn<Row>] = &[
     ("project", |row| row.project.clone()),
@@ -54,6 +59,10 @@ const CSV_COLUMNS: &[CsvColumn<Row>] = &[
     ("seconds", |row| row.seconds.to_string()),
     ("minutes", |row| row.minutes.to_string()),
     ("complete", |row| row.complete.to_string()),
+    ("transcription_seconds", |row| {
+        row.transcription_seconds.to_string()
+    }),
+    ("speech_characters", |row| row.speech_characters.to_string()),
 ];
 
 /// The usage to show.
@@ -69,8 +78,9 @@ pub struct UsageArgs {
     view: View,
 }
 
-/// The calls of one kind and direction. There is no row with a total, because a sum over a column would count it too.
-#[derive(Serialize)]
+/// The calls of one kind and direction, or the speech of all calls. There is no row with a total, because a sum over a column
+/// would count it too.
+#[derive(Clone, Default, Serialize)]
 struct Row {
     project: String,
     month: String,
@@ -80,6 +90,8 @@ struct Row {
     seconds: u64,
     minutes: u64,
     complete: bool,
+    transcription_seconds: u64,
+    speech_characters: u64,
 }
 
 pub(super) fn run(args: &UsageArgs, out: &mut dyn Write) -> Result<(), CliError> {
@@ -131,9 +143,16 @@ fn items(list: &Value) -> Vec<ProjectUsage> {
 fn render(output: &Output, list: &Value) -> String {
     let items = items(list);
     let has_unclassified = items.iter().any(|usage| minutes(usage.unclassified) > 0);
+    let has_speech = items.iter().any(has_speech);
     Table::new(output.format(), COLUMNS, &[])
         .with_column(has_unclassified.then_some(UNCLASSIFIED))
+        .with_column(has_speech.then_some(TRANSCRIBED))
+        .with_column(has_speech.then_some(SPOKEN))
         .render(&items)
+}
+
+fn has_speech(usage: &ProjectUsage) -> bool {
+    usage.transcription_seconds > 0 || usage.speech_characters > 0
 }
 
 /// Both directions together.
@@ -165,22 +184,34 @@ fn to_rows(usage: &ProjectUsage) -> Vec<Row> {
     if minutes(usage.unclassified) > 0 {
         parts.push(("unclassified", usage.unclassified));
     }
+    let empty = Row {
+        project: usage.id.clone(),
+        month: usage.month.clone(),
+        complete: usage.problems.is_empty(),
+        ..Row::default()
+    };
     let mut rows = Vec::new();
     for (kind, part) in parts {
         let part = part.unwrap_or_default();
         for (direction, sums) in [("inbound", part.inbound), ("outbound", part.outbound)] {
             let sums = sums.unwrap_or_default();
             rows.push(Row {
-                project: usage.id.clone(),
-                month: usage.month.clone(),
                 kind,
                 direction,
                 calls: sums.calls,
                 seconds: sums.seconds,
                 minutes: sums.minutes,
-                complete: usage.problems.is_empty(),
+                ..empty.clone()
             });
         }
+    }
+    if has_speech(usage) {
+        rows.push(Row {
+            kind: "speech",
+            transcription_seconds: usage.transcription_seconds,
+            speech_characters: usage.speech_characters,
+            ..empty
+        });
     }
     rows
 }

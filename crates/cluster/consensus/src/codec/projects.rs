@@ -5,7 +5,7 @@ use std::sync::Arc;
 use tandem_catalog::ProjectEvent;
 use tandem_model::{
     ApiKeyId, OwnTrunks, PhoneNumber, Project, ProjectId, ProjectLimits, ProjectSpec, ProjectState,
-    Quota, Residency,
+    Quota, Residency, ServerAccess, SpeechLimits,
 };
 
 use super::fields::{Parsed, decode_stamps, encode_stamps, invalid, required, trunk_id};
@@ -64,6 +64,12 @@ fn encode_project(project: &Project) -> wire::Project {
         metadata_megabytes: unless_default(|limits| limits.metadata_megabytes),
         concurrent_recordings: unless_default(|limits| limits.concurrent_recordings),
         recording_megabytes: unless_default(|limits| limits.recording_megabytes),
+        transcription_minutes_per_day: unless_default(|limits| {
+            limits.speech.transcription_minutes_per_day
+        }),
+        speech_characters_per_day: unless_default(|limits| limits.speech.speech_characters_per_day),
+        transcription: encode_access(limits.speech.transcription),
+        speech_server: encode_access(limits.speech.speech_server),
     }
 }
 
@@ -99,6 +105,7 @@ fn decode_project(project: wire::Project) -> Parsed<Project> {
         recording_megabytes: project
             .recording_megabytes
             .unwrap_or(defaults.recording_megabytes),
+        speech: decode_speech_limits(&project)?,
     };
     let spec = ProjectSpec {
         name: project.name.into(),
@@ -128,5 +135,26 @@ fn decode_project(project: wire::Project) -> Parsed<Project> {
         first_key: ApiKeyId::try_new(project.first_key)
             .map_err(|_| invalid("project.first_key"))?,
         spec,
+    })
+}
+
+fn encode_access(access: ServerAccess) -> Option<String> {
+    (access != ServerAccess::default()).then(|| access.name().to_owned())
+}
+
+fn decode_speech_limits(project: &wire::Project) -> Parsed<SpeechLimits> {
+    let access =
+        |name: Option<&str>| name.map_or(Some(ServerAccess::default()), ServerAccess::from_name);
+    Ok(SpeechLimits {
+        transcription: required(
+            access(project.transcription.as_deref()),
+            "project.transcription",
+        )?,
+        transcription_minutes_per_day: project.transcription_minutes_per_day.unwrap_or_default(),
+        speech_server: required(
+            access(project.speech_server.as_deref()),
+            "project.speech_server",
+        )?,
+        speech_characters_per_day: project.speech_characters_per_day.unwrap_or_default(),
     })
 }

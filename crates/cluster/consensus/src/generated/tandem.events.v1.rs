@@ -576,6 +576,15 @@ pub struct Project {
     pub concurrent_recordings: ::core::option::Option<u32>,
     #[prost(uint32, optional, tag = "26")]
     pub recording_megabytes: ::core::option::Option<u32>,
+    #[prost(uint32, optional, tag = "27")]
+    pub transcription_minutes_per_day: ::core::option::Option<u32>,
+    #[prost(uint32, optional, tag = "28")]
+    pub speech_characters_per_day: ::core::option::Option<u32>,
+    /// These two are "forbidden", or absent for "allowed".
+    #[prost(string, optional, tag = "31")]
+    pub transcription: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(string, optional, tag = "32")]
+    pub speech_server: ::core::option::Option<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct VaultEvent {

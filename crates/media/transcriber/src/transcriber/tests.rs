@@ -4,6 +4,7 @@ use std::net::TcpListener;
 use rustls::{ClientConfig, RootCertStore};
 use tandem_http_client::Networks;
 use tandem_model::{ProjectId, ReasonCode, Region, WebhookUrl};
+use tandem_tasks::TaskGroup;
 
 use super::*;
 
@@ -14,6 +15,23 @@ const MAX_REQUESTS: usize = 8;
 struct Bench {
     transcriber: Transcriber,
     _server: TcpListener,
+    _tasks: TaskGroup,
+}
+
+struct NeverBilled;
+
+impl TranscriptionMeter for NeverBilled {
+    fn check(&self) -> Result<(), ReasonCode> {
+        Ok(())
+    }
+
+    fn count(&self, _: Duration) {
+        panic!("a failed request was counted");
+    }
+}
+
+fn meter() -> Arc<dyn TranscriptionMeter> {
+    Arc::new(NeverBilled)
 }
 
 impl Bench {
@@ -28,6 +46,7 @@ impl Bench {
             reports_confidence: false,
             timeout: TIMEOUT,
             max_requests: MAX_REQUESTS,
+            project_requests: 2,
         };
         let tls =
             ClientConfig::builder_with_provider(rustls::crypto::ring::default_provider().into())
@@ -36,8 +55,10 @@ impl Bench {
                 .with_root_certificates(RootCertStore::empty())
                 .with_no_client_auth();
         let http = HttpClient::new(Networks::public_and(Vec::new()), Arc::new(tls));
+        let tasks = TaskGroup::current();
         Self {
-            transcriber: Transcriber::new(Arc::new(http), Some(recogniser)),
+            transcriber: Transcriber::new(Arc::new(http), Some(recogniser), &tasks),
+            _tasks: tasks,
             _server: server,
         }
     }
@@ -50,6 +71,7 @@ impl Bench {
             hints: "",
             owner,
             residency: &within(region),
+            meter: &meter(),
         };
         self.transcriber
             .transcribe(request)
@@ -60,7 +82,7 @@ impl Bench {
 
     fn message(&self) -> PendingMessage {
         self.transcriber
-            .accept_message(operator(), &Residency::ANYWHERE)
+            .accept_message(operator(), &Residency::ANYWHERE, meter())
             .unwrap()
     }
 
@@ -112,6 +134,27 @@ async fn busy_project_leaves_requests_for_others() {
         ReasonCode::TranscriptionTimeout
     );
     assert_eq!(began.elapsed().as_secs(), 2 * TIMEOUT.as_secs());
+}
+
+#[tokio::test(start_paused = true)]
+async fn messages_of_a_customer_take_one_request() {
+    let bench = Bench::new();
+    let customer = ProjectId::from_random(1).pool_owner("key");
+    let send = async |wav: std::pin::Pin<Box<dyn Future<Output = Option<Bytes>>>>| {
+        let message = bench
+            .transcriber
+            .accept_message(customer.clone(), &Residency::ANYWHERE, meter())
+            .unwrap();
+        message
+            .transcribe(wav, MAX_MESSAGE_LENGTH, &within("us"))
+            .await
+            .unwrap_err()
+            .reason()
+    };
+
+    let (_, second) = tokio::join!(biased; send(Box::pin(pending())), send(Box::pin(ready(None))));
+
+    assert_eq!(second, ReasonCode::TranscriptionBusy);
 }
 
 #[tokio::test(start_paused = true)]

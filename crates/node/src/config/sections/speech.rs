@@ -34,6 +34,10 @@ pub struct Speech {
     pub language: Option<String>,
     /// Whether the server's voices speak every language. Otherwise a language that is not in `voices` causes the notice `voice-missing`.
     pub multilingual: bool,
+    /// Concurrent requests that each project may always have at each server. It gets more while the server keeps up. Raise
+    /// this for a hosted service.
+    #[schemars(range(min = 1, max = 128))]
+    pub project_requests: usize,
     /// Voices for other languages, and for the names of Twilio's voices.
     pub voices: Vec<SpeechVoice>,
 }
@@ -73,6 +77,7 @@ impl Default for Speech {
             location: None,
             language: None,
             multilingual: false,
+            project_requests: 2,
             voices: Vec::new(),
         }
     }

@@ -36,6 +36,10 @@ pub struct Transcription {
     /// Maximum concurrent requests of this node; further ones wait. One project gets at most seven eighths.
     #[schemars(range(min = 1, max = 4_096))]
     pub max_requests: usize,
+    /// Concurrent requests that each project may always have at the server. It gets more while the server keeps up. Raise
+    /// this for a hosted service.
+    #[schemars(range(min = 1, max = 4_096))]
+    pub project_requests: usize,
 }
 
 impl Default for Transcription {
@@ -48,6 +52,7 @@ impl Default for Transcription {
             confidence: false,
             timeout: Duration::from_secs(10),
             max_requests: 64,
+            project_requests: 2,
         }
     }
 }
@@ -67,6 +72,7 @@ impl Transcription {
             reports_confidence: self.confidence,
             timeout: self.timeout,
             max_requests: self.max_requests,
+            project_requests: self.project_requests,
         })
     }
 }

@@ -212,7 +212,8 @@ fn serve_once() -> CallbackUrl {
 async fn played_file_is_cached_for_its_project_only() {
     let networks = Networks::public_and(vec!["127.0.0.0/8".parse().expect("a network")]);
     let http = tandem_webhooks::http_client(networks, None).expect("a client");
-    let prompts = Prompts::new(Arc::new(http), Voices::default());
+    let tasks = tandem_tasks::TaskGroup::current();
+    let prompts = Prompts::new(Arc::new(http), Voices::default(), 1, &tasks);
     let url = serve_once();
     let [ann, bob] = [1, 2].map(ProjectId::from_random);
 

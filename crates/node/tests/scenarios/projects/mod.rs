@@ -12,6 +12,7 @@ mod lending;
 mod media;
 mod operator;
 mod sip_edge;
+mod speech;
 
 use std::net::TcpStream;
 

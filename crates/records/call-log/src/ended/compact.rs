@@ -3,7 +3,7 @@
 
 use std::net::SocketAddr;
 
-use tandem_model::{CallId, PhoneNumber, ReasonCode, RoomName, Timestamp};
+use tandem_model::{CallId, PhoneNumber, ReasonCode, RoomName, SpeechUsage, Timestamp};
 
 use super::texts::{TextRange, Texts};
 use crate::query::CallSummary;
@@ -106,6 +106,10 @@ impl CompactRecord {
             let notices = std::mem::take(&mut self.notices).into_iter();
             self.notices = notices.chain([reason]).collect();
         }
+    }
+
+    pub(super) fn add_speech_usage(&mut self, usage: SpeechUsage) {
+        self.details.speech.add(usage);
     }
 
     /// Makes the record invisible. Its texts stay in the ring, which can only free the oldest ones.

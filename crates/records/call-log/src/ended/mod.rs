@@ -3,7 +3,7 @@
 mod compact;
 mod texts;
 
-use tandem_model::{ReasonCode, Timestamp};
+use tandem_model::{ReasonCode, SpeechUsage, Timestamp};
 
 pub(crate) use self::compact::CompactRecord;
 use self::compact::Ended;
@@ -76,6 +76,11 @@ impl EndedCalls {
     /// Adds an irregularity to a call, and returns its record.
     pub(crate) fn notice(&mut self, id: &str, reason: ReasonCode) -> Option<CallRecord> {
         self.change(id, |compact| compact.notice(reason))
+    }
+
+    /// Adds work of a speech server or recogniser to a call, and returns its record.
+    pub(crate) fn add_speech_usage(&mut self, id: &str, usage: SpeechUsage) -> Option<CallRecord> {
+        self.change(id, |compact| compact.add_speech_usage(usage))
     }
 
     fn change(&mut self, id: &str, change: impl FnOnce(&mut CompactRecord)) -> Option<CallRecord> {

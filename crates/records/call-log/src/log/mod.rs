@@ -8,7 +8,7 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 
 use ahash::RandomState;
-use tandem_model::{CallId, ProjectId, ProjectScope, ReasonCode, RoomName, Timestamp};
+use tandem_model::{CallId, ProjectId, ProjectScope, ReasonCode, RoomName, SpeechUsage, Timestamp};
 use tandem_tasks::lock;
 
 use crate::ended::{CompactRecord, EndedCalls};
@@ -263,6 +263,22 @@ impl CallLog {
         if let Some(record) = self.ended().notice(id.as_str(), reason) {
             self.store(RecordChange::Amended, Box::new(record));
         }
+    }
+
+    /// Adds work of a speech server or recogniser to a call. The call may have ended, as it usually has when its message is
+    /// transcribed. Returns `false` if its record is no longer in memory.
+    pub fn add_speech_usage(&self, id: &CallId, usage: SpeechUsage) -> bool {
+        if let Some(record) = self.shard(id).get_mut(id) {
+            record.details.speech.add(usage);
+            return true;
+        }
+        // Held until the record is queued, so that an earlier sum cannot overtake this one.
+        let mut ended = self.ended();
+        let Some(record) = ended.add_speech_usage(id.as_str(), usage) else {
+            return false;
+        };
+        self.store(RecordChange::Amended, Box::new(record));
+        true
     }
 
     /// Sets the number of RTP packets that arrived after the end of a call. Returns the `Call-ID` if the record still

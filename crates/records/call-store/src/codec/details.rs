@@ -6,7 +6,9 @@ use tandem_call_log::{
     ApplicationRecord, CallDetails, CallerId, DialAttempt, Impairment, PeerKind, QualitySample,
     RouteRecord, SentQuality, TransferRecord,
 };
-use tandem_model::{AnsweredBy, CountryCode, PartyNumbers, Residency, Timestamp, TrunkId};
+use tandem_model::{
+    AnsweredBy, CountryCode, PartyNumbers, Residency, SpeechUsage, Timestamp, TrunkId,
+};
 use tandem_wire::internal as wire;
 
 use super::{application_step, conversation, optional, status, text};
@@ -60,6 +62,8 @@ pub fn encode(details: &CallDetails) -> wire::StoredDetails {
             .iter()
             .map(application_step::encode)
             .collect(),
+        transcription_ms: details.speech.transcription_ms,
+        speech_characters: details.speech.speech_characters,
         route_set_id: text(details.route_set.as_ref().map(TrunkId::as_str)),
         transfers: transfers
             .map(|one| step(one.started, &one.target, one.status))
@@ -129,6 +133,10 @@ pub fn decode(stored: &wire::StoredDetails) -> Option<CallDetails> {
                 .filter_map(application_step::decode)
                 .collect(),
         ),
+        speech: SpeechUsage {
+            transcription_ms: stored.transcription_ms,
+            speech_characters: stored.speech_characters,
+        },
         route_set: TrunkId::try_new(&stored.route_set_id).ok(),
         transfers: transfers.collect(),
         attributes: attributes

@@ -66,6 +66,10 @@ fn full_record() -> CallRecord {
             is_number_hidden: true,
             caller_id: Some(Box::default()),
             traceparent: None,
+            speech: tandem_model::SpeechUsage {
+                transcription_ms: 1_500,
+                speech_characters: 20,
+            },
             country: CountryCode::try_new("DE").ok(),
             peer_kind: Some(tandem_call_log::PeerKind::LentCarrier),
             api_key: Some("billing".into()),

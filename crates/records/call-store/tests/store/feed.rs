@@ -173,8 +173,8 @@ async fn earlier_records_are_added(node: Node) {
     node.store().erase("49300000003".to_owned()).await.unwrap();
     if let Some(postgres) = &node.postgres {
         assert_eq!(
-            postgres.query("DELETE FROM migrations WHERE version = 9"),
-            "DELETE 1"
+            postgres.query("DELETE FROM migrations WHERE version >= 9"),
+            "DELETE 2"
         );
     }
     let path = node.file("calls.db");

@@ -171,8 +171,13 @@ fn start_stream(
 }
 
 fn open_conversation(call: &mut LiveCall, settings: Conversation, cx: &CallContext<'_>) {
+    let meter = cx.services.speech_meter(&call.id);
     // Without a recogniser the application would greet the caller, and then never hear a word.
-    if let Err(error) = cx.services.transcriber.check(&call.profile().residency()) {
+    if let Err(error) = cx
+        .services
+        .transcriber
+        .check(&call.profile().residency(), &*meter)
+    {
         let event = ConversationEvent::Failed(error.reason());
         return call
             .script
@@ -233,6 +238,7 @@ fn pool_owner(call: &LiveCall) -> PoolOwner {
 fn listen(call: &mut LiveCall, spec: ListenSpec, cx: &CallContext<'_>) {
     let recognition = Recognition {
         spec,
+        meter: cx.services.speech_meter(&call.id),
         slot: call.slot,
         owner: pool_owner(call),
         timeline: call.script.timeline(call.profile(), cx.services),

@@ -9,7 +9,7 @@ use tandem_audio::{Endpointing, Utterance, VoiceEvent};
 use tandem_model::{ApplicationStep, PoolOwner, ReasonCode, Residency, StepKind};
 use tandem_rtp_io::{Media, UtteranceSink};
 use tandem_sip_io::CommandSender;
-use tandem_transcriber::{Transcriber, TranscriptionRequest};
+use tandem_transcriber::{Transcriber, TranscriptionMeter, TranscriptionRequest};
 use tandem_twiml::{ListenEvent, ListenSpec};
 
 use crate::call::media::CallMedia;
@@ -23,7 +23,7 @@ use crate::timeline::Timeline;
 /// The most utterances of one call that are recognised at once. A further one fails.
 const MAX_REQUESTS: usize = 4;
 
-/// The speech input of one call. Dropping it cancels its requests.
+/// The speech input of one call. Dropping it cancels its waiting requests, and ignores the results of the others.
 #[derive(Default)]
 pub(super) struct Listening {
     /// `None` while the script does not listen.
@@ -40,6 +40,7 @@ pub(super) struct Recognition {
     pub(super) spec: ListenSpec,
     pub(super) slot: Slot,
     pub(super) owner: PoolOwner,
+    pub(super) meter: Arc<dyn TranscriptionMeter>,
     pub(super) timeline: Timeline,
 }
 
@@ -75,7 +76,11 @@ impl Listening {
         media: &CallMedia,
         node: LocalNode<'_>,
     ) {
-        if let Err(error) = node.services.transcriber.check(residency) {
+        if let Err(error) = node
+            .services
+            .transcriber
+            .check(residency, &*recognition.meter)
+        {
             return self
                 .events
                 .due
@@ -196,6 +201,7 @@ impl Recognition {
             language: &self.spec.language,
             hints: &self.spec.hints,
             owner: &self.owner,
+            meter: &self.meter,
             residency,
         };
         let millis = utterance.samples().len() as u64 * 1_000 / u64::from(utterance.rate());

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use tandem_audio::Sound;
 use tandem_model::{CallId, CallbackUrl, HttpMethod, PoolOwner, ReasonCode, Residency, StepKind};
-use tandem_prompts::{LoadedSound, PromptError, Speech};
+use tandem_prompts::{LoadedSound, PromptError, Speech, SpeechRequester};
 use tandem_rtp_io::Playback;
 use tandem_twiml::Prompt;
 
@@ -145,13 +145,14 @@ async fn load(
     listener: &Listener,
     services: &Services,
 ) -> Result<Speech, PromptError> {
-    let owner = &listener.owner;
     let sound = match prompt {
         Prompt::Text(text) => {
-            return services
-                .prompts
-                .speak(text, listener.call.project(), owner, &listener.residency)
-                .await;
+            let requester = SpeechRequester {
+                owner: listener.owner.clone(),
+                residency: listener.residency.clone(),
+                meter: services.speech_meter(&listener.call),
+            };
+            return services.prompts.speak(text, &requester).await;
         }
         Prompt::File(url) => {
             let request =

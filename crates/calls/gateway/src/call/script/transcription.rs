@@ -49,7 +49,7 @@ impl MessageTranscription {
         let residency = call.residency();
         let accepted = services
             .transcriber
-            .accept_message(owner, &residency)
+            .accept_message(owner, &residency, services.speech_meter(call.id))
             .inspect_err(|error| services.notice(call.id, error.reason()));
         let callback = Callback {
             url,
