@@ -581,6 +581,8 @@ export interface Project {
   numbers: string[];
   carriers: string[];
   own_trunks: "allowed" | "forbidden" | "operator-carriers";
+  transcription: "allowed" | "forbidden";
+  speech_server: "allowed" | "forbidden";
   regions: string[];
   limits: Record<string, number>;
   first_key: string;
@@ -609,6 +611,8 @@ export interface ProjectUsage extends UsagePart {
   own_carriers: UsagePart;
   extensions: UsagePart;
   unclassified: UsagePart;
+  transcription_seconds: Uint64;
+  speech_characters: Uint64;
   problems: string[];
 }
 

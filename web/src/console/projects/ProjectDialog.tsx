@@ -4,7 +4,16 @@ import type {Project} from "../api/messages";
 import {useCarriers} from "../catalog/objects";
 import {Choices} from "../ui/Choices";
 import {CommentField, Confirm} from "../ui/dialogs";
-import {LIMITS, OWN_TRUNKS, STATES, changedSettings, formValues, type FormValues} from "./settings";
+import {
+  LIMITS,
+  OWN_TRUNKS,
+  SPEECH_SERVER,
+  STATES,
+  TRANSCRIPTION,
+  changedSettings,
+  formValues,
+  type FormValues,
+} from "./settings";
 
 interface Props {
   /** Absent for a new project. */
@@ -48,6 +57,8 @@ export function ProjectDialog({project, onSave, onClose}: Props) {
         {...bind("carriers")}
       />
       <Field label="Own trunks" options={OWN_TRUNKS} {...bind("own_trunks")} />
+      <Field label="Speech recognition" options={TRANSCRIPTION} {...bind("transcription")} />
+      <Field label="Speech server" options={SPEECH_SERVER} {...bind("speech_server")} />
       <Field label="SIP domain of its phones" {...bind("domain")} />
       <Field label="Regions" hint="Separated by commas." {...bind("regions")} />
       <details>

@@ -11,7 +11,7 @@ import {saveFile} from "../ui/files";
 import {Prose, capitalized, count, number} from "../ui/format";
 import {Table, type Column} from "../ui/layout";
 import {loadProjects} from "./list";
-import {hasUnclassified, usageCsv} from "./usageCsv";
+import {hasSpeech, hasUnclassified, usageCsv} from "./usageCsv";
 
 /** The nodes keep usage for 400 days. */
 const OFFERED_MONTHS = 13;
@@ -28,6 +28,11 @@ const COLUMNS: Column<[string, UsagePart]>[] = [
   {title: "Outbound", numeric: true, cell: ([, {outbound}]) => directionCell(outbound)},
 ];
 
+const SPEECH_COLUMNS: Column<ProjectUsage>[] = [
+  {title: "Transcribed audio", numeric: true, cell: (usage) => count(Number(usage.transcription_seconds), "second")},
+  {title: "Spoken text", numeric: true, cell: (usage) => count(Number(usage.speech_characters), "character")},
+];
+
 function UsageTable({usage}: {usage: ProjectUsage}) {
   const parts: Record<string, UsagePart> = {
     "Lent carriers": usage.lent_carriers,
@@ -36,7 +41,12 @@ function UsageTable({usage}: {usage: ProjectUsage}) {
     ...(hasUnclassified(usage) && {Unclassified: usage.unclassified}),
     Total: usage,
   };
-  return <Table label="Usage by kind" columns={COLUMNS} rows={Object.entries(parts)} empty="" />;
+  return (
+    <>
+      <Table label="Usage by kind" columns={COLUMNS} rows={Object.entries(parts)} empty="" />
+      {hasSpeech(usage) && <Table label="Usage of speech" columns={SPEECH_COLUMNS} rows={[usage]} empty="" />}
+    </>
+  );
 }
 
 function Problems({usages}: {usages: ProjectUsage[]}) {

@@ -8,6 +8,8 @@ export const OWN_TRUNKS = {
   forbidden: "Forbidden: only lent carriers",
   "operator-carriers": "Allowed, also to the operator's carriers",
 };
+export const TRANSCRIPTION = {allowed: "Allowed", forbidden: "Forbidden: callers can only press digits"};
+export const SPEECH_SERVER = {allowed: "Allowed", forbidden: "Forbidden: only the built-in voice"};
 export const LIMITS = {
   concurrent_calls: "Calls at once",
   calls_per_second: "Calls in a second",
@@ -24,9 +26,11 @@ export const LIMITS = {
   metadata_megabytes: "Room metadata at each node (MB)",
   concurrent_recordings: "Recordings at once at each node",
   recording_megabytes: "Stored recordings at each node (MB)",
+  transcription_minutes_per_day: "Transcribed audio in a day (minutes)",
+  speech_characters_per_day: "Spoken text in a day (characters)",
 };
 
-const TEXT_NAMES = ["name", "state", "domain", "own_trunks"] as const;
+const TEXT_NAMES = ["name", "state", "domain", "own_trunks", "transcription", "speech_server"] as const;
 const LIST_NAMES = ["numbers", "regions"] as const;
 const LIMIT_NAMES = Object.keys(LIMITS) as (keyof typeof LIMITS)[];
 
@@ -42,6 +46,8 @@ export function formValues(project?: Project): FormValues {
     state: project?.state ?? "active",
     domain: project?.domain ?? "",
     own_trunks: project?.own_trunks ?? "allowed",
+    transcription: project?.transcription ?? "allowed",
+    speech_server: project?.speech_server ?? "allowed",
     numbers: project?.numbers.join("\n") ?? "",
     regions: project?.regions.join(", ") ?? "",
     carriers: project?.carriers ?? [],

@@ -2,7 +2,18 @@
 import type {ProjectUsage} from "../api/messages";
 import {csvLine} from "../calls/csv";
 
-const HEADER = ["project", "month", "kind", "direction", "calls", "seconds", "minutes", "complete"];
+const HEADER = [
+  "project",
+  "month",
+  "kind",
+  "direction",
+  "calls",
+  "seconds",
+  "minutes",
+  "complete",
+  "transcription_seconds",
+  "speech_characters",
+];
 const KINDS = ["lent_carriers", "own_carriers", "extensions"] as const;
 const DIRECTIONS = ["inbound", "outbound"] as const;
 
@@ -10,14 +21,21 @@ const DIRECTIONS = ["inbound", "outbound"] as const;
 export const hasUnclassified = ({unclassified}: ProjectUsage) =>
   DIRECTIONS.some((direction) => Number(unclassified[direction].minutes) > 0);
 
+export const hasSpeech = (usage: ProjectUsage) =>
+  Number(usage.transcription_seconds) > 0 || Number(usage.speech_characters) > 0;
+
 function toRows(usage: ProjectUsage) {
+  const {id, month, transcription_seconds, speech_characters} = usage;
+  const isComplete = usage.problems.length === 0;
   const kinds = hasUnclassified(usage) ? ([...KINDS, "unclassified"] as const) : KINDS;
-  return kinds.flatMap((kind) =>
+  const rows = kinds.flatMap((kind) =>
     DIRECTIONS.map((direction) => {
       const {calls, seconds, minutes} = usage[kind][direction];
-      return [usage.id, usage.month, kind, direction, calls, seconds, minutes, usage.problems.length === 0];
+      return [id, month, kind, direction, calls, seconds, minutes, isComplete, 0, 0];
     }),
   );
+  const speech = [id, month, "speech", "", 0, 0, 0, isComplete, transcription_seconds, speech_characters];
+  return hasSpeech(usage) ? [...rows, speech] : rows;
 }
 
 export const usageCsv = (usages: ProjectUsage[]) => [HEADER, ...usages.flatMap(toRows)].map(csvLine).join("");
