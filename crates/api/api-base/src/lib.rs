@@ -12,6 +12,7 @@ mod answer;
 pub mod audit;
 pub mod auth;
 pub mod blocking;
+pub mod bounds;
 pub mod call_changes;
 pub mod call_scope;
 pub mod commands;

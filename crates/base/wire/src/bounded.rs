@@ -98,7 +98,7 @@ fn check(message: MessageDescriptor, octets: &[u8]) -> Result<(), Undecoded> {
 }
 
 /// Returns the number of the next field, and its content if it has a length. Groups are refused: proto3 has none.
-fn read_field<'a>(rest: &mut &'a [u8]) -> Option<(u32, &'a [u8])> {
+pub(crate) fn read_field<'a>(rest: &mut &'a [u8]) -> Option<(u32, &'a [u8])> {
     let (number, wire_type) = decode_key(rest).ok()?;
     let mut content: &[u8] = &[];
     match wire_type {

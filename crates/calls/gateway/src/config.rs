@@ -69,10 +69,11 @@ pub struct GatewayConfig {
 }
 
 impl GatewayConfig {
-    /// The ringing timeout of a call whose trunk or request has this one. Zero counts as none.
+    /// The ringing timeout of a call whose trunk or request has this one. Zero counts as none. No call outlasts the
+    /// maximum duration, so clamping to it changes nothing, and keeps a stored or forwarded value from overflowing a deadline.
     pub(crate) fn ringing_timeout_with(&self, own: Option<Duration>) -> Duration {
         own.filter(|time| !time.is_zero())
-            .unwrap_or(self.ringing_timeout)
+            .map_or(self.ringing_timeout, |own| own.min(self.max_duration))
     }
 
     /// The maximum duration of a call whose trunk or request has this one, which can only lower the gateway's.
@@ -311,6 +312,14 @@ mod tests {
     use tandem_sip_proto::Transport;
 
     use super::*;
+
+    #[test]
+    fn endless_limits_are_clamped() {
+        let config = GatewayConfig::default();
+        let endless = Some(Duration::MAX);
+        assert_eq!(config.ringing_timeout_with(endless), config.max_duration);
+        assert_eq!(config.max_duration_with(endless), config.max_duration);
+    }
 
     #[test]
     fn container_does_not_bind_the_loopback_that_it_advertises() {

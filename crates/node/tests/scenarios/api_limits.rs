@@ -1,4 +1,4 @@
-//! Fair shares of the HTTP and gRPC ports, and access to the metrics.
+//! Fair shares of the HTTP and gRPC ports, the bounds of requests, and access to the metrics.
 
 use std::net::{SocketAddr, TcpStream};
 use std::process::Command;
@@ -10,7 +10,7 @@ use tandem_test_kit::{Phone, free_port, until};
 use crate::direct;
 use crate::receiver::Receiver;
 use crate::support::{Node, TANDEM, send_request, write_node_config};
-use crate::toll_fraud::bearer;
+use crate::toll_fraud::{Carrier, bearer};
 
 const LIST: &str = "/twirp/livekit.SIP/ListSIPInboundTrunk";
 
@@ -29,6 +29,31 @@ fn idle_api_connections_leave_descriptors() {
     Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0).call();
     let metrics = node.get_as("", "/metrics").1.to_string();
     assert!(metrics.contains("tandem_connections_limited_total"));
+}
+
+#[test]
+fn excessive_requests_name_their_field() {
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), &[]);
+    let carrier = Carrier::new();
+    let place = |field: &str| {
+        let request = json!({
+            "trunk": {"hostname": carrier.address()}, "sip_number": "+15550100", "sip_call_to": "+15550101",
+            "room_name": "meeting", field: format!("{}s", i64::MAX),
+        });
+        node.post("/twirp/livekit.SIP/CreateSIPParticipant", &request)
+    };
+    let (status, answer) = place("ringing_timeout");
+    assert_eq!(status, 400, "{answer}");
+    assert_eq!(answer["meta"]["field"], "ringing_timeout");
+
+    let draft = json!({"draft": {"objects": vec![json!({}); 30_000]}});
+    let (status, answer) = node.post("/twirp/tandem.admin.v1.Admin/Apply", &draft);
+    assert_eq!(status, 400, "{answer}");
+    assert_eq!(answer["meta"]["field"], "objects");
+
+    assert_eq!(place("max_call_duration").0, 200);
+    carrier.accept();
 }
 
 #[test]

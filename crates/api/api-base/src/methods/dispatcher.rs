@@ -24,6 +24,7 @@ use super::route::{RequestLine, Route};
 use super::shares::ProjectShares;
 use super::{Effect, Invocation, Method, MethodTable, ServedBy, Serving};
 use crate::auth::Caller;
+use crate::bounds::check_lists;
 use crate::call_scope::CallScope;
 use crate::commands::Commands;
 use crate::context::Context;
@@ -159,6 +160,7 @@ impl Dispatcher {
                     encoding: head.encoding,
                     body: body.await?,
                 };
+                check_lists(entry.method.name, &request)?;
                 if let Some(project) = self.project_of_call(entry.method, &request).await {
                     tracing::debug!(%project, "the operator acts in the project of a call");
                     request.context.caller =

@@ -12,6 +12,7 @@ use std::time::Duration;
 
 use rand::seq::IndexedRandom as _;
 use tandem_api_base::auth::Grant;
+use tandem_api_base::bounds::{check_count, check_map, check_size, read_duration, read_limit};
 use tandem_api_base::context::Context;
 use tandem_api_base::{Answer, ApiError, Code, Outcome};
 use tandem_catalog::{check_call, check_has_codec, check_inline_trunk, texts};
@@ -25,7 +26,7 @@ use tandem_model::{
     international_prefix,
 };
 use tandem_outbound::{Dial, OutboundLimits, OutboundParticipant, OutboundRequest};
-use tandem_settings::{read_duration, read_encryption, read_include, read_map, read_media};
+use tandem_settings::{read_encryption, read_include, read_map, read_media};
 use tandem_wire::livekit as wire;
 
 use super::CallService;
@@ -68,6 +69,7 @@ impl CallService {
         rule: Option<DispatchRuleId>,
     ) -> Outcome<wire::SipParticipantInfo> {
         context.caller.check(Grant::SipCall)?;
+        check_sizes(&request)?;
         if let Some(account) = self.called_account(&request)? {
             return self.call_account(context, request, &account).await;
         }
@@ -398,6 +400,23 @@ fn check(request: &wire::CreateSipParticipantRequest) -> Result<(), ApiError> {
     check_dtmf(&request.dtmf)
 }
 
+/// Bounds the fields that reach the SIP thread and have no syntax that would limit them.
+fn check_sizes(request: &wire::CreateSipParticipantRequest) -> Result<(), ApiError> {
+    check_size("participant_identity", request.participant_identity.len())?;
+    check_size("participant_name", request.participant_name.len())?;
+    check_size("participant_metadata", request.participant_metadata.len())?;
+    check_map("participant_attributes", &request.participant_attributes)?;
+    check_map("headers", &request.headers)?;
+    if let Some(media) = &request.media {
+        check_count("media.codecs", media.codecs.len())?;
+    }
+    if let Some(trunk) = &request.trunk {
+        check_map("trunk.headers_to_attributes", &trunk.headers_to_attributes)?;
+        check_map("trunk.attributes_to_headers", &trunk.attributes_to_headers)?;
+    }
+    Ok(())
+}
+
 fn check_destination(request: &wire::CreateSipParticipantRequest) -> Result<(), ApiError> {
     let Some(destination) = &request.destination else {
         return Ok(());
@@ -495,18 +514,17 @@ fn limits(
     context: &Context,
     request: &wire::CreateSipParticipantRequest,
 ) -> Result<OutboundLimits, ApiError> {
-    let ringing = read_duration("ringing_timeout", request.ringing_timeout)?;
-    // Zero means unset.
-    let ringing = ringing.filter(|time| !time.is_zero());
-    let max_call_duration = read_duration("max_call_duration", request.max_call_duration)?;
-    let left = context.time_left().filter(|_| request.wait_until_answered);
-    let ringing_timeout = match left {
-        Some(left) => Some(left.min(ringing.unwrap_or(MAX_RINGING))),
-        None => ringing,
+    let is_set = |time: &Duration| !time.is_zero();
+    let ringing_timeout = match context.time_left().filter(|_| request.wait_until_answered) {
+        Some(left) => {
+            let own = read_limit("ringing_timeout", request.ringing_timeout)?.filter(is_set);
+            Some(left.min(own.unwrap_or(MAX_RINGING)))
+        }
+        None => read_duration("ringing_timeout", request.ringing_timeout)?.filter(is_set),
     };
     Ok(OutboundLimits {
         ringing_timeout,
-        max_call_duration,
+        max_call_duration: read_limit("max_call_duration", request.max_call_duration)?,
         ..OutboundLimits::default()
     })
 }

@@ -5,6 +5,7 @@ use std::borrow::Cow;
 use std::time::Duration;
 
 use tandem_api_base::auth::Grant;
+use tandem_api_base::bounds::{check_map, read_limit};
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::other_nodes::unknown_call;
 use tandem_api_base::request::Request;
@@ -14,7 +15,7 @@ use tandem_catalog::check_call;
 use tandem_dispatch::placement::Unplaced;
 use tandem_model::{ACCOUNTS_TRUNK, IdSuffix, PhoneNumber};
 use tandem_outbound::{TransferError, TransferRequest, Transferred};
-use tandem_settings::{read_duration, read_map, write_duration};
+use tandem_settings::{read_map, write_duration};
 use tandem_wire::livekit as wire;
 
 use super::CallService;
@@ -59,6 +60,7 @@ impl CallService {
             Some(account) => format!("<sip:{}@{ACCOUNTS_TRUNK}>", account.spec.user),
             None => target(&request.transfer_to)?,
         };
+        check_map("headers", &request.headers)?;
         let headers = read_map(request.headers.clone());
         check_call(&headers, None)?;
         let wanted = WantedDialtone {
@@ -68,7 +70,7 @@ impl CallService {
         let dialtone = wanted.choose(&number_of(&to), None);
         let participant = participant_of(&self.rooms, &room, &request.participant_identity).await?;
         let call = call_of(&participant, &room, &self.plane)?;
-        let ringing_timeout = read_duration("ringing_timeout", request.ringing_timeout)?;
+        let ringing_timeout = read_limit("ringing_timeout", request.ringing_timeout)?;
         let timeout = transfer_timeout(context, ringing_timeout);
         let transfer = TransferRequest {
             call,

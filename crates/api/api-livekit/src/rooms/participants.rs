@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use prost::Message as _;
 use tandem_api_base::auth::Grant;
+use tandem_api_base::bounds::check_count;
 use tandem_api_base::context::Context;
 use tandem_api_base::messages::from_wire::{permissions, two_rooms};
 use tandem_api_base::messages::limits::{
@@ -119,6 +120,16 @@ impl RoomService {
         request: wire::SendDataRequest,
     ) -> Outcome<wire::SendDataResponse> {
         context.caller.check(Grant::RoomAdmin(&request.room))?;
+        check_count(
+            "destination_identities",
+            request.destination_identities.len(),
+        )?;
+        #[expect(
+            deprecated,
+            reason = "older clients must not reach all participants instead"
+        )]
+        let sids = request.destination_sids;
+        check_count("destination_sids", sids.len())?;
         let nonce = request.nonce.len();
         if !matches!(nonce, 0 | 16) {
             let text = format!("nonce should be 16-bytes or not present, got: {nonce} bytes");
@@ -139,10 +150,6 @@ impl RoomService {
             value: Some(rtc_wire::data_packet::Value::User(user)),
             ..rtc_wire::DataPacket::default()
         };
-        #[expect(
-            deprecated,
-            reason = "older clients must not reach all participants instead"
-        )]
         let data = Data {
             from: Sender::default(),
             packet: packet.encode_to_vec().into(),
@@ -150,11 +157,7 @@ impl RoomService {
             is_reliable: request.kind == 0,
             key: None,
             is_sensitive: false,
-            to: to
-                .into_iter()
-                .chain(request.destination_sids)
-                .map(Into::into)
-                .collect(),
+            to: to.into_iter().chain(sids).map(Into::into).collect(),
         };
         self.rooms
             .here()

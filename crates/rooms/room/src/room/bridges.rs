@@ -66,7 +66,7 @@ impl Room {
             let waited = participant.note_alone(now);
             if has_ended || waited >= BRIDGE_TIMEOUT {
                 overdue.extend(participant.bridge().map(str::to_owned));
-            } else if waited >= participant.saved_wait() + WAIT_STEP {
+            } else if waited >= participant.saved_wait().saturating_add(WAIT_STEP) {
                 let seconds = waited.as_secs().to_string();
                 self.save_attributes(index, &[(attribute::BRIDGE_WAIT_SECONDS, &seconds)]);
             }
