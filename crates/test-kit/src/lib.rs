@@ -20,7 +20,7 @@ mod wait;
 
 pub use bot::{Bot, BotStream};
 pub use codegen::without_async_trait;
-pub use node_log::node_log;
+pub use node_log::{latest_node_log, node_log};
 pub use phone::{Phone, talk, talk_until};
 pub use postgres::PostgresServer;
 pub use programs::{ChildProcess, require};

@@ -34,6 +34,15 @@ pub fn node_log(name: &str) -> Stdio {
     writer.into()
 }
 
+/// Opens the log of the node that this thread has started last, to read it as it grows.
+#[must_use]
+pub fn latest_node_log() -> fs::File {
+    LOGS.with_borrow(|logs| {
+        let (_, log) = logs.last().expect("a node has started");
+        log.reopen().expect("the file exists")
+    })
+}
+
 #[expect(
     clippy::print_stderr,
     reason = "a failed test shows the logs of its nodes"

@@ -235,6 +235,7 @@ pub(crate) fn nightly(_: &[&str]) -> bool {
                 &format!("{CARGO} test --workspace --doc --quiet"),
             ),
             Step::new("fuzzers", "tests/fuzz/run 60"),
+            Step::new("API fuzzer", "tests/fuzz/api"),
             Step::new("feed", "tests/feed/run"),
             Step::new("more seeds", "tests/cluster/simulation"),
             // Only a release build has jemalloc.

@@ -372,6 +372,11 @@ const GROUPS: &[Group] = &[
                 "tests/fuzz/run",
                 "Five minutes for each fuzz target; `SECONDS TARGET` runs one",
             ),
+            Task::script(
+                "long api",
+                "tests/fuzz/api",
+                "Extreme requests to every method of a node with live calls, for ten minutes or for `SECONDS`",
+            ),
         ],
     },
     Group {

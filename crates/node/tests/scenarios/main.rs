@@ -4,6 +4,7 @@
 
 mod addresses;
 mod agents;
+mod api_fuzz;
 mod api_limits;
 mod apply;
 mod audit;
