@@ -1,5 +1,7 @@
 //! This crate's part of the table of methods.
 
+use std::sync::Arc;
+
 use tandem_api_base::timeouts::TimeLimit::{Bulk, UntilAnswer};
 use tandem_api_base::{Code, Handles, method_table};
 use tandem_api_calls::records::Records;
@@ -24,7 +26,7 @@ use crate::join_tokens::JoinTokenService;
 use crate::keys::{KeyList, KeyService};
 use crate::media_streams::MediaStreamService;
 use crate::numbers::NumberService;
-use crate::records::stores::{Erase, RecentCalls};
+use crate::records::stores::{Erase, RecentCalls, SavedCalls};
 use crate::records::{ErasureService, StatsService};
 use crate::regions::RegionService;
 use crate::route_sets::RouteSetService;
@@ -78,6 +80,7 @@ impl AdminMethods {
             Box::new(webhooks.clone()),
             Box::new(handles.rooms.here().clone()),
             Box::new(store.clone()),
+            Box::new(SavedCalls(Arc::clone(&handles.replication))),
         ];
         let explain = ExplainService::new(handles, records.clone());
         let calls = CallLogService::new(handles, records.clone(), explain.clone());

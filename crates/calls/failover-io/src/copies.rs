@@ -18,10 +18,12 @@ use tandem_model::CallId;
 use tandem_tasks::lock;
 use tokio::sync::Notify;
 
+use crate::purge::{NotPurged, Purges};
+
 /// The maximum size of a call's saved state, so that each batch fits into a gRPC message.
 const MAX_STATE_OCTETS: usize = 1 << 20;
 
-/// The copies of this node's calls, and those that it holds for other nodes. No method waits for I/O.
+/// The copies of this node's calls, and those that it holds for other nodes. Only [`Self::purge`] waits for I/O.
 pub struct CallCopies {
     protocol: Mutex<Protocol>,
     /// Unset while failover is off. The node is then only a witness.
@@ -36,6 +38,7 @@ pub struct CallCopies {
     /// The version of the protocol when the writer has begun its last write.
     written_version: AtomicU64,
     is_writing: AtomicBool,
+    purges: Purges,
 }
 
 impl CallCopies {
@@ -49,6 +52,7 @@ impl CallCopies {
             is_node_removed: AtomicBool::new(false),
             written_version: AtomicU64::new(0),
             is_writing: AtomicBool::new(false),
+            purges: Purges::default(),
         }
     }
 
@@ -73,6 +77,23 @@ impl CallCopies {
         let end = self.protocol().end(id);
         self.wake();
         end
+    }
+
+    /// Waits until the journal on disk has only the present states of calls, and none of a call that has ended.
+    ///
+    /// # Errors
+    /// [`NotPurged`] after 3 s. The writer goes on trying.
+    pub async fn purge(&self) -> Result<(), NotPurged> {
+        if !self.is_enabled() {
+            return Ok(());
+        }
+        let request = self.purges.request();
+        self.wake_writer();
+        self.purges.wait_for(request).await
+    }
+
+    pub(crate) fn purges(&self) -> &Purges {
+        &self.purges
     }
 
     /// See [`Protocol::saved`].

@@ -20,6 +20,7 @@ mod from_wire;
 mod hand_over;
 mod journal;
 mod members;
+mod purge;
 mod replication;
 mod service;
 mod tasks;
@@ -40,6 +41,7 @@ pub use hand_over::{
     AudioOutcome, HandOver, HandOverOwner, LocalCall, Mobility, MovableCalls, MoveAttempt,
     MoveObstacle, OfferOutcome, SuccessorService,
 };
+pub use purge::NotPurged;
 pub use replication::Replication;
 pub use service::StandbyService;
 pub use tandem_failover::{

@@ -1,6 +1,7 @@
 //! The start and shutdown of failover, and the recovery of the last process's calls.
 
 use std::io;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -9,7 +10,7 @@ use tandem_tasks::TaskGroup;
 use tokio::task::spawn_blocking;
 
 use crate::driver::Driver;
-use crate::journal::CallFile;
+use crate::journal::{self, CallFile};
 use crate::members::members;
 use crate::{FailoverConfig, Replication, Resume, writer};
 
@@ -45,6 +46,13 @@ impl Failover {
             replication,
             config,
             tasks: TaskGroup::current(),
+        }
+    }
+
+    /// Removes the journal of a node that no longer takes part in failover, because no erasure would reach it.
+    pub async fn remove_journal(path: PathBuf) {
+        if let Ok(Err(error)) = spawn_blocking(move || journal::remove(&path)).await {
+            tracing::error!(%error, "calls.journal is no longer used, and cannot be removed: delete it from storage.dir");
         }
     }
 

@@ -1,12 +1,17 @@
 use std::fs;
+use std::path::Path;
+use std::sync::Arc;
 
 use tandem_control_plane::Vault;
-use tandem_failover::{Batch, CallCopy, Process};
+use tandem_disk::{Journal, OnDamage};
+use tandem_failover::{Batch, CallCopy, Config, Process, Protocol};
 use tandem_model::{Region, Residency};
+use tandem_tasks::CancellationToken;
 
 use crate::journal::CallFile;
 use crate::*;
 
+const HOUR: Duration = Duration::from_secs(3_600);
 const PRIMARY: Process = Process {
     node: 1,
     incarnation: 7,
@@ -52,7 +57,9 @@ fn journal_is_encrypted_and_survives_torn_writes() {
     let [first, mut whole] = [1, 2].map(|call| {
         copies.end(&id(call - 1));
         copies.save(&id(call), saved(Residency::ANYWHERE));
-        journal.write(&copies).expect("written");
+        journal
+            .write(&copies, HOUR, Instant::now())
+            .expect("written");
         fs::read(&path).expect("read")
     });
     let read = |octets: &[u8]| {
@@ -68,4 +75,62 @@ fn journal_is_encrypted_and_survives_torn_writes() {
     }
     whole[first.len() + 20] ^= 1;
     assert_eq!(read(&whole), None);
+}
+
+/// The calls of which any frame of the file has a state.
+fn written_calls(path: &Path, vault: &Vault) -> Vec<CallId> {
+    let mut calls = Vec::new();
+    Journal::read(path, OnDamage::Fail, |frame| {
+        let batch = from_wire::batch(frame.into(), vault).expect("a batch");
+        calls.extend(batch.saved.into_iter().map(|(id, _)| id));
+        Ok(())
+    })
+    .expect("read");
+    calls
+}
+
+#[test]
+fn ended_call_leaves_the_journal_by_age() {
+    let dir = tempfile::tempdir().expect("a directory");
+    let (path, vault) = (dir.path().join("calls"), Vault::from_key([1; 32]));
+    let mut journal = CallFile::new(path.clone(), vault.clone());
+    let copies = CallCopies::new(PRIMARY);
+    let start = Instant::now();
+    let mut write = |now| {
+        journal.write(&copies, HOUR, now).expect("written");
+        (written_calls(&path, &vault), journal.expiry(HOUR))
+    };
+    copies.save(&id(1), saved(Residency::ANYWHERE));
+    assert_eq!(write(start), (vec![id(1)], None));
+    copies.end(&id(1));
+
+    assert_eq!(write(start), (vec![id(1)], Some(start + HOUR)));
+    assert_eq!(write(start + HOUR), (vec![], None));
+}
+
+#[tokio::test]
+async fn purge_leaves_only_live_calls() {
+    let dir = tempfile::tempdir().expect("a directory");
+    let (path, vault) = (dir.path().join("calls"), Vault::from_key([1; 32]));
+    let journal = CallFile::new(path.clone(), vault.clone());
+    let copies = Arc::new(CallCopies::new(PRIMARY));
+    copies.enable(Protocol::new(PRIMARY, Config::default()), Config::default());
+    for call in [1, 2] {
+        copies.save(&id(call), saved(Residency::ANYWHERE));
+    }
+    let stopping = CancellationToken::new();
+    let writer = std::thread::spawn({
+        let copies = Arc::clone(&copies);
+        let stopping = stopping.clone();
+        move || writer::write_changes(&copies, journal, &stopping)
+    });
+
+    for (ended, left) in [(0, vec![id(1), id(2)]), (1, vec![id(2)]), (2, vec![])] {
+        copies.end(&id(ended));
+        assert_eq!(copies.purge().await, Ok(()));
+        assert_eq!(written_calls(&path, &vault), left);
+    }
+    stopping.cancel();
+    copies.wake_writer();
+    writer.join().expect("no panic");
 }

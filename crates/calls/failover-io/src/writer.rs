@@ -44,13 +44,22 @@ pub(crate) async fn run(
     }
 }
 
-fn write_changes(copies: &CallCopies, mut journal: CallFile, stopping: &CancellationToken) {
+pub(crate) fn write_changes(
+    copies: &CallCopies,
+    mut journal: CallFile,
+    stopping: &CancellationToken,
+) {
     copies.set_writer(std::thread::current());
+    let purges = copies.purges();
     let mut has_failed = false;
     loop {
         let is_stopping = stopping.is_cancelled();
         let written_at = Instant::now();
-        let result = copies.while_writing(|| journal.write(copies));
+        let purge = purges.last_request();
+        let result = copies.while_writing(|| journal.write(copies, purges.max_age(), written_at));
+        if journal.is_purged() {
+            purges.complete(purge);
+        }
         // Reported once, because the write is tried again every second.
         if let Err(error) = &result
             && !has_failed
@@ -65,11 +74,14 @@ fn write_changes(copies: &CallCopies, mut journal: CallFile, stopping: &Cancella
             return;
         }
         while !stopping.is_cancelled() && (has_failed || copies.protocol().is_disk_up_to_date()) {
-            match REFRESH_INTERVAL.checked_sub(written_at.elapsed()) {
-                // Without calls, the age of the file does not matter, and it needs no refresh.
-                _ if !has_failed && calls == 0 => park(),
-                Some(left) => park_timeout(left),
-                None => break,
+            // Without calls, the age of the file does not matter, and it needs no refresh.
+            let refresh = (has_failed || calls > 0).then_some(written_at + REFRESH_INTERVAL);
+            let expiry = journal.expiry(purges.max_age()).filter(|_| !has_failed);
+            match refresh.into_iter().chain(expiry).min() {
+                _ if purges.last_request() != purge => break,
+                None => park(),
+                Some(due) if due <= Instant::now() => break,
+                Some(due) => park_timeout(due.saturating_duration_since(Instant::now())),
             }
         }
         sleep(BATCH_PAUSE.saturating_sub(written_at.elapsed()));

@@ -226,6 +226,7 @@ fn with_setting(error: StartError) -> anyhow::Error {
 /// Opens the journal of calls; `None` if this node takes no part in failover.
 pub(super) async fn open_failover(config: &Config, state: &State) -> Option<Failover> {
     if !config.failover.enabled || !config.node.has_role(Role::Gateway) {
+        Failover::remove_journal(config.call_journal()).await;
         return None;
     }
     let settings = FailoverConfig {

@@ -145,6 +145,7 @@ impl ErasureService {
         for store in &self.stores {
             let name = store.name();
             match store.erase(&erasure).await {
+                Ok(_) if !store.is_counted() => {}
                 Ok(erased) => {
                     answer.stores.insert(name.to_owned(), count(erased));
                 }

@@ -1,9 +1,12 @@
 //! The places where a node keeps data of calls. Each one implements [`Erase`], and is listed in `AdminMethods::new`.
 
+use std::sync::Arc;
+
 use futures::future::BoxFuture;
 use tandem_api_base::blocking::on_blocking_thread;
 use tandem_call_log::CallLog;
 use tandem_call_store::CallStore;
+use tandem_failover_io::Replication;
 use tandem_model::Erasure;
 use tandem_rooms::Rooms;
 use tandem_sip_trace::Capture;
@@ -18,6 +21,11 @@ type Erased<'a> = BoxFuture<'a, Result<usize, String>>;
 pub(crate) trait Erase: Send + Sync {
     /// The name in the report of an erasure.
     fn name(&self) -> &'static str;
+
+    /// Whether the report has the number of its erased items.
+    fn is_counted(&self) -> bool {
+        true
+    }
 
     /// Removes the data of the person's ended calls, also from the disk.
     fn erase<'a>(&'a self, erasure: &'a Erasure) -> Erased<'a>;
@@ -97,6 +105,31 @@ impl Erase for Rooms {
                 .filter(|room| erasure.has_id_in(room.sid.as_str()))
                 .filter_map(|room| self.delete_room(&room.name).ok())
                 .count())
+        })
+    }
+}
+
+/// The copies of calls for failover, in `calls.journal`.
+pub(crate) struct SavedCalls(pub(crate) Arc<Replication>);
+
+impl Erase for SavedCalls {
+    fn name(&self) -> &'static str {
+        "saved calls"
+    }
+
+    /// It drops all ended calls, without reading whose they are.
+    fn is_counted(&self) -> bool {
+        false
+    }
+
+    fn erase<'a>(&'a self, _: &'a Erasure) -> Erased<'a> {
+        Box::pin(async {
+            self.0
+                .copies()
+                .purge()
+                .await
+                .map(|()| 0)
+                .map_err(|error| error.to_string())
         })
     }
 }

@@ -10,6 +10,7 @@ use super::{
     ANNA, ANSWERED, BERT, answered_call, column, counts, ended, failure, operator, restart,
 };
 use crate::commands::User;
+use crate::failover::expect_copies;
 use crate::hostile::ScriptedAgent;
 use crate::support::{Node, files_with, write_node_config};
 use crate::twiml::{Application, rule};
@@ -63,6 +64,31 @@ fn erasure_leaves_live_calls() {
     anna.bye();
     let id = ended(&user, anna.call_id());
     assert_eq!(user.run_json(&erase)["call_ids"], json!([id]));
+}
+
+#[test]
+fn erasure_reaches_the_saved_calls() {
+    /// The file is encrypted. A batch without calls is shorter than this, and the copy of a call is much longer.
+    const EMPTY_LEN: u64 = 150;
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), &[]);
+    let menu = json!({"tandem.voice.twiml": "<Response><Gather timeout='600'/></Response>"});
+    node.sip_api("CreateSIPDispatchRule", &rule("100", &menu));
+    let journal = data.path().join("calls.journal");
+    let journal_len = || journal.metadata().expect("the journal").len();
+    let mut anna = Phone::new(node.sip, ANNA, "100", Codec::Pcmu, 440.0);
+    anna.call();
+    expect_copies(node.http, "owner", 1);
+    anna.bye();
+    expect_copies(node.http, "owner", 0);
+    assert!(journal_len() > EMPTY_LEN);
+
+    let (_, erased) = node.post(
+        "/twirp/tandem.admin.v1.Admin/EraseCalls",
+        &json!({"number": ANNA}),
+    );
+
+    assert!(journal_len() < EMPTY_LEN, "{erased}");
 }
 
 #[test]
