@@ -260,7 +260,7 @@ reasons! {
     /// The bot of a media stream does not read the call's audio.
     StreamStalled = "stream-stalled", Application, "The bot of a media stream does not read the call's audio.", "Let the bot read its WebSocket also while it computes, or raise streams.stall_timeout.";
     /// The bot of a media stream has sent more audio or marks ahead than the queue holds.
-    StreamOverflow = "stream-overflow", Application, "The bot of a media stream has sent more audio or marks ahead than the queue holds.", "Let the bot send audio no faster than it is played, for example by waiting for its marks.";
+    StreamOverflow = "stream-overflow", Application, "The bot of a media stream has sent more audio or marks ahead than the queue holds, or the application of a ConversationRelay far more text than can be spoken.", "Let the bot send audio or text no faster than it is played, for example by waiting for its marks.";
     /// The bot of a media stream has sent broken JSON, broken Base64 or too large a message.
     StreamBadMessage = "stream-bad-message", Application, "The bot of a media stream has sent broken JSON, broken Base64 or too large a message.", "Check that the bot uses the stream's format.";
     /// The bot of a media stream has vanished, or has closed its WebSocket with an error.

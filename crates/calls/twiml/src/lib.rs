@@ -11,12 +11,13 @@ mod request;
 mod retry;
 mod script;
 mod status;
+mod url_table;
 mod verb;
 mod write;
 
 pub use conversation::{
-    Conversation, ConversationCommand, ConversationOutcome, ConversationReport, InvalidCommand,
-    ReplyOptions,
+    Conversation, ConversationBudget, ConversationCommand, ConversationOutcome, ConversationReport,
+    InvalidCommand, ReplyOptions, Token,
 };
 pub use cookies::Cookies;
 pub use listening::{ListenEvent, ListenSpec};
@@ -36,4 +37,4 @@ pub use verb::{
     RecordingEvent, RecordingSource, RecordingSpec, SpeechInput, StatusCallback, Target, Verb,
     WaitAudio,
 };
-pub use write::write;
+pub use write::{write, write_saved};

@@ -314,7 +314,9 @@ impl Verb {
             return vec![text.clone()];
         }
         if let Self::Conversation { settings, .. } = self {
-            return vec![settings.spoken(&settings.greeting, settings.tts_language.as_deref())];
+            return vec![
+                settings.spoken(settings.greeting.as_str(), settings.tts_language.as_deref()),
+            ];
         }
         let Self::Gather(gather) = self else {
             return Vec::new();

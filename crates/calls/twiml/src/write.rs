@@ -7,54 +7,84 @@ use std::time::Duration;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use tandem_model::{
     ConferenceEventKind, MachinePolicy, PhoneNumber, StatusEvent, StreamFormat, StreamSides,
-    StreamSpec, WebhookUrl,
+    StreamSpec,
 };
 use tandem_ssml::Segment;
 
+use crate::url_table::UrlTable;
 use crate::{
     Address, Callee, Conference, Conversation, Dial, DialOptions, Gather, Play, Prompt, Record,
     RecordingEvent, RecordingSource, RecordingSpec, SpeechInput, StatusCallback, Target, Verb,
     WaitAudio,
 };
 
-/// The document from which [`parse_saved`](crate::parse_saved) reads these verbs again. All its URLs are absolute.
+/// A document with these verbs. All its URLs are absolute.
 #[must_use]
 pub fn write(verbs: &[Verb]) -> String {
-    Tag::new("Response").around(&String::from_iter(verbs.iter().map(verb)))
+    write_with(verbs, UrlTable::Off)
 }
 
-fn verb(verb: &Verb) -> String {
+/// The document from which [`parse_saved`](crate::parse_saved) reads these verbs again.
+///
+/// It equals that of [`write()`], unless its URLs repeat more than 16 KiB of each other. The verbs from there on have abbreviated
+/// URLs. Release 0.3.0 skips those verbs, and hangs up in their place.
+#[must_use]
+pub fn write_saved(verbs: &[Verb]) -> String {
+    write_with(verbs, UrlTable::new())
+}
+
+fn write_with(verbs: &[Verb], mut urls: UrlTable) -> String {
+    let mut content = String::new();
+    let mut abbreviated = String::new();
+    for one in verbs {
+        let element = verb(one, &mut urls);
+        if urls.entries().is_empty() {
+            content += &element;
+        } else {
+            abbreviated += &element;
+        }
+    }
+    if !abbreviated.is_empty() {
+        content += &Tag::new("Abbreviated")
+            .with_entries(&urls)
+            .around(&abbreviated);
+        content += &Tag::new("Hangup").empty();
+    }
+    Tag::new("Response").around(&content)
+}
+
+fn verb(verb: &Verb, urls: &mut UrlTable) -> String {
     match verb {
         Verb::Connect { stream, action } => Tag::new("Connect")
-            .with_action(action.as_ref())
-            .around(&stream_in(Tag::new("Stream"), stream)),
+            .with_action(action.as_ref(), urls)
+            .around(&stream_in(Tag::new("Stream"), stream, urls)),
         Verb::Conversation { settings, action } => Tag::new("Connect")
-            .with_action(action.as_ref())
+            .with_action(action.as_ref(), urls)
             .around(&conversation(settings)),
-        Verb::Start(stream) => Tag::new("Start").around(&side_stream(stream)),
+        Verb::Start(stream) => Tag::new("Start").around(&side_stream(stream, urls)),
         Verb::Stop(name) => Tag::new("Stop").around(&Tag::new("Stream").with("name", name).empty()),
-        Verb::StartRecording(spec) => Tag::new("Start").around(&recording(spec)),
+        Verb::StartRecording(spec) => Tag::new("Start").around(&recording(spec, urls)),
         Verb::StopRecording => Tag::new("Stop").around(&Tag::new("Recording").empty()),
-        Verb::Play(settings) => play(settings),
+        Verb::Play(settings) => play(settings, urls),
         Verb::SendKeys(keys) => Tag::new("Play").with("digits", keys).empty(),
-        Verb::Gather(settings) => gather(settings),
-        Verb::Record(settings) => record(settings),
-        Verb::Dial(settings) => dial(settings),
-        Verb::Conference(settings) => conference(settings),
+        Verb::Gather(settings) => gather(settings, urls),
+        Verb::Record(settings) => record(settings, urls),
+        Verb::Dial(settings) => dial(settings, urls),
+        Verb::Conference(settings) => conference(settings, urls),
         Verb::Pause(length) => Tag::new("Pause").with_seconds("length", *length).empty(),
         Verb::Reject(486) => Tag::new("Reject").with("reason", "busy").empty(),
         Verb::Reject(_) => Tag::new("Reject").empty(),
         Verb::Hangup => Tag::new("Hangup").empty(),
         Verb::Redirect(target) => Tag::new("Redirect")
             .with("method", target.method.as_str())
-            .around_text(&target.url),
+            .around_text(&urls.text(&target.url)),
         Verb::Unsupported => Tag::new("Enqueue").empty(),
         Verb::Screen => Tag::new("Screen").empty(),
         Verb::End => Tag::new("End").empty(),
     }
 }
 
-fn side_stream(stream: &StreamSpec) -> String {
+fn side_stream(stream: &StreamSpec, urls: &mut UrlTable) -> String {
     let tag = Tag::new("Stream");
     let tag = match stream.listen {
         None => tag.with("bidirectional", true),
@@ -62,16 +92,16 @@ fn side_stream(stream: &StreamSpec) -> String {
         Some(StreamSides::Outbound) => tag.with("track", "outbound_track"),
         Some(StreamSides::Both) => tag.with("track", "both_tracks"),
     };
-    stream_in(tag, stream)
+    stream_in(tag, stream, urls)
 }
 
-fn stream_in(tag: Tag, stream: &StreamSpec) -> String {
+fn stream_in(tag: Tag, stream: &StreamSpec, urls: &mut UrlTable) -> String {
     let mut tag = tag
         .with("url", stream.url.as_str())
         .with("name", &stream.name)
         .with_optional(
             "statusCallback",
-            stream.status_url.as_ref().map(WebhookUrl::as_str),
+            stream.status_url.clone().map(|url| urls.text(&url.into())),
         )
         .with_optional("addedBy", stream.added_by.as_ref());
     if let StreamFormat::Pcm(rate) = stream.format {
@@ -108,7 +138,7 @@ fn conversation(settings: &Conversation) -> String {
     });
     Tag::new("ConversationRelay")
         .with("url", settings.url.as_str())
-        .with("welcomeGreeting", &settings.greeting)
+        .with("welcomeGreeting", settings.greeting.as_str())
         .with(
             "welcomeGreetingInterruptible",
             settings.greeting_interrupted_by.as_str(),
@@ -137,12 +167,14 @@ fn conversation(settings: &Conversation) -> String {
         ))
 }
 
-fn play(play: &Play) -> String {
+fn play(play: &Play, urls: &mut UrlTable) -> String {
     match &play.prompt {
         Prompt::Text(text) => Tag::new("Say")
             .with("loop", play.times)
             .around(&String::from_iter(text.segments().iter().map(segment))),
-        Prompt::File(url) => Tag::new("Play").with("loop", play.times).around_text(url),
+        Prompt::File(url) => Tag::new("Play")
+            .with("loop", play.times)
+            .around_text(&urls.text(url)),
         // These belong to other verbs, which play them again.
         Prompt::Music | Prompt::Beep => String::new(),
     }
@@ -161,18 +193,23 @@ fn segment(segment: &Segment) -> String {
         .around_text(&segment.text())
 }
 
-fn gather(gather: &Gather) -> String {
-    let cues = gather.cues.iter().map(|cue| verb(&cue.clone().into()));
+fn gather(gather: &Gather, urls: &mut UrlTable) -> String {
+    let cues = String::from_iter(
+        gather
+            .cues
+            .iter()
+            .map(|cue| verb(&cue.clone().into(), urls)),
+    );
     gather
         .speech
         .as_ref()
         .map_or_else(|| Tag::new("Gather"), speech_gather_tag)
-        .with_action(gather.action.as_ref())
+        .with_action(gather.action.as_ref(), urls)
         .with("numDigits", gather.max_keys)
         .with("finishOnKey", &gather.finish_keys)
         .with_seconds("timeout", gather.timeout)
         .with("actionOnEmptyResult", gather.reports_empty)
-        .around(&String::from_iter(cues))
+        .around(&cues)
 }
 
 fn speech_gather_tag(speech: &SpeechInput) -> Tag {
@@ -190,27 +227,31 @@ fn speech_gather_tag(speech: &SpeechInput) -> Tag {
         .with_seconds("maxSpeechTime", speech.listen.max_length)
 }
 
-fn record(record: &Record) -> String {
+fn record(record: &Record, urls: &mut UrlTable) -> String {
     Tag::new("Record")
-        .with_action(record.action.as_ref())
+        .with_action(record.action.as_ref(), urls)
         .with_seconds("timeout", record.timeout)
         .with("finishOnKey", &record.finish_keys)
         .with_seconds("maxLength", record.max_length)
         .with("playBeep", record.plays_beep)
         .with_optional(
             "transcribeCallback",
-            record.recording.transcribe_callback.as_ref(),
+            record
+                .recording
+                .transcribe_callback
+                .as_ref()
+                .map(|url| urls.text(url)),
         )
-        .with_recording(&record.recording)
+        .with_recording(&record.recording, urls)
         .empty()
 }
 
-fn recording(spec: &RecordingSpec) -> String {
+fn recording(spec: &RecordingSpec, urls: &mut UrlTable) -> String {
     Tag::new("Recording")
         .with("source", spec.source.as_str())
         .with("track", sides(spec))
         .with("channels", if spec.is_dual { "dual" } else { "mono" })
-        .with_recording(spec)
+        .with_recording(spec, urls)
         .empty()
 }
 
@@ -222,26 +263,28 @@ fn sides(spec: &RecordingSpec) -> &'static str {
     }
 }
 
-fn dial(dial: &Dial) -> String {
+fn dial(dial: &Dial, urls: &mut UrlTable) -> String {
     let answer = dial.answer.as_ref();
-    dial_tag(&dial.options)
+    dial_tag(&dial.options, urls)
         .with_seconds("timeout", dial.timeout)
         .with("sequential", dial.is_sequential)
         .with_optional("callerId", dial.caller_id.as_ref().map(PhoneNumber::as_str))
         .with_optional("answeredBy", answer.map(|answer| &answer.call))
         .with_optional("answeredAt", answer.map(|answer| answer.at.unix_nanos))
-        .around(&String::from_iter(dial.callees.iter().map(callee)))
+        .around(&String::from_iter(
+            dial.callees.iter().map(|one| callee(one, urls)),
+        ))
 }
 
-fn dial_tag(options: &DialOptions) -> Tag {
+fn dial_tag(options: &DialOptions, urls: &mut UrlTable) -> Tag {
     Tag::new("Dial")
-        .with_action(options.action.as_ref())
+        .with_action(options.action.as_ref(), urls)
         .with_seconds("timeLimit", options.time_limit)
         .with("hangupOnStar", options.ends_on_star)
-        .with_record(options, RecordingSource::Dial)
+        .with_record(options, RecordingSource::Dial, urls)
 }
 
-fn callee(callee: &Callee) -> String {
+fn callee(callee: &Callee, urls: &mut UrlTable) -> String {
     let (name, text) = match &callee.address {
         Address::Number(number) => ("Number", number.as_str().to_owned()),
         Address::Account(user) => ("Client", user.to_string()),
@@ -263,17 +306,18 @@ fn callee(callee: &Callee) -> String {
     };
     Tag::new(name)
         .with("sendDigits", &callee.keys)
-        .with_target("url", "method", callee.screening.as_ref())
+        .with_target("url", "method", callee.screening.as_ref(), urls)
         .with_callback(
             "statusCallback",
             callee.status.as_ref(),
             StatusEvent::as_str,
+            urls,
         )
-        .with_machine(callee.machine.as_ref())
+        .with_machine(callee.machine.as_ref(), urls)
         .around_text(&text)
 }
 
-fn conference(conference: &Conference) -> String {
+fn conference(conference: &Conference, urls: &mut UrlTable) -> String {
     let role = conference.role;
     let beep = match (role.beeps_on_enter, role.beeps_on_exit) {
         (true, true) => "true",
@@ -291,14 +335,15 @@ fn conference(conference: &Conference) -> String {
             "statusCallback",
             conference.status.as_ref(),
             ConferenceEventKind::as_str,
+            urls,
         )
-        .with_record(&conference.options, RecordingSource::Conference);
+        .with_record(&conference.options, RecordingSource::Conference, urls);
     let tag = match &conference.wait {
         WaitAudio::Music => tag,
         WaitAudio::Silence => tag.with("waitUrl", ""),
-        WaitAudio::Url(target) => tag.with_target("waitUrl", "waitMethod", Some(target)),
+        WaitAudio::Url(target) => tag.with_target("waitUrl", "waitMethod", Some(target), urls),
     };
-    dial_tag(&conference.options).around(&tag.around_text(&conference.name))
+    dial_tag(&conference.options, urls).around(&tag.around_text(&conference.name))
 }
 
 /// An element without its content.
@@ -331,16 +376,31 @@ impl Tag {
         self.with(name, time.as_secs())
     }
 
-    fn with_action(self, action: Option<&Target>) -> Self {
-        self.with_target("action", "method", action)
+    fn with_action(self, action: Option<&Target>, urls: &mut UrlTable) -> Self {
+        self.with_target("action", "method", action, urls)
     }
 
-    fn with_target(self, url: &str, method: &str, target: Option<&Target>) -> Self {
-        self.with_optional(url, target.map(|target| &target.url))
+    fn with_target(
+        self,
+        url: &str,
+        method: &str,
+        target: Option<&Target>,
+        urls: &mut UrlTable,
+    ) -> Self {
+        self.with_optional(url, target.map(|target| urls.text(&target.url)))
             .with_optional(method, target.map(|target| target.method.as_str()))
     }
 
-    fn with_machine(self, policy: Option<&MachinePolicy>) -> Self {
+    fn with_entries(self, urls: &UrlTable) -> Self {
+        urls.entries()
+            .iter()
+            .enumerate()
+            .fold(self, |tag, (index, entry)| {
+                tag.with(&format!("url{index}"), entry)
+            })
+    }
+
+    fn with_machine(self, policy: Option<&MachinePolicy>, urls: &mut UrlTable) -> Self {
         let Some(MachinePolicy {
             detection,
             url,
@@ -372,6 +432,7 @@ impl Tag {
                 "amdStatusCallback",
                 "amdStatusCallbackMethod",
                 target.as_ref(),
+                urls,
             )
     }
 
@@ -380,17 +441,23 @@ impl Tag {
         name: &str,
         callback: Option<&StatusCallback<Event>>,
         name_of: fn(Event) -> &'static str,
+        urls: &mut UrlTable,
     ) -> Self {
         let Some(callback) = callback else {
             return self;
         };
         let events = Vec::from_iter(callback.events.iter().copied().map(name_of));
-        self.with_target(name, &format!("{name}Method"), Some(&callback.target))
+        self.with_target(name, &format!("{name}Method"), Some(&callback.target), urls)
             .with(&format!("{name}Event"), events.join(" "))
     }
 
     /// Adds the attribute `record`, if this element has asked for the recording of the `<Dial>`.
-    fn with_record(self, options: &DialOptions, source: RecordingSource) -> Self {
+    fn with_record(
+        self,
+        options: &DialOptions,
+        source: RecordingSource,
+        urls: &mut UrlTable,
+    ) -> Self {
         let Some(spec) = options
             .recording
             .as_ref()
@@ -401,15 +468,16 @@ impl Tag {
         let suffix = if spec.is_dual { "-dual" } else { "" };
         self.with("record", format!("record-from-answer{suffix}"))
             .with("recordingTrack", sides(spec))
-            .with_recording(spec)
+            .with_recording(spec, urls)
     }
 
-    fn with_recording(self, spec: &RecordingSpec) -> Self {
+    fn with_recording(self, spec: &RecordingSpec, urls: &mut UrlTable) -> Self {
         self.with_optional("paused", spec.is_paused.then_some(true))
             .with_callback(
                 "recordingStatusCallback",
                 spec.status.as_ref(),
                 RecordingEvent::as_str,
+                urls,
             )
     }
 
@@ -432,9 +500,13 @@ fn escape(text: &str) -> String {
     for letter in text.chars() {
         match letter {
             // A parser turns white space in an attribute into a blank (XML 1.0 §3.3.3).
-            '<' | '>' | '&' | '"' | '\t' | '\n' | '\r' => {
-                escaped += &format!("&#{};", u32::from(letter));
-            }
+            '\t' => escaped += "&#9;",
+            '\n' => escaped += "&#10;",
+            '\r' => escaped += "&#13;",
+            '"' => escaped += "&#34;",
+            '&' => escaped += "&#38;",
+            '<' => escaped += "&#60;",
+            '>' => escaped += "&#62;",
             // XML has no way to write these (XML 1.0 §2.2).
             '\0'..' ' | '\u{fffe}' | '\u{ffff}' => escaped.push(char::REPLACEMENT_CHARACTER),
             _ => escaped.push(letter),

@@ -4,7 +4,7 @@ use std::time::Instant;
 
 use tandem_model::{ApplicationStep, CallbackUrl, Digits, StepKind};
 use tandem_ssml::{SpokenText, Voices};
-use tandem_twiml::{Cookies, RetryPolicy, Script, ScriptChange, parse, parse_saved, write};
+use tandem_twiml::{Cookies, RetryPolicy, Script, ScriptChange, parse, parse_saved, write_saved};
 
 pub(super) fn run(octets: &[u8]) {
     let Ok(text) = str::from_utf8(octets) else {
@@ -26,7 +26,7 @@ pub(super) fn run(octets: &[u8]) {
     let Ok(document) = parse(text, Some(&base)) else {
         return;
     };
-    let saved = parse_saved(&write(&document.verbs));
+    let saved = parse_saved(&write_saved(&document.verbs));
     assert_eq!(saved.map(|verbs| verbs.len()), Some(document.verbs.len()));
 
     let mut script = Script::default();

@@ -110,7 +110,7 @@ pub(crate) fn call(call: SavedCall) -> Bytes {
         to_account,
         ringing: None,
         script: script.map(|script| wire::SavedScript {
-            twiml: tandem_twiml::write(&script.verbs),
+            twiml: tandem_twiml::write_saved(&script.verbs),
             owner: script.owner.map(|owner| owner.encode()),
             cookies: script.cookies.save(),
             has_listened: script.has_listened,

@@ -3,10 +3,10 @@
 use serde_json::Value;
 use tandem_model::CallbackUrl;
 
-use super::InputKinds;
+use super::{InputKinds, Token};
 
 /// The longest message, in bytes: about an hour of speech.
-const MAX_MESSAGE_LEN: usize = 64 << 10;
+pub(super) const MAX_MESSAGE_LEN: usize = 64 << 10;
 /// The most digits and pauses of one message: about a minute.
 const MAX_DIGITS: usize = 128;
 /// The longest language tag that must be supported (RFC 5646 §4.4.1).
@@ -17,7 +17,7 @@ pub enum ConversationCommand {
     /// `text`: a piece of a reply.
     Text {
         /// May be empty, or end within a word.
-        token: String,
+        token: Token,
         /// Whether it closes its reply.
         is_last: bool,
         /// `None` for the language of the conversation.
@@ -103,7 +103,7 @@ impl ConversationCommand {
             "last must be true or false",
         )?;
         Ok(Self::Text {
-            token: token.to_owned(),
+            token: Token::new(token),
             is_last: is_last.unwrap_or(false),
             language: language(&message["lang"], "lang must be a code such as en-US")?,
             options: ReplyOptions::parse(message)?,

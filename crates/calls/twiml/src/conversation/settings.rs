@@ -6,6 +6,8 @@ use std::time::Duration;
 use tandem_model::SocketUrl;
 use tandem_ssml::SpokenText;
 
+use super::Token;
+
 /// The code that leaves the language to the recogniser or the voice.
 const ANY_LANGUAGE: &str = "multi";
 
@@ -17,7 +19,7 @@ pub struct Conversation {
     /// The `<Parameter>` elements.
     pub parameters: BTreeMap<Box<str>, Box<str>>,
     /// `welcomeGreeting`; empty for none.
-    pub(crate) greeting: Box<str>,
+    pub(crate) greeting: Token,
     /// `welcomeGreetingInterruptible`.
     pub(crate) greeting_interrupted_by: InputKinds,
     /// `interruptible`.

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use super::{Element, InvalidTwiml};
 use crate::Conversation;
-use crate::conversation::InputKinds;
+use crate::conversation::{InputKinds, Token};
 
 /// The range of `speechTimeout`, in milliseconds.
 const PAUSES: RangeInclusive<u64> = 600..=5_000;
@@ -41,10 +41,7 @@ pub(super) fn settings(relay: Element<'_>) -> Result<Conversation, InvalidTwiml>
     Ok(Conversation {
         url: relay.socket_url()?,
         parameters: relay.parameters()?,
-        greeting: relay
-            .attribute("welcomeGreeting")
-            .unwrap_or_default()
-            .into(),
+        greeting: Token::new(relay.attribute("welcomeGreeting").unwrap_or_default()),
         greeting_interrupted_by: kinds("welcomeGreetingInterruptible", InputKinds::Any),
         interrupted_by: kinds("interruptible", InputKinds::Any),
         reported_during_reply: kinds("reportInputDuringAgentSpeech", InputKinds::None),

@@ -13,6 +13,7 @@ use tandem_model::{CallbackUrl, HttpMethod, InvalidUrl, SocketUrl};
 use url::Url;
 
 use super::{InvalidTwiml, Skipped, count_line_breaks};
+use crate::url_table::ExpandedUrls;
 use crate::{StatusCallback, Target};
 
 /// The most skipped parts that are listed for a document.
@@ -33,6 +34,8 @@ pub(super) struct Reader<'a> {
     used: RefCell<HashSet<(NodeId, Option<Cow<'static, str>>)>>,
     /// The attributes whose verbs cannot do their work.
     essential: RefCell<HashSet<(NodeId, &'static str)>>,
+    /// Empty except in abbreviated saved verbs.
+    urls: RefCell<ExpandedUrls>,
 }
 
 /// An element of a document. Reading an attribute marks it as used, unless its value is wrong.
@@ -132,9 +135,15 @@ impl<'a> Element<'a> {
                 let is_ssml = self.node.ancestors().any(|node| node.has_tag_name("Say"));
                 vec![child.as_skipped(None, !is_ssml)]
             };
-            let line = (!parts.is_empty()).then(|| child.line());
             for part in parts {
-                if !all.iter().any(|earlier| part.repeats(earlier)) {
+                // The list stays short, because it is searched for each of thousands of parts.
+                let mut alike = all
+                    .iter()
+                    .filter(|earlier| earlier.is_essential == part.is_essential);
+                if alike.clone().count() < MAX_SKIPPED
+                    && !alike.any(|earlier| part.repeats(earlier))
+                {
+                    let line = Some(child.line());
                     all.push(Skipped { line, ..part });
                 }
             }
@@ -363,7 +372,19 @@ impl Element<'_> {
             .map_err(|fault| self.fault(format!("the url {fault}")))
     }
 
+    /// Reads the attributes as the table of the URLs that the children refer to.
+    pub(super) fn read_url_table(self) -> Result<(), InvalidTwiml> {
+        let entries = self.node.attributes().map(|attribute| attribute.value());
+        let urls =
+            ExpandedUrls::from_entries(entries).ok_or_else(|| self.fault("a URL is damaged"))?;
+        self.reader.urls.replace(urls);
+        Ok(())
+    }
+
     pub(super) fn url(self, text: &str) -> Result<CallbackUrl, InvalidTwiml> {
+        if let Some(url) = self.reader.urls.borrow().get(text) {
+            return Ok(url.clone());
+        }
         let url = match self.reader.base {
             Some(base) => resolve(base, text),
             None => CallbackUrl::try_new(text),

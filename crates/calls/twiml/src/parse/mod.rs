@@ -10,6 +10,7 @@ mod error;
 mod prompts;
 mod recordings;
 mod streams;
+mod surplus;
 #[cfg(test)]
 mod tests;
 
@@ -23,6 +24,7 @@ pub use self::element::resolve;
 use self::element::{Element, Reader};
 pub use self::error::InvalidTwiml;
 use self::error::count_line_breaks;
+use self::surplus::without_surplus_attributes;
 use crate::Verb;
 
 /// The longest document, in octets. Twilio has the same limit.
@@ -68,13 +70,13 @@ pub fn parse(text: &str, base: Option<&CallbackUrl>) -> Result<Document, Invalid
     // Templates often begin with a line break, which XML forbids before its declaration.
     let (blank, xml) = text.split_at(text.len() - text.trim_start().len());
     // Twilio takes Amazon's SSML elements without a declaration of their prefix, which the XML parser demands.
-    let xml = xml
+    let xml = without_surplus_attributes(xml)
         .replace("<amazon:", "<amazon-")
         .replace("</amazon:", "</amazon-");
     read(&xml, &Reader::new(base, count_line_breaks(blank)))
 }
 
-/// Reads the output of [`write`](crate::write), with the state that no application may set.
+/// Reads the output of [`write_saved`](crate::write_saved) or [`write`](crate::write), with the state that no application may set.
 #[must_use]
 pub fn parse_saved(text: &str) -> Option<Vec<Verb>> {
     let text = Some(text).filter(|text| count_tags(text) <= MAX_SAVED_TAGS)?;
@@ -113,6 +115,14 @@ fn read(text: &str, reader: &Reader<'_>) -> Result<Document, InvalidTwiml> {
     }
     let mut verbs = Vec::new();
     for element in root.children() {
+        // The `<Hangup>` after this element is only for release 0.3.0.
+        if element.is_saved() && element.name() == "Abbreviated" {
+            element.read_url_table()?;
+            for abbreviated in element.children() {
+                verbs.extend(verb(abbreviated)?);
+            }
+            break;
+        }
         verbs.extend(verb(element)?);
     }
     Ok(Document {

@@ -1,7 +1,7 @@
 use tandem_model::PhoneNumber;
 
 use super::*;
-use crate::{Address, Cue, Play, Prompt, write};
+use crate::{Address, Cue, Play, Prompt, write, write_saved};
 
 fn document(body: &str) -> Result<Document, InvalidTwiml> {
     let base = CallbackUrl::try_new("https://bot.test/calls/voice?a=1").expect("a URL");
@@ -119,7 +119,75 @@ fn written_verbs_are_read_again() {
     verbs.extend([Verb::Unsupported, Verb::Screen, Verb::End]);
 
     assert_eq!(verbs.len(), 24);
+    assert_eq!(write_saved(&verbs), write(&verbs));
     assert_eq!(parse_saved(&write(&verbs)), Some(verbs));
+}
+
+/// The verbs of a document whose URL has 4 kB, and 12 kB in XML.
+fn verbs_of_long_url(body: &str) -> Vec<Verb> {
+    let url = format!("https://u:p@bot.test/{}/voice", "a&".repeat(2_000));
+    let base = CallbackUrl::try_new(&url).expect("a URL");
+    let document = parse(&format!("<Response>{body}</Response>"), Some(&base));
+    document.expect("valid").verbs
+}
+
+#[test]
+fn long_url_is_not_saved_with_each_verb() {
+    let numbered = |element: &str| {
+        String::from_iter((0..60).map(|number| element.replace('%', &number.to_string())))
+    };
+    for body in [
+        "<Gather/>".repeat(MAX_TAGS - 1),
+        format!(
+            "<Gather>{}</Gather>",
+            numbered("<Play>%</Play><Play>/%</Play><Play>?%</Play>")
+        ),
+        numbered(
+            "<Record action='a%' transcribeCallback='b%' recordingStatusCallback='c%'/><Redirect>#%</Redirect>",
+        ),
+        numbered("<Dial action='a%'><Number url='b%' statusCallback='c%'>+4930</Number></Dial>"),
+        numbered("<Start><Stream url='ws://a.test' statusCallback='%'/></Start>"),
+        numbered(&format!("<Play>http://{}@a.test/%</Play>", "ä".repeat(300))),
+    ] {
+        let verbs = verbs_of_long_url(&body);
+        let saved = write_saved(&verbs);
+
+        assert!(
+            saved.contains("<Abbreviated") && saved.len() < 150_000,
+            "{}",
+            saved.len()
+        );
+        assert!(parse_saved(&saved) == Some(verbs), "{body:.80}");
+    }
+}
+
+#[test]
+fn former_release_runs_the_verbs_with_whole_urls() {
+    let verbs = verbs_of_long_url(&"<Gather/>".repeat(20));
+    // That release skips the element, as this one skips any that it does not know.
+    let saved = write_saved(&verbs).replace("Abbreviated", "Unknown");
+
+    assert!(parse_saved(&saved) == Some([&verbs[..5], &[Verb::Hangup]].concat()));
+    assert!(parse_saved(&write(&verbs)) == Some(verbs));
+}
+
+#[test]
+fn thousands_of_attributes_are_skipped() {
+    let name = |number: u32| {
+        String::from_iter(
+            [number / 676, number / 26, number].map(|digit| char::from(b'a' + (digit % 26) as u8)),
+        )
+    };
+    let attributes = String::from_iter((0..8_000).map(|number| format!(" {}=''", name(number))));
+    // The parser would refuse the repeated attribute, if it compared all of them.
+    let document =
+        document(&format!("<Pause length='2'{attributes} aaa=''/><Enqueue/>")).expect("valid");
+
+    assert_eq!(document.verbs[0], Verb::Pause(Duration::from_secs(2)));
+    assert_eq!(
+        String::from_iter(document.skipped[..3].iter().map(ToString::to_string)),
+        "<Enqueue><Pause aaa><Pause aab>"
+    );
 }
 
 #[test]

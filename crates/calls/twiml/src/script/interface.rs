@@ -129,6 +129,8 @@ pub enum ConversationEvent {
     Opened,
     /// The application has sent a valid message.
     Command(ConversationCommand),
+    /// The application has exceeded its [`ConversationBudget`](crate::ConversationBudget). No command follows.
+    OverBudget,
     /// The application has sent an invalid message. Reported once.
     DroppedMessage,
     /// The socket was closed cleanly.

@@ -1,13 +1,17 @@
 //! The queues between a conversation's socket and its call.
 
 use std::collections::VecDeque;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::task::Waker;
+use std::time::Instant;
 
 use futures::task::AtomicWaker;
 use tandem_stream_proto::{Message, ProtocolError};
 use tandem_tasks::lock;
-use tandem_twiml::{ConversationCommand, ConversationEvent, ConversationReport, InvalidCommand};
+use tandem_twiml::{
+    ConversationBudget, ConversationCommand, ConversationEvent, ConversationReport, InvalidCommand,
+};
 use tokio_tungstenite::tungstenite::protocol::frame::coding::CloseCode;
 
 use crate::connection::{Protocol, Received};
@@ -20,15 +24,23 @@ const MAX_REPORTS: usize = 256;
 pub(super) struct Mailbox {
     events: Mutex<Vec<ConversationEvent>>,
     reports: Mutex<VecDeque<ConversationReport>>,
+    budget: Arc<Mutex<ConversationBudget>>,
+    /// Whether the application has sent `end`, or has exceeded its budget. The call then gets no further commands.
+    is_closed: AtomicBool,
     task: AtomicWaker,
     wake_call: Box<dyn Fn() + Send + Sync>,
 }
 
 impl Mailbox {
-    pub(super) fn new(wake_call: Box<dyn Fn() + Send + Sync>) -> Self {
+    pub(super) fn new(
+        budget: Arc<Mutex<ConversationBudget>>,
+        wake_call: Box<dyn Fn() + Send + Sync>,
+    ) -> Self {
         Self {
             events: Mutex::default(),
             reports: Mutex::default(),
+            budget,
+            is_closed: AtomicBool::new(false),
             task: AtomicWaker::new(),
             wake_call,
         }
@@ -80,14 +92,22 @@ impl Protocol for Arc<Mailbox> {
     }
 
     fn handle_text(&self, text: &str) -> Result<Received, ProtocolError> {
+        if self.is_closed.load(Ordering::Relaxed) {
+            return Ok(Received::Other);
+        }
         let command = ConversationCommand::parse(text).map_err(|rule| self.reject(rule))?;
+        if !lock(&self.budget).take(&command, Instant::now()) {
+            self.is_closed.store(true, Ordering::Relaxed);
+            self.post(ConversationEvent::OverBudget);
+            return Ok(Received::Other);
+        }
         let is_end = matches!(command, ConversationCommand::End(_));
         self.post(ConversationEvent::Command(command));
-        Ok(if is_end {
-            Received::Last
-        } else {
-            Received::Content
-        })
+        if is_end {
+            self.is_closed.store(true, Ordering::Relaxed);
+            return Ok(Received::Last);
+        }
+        Ok(Received::Content)
     }
 
     fn handle_binary(&self, _: &[u8]) -> Result<Received, ProtocolError> {
@@ -101,5 +121,33 @@ impl Protocol for Arc<Mailbox> {
 
     fn has_overflowed(&self) -> bool {
         lock(&self.reports).len() == MAX_REPORTS
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The events that reach the call if its application sends this message 16 times.
+    fn events(message: &str) -> Vec<ConversationEvent> {
+        let mailbox = Arc::new(Mailbox::new(Arc::default(), Box::new(|| {})));
+        for _ in 0..16 {
+            assert!(mailbox.handle_text(message).is_ok());
+        }
+        mailbox.take_events()
+    }
+
+    #[test]
+    fn text_beyond_the_budget_never_reaches_the_call() {
+        let message = format!(r#"{{"type":"text","token":"{}"}}"#, "b. ".repeat(21_000));
+        assert!(matches!(
+            events(&message)[..],
+            [ConversationEvent::Command(_), ConversationEvent::OverBudget]
+        ));
+    }
+
+    #[test]
+    fn nothing_follows_the_end() {
+        assert_eq!(events(r#"{"type":"end"}"#).len(), 1);
     }
 }

@@ -4,13 +4,13 @@
 mod mailbox;
 
 use std::convert::Infallible;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
 use tandem_model::{CallId, PoolOwner, ReasonCode, SocketUrl};
 use tandem_signing::Signer;
 use tandem_tasks::Spawner;
 use tandem_telemetry::instruments::{self, ActiveStream};
-use tandem_twiml::{ConversationEvent, ConversationReport};
+use tandem_twiml::{ConversationBudget, ConversationEvent, ConversationReport};
 use tokio::sync::oneshot;
 use tracing::debug;
 
@@ -36,6 +36,8 @@ pub struct ConversationRequest {
     pub key: Option<Box<str>>,
     /// The owner in the node's pool of streams.
     pub owner: PoolOwner,
+    /// All conversations of a call share it, so that a new session brings no new budget.
+    pub budget: Arc<Mutex<ConversationBudget>>,
 }
 
 /// A running conversation. Dropping it sends the remaining messages, and closes the socket. No method blocks.
@@ -65,7 +67,7 @@ impl ConversationHandle {
         let (sender, dropped) = oneshot::channel();
         let handle = Self {
             sid: format!("VX{:032x}", rand::random::<u128>()).into(),
-            mailbox: Arc::new(Mailbox::new(on_events)),
+            mailbox: Arc::new(Mailbox::new(Arc::clone(&request.budget), on_events)),
             _keeps_task: sender,
         };
         let task = ConversationTask {

@@ -1,5 +1,7 @@
 //! Carries out the actions of a script.
 
+use std::sync::Arc;
+
 use tandem_call::Input;
 use tandem_model::{ApplicationStep, PoolOwner, ReasonCode, StepKind, StreamSpec, attribute};
 use tandem_telemetry::instruments;
@@ -190,6 +192,12 @@ fn open_conversation(call: &mut LiveCall, settings: Conversation, cx: &CallConte
         application: call.script.application(call.profile(), cx.services),
         key: call.script.owner(call.profile()).key,
         owner: pool_owner(call),
+        budget: Arc::clone(
+            call.script
+                .running()
+                .conversation_budget
+                .get_or_insert_default(),
+        ),
         fields: fields::of_webhook(call.profile(), false, cx.services),
     };
     let socket = ConversationSocket::open(settings, of_call, cx.node());

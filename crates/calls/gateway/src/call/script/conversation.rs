@@ -1,12 +1,13 @@
 //! Connects the script of a call with the application of its `<ConversationRelay>`.
 
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 use std::time::Instant;
 
 use tandem_model::{PoolOwner, Transcript};
 use tandem_streams::{ConversationHandle, ConversationRequest};
 use tandem_twiml::{
-    Conversation, ConversationCommand, ConversationEvent, ConversationReport, Script,
+    Conversation, ConversationBudget, ConversationCommand, ConversationEvent, ConversationReport,
+    Script,
 };
 
 use super::application::Application;
@@ -29,6 +30,7 @@ pub(super) struct ConversationCall {
     /// The API key of the script's owner; empty for a rule.
     pub(super) key: Box<str>,
     pub(super) owner: PoolOwner,
+    pub(super) budget: Arc<Mutex<ConversationBudget>>,
     /// The fields of the voice webhook.
     pub(super) fields: Fields,
 }
@@ -49,6 +51,7 @@ impl ConversationSocket {
             signer: application.signer,
             key: Some(call.key).filter(|key| !key.is_empty()),
             owner: call.owner,
+            budget: call.budget,
         };
         let slot = call.slot;
         let sender = node.command_sender.clone();

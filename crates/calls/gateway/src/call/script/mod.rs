@@ -25,7 +25,8 @@ use tandem_model::{AllowedDestinations, Digits, ReasonCode, VoicePolicy, attribu
 use tandem_outbound::ScriptState;
 use tandem_tasks::lock;
 use tandem_twiml::{
-    Action, Cookies, Document, RecordingScope, Script, ScriptChange, ScriptError, Target, Verb,
+    Action, ConversationBudget, Cookies, Document, RecordingScope, Script, ScriptChange,
+    ScriptError, Target, Verb,
 };
 use tandem_usage::CallOwner;
 
@@ -73,6 +74,8 @@ struct Running {
     webhook: VoiceWebhook,
     streams: CallStreams,
     conversation: Option<ConversationSocket>,
+    /// `None` before the first conversation.
+    conversation_budget: Option<Arc<Mutex<ConversationBudget>>>,
     prompter: Prompter,
     listening: Listening,
     recordings: CallRecordings,

@@ -3,7 +3,6 @@
 //! The caller's voice stops a reply at once, long before its words are known. The reply is dropped when they arrive, and goes on if
 //! there are none, as after a cough.
 
-mod clauses;
 mod queue;
 mod speaker;
 
@@ -193,6 +192,7 @@ impl Conversing {
             (ConversationEvent::Connecting(session), _) => self.session = session,
             (ConversationEvent::Opened, _) => self.greet(now, actions),
             (ConversationEvent::Command(command), _) => self.obey(command, now, actions),
+            (ConversationEvent::OverBudget, _) => self.overflow(actions),
             (ConversationEvent::DroppedMessage, _) => {
                 actions.push_back(Action::Notice(ReasonCode::StreamBadMessage))
             }
@@ -239,7 +239,7 @@ impl Conversing {
         // Taken, so that the caller is not welcomed again after a failover.
         let greeting = std::mem::take(&mut self.settings.greeting);
         let command = ConversationCommand::Text {
-            token: greeting.into(),
+            token: greeting,
             is_last: true,
             language: None,
             options: ReplyOptions {
@@ -286,11 +286,16 @@ impl Conversing {
             ConversationCommand::End(data) => self.end(SessionEnd::Ended(data), actions),
         }
         if self.speaker.has_overflowed() {
-            let reason = ReasonCode::StreamOverflow;
-            report(ConversationReport::failure(reason), actions);
-            self.speaker.remove(|_| true, actions);
-            self.end(SessionEnd::Failed(reason), actions);
+            self.overflow(actions);
         }
+    }
+
+    /// Fails the session at once, because its replies would take an hour to speak.
+    fn overflow(&mut self, actions: &mut VecDeque<Action>) {
+        let reason = ReasonCode::StreamOverflow;
+        report(ConversationReport::failure(reason), actions);
+        self.speaker.remove(|_| true, actions);
+        self.end(SessionEnd::Failed(reason), actions);
     }
 
     fn set_agent_speaking(&mut self, is_speaking: bool, actions: &mut VecDeque<Action>) {

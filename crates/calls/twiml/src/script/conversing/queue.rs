@@ -8,8 +8,8 @@ use std::time::{Duration, Instant};
 
 use tandem_model::CallbackUrl;
 
-use super::clauses::{self, Clauses};
 use crate::conversation::InputKinds;
+use crate::conversation::clauses::{self, Clauses, Token};
 use crate::{Conversation, Play, ReplyOptions};
 
 /// The most items that may wait: about an hour of speech.
@@ -95,7 +95,7 @@ impl Queue {
 
     pub(super) fn add_token(
         &mut self,
-        token: &str,
+        token: &Token,
         language: Option<Box<str>>,
         options: ReplyOptions,
         now: Instant,
@@ -109,7 +109,7 @@ impl Queue {
                 last_token_at: now,
             }
         });
-        if open.language != language && !clauses::is_blank(token) {
+        if open.language != language && !clauses::is_blank(token.as_str()) {
             self.add_clause(open.clauses.take_rest(), &open);
             open.language = language;
         }

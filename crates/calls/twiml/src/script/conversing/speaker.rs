@@ -3,9 +3,8 @@
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-use super::clauses;
 use super::queue::{Content, Item, Queue};
-use crate::conversation::InputKinds;
+use crate::conversation::{InputKinds, Token, clauses};
 use crate::script::Action;
 use crate::script::timing::sending_time;
 use crate::{Conversation, ConversationReport, Prompt, ReplyOptions};
@@ -54,14 +53,14 @@ impl Speaker {
 
     pub(super) fn add_token(
         &mut self,
-        token: &str,
+        token: &Token,
         language: Option<Box<str>>,
         options: ReplyOptions,
         now: Instant,
         actions: &mut VecDeque<Action>,
     ) {
         if !self.queue.has_open_reply() {
-            if token.trim().is_empty() {
+            if token.as_str().trim().is_empty() {
                 return;
             }
             self.remove(|item| item.is_preemptible, actions);

@@ -308,6 +308,17 @@ fn flood_of_text_ends_the_session() {
 }
 
 #[test]
+fn exceeded_budget_ends_the_session() {
+    let mut call = opened("");
+    reply(&mut call, "Hello. More.");
+
+    assert_eq!(
+        happen(&mut call, ConversationEvent::OverBudget),
+        "error hush stop-listening close notice:stream-overflow fetch:failed"
+    );
+}
+
+#[test]
 fn failover_keeps_the_languages_and_does_not_greet_again() {
     let mut call = opened("welcomeGreeting='Hello' voice='Joanna'");
     let change =

@@ -1,5 +1,7 @@
 //! Joins the tokens of a language model, and cuts the text into clauses that can be spoken one by one.
 
+use std::fmt;
+
 /// The longest clause, in bytes. A text without punctuation is cut between its words.
 const MAX_LEN: usize = 400;
 /// The least text before a comma that ends a clause, in bytes. A voice gives each clause a melody of its own, so short ones sound
@@ -19,9 +21,20 @@ const WHOLE_ELEMENTS: [&str; 7] = [
 const ABBREVIATIONS: &str = "mr mrs ms dr prof st jr sr sra mme mt vs etc inc ltd co ave blvd rd apt dept approx ext tel \
     nr ca bzw ggf inkl usw str hr fr jan feb mar apr jun jul aug sep sept oct nov dec";
 
+/// A piece of a reply. It may be empty, or end within a word. `Debug` hides it.
+///
+/// A token that is longer than a clause is cut when it is made, by the task that reads it. The SIP thread then scans only
+/// its two ends.
+#[derive(Clone, PartialEq, Eq, Default)]
+pub struct Token {
+    text: Box<str>,
+    /// The ends of its whole clauses, in bytes. Empty for a short token.
+    clause_ends: Box<[usize]>,
+}
+
 /// The text that is not yet a whole clause. The clauses, with their white space, add up to the tokens.
 #[derive(Default)]
-pub(super) struct Clauses {
+pub(crate) struct Clauses {
     rest: String,
 }
 
@@ -34,36 +47,76 @@ struct Markup {
     depth: usize,
 }
 
+impl Token {
+    pub(crate) fn new(text: &str) -> Self {
+        let mut token = Self {
+            text: text.into(),
+            clause_ends: Box::default(),
+        };
+        if text.len() > MAX_LEN {
+            token.clause_ends = clause_ends(text).collect();
+        }
+        token
+    }
+
+    pub(crate) fn as_str(&self) -> &str {
+        &self.text
+    }
+}
+
+impl fmt::Debug for Token {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.debug_struct("Token").finish_non_exhaustive()
+    }
+}
+
 impl Clauses {
     /// Returns the clauses that this token completes.
-    pub(super) fn push(&mut self, token: &str) -> Vec<String> {
-        self.rest.push_str(token);
+    pub(crate) fn push(&mut self, token: &Token) -> Vec<String> {
+        let Token { text, clause_ends } = token;
+        let (Some(&first), Some(&last)) = (clause_ends.first(), clause_ends.last()) else {
+            return self.scan(text);
+        };
+        // The token's first clause continues the rest of earlier tokens, so the two are cut together.
+        let mut clauses = self.scan(&text[..first]);
+        clauses.push(self.take_rest());
+        clauses.extend(
+            clause_ends
+                .windows(2)
+                .map(|ends| text[ends[0]..ends[1]].to_owned()),
+        );
+        self.rest.push_str(&text[last..]);
+        clauses
+    }
+
+    fn scan(&mut self, text: &str) -> Vec<String> {
+        self.rest.push_str(text);
         let mut clauses = Vec::new();
         let mut start = 0;
-        while let Some(len) = first_clause_len(&self.rest[start..]) {
-            clauses.push(self.rest[start..start + len].to_owned());
-            start += len;
+        for end in clause_ends(&self.rest) {
+            clauses.push(self.rest[start..end].to_owned());
+            start = end;
         }
         self.rest.drain(..start);
         clauses
     }
 
-    pub(super) fn take_rest(&mut self) -> String {
+    pub(crate) fn take_rest(&mut self) -> String {
         std::mem::take(&mut self.rest)
     }
 
-    pub(super) fn is_blank(&self) -> bool {
+    pub(crate) fn is_blank(&self) -> bool {
         is_blank(&self.rest)
     }
 
     /// Whether the rest would be a sentence if no token followed.
-    pub(super) fn is_sentence(&self) -> bool {
+    pub(crate) fn is_sentence(&self) -> bool {
         let text = self.rest.trim_end();
         text.ends_with(|mark| SENTENCE_MARKS.contains(mark) || WIDE_SENTENCE_MARKS.contains(mark))
     }
 
     /// Whether the rest ends within a tag, or within an element that must stay whole.
-    pub(super) fn is_within_markup(&self) -> bool {
+    pub(crate) fn is_within_markup(&self) -> bool {
         let mut markup = Markup::default();
         for (index, letter) in self.rest.char_indices() {
             markup.read(&self.rest, index, letter);
@@ -104,13 +157,13 @@ impl Markup {
 }
 
 /// Whether a text has nothing to speak.
-pub(super) fn is_blank(text: &str) -> bool {
+pub(crate) fn is_blank(text: &str) -> bool {
     text.chars()
         .all(|letter| letter.is_whitespace() || is_mark(letter))
 }
 
 /// The first `share` (0 to 1) of a clause, without the word that it would cut.
-pub(super) fn beginning(clause: &str, share: f32) -> &str {
+pub(crate) fn beginning(clause: &str, share: f32) -> &str {
     let end = clause.floor_char_boundary((clause.len() as f32 * share) as usize);
     let (head, tail) = clause.split_at(end);
     if tail.starts_with(is_in_word) {
@@ -126,9 +179,19 @@ fn is_in_word(letter: char) -> bool {
 }
 
 fn is_mark(letter: char) -> bool {
-    [SENTENCE_MARKS, WIDE_SENTENCE_MARKS, CLOSING_MARKS]
-        .iter()
-        .any(|marks| marks.contains(letter))
+    // Most letters are settled without a search.
+    !letter.is_ascii_alphanumeric()
+        && letter != ' '
+        && [SENTENCE_MARKS, WIDE_SENTENCE_MARKS, CLOSING_MARKS]
+            .iter()
+            .any(|marks| marks.contains(letter))
+}
+
+/// The end of each whole clause, in bytes.
+fn clause_ends(text: &str) -> impl Iterator<Item = usize> {
+    std::iter::successors(first_clause_len(text), |end| {
+        Some(end + first_clause_len(&text[*end..])?)
+    })
 }
 
 /// `None` if the text has no whole clause yet. Never zero.
@@ -192,10 +255,13 @@ fn is_full_stop(stem: &str, after: &str) -> bool {
     let is_initials = word
         .split('.')
         .all(|part| part.parse::<char>().is_ok_and(char::is_alphabetic));
-    let is_abbreviation = ABBREVIATIONS
+    !(is_ordinal || is_initials || is_abbreviation(word))
+}
+
+fn is_abbreviation(word: &str) -> bool {
+    ABBREVIATIONS
         .split(' ')
-        .any(|known| known.eq_ignore_ascii_case(word));
-    !(is_ordinal || is_initials || is_abbreviation)
+        .any(|known| known.eq_ignore_ascii_case(word))
 }
 
 #[cfg(test)]
@@ -204,7 +270,11 @@ mod tests {
 
     fn cut<'a>(tokens: impl IntoIterator<Item = &'a str>) -> String {
         let mut clauses = Clauses::default();
-        let mut all = Vec::from_iter(tokens.into_iter().flat_map(|token| clauses.push(token)));
+        let mut all = Vec::from_iter(
+            tokens
+                .into_iter()
+                .flat_map(|token| clauses.push(&Token::new(token))),
+        );
         all.push(clauses.take_rest());
         all.join("|")
     }
@@ -236,6 +306,17 @@ mod tests {
             assert!(clauses.split('|').all(|clause| clause.len() < MAX_LEN + 4));
             assert_eq!(clauses.replace('|', ""), text);
         }
+    }
+
+    #[test]
+    fn long_token_is_cut_ahead() {
+        let text = "ment. ".to_owned() + &"Hello, Dr. Ann! ".repeat(100) + "By";
+
+        assert_eq!(Token::new(&text).clause_ends.len(), 101);
+        assert_eq!(
+            cut(["One mo", &text, "e"]),
+            "One moment.|".to_owned() + &" Hello, Dr. Ann!|".repeat(100) + " Bye"
+        );
     }
 
     #[test]
