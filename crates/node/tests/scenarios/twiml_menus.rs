@@ -44,6 +44,27 @@ fn expect_conversation(anna: &mut Phone, bert: &mut Phone) {
 }
 
 #[test]
+fn long_inline_document_serves_each_call() {
+    let data = tempfile::tempdir().expect("a folder");
+    let application = Application::start(&[("/next", "<Gather timeout='600'/>")]);
+    let node = Node::start(data.path(), &[]);
+    let unknown = String::from_iter((0..6_000).map(|number| format!(" a{number}=''")));
+    let next = application.url("/next");
+    let twiml = format!("<Response><Redirect{unknown}>{next}</Redirect></Response>");
+    node.sip_api(
+        "CreateSIPDispatchRule",
+        &rule("100", &json!({"tandem.voice.twiml": twiml})),
+    );
+
+    // A task parses the document for the first call, and the second call finds it in the cache.
+    for _ in 0..2 {
+        let anna = call(&node, "100", ANNA_TONE);
+        application.expect("/next");
+        anna.bye();
+    }
+}
+
+#[test]
 fn menu_goes_on_after_a_crash() {
     let data = tempfile::tempdir().expect("a folder");
     let application = Application::start(&[("/voice", MENU), ("/choice", "")]);

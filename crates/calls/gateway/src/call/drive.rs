@@ -148,7 +148,7 @@ impl LiveCall {
                 return;
             } else if let Some(inputs) = responses::next_inputs(self, cx) {
                 self.handle_inputs(inputs, cx.now);
-            } else if let Some(action) = script::poll_action(self, cx.services, cx.now) {
+            } else if let Some(action) = script::poll_action(self, cx.node(), cx.now) {
                 let input = self.carry_out_action(action, cx);
                 self.handle_inputs(input, cx.now);
             } else {

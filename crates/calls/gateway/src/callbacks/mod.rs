@@ -3,6 +3,7 @@
 mod attempt;
 mod form;
 mod queue;
+mod rule_documents;
 
 use std::pin::{Pin, pin};
 use std::sync::Arc;
@@ -24,6 +25,7 @@ use tracing::{Instrument as _, Span};
 pub(crate) use self::attempt::Page;
 pub(crate) use self::form::{Fields, FormRequest, field};
 pub(crate) use self::queue::CallbackQueue;
+use self::rule_documents::RuleDocuments;
 
 /// How often unused connections are closed.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(5);
@@ -42,6 +44,7 @@ struct Inner {
     keys: SigningKeys,
     requests: Pool,
     retries: Pool,
+    documents: RuleDocuments,
     tasks: Spawner,
 }
 
@@ -86,6 +89,7 @@ impl Callbacks {
             keys,
             requests: Pool::new(PoolKind::Callbacks, MAX_REQUESTS),
             retries: Pool::new(PoolKind::Retries, MAX_RETRIES),
+            documents: RuleDocuments::default(),
             tasks: tasks.clone(),
         }))
     }
@@ -100,6 +104,11 @@ impl Callbacks {
     #[must_use]
     pub fn http(&self) -> &Arc<HttpClient> {
         &self.0.http
+    }
+
+    /// The inline TwiML that rules have in place of a voice URL.
+    pub(crate) fn rule_documents(&self) -> &RuleDocuments {
+        &self.0.documents
     }
 
     /// Signs and sends a request, once. Never blocks, and works on any thread.

@@ -11,8 +11,6 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use bytes::Bytes;
-use http::Response;
 use tandem_audio::VoiceEvent;
 use tandem_failover_io::{Advice, Approach, LocalCall, MovedAudio, OfferOutcome};
 use tandem_model::{Attributes, CallId, OutboundTrunk, ProjectId, ReasonCode, Residency};
@@ -33,6 +31,7 @@ use self::orders::{
     TransferOrder,
 };
 use crate::callbacks::CallbackError;
+use crate::routing::reply::Reply;
 use crate::saved_call::{RingingCall, SavedCall};
 use crate::slot::Slot;
 
@@ -130,7 +129,7 @@ pub struct LocatedHop {
 }
 
 /// The outcome of a request to a routing callback. `Debug` omits it, as it may have a PIN.
-pub struct RouteResponse(pub(crate) Result<Response<Bytes>, CallbackError>);
+pub struct RouteResponse(pub(crate) Result<Reply, CallbackError>);
 
 impl fmt::Debug for RouteResponse {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -143,6 +142,8 @@ impl fmt::Debug for RouteResponse {
 pub enum ScriptEvent {
     /// The outcome of the voice webhook with this sequence number.
     Document(u32, Result<Document, ReasonCode>),
+    /// A task has parsed the inline TwiML of the call's rule or request.
+    Parsed(Document),
     /// A stream has started or ended.
     Stream(StreamId, StreamEvent),
     /// The socket of a `<ConversationRelay>` has events.

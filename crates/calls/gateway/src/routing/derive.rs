@@ -29,9 +29,6 @@ pub(crate) fn with_answer(
     spec.attributes
         .check()
         .map_err(|fault| BadAnswer(fault.without_value()))?;
-    if let Some(policy) = spec.attributes.voice_policy() {
-        tandem_twiml::check_inline(policy).map_err(BadAnswer)?;
-    }
     if let Some(room_name) = answer.room.clone() {
         spec.kind = RuleKind::Direct { room_name };
     }

@@ -4,6 +4,7 @@
 
 pub(crate) mod answer;
 pub(crate) mod derive;
+pub(crate) mod reply;
 pub(crate) mod request;
 pub(crate) mod summary;
 #[cfg(test)]

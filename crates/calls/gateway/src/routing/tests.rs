@@ -6,6 +6,7 @@ use tandem_dispatch::BuiltInRule;
 use tandem_model::{AgentDispatch, Attributes, CallId, DispatchRule, StreamFormat};
 
 use super::answer::{Answer, BadAnswer};
+use super::reply::Decision;
 use super::{derive, summary};
 
 /// A rule with these attributes after `tandem.`, and with the agents `desk` and `notes`.
@@ -29,7 +30,7 @@ fn parse(answer: &Value) -> Result<Answer, BadAnswer> {
 }
 
 fn derived(rule: &Arc<DispatchRule>, answer: &Value) -> Result<Arc<DispatchRule>, BadAnswer> {
-    derive::with_answer(rule, &parse(answer)?)
+    Ok(Decision::new(answer.to_string().as_bytes(), rule)?.rule)
 }
 
 fn agents(rule: &DispatchRule) -> Vec<&str> {

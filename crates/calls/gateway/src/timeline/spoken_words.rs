@@ -11,6 +11,10 @@ use tandem_tasks::lock;
 
 /// The most distinct words that are kept for a call. An hour of conversation has about half as many.
 const MAX_WORDS: usize = 2_048;
+/// The longest text that is split into words, in bytes. Only the hand-off data of an application is longer.
+const MAX_TEXT_LEN: usize = 8 << 10;
+/// The most segments of a path that are shown. Each one is searched for all words.
+const MAX_SEGMENTS: usize = 32;
 /// The longest word that is kept, and the longest name that is shown, in bytes.
 const MAX_NAME_LEN: usize = 48;
 /// A shorter word is part of too many names, as "the" of "gather", so it only counts where it stands alone.
@@ -45,6 +49,9 @@ impl SpokenWords {
 
     pub(super) fn add(&self, transcript: &Transcript) {
         let mut words = lock(&self.0);
+        if transcript.reveal().len() > MAX_TEXT_LEN {
+            *words = Words::Unknown;
+        }
         let mut known = match &mut *words {
             Words::None => BTreeSet::new(),
             Words::Known(known) => std::mem::take(known),
@@ -80,7 +87,13 @@ impl Words {
         let mut parts = without_query.split('/');
         // The scheme, the gap between its slashes, and the server.
         let mut shown = Vec::from_iter(parts.by_ref().take(3));
-        shown.extend(parts.map(|segment| self.shown_name(segment)));
+        shown.extend(
+            parts
+                .by_ref()
+                .take(MAX_SEGMENTS)
+                .map(|segment| self.shown_name(segment)),
+        );
+        shown.extend(parts.next().map(|_| WebhookUrl::HIDDEN));
         shown.join("/")
     }
 
@@ -163,11 +176,22 @@ mod tests {
 
     #[test]
     fn too_many_words_hide_all_names() {
-        let words =
-            spoken(&Vec::from_iter((0..=MAX_WORDS).map(|number| number.to_string())).join(" "));
+        let words = SpokenWords::default();
+        for number in 0..=MAX_WORDS {
+            words.add(&Transcript::new(number.to_string(), None));
+        }
         words.add(&Transcript::new("more", None));
 
         assert_eq!(words.removed_from(request("/next")), request("/***"));
+    }
+
+    #[test]
+    fn long_texts_and_paths_are_not_searched() {
+        let words = spoken(&"a ".repeat(MAX_TEXT_LEN));
+        assert_eq!(words.removed_from(request("/next")), request("/***"));
+
+        let shown = spoken("no").removed_from(request(&"/a".repeat(2_000)));
+        assert_eq!(shown, request(&("/a".repeat(MAX_SEGMENTS) + "/***")));
     }
 
     #[test]

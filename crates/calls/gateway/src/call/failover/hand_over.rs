@@ -69,6 +69,7 @@ fn mobility(call: &LiveCall, cx: &CallContext<'_>) -> Mobility {
         || call.requests.is_inviting()
         || call.media.session().is_offering()
         || is_transferring
+        || call.script.is_parsing()
         || call.referral.is_pending()
         || cx.ringing.involves(call.slot)
         || cx.fallback_calls.is_dialling(call.slot, cx.calls);

@@ -32,6 +32,10 @@ pub(super) fn may_have_news(call: &LiveCall) -> bool {
     if call.closing.is_some() || call.failover.is_frozen() {
         return false;
     }
+    // A caller that is saved in its room counts as having begun its script, so it would lose its verbs.
+    if call.script.is_parsing() && matches!(call.side, Side::Inbound(_)) {
+        return false;
+    }
     if call.state_machine.is_answered() {
         // Without the ACK the source may be forged, and must not get a re-INVITE.
         return call.media.trust() != Trust::Unconfirmed;

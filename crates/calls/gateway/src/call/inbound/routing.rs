@@ -156,11 +156,7 @@ pub(crate) fn handle_response(
     let catalog = cx.services.plane.catalog_of(project);
     // The step gets no document, because the answer may have a PIN. The record has a summary without secrets.
     let followed = step.finish(|step| {
-        step.status = response
-            .0
-            .as_ref()
-            .ok()
-            .map(|response| response.status().as_u16());
+        step.status = response.0.as_ref().ok().map(|reply| reply.status.as_u16());
         follow(response, &mut inbound.rule, &catalog).inspect_err(|failure| failure.describe(step))
     });
     let answer = match followed {
@@ -185,16 +181,14 @@ fn follow(
     rule: &mut Arc<DispatchRule>,
     catalog: &Catalog,
 ) -> Result<(Answer, Bytes), Failure> {
-    let response = response.0?;
-    if !response.status().is_success() {
-        return Err(Failure::Status(response.status()));
+    let reply = response.0?;
+    if !reply.status.is_success() {
+        return Err(Failure::Status(reply.status));
     }
-    let answer = Answer::parse(response.body())?;
-    let changed = derive::with_answer(rule, &answer)?;
-    derive::check_target(&changed, &answer, catalog)?;
-    *rule = changed;
-    // Copied, because the body would keep the read buffer of its connection for the whole call.
-    Ok((answer, Bytes::copy_from_slice(response.body())))
+    let decision = reply.decision?;
+    derive::check_target(&decision.rule, &decision.answer, catalog)?;
+    *rule = decision.rule;
+    Ok((decision.answer, decision.body))
 }
 
 /// Chooses the agent, and returns the next step. The call's rule has the changes of the answer already.

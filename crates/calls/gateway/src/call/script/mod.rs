@@ -10,6 +10,7 @@ pub(super) mod conference;
 mod conversation;
 pub(super) mod dial;
 mod fields;
+mod first_document;
 mod listening;
 mod prompts;
 mod recordings;
@@ -21,12 +22,12 @@ use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Instant;
 
 use tandem_audio::Sound;
-use tandem_model::{AllowedDestinations, Digits, ReasonCode, VoicePolicy, attribute};
+use tandem_model::{AllowedDestinations, Digits, ReasonCode, attribute};
 use tandem_outbound::ScriptState;
 use tandem_tasks::lock;
 use tandem_twiml::{
     Action, ConversationBudget, Cookies, Document, RecordingScope, Script, ScriptChange,
-    ScriptError, Target, Verb,
+    ScriptError, Verb,
 };
 use tandem_usage::CallOwner;
 
@@ -34,11 +35,13 @@ pub(super) use self::actions::carry_out;
 use self::application::Application;
 use self::conference::ConferenceReporter;
 use self::conversation::ConversationSocket;
+use self::first_document::FirstDocument;
 use self::listening::Listening;
 use self::prompts::Prompter;
 use self::recordings::CallRecordings;
 use self::streams::CallStreams;
 use self::webhook::VoiceWebhook;
+use super::node::LocalNode;
 use super::options::CallProfile;
 use super::{CallContext, LiveCall, Side};
 use crate::command::ScriptEvent;
@@ -53,8 +56,7 @@ pub(super) type DocumentCheck =
 /// The script of one call. Most calls have none.
 #[derive(Default)]
 pub(crate) struct CallScript {
-    /// Whether the attributes of the call's rule or request have been read.
-    has_begun: bool,
+    first: FirstDocument,
     is_active: bool,
     /// Whether the timeline may show the digits of documents. Once masked, they stay so.
     digits: Digits,
@@ -101,7 +103,11 @@ impl CallScript {
             ..Running::default()
         });
         Self {
-            has_begun: has_begun || running.is_some(),
+            first: if has_begun || running.is_some() {
+                FirstDocument::Taken
+            } else {
+                FirstDocument::Unread
+            },
             is_active: false,
             // The caller may have entered a secret at the former gateway.
             digits: Digits::Masked,
@@ -134,6 +140,9 @@ impl CallScript {
 
     /// The call has moved to another room, or to its fallback.
     pub(super) fn handle_move(&mut self) {
+        if self.first.is_parsing() {
+            self.first = FirstDocument::Taken;
+        }
         if let Some(running) = &mut self.running {
             running.script.handle_move();
         }
@@ -210,6 +219,11 @@ impl CallScript {
         self.words.get_or_init(inherited).clone()
     }
 
+    /// Whether the call is in its room, and its first verbs are still being parsed. That takes milliseconds.
+    pub(super) fn is_parsing(&self) -> bool {
+        self.first.is_parsing()
+    }
+
     pub(super) fn is_screening(&self) -> bool {
         self.running
             .as_ref()
@@ -230,9 +244,13 @@ impl CallScript {
         self.running.as_ref()?.script.poll_timeout()
     }
 
-    /// Takes the verbs and the listener of a rule or a request.
+    /// Takes the verbs and the listener of a rule or a request, if the verbs are ready.
     fn begin(&mut self, call: CallProfile<'_>) {
-        self.has_begun = true;
+        let FirstDocument::Ready(document) = &mut self.first else {
+            return;
+        };
+        let of_policy = document.take().map(|document| *document);
+        self.first = FirstDocument::Taken;
         let mut verbs = Vec::new();
         match call.stream() {
             // The first stream of a call is never refused.
@@ -248,7 +266,6 @@ impl CallScript {
             }),
             None => {}
         }
-        let of_policy = call.voice_policy().and_then(first_document);
         if of_policy.is_some() || !verbs.is_empty() {
             let mut document = of_policy.unwrap_or_default();
             document.verbs.splice(..0, verbs);
@@ -308,18 +325,6 @@ impl CallScript {
     }
 }
 
-/// `None` if the policy only asks for status callbacks.
-fn first_document(policy: VoicePolicy) -> Option<Document> {
-    if let Some(url) = policy.url {
-        let method = policy.method;
-        let mut verbs = Vec::from_iter(policy.parent.map(|_| Verb::Screen));
-        verbs.push(Verb::Redirect(Target { url, method }));
-        return Some(verbs.into());
-    }
-    // Rules and requests with malformed TwiML have been refused.
-    Some(tandem_twiml::parse(&policy.twiml?, None).unwrap_or_default())
-}
-
 /// Whether the script of a call may run now: in its room, and for a callee after the answer.
 pub(super) fn may_run(call: &LiveCall) -> bool {
     let is_reached = call.script.is_active || matches!(call.side, Side::Inbound(_));
@@ -329,19 +334,22 @@ pub(super) fn may_run(call: &LiveCall) -> bool {
 /// The next action of a call's script.
 pub(super) fn poll_action(
     call: &mut LiveCall,
-    services: &Services,
+    node: LocalNode<'_>,
     now: Instant,
 ) -> Option<Action> {
     if !may_run(call) {
         return None;
     }
-    if !call.script.has_begun {
+    if matches!(call.script.first, FirstDocument::Unread) {
+        call.script.first = FirstDocument::read(call.profile(), call.slot, node);
+    }
+    if !call.script.first.is_taken() {
         lend(call, CallScript::begin);
     }
     let of_change = call.script.running.as_ref()?.owner.as_ref();
     let key = of_change.map_or(call.profile().api_key(), |owner| &owner.key);
     // Every action passes here, so none runs with rights that its key has lost.
-    let is_revoked = services.callbacks.keys().has_ended(key);
+    let is_revoked = node.services.callbacks.keys().has_ended(key);
     let running = call.script.running();
     if is_revoked {
         running.script.handle_revocation();
@@ -374,6 +382,11 @@ pub(super) fn handle_event(
             let sound = sound.inspect_err(|reason| cx.services.notice(&call.id, *reason));
             call.hold
                 .handle_announcement(sound.unwrap_or_else(|_| Sound::please_hold()));
+        }
+        (ScriptEvent::Parsed(document), _) => {
+            if call.script.first.is_parsing() {
+                call.script.first = FirstDocument::Ready(Some(Box::new(document)));
+            }
         }
         (_, None) => return,
         (ScriptEvent::Document(request, document), Some(running)) => {
@@ -454,8 +467,13 @@ pub(super) fn change(
     check: DocumentCheck,
     cx: &mut CallContext<'_>,
 ) -> Result<(), ScriptError> {
+    // The client may know that the call is in progress, so it is not refused. This happens at most once in a call.
+    if call.script.is_parsing() {
+        call.script.first = FirstDocument::read_now(call.profile());
+        call.drive(cx);
+    }
     // A frozen call is being handed to another gateway, which would run the script that it was saved with.
-    if !call.script.has_begun || !may_run(call) || call.failover.is_frozen() {
+    if !call.script.first.is_taken() || !may_run(call) || call.failover.is_frozen() {
         return Err(ScriptError::NotInProgress);
     }
     if let ScriptChange::Replace(document) = &change {

@@ -1,6 +1,7 @@
 //! Sends the request of a call to its *routing callback*: the HTTP server that the call's rule names, and that may
 //! refuse the call or change its rule.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_model::WebhookUrl;
@@ -14,6 +15,7 @@ use crate::call::room::entry::first_entry;
 use crate::callbacks::PendingCallback;
 use crate::command::{GatewayCommand, RouteResponse};
 use crate::routing::answer::MAX_ANSWER_LEN;
+use crate::routing::reply::Reply;
 use crate::routing::request::{self, CallToRoute};
 use crate::services::Services;
 
@@ -33,8 +35,10 @@ pub(super) fn ask(
     tracing::debug!(call = %call.id, ?timeout, "the routing callback is asked");
     let slot = call.slot.number();
     let sender = node.command_sender.clone();
-    let on_done = move |result| {
-        let command = GatewayCommand::Routed(slot, Box::new(RouteResponse(result)));
+    let rule = Arc::clone(&inbound.rule);
+    let on_done = move |result: Result<_, _>| {
+        let reply = result.map(|response| Reply::new(&response, &rule));
+        let command = GatewayCommand::Routed(slot, Box::new(RouteResponse(reply)));
         sender.reply(command);
     };
     let span = spans::routing_callback(call.span);
