@@ -4,9 +4,10 @@
 //! ends the scene, so that each request starts from valid objects.
 
 use std::collections::{BTreeMap, VecDeque};
-use std::fs::File;
+use std::fs::{self, File};
 use std::io::{self, Read as _, Write as _};
 use std::net::TcpStream;
+use std::path::PathBuf;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
@@ -17,7 +18,7 @@ use prost_reflect::MethodDescriptor;
 use serde_json::{Value, json};
 use tandem_api::Effect;
 use tandem_rtp_proto::Codec;
-use tandem_test_kit::{Bot, Phone, TIMEOUT, latest_node_log};
+use tandem_test_kit::{Bot, Phone, TIMEOUT, latest_node_log, wait_until};
 use tandem_wire::admin::admin_client::AdminClient;
 use tempfile::TempDir;
 
@@ -49,24 +50,36 @@ impl Answer {
     }
 }
 
-/// A node with its own folder.
 struct Process {
     node: Node,
     log: File,
-    _data: TempDir,
+    config: PathBuf,
+    folder: TempDir,
 }
 
 impl Process {
     fn start() -> Self {
-        let data = tempfile::tempdir().expect("a folder");
-        reserve_rtp_ports(data.path(), RTP_PORTS);
+        let folder = tempfile::tempdir().expect("a folder");
+        reserve_rtp_ports(folder.path(), RTP_PORTS);
         let sip = "trusted_networks = [\"127.0.0.0/8\"]\n";
-        let node = Node::serve(&write_node_config(data.path(), sip, &CORPUS.settings));
+        let config = write_node_config(folder.path(), sip, &CORPUS.settings);
         Self {
-            node,
+            node: Node::serve(&config),
             log: latest_node_log(),
-            _data: data,
+            config,
+            folder,
         }
+    }
+
+    /// Starts again without any data. The RTP ports stay, because a long search would otherwise reserve all.
+    fn replace(&mut self) {
+        self.node.signal("KILL");
+        wait_until("the node has ended", || {
+            TcpStream::connect(self.node.http).is_err()
+        });
+        fs::remove_dir_all(self.folder.path().join("data")).expect("removed");
+        self.node = Node::serve(&self.config);
+        self.log = latest_node_log();
     }
 }
 
@@ -119,7 +132,10 @@ impl Target {
 
     /// Sends a request that may get any answer. Twirp uses protobuf unless `prefers_json` is set, and JSON can hold the values.
     pub(super) fn send(&mut self, endpoint: &Endpoint, request: &[Assignment], prefers_json: bool) {
-        let request = self.prepare(request).expect("the objects of the corpus");
+        // A random request may name objects that exclude each other. The examples have shown that each can be created.
+        let Ok(request) = self.prepare(request) else {
+            return self.end_scene(endpoint);
+        };
         let answer = self.exchange(endpoint, &request, prefers_json, EXTREME_TIMEOUT);
         let status = answer.map_or(0, |answer| answer.status);
         *self.requests_by_status.entry(status).or_default() += 1;
@@ -142,7 +158,7 @@ impl Target {
         self.resolve(request).or_else(|error| {
             self.check_alive();
             println!("a new node starts after {error}");
-            self.process = Process::start();
+            self.process.replace();
             self.ids.clear();
             self.resolve(request)
         })
