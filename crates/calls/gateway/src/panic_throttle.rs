@@ -10,6 +10,8 @@ use tandem_limits::{Rate, RecentMap, Source, TokenBucket};
 use tandem_model::{PoolOwner, ProjectId};
 use tandem_tasks::lock;
 
+/// The response to a request that has caused a panic: Server Internal Error (RFC 3261 §21.5.1).
+pub(crate) const PANIC_STATUS: u16 = 500;
 /// The panics that one requester may cause. A lower rate would let a single caller block the carrier that many share.
 const ALLOWED_PANICS: Rate = Rate::per_second(1, 10);
 /// The most requesters whose panics are remembered.

@@ -32,7 +32,7 @@ mod node;
 mod options;
 mod origin;
 pub(crate) mod outbound;
-pub(crate) mod panics;
+mod panics;
 mod peer;
 mod recording;
 pub(crate) mod ringing;

@@ -11,14 +11,11 @@ use tracing::Span;
 
 use super::failover::{fence, hand_over};
 use super::{CallContext, LiveCall, Side};
-use crate::panic_throttle::Culprit;
+use crate::panic_throttle::{Culprit, PANIC_STATUS};
 use crate::pending_byes::PendingBye;
 use crate::record;
 use crate::sip::headers;
 use crate::stats::count_attempt;
-
-/// Server Internal Error (RFC 3261 §21.5.1).
-pub(crate) const PANIC_STATUS: u16 = 500;
 
 impl LiveCall {
     /// Ends a call that has panicked on this thread, or whose media leg has.

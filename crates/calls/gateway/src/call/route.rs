@@ -18,13 +18,13 @@ use tandem_sip_proto::{DialogError, ServerTx};
 use tandem_sip_trace::MediaFact;
 use tandem_tasks::fail_point;
 
-use super::panics::PANIC_STATUS;
 use super::room::{RoomParticipant, move_room};
 use super::{
     CallContext, Side, media_events, recording, ringing, script, sensitive_input, transfer,
 };
 use crate::command::ScriptEvent;
 use crate::command::orders::{MoveOrder, ScriptOrder, SensitiveInputOrder, TransferOrder};
+use crate::panic_throttle::PANIC_STATUS;
 use crate::sip::dialog_tags::named_call;
 use crate::sip::request::{IncomingRequest, Refused};
 use crate::slot::Slot;
