@@ -39,6 +39,7 @@ mod numbers;
 mod otlp;
 mod outbound;
 mod overload;
+mod panics;
 mod peers;
 mod private_data;
 mod privileges;
