@@ -32,6 +32,7 @@ tests:
       - {series: 'tandem_call_mos_count{job="tandem",instance="a"}', values: 0+100x61}
       - {series: 'tandem_thread_load{job="tandem",instance="a",thread="rtp-0"}', values: 0.3x30 0.65x30}
       - {series: 'tandem_rtp_stalls_total{job="tandem",instance="a"}', values: 0+1x30 30+60x30}
+      - {series: 'tandem_panics_total{job="tandem",instance="a"}', values: 0x20 1x29 2x4 3x5}
       - {series: 'tandem_agent_jobs{job="tandem",instance="a",state="waiting"}', values: 0x30 2x30}
       - {series: 'tandem_agent_calls_total{job="tandem",instance="a",agent="desk",outcome="served"}', values: 0+5x61}
       - {series: 'tandem_agent_calls_total{job="tandem",instance="a",agent="desk",outcome="failed"}', values: 0x30 0+1x30}
@@ -70,6 +71,7 @@ tests:
           - {labels: '{alertname="TandemPoorAudio"}', value: 1}
           - {labels: '{alertname="TandemMediaBusy"}', value: 1}
           - {labels: '{alertname="TandemMediaStalls"}', value: 1}
+          - {labels: '{alertname="TandemRepeatedPanics"}', value: 1}
           - {labels: '{alertname="TandemCallersWaitForAgents"}', value: 1}
           - {labels: '{alertname="TandemAgentFails"}', value: 1}
           - {labels: '{alertname="TandemWebhooksDelayed"}', value: 1}

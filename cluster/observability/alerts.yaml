@@ -245,6 +245,14 @@ groups:
         annotations:
           summary: The media threads of {{ $labels.instance }} run late.
           description: Callers hear gaps. Give the node more processor time, or fewer calls.
+      - alert: TandemRepeatedPanics
+        expr: increase(tandem_panics_total[15m]) > 1.5
+        labels: {severity: critical}
+        annotations:
+          summary: Calls or requests keep causing panics at {{ $labels.instance }}.
+          description: >-
+            Each panic ends one call or request, and the others continue. `tandem call list --reason internal` lists the
+            calls. See "If a node has a panic" in docs/upgrades.md.
   - name: tandem-integrations
     rules:
       - alert: TandemCallersWaitForAgents
