@@ -110,7 +110,8 @@ fn expect_end(node: &Node, phone: &Phone, code: &str) -> Value {
 #[track_caller]
 fn expect_bye(node: &Node, phone: &Phone, code: &str) -> Value {
     let bye = phone.expect("BYE", is_bye);
-    phone.answer_ok(&bye);
+    // Not `answer_ok`, because a restarted node has another port.
+    phone.refuse(&bye, node.sip, "200 OK");
     expect_end(node, phone, code)
 }
 
