@@ -5,11 +5,16 @@ import threading
 import time
 from collections import Counter
 
-from customer import CARRIER_IP, TRUNK_USER
+from customer import CARRIER_IP, TRUNK_USER, TcpPhone
+from kit import rtp
 
 ACCOUNTS = 60
 # The Python threads would otherwise take more of the machine than the node.
 PAUSE_SECONDS = 0.1
+# The callers whose calls get a ConversationRelay, a long document, and a prompt.
+RELAY_CALLER = "+14155550113"
+DOCUMENT_CALLER = "+14155550114"
+PROMPT_CALLER = "+14155550115"
 
 
 def square_rule(area, count):
@@ -19,9 +24,13 @@ def square_rule(area, count):
 
 
 class Attacker:
-    """Attacks as the customer `bob`. `forbidden` has the addresses that he must not reach, and `server` that of his own."""
+    """Attacks as the customer `bob`. `forbidden` has the addresses that he must not reach, and `server` that of his own.
+    `inner_media` is an address that must get no audio.
+    """
 
-    def __init__(self, bob, victims_number, forbidden, server):
+    def __init__(self, bob, victims_number, forbidden, server, inner_media, relay_url, speech_url):
+        self.inner_media = inner_media
+        self.connections = []
         self.bob = bob
         self.victims_number = victims_number
         self.forbidden = itertools.cycle(forbidden)
@@ -41,6 +50,10 @@ class Attacker:
         bob.apply([{"webhook": {"url": f"http://127.0.0.9:9/{index}", "events": ["livekit"]}} for index in range(20)])
         with bob.phone(TRUNK_USER, CARRIER_IP) as phone:
             bob.call_from_carrier(phone, bob.password).ends_with(200)
+        bob.add_script(RELAY_CALLER, f'<Connect><ConversationRelay url="{relay_url}" preemptible="true"/></Connect>')
+        bob.add_script(DOCUMENT_CALLER, '<Play digits="1"/>' + '<Pause length="1"/>' * 190 + " " * 55_000)
+        bob.add_script(PROMPT_CALLER, '<Say loop="20">Hello there</Say>')
+        bob.add_speech_input("bob", speech_url + "bob")
 
     def run(self, seconds):
         """Runs all attacks at once, and returns how often each has got each status."""
@@ -57,6 +70,13 @@ class Attacker:
             self.wrong_password: 1,
             self.emergency_call: 1,
             self.fill_lent_queue: 24,
+            self.endless_ringing: 1,
+            self.long_relay_texts: 1,
+            self.long_document: 1,
+            self.requests_in_a_call: 1,
+            self.phones_over_tcp: 4,
+            self.hold_recogniser: 12,
+            self.audio_to_inner_network: 1,
         }
         deadline = time.monotonic() + seconds
         statuses = {attack.__name__: [] for attack in threads_by_attack}
@@ -65,8 +85,8 @@ class Attacker:
             while time.monotonic() < deadline:
                 try:
                     statuses[attack.__name__].append(attack())
-                except AssertionError:
-                    # The node has not even challenged a SIP request.
+                except (AssertionError, OSError):
+                    # The node has refused a call or a connection, or has not even challenged a SIP request.
                     statuses[attack.__name__].append(0)
                 time.sleep(PAUSE_SECONDS)
 
@@ -120,3 +140,37 @@ class Attacker:
 
     def fill_lent_queue(self):
         return self.bob.try_call().status
+
+    def endless_ringing(self):
+        return self.bob.try_call(ringing_timeout=f"{2**63 - 1}s", wait_until_answered=False).status
+
+    def long_relay_texts(self):
+        with self.bob.answered_call(RELAY_CALLER):
+            time.sleep(3)
+        return 200
+
+    def long_document(self):
+        with self.bob.answered_call(DOCUMENT_CALLER):
+            return 200
+
+    def requests_in_a_call(self):
+        with self.bob.answered_call("+14155550117") as dialog:
+            for _ in range(500):
+                dialog.send("OPTIONS").final()
+                dialog.phone.forget()
+        return 200
+
+    def phones_over_tcp(self):
+        phone = TcpPhone(next(self.accounts), self.bob.node.sip_address, f"127.0.3.{1 + next(self.serials) % 250}")
+        self.connections.append(phone)
+        return self.bob.send_from_account(phone, "REGISTER", phone.user).final().status
+
+    def hold_recogniser(self):
+        with self.bob.speak():
+            time.sleep(8)
+        return 200
+
+    def audio_to_inner_network(self):
+        with self.bob.answered_call(PROMPT_CALLER, rtp.sdp(*self.inner_media)):
+            time.sleep(2)
+        return 200

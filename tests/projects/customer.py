@@ -1,15 +1,21 @@
 """A project with its first key, and a carrier for it."""
+import contextlib
+import re
 import secrets
+import socket
 import time
 
 from kit import rtp
 from kit.api import Api, ApiKey
-from kit.sip import Phone
+from kit.sip import TIMEOUT_SECONDS, Phone
+from servers import say_word
 
 # Calls from carriers come from this address, for all projects.
 CARRIER_IP = "127.0.0.2"
 # All projects have chosen this name for their inbound trunks.
 TRUNK_USER = "tandem"
+# The number of the callers that use speech input.
+SPEAKER = "+14155550112"
 
 
 class Carrier(Phone):
@@ -29,6 +35,26 @@ class Carrier(Phone):
             self.registered.append(message["To"])
             self.respond(message, 200, Contact=message["Contact"], Expires=3600)
         self.forget()
+
+
+class TcpPhone(Phone):
+    """Has one connection to the gateway, and reads only responses from it."""
+
+    transport = "tcp"
+
+    def __init__(self, user, gateway, ip):
+        super().__init__(user, gateway, socket.create_connection(gateway, TIMEOUT_SECONDS, (ip, 0)))
+
+    def transmit(self, octets, _destination):
+        self.socket.sendall(octets)
+
+    def read(self, flags=0):
+        with contextlib.suppress(OSError):
+            octets = self.socket.recv(65535, flags)
+            self.is_open &= bool(octets)
+            for message in re.split(rb"(?m)^(?=SIP/2\.0 )", octets):
+                if message.strip():
+                    self.receive(message, self.gateway)
 
 
 class Customer(Api):
@@ -81,7 +107,40 @@ class Customer(Api):
         dialog.remote = f"<sip:{user}@{self.project}>"
         return dialog.authorized(method, {}, self.password)
 
-    def call_from_carrier(self, phone, password):
+    def call_from_carrier(self, phone, password, caller="+14155550111"):
         """Calls the project's number, and returns the dialog."""
-        dialog = phone.dialog_to(self.number, shown=f"<sip:+14155550111@{phone.ip}>")
+        dialog = phone.dialog_to(self.number, shown=f"<sip:{caller}@{phone.ip}>")
         return dialog.authorized("INVITE", {}, password, 407)
+
+    def add_script(self, caller, verbs):
+        """Runs these TwiML verbs for the calls from one number."""
+        attributes = {"tandem.voice.twiml": f"<Response>{verbs}</Response>"}
+        rule = {"trunk_ids": [self.inbound], "inbound_numbers": [caller], "rule": {"dispatch_rule_individual": {}}, "attributes": attributes}
+        self.api("SIP/CreateSIPDispatchRule", {"dispatch_rule": rule})
+
+    def add_speech_input(self, name, action):
+        """Lets the calls of `speak` wait for a word. The recogniser can tell them by the hint `of-NAME`."""
+        self.add_script(SPEAKER, f'<Gather input="speech" hints="of-{name}" speechTimeout="auto" action="{action}"/><Pause length="60"/>')
+
+    @contextlib.contextmanager
+    def answered_call(self, caller="+14155550111", sdp=None):
+        """Yields the dialog of a call from the carrier, and hangs up."""
+        with self.phone(TRUNK_USER, CARRIER_IP) as phone:
+            phone.sdp = sdp or phone.sdp
+            dialog = self.call_from_carrier(phone, self.password, caller)
+            answer = dialog.final()
+            assert answer.status == 200, answer
+            dialog.media_address = answer.media_address()
+            try:
+                yield dialog
+            finally:
+                dialog.send("BYE").final()
+
+    @contextlib.contextmanager
+    def speak(self):
+        """Calls, and says one word. The call lasts until the end of the block."""
+        with rtp.udp_socket(CARRIER_IP) as udp:
+            stream = rtp.Stream(udp)
+            with self.answered_call(SPEAKER, stream.sdp) as dialog:
+                say_word(stream, dialog.media_address)
+                yield
