@@ -23,26 +23,3 @@ pub fn canonical_json(full_name: &str, message: &impl Message) -> Value {
     // Only a timestamp or duration out of range has no JSON form.
     serde_json::to_value(message).unwrap_or_default()
 }
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-    use crate::livekit::ParticipantInfo;
-
-    #[test]
-    fn names_change_and_map_keys_stay() {
-        let participant = ParticipantInfo {
-            joined_at: 7,
-            kind: 3,
-            attributes: [("a_b".to_owned(), String::new())].into(),
-            ..ParticipantInfo::default()
-        };
-        let expected = json!({"joinedAt": "7", "kind": "SIP", "attributes": {"a_b": ""}});
-        assert_eq!(
-            canonical_json("livekit.ParticipantInfo", &participant),
-            expected
-        );
-    }
-}

@@ -1,5 +1,5 @@
 // The fields of proto/tandem/admin/v1 that the console reads, in their JSON form. The proto files document them.
-// crates/base/wire/tests/console.rs compares their names and types with the descriptors.
+// crates/base/wire/tests/wire/console.rs compares their names and types with the descriptors.
 
 /** JSON carries 64-bit integers as text. */
 type Uint64 = string;

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use prost_reflect::{DescriptorPool, Kind, MessageDescriptor};
 
-const SOURCE: &str = include_str!("../../../../web/src/console/api/messages.ts");
+const SOURCE: &str = include_str!("../../../../../web/src/console/api/messages.ts");
 
 /// The interfaces that no response in `AdminResponses` contains, with their messages.
 const OTHER_ROOTS: [(&str, &str); 4] = [
