@@ -16,3 +16,6 @@ pub use connection::PublicServer;
 pub use connection::Transport;
 pub use error::RequestError;
 pub use networks::Networks;
+
+#[cfg(test)]
+mod tests;

@@ -8,10 +8,11 @@ use bytes::Bytes;
 use http::Request;
 use rustls::crypto::ring;
 use rustls::{ClientConfig, RootCertStore};
-use tandem_http_client::{ChosenBy, HttpClient, Networks, RequestError};
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::task::JoinSet;
+
+use crate::{ChosenBy, HttpClient, Networks, RequestError};
 
 const BODY: &str = "text of an inner service";
 /// Ways to write 127.0.0.1.
