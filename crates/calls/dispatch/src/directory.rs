@@ -1,7 +1,7 @@
 //! Lists the numbers of a project, each with its trunks and with the rules that can take its calls.
 //!
 //! The matcher answers for one call, and its index has only hashes, so it cannot list the rules for all callers and PINs.
-//! The directory sorts the catalog's rules in the matcher's order. `tests/naive.rs` checks that both agree.
+//! The directory sorts the catalog's rules in the matcher's order. `tests/dispatch/naive.rs` checks that both agree.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::net::{IpAddr, Ipv4Addr};

@@ -1,5 +1,5 @@
 //! Shared helpers for the tests of this crate.
-#![allow(dead_code, reason = "each test takes what it needs")]
+#![allow(dead_code, reason = "two test programs and a bench each use a part")]
 
 pub(crate) mod cluster;
 pub(crate) mod memory;

@@ -1,6 +1,6 @@
 //! Phones that send tones to an engine over the loopback interface.
 
-#![allow(dead_code, reason = "each test file uses its part")]
+#![allow(dead_code, reason = "three test programs each use a part")]
 
 pub(crate) mod link;
 pub(crate) mod peer;

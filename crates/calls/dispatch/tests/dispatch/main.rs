@@ -1,0 +1,7 @@
+//! Tests of the routes that inbound and outbound calls take.
+
+mod naive;
+mod numbers;
+mod placement;
+mod projects;
+mod route_sets;

@@ -1,0 +1,4 @@
+//! Tests of gateways with real sockets.
+
+mod cluster;
+mod dialogs;

@@ -1,0 +1,14 @@
+//! Tests of the commands that change the catalog.
+
+mod api_keys;
+mod conflicts;
+mod joining;
+mod lending;
+mod model;
+mod route_sets;
+mod routes;
+mod routing;
+mod support;
+mod update;
+mod validation;
+mod webhooks;

@@ -1,0 +1,4 @@
+//! Tests of the control plane through its commands.
+
+mod commands;
+mod rotation;

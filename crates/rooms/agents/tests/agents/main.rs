@@ -1,0 +1,4 @@
+//! Tests of the dispatch of jobs to workers.
+
+mod dispatcher;
+mod moves;

@@ -1,0 +1,5 @@
+//! Tests of SIP over real sockets.
+
+mod outbound;
+mod tls;
+mod transports;

@@ -1,0 +1,4 @@
+//! Tests of the parser and of the transaction layer.
+
+mod endpoint;
+mod oracle;

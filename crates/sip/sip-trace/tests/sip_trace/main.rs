@@ -1,0 +1,5 @@
+//! Tests of SIP traces and their exports.
+
+mod hep;
+mod pcap;
+mod trace;
