@@ -6,6 +6,7 @@ mod licences;
 mod links;
 mod observability;
 mod security;
+mod targets;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
