@@ -239,6 +239,57 @@ impl Leg {
         }
     }
 
+    /// Stands in for a leg that has panicked while it was opened, so that its owner can close it.
+    pub(crate) fn failed(id: LegId, cookie: u64, now: Instant) -> Self {
+        let mut leg = Self::without_sockets(id, Codec::Pcmu, NOWHERE, now);
+        leg.cookie = cookie;
+        leg.fail(now);
+        leg
+    }
+
+    pub(crate) fn condition(&self) -> &Condition {
+        &self.condition
+    }
+
+    /// Runs this leg's part of the work of a mix, so that a panic in it counts for this leg alone.
+    pub(crate) fn attribute<T>(&mut self, work: impl FnOnce(&mut Self) -> T) -> T {
+        self.condition.begin_work();
+        let output = work(self);
+        self.condition.end_work();
+        output
+    }
+
+    /// Gives the leg of a track, a stream or a relayed caller new codecs and buffers after its first panic. Returns `false`
+    /// after a later one, and for the leg of a SIP call of this node, because that call ends.
+    pub(crate) fn try_restart(&mut self) -> bool {
+        if self.sockets.is_some() || !self.condition.try_restart() {
+            return false;
+        }
+        self.direct = None;
+        self.reception = None;
+        self.transcoder.change(self.stream.codec, self.stream.opus);
+        true
+    }
+
+    /// Drops every part through which audio passes. What is left behaves like a track without packets, and keeps its
+    /// place, its statistics and the receiver of its events.
+    pub(crate) fn fail(&mut self, now: Instant) {
+        let events = self.own_events().cloned();
+        self.relay = Some(Box::new(RelayLink::new(None, events, now)));
+        self.condition.fail();
+        self.is_open = false;
+        self.sockets = None;
+        self.secure = None;
+        self.ends = None;
+        self.track = None;
+        self.direct = None;
+        self.reception = None;
+        self.dialler = None;
+        self.forks = Forks::default();
+        self.detectors = Detectors::default();
+        self.transcoder = Transcoder::new(Codec::Pcmu, self.stream.opus);
+    }
+
     pub(crate) fn id(&self) -> LegId {
         self.id
     }

@@ -48,7 +48,7 @@ impl Engine {
         self.mixer = Mixer::default();
         let cause = members.iter().copied().find(|index| {
             let leg = self.legs[*index].as_deref();
-            leg.is_some_and(Leg::was_interrupted)
+            leg.is_some_and(|leg| leg.condition().was_interrupted())
         });
         match cause {
             Some(index) => self.recover(index),
@@ -63,7 +63,7 @@ impl Engine {
         };
         if leg.try_restart() {
             tracing::error!(leg = ?leg.id(), "a media leg has panicked, and continues with new codecs");
-        } else if !leg.has_failed() {
+        } else if !leg.condition().has_failed() {
             tracing::error!(leg = ?leg.id(), "a media leg has panicked, and carries no audio any more");
             let now = Instant::now();
             self.leave_port(&leg, now);

@@ -96,7 +96,7 @@ impl Leg {
     pub(crate) fn receive_relayed(&mut self, arrived: &RelayedFrame, now: Instant) {
         let Some(relay) = &mut self.relay else { return };
         relay.mark_received(now);
-        if self.receiving.has_backlog() || self.has_failed() {
+        if self.receiving.has_backlog() || self.condition.has_failed() {
             return;
         }
         let frame = &arrived.frame;
