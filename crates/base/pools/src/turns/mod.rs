@@ -1,7 +1,7 @@
 //! Lets projects take turns at a server whose capacity is unknown.
 //!
 //! A server's own queue knows no owners. So an owner sends only as many requests as the server has shown that it can
-//! serve in time, and its other requests wait here, where they delay nobody else.
+//! work on at once, and its other requests wait here, where they delay nobody else.
 
 #[cfg(test)]
 mod tests;

@@ -39,6 +39,12 @@ impl Server {
         matches!(timeout(TIMEOUT, request).await, Ok(Some(Ok(()))))
     }
 
+    /// The server must be idle.
+    fn keep_one_worker(&self) {
+        let surplus = self.workers.available_permits() - 1;
+        assert_eq!(self.workers.forget_permits(surplus), surplus);
+    }
+
     fn burst(&self, project: ProjectId, requests: usize, work: Duration) -> JoinSet<bool> {
         (0..requests)
             .map(|_| self.clone().ask(project, work))
@@ -103,10 +109,28 @@ async fn one_project_can_fill_a_large_server() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn quick_requests_earn_no_room_for_slow_ones() {
+    // Instant responses look as if the server had many workers.
+    for (workers, work) in [(1, QUICK), (64, QUICK / 10)] {
+        let tasks = TaskGroup::current();
+        let server = Server::new(workers, &tasks);
+        assert_eq!(served(server.burst(bob(), 20, work)).await, 20);
+        server.keep_one_worker();
+
+        let _flood = server.burst(bob(), 20, SLOW);
+        sleep(QUICK).await;
+
+        assert!(server.ask(ann(), QUICK).await, "after {work:?} each");
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn window_shrinks_when_the_server_slows_down() {
     let tasks = TaskGroup::current();
-    let server = Server::new(1, &tasks);
-    assert_eq!(served(server.burst(bob(), 20, QUICK)).await, 20);
+    let server = Server::new(64, &tasks);
+    served(server.burst(bob(), 20, SLOW)).await;
+    sleep(TIMEOUT).await;
+    server.keep_one_worker();
     served(server.burst(bob(), 20, SLOW)).await;
     sleep(20 * SLOW).await;
 

@@ -5,6 +5,9 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
+/// A response within the timeout divided by this is *instant*. Its time is mostly noise, which hides a queue.
+const INSTANT_DIVISOR: u32 = 50;
+
 /// The settings of all windows at one server.
 #[derive(Clone, Copy)]
 pub(super) struct Policy {
@@ -62,11 +65,11 @@ impl Window {
             .iter()
             .filter(|at| now - **at <= latency * 3 / 4)
             .count();
-        // Twice as many would still take less than half of the timeout.
-        let is_quick = latency < self.policy.timeout / 4;
-        // A slow server may still work on many requests at once.
+        // The window grows only if the server works on many requests at once. That it keeps up is not enough, because the
+        // owner's next requests may be far slower.
         let has_not_queued = latency <= self.fastest + self.fastest / 4;
-        if is_quick || has_not_queued {
+        let is_instant = latency < self.policy.timeout / INSTANT_DIVISOR;
+        if has_not_queued && !is_instant {
             self.size = self.size.max(2 * served);
         } else if latency > self.policy.timeout / 2 {
             self.shrink();
