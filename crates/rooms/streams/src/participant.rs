@@ -10,7 +10,7 @@ use tandem_rooms::{
     Checkpoint, Cluster, Entering, Join, NotEntered, ParticipantHandle, ParticipantKind,
     ParticipantSink, RelayedAudio, RemoteParticipant, Replaces, RoomEvent, RoomUpdate,
 };
-use tandem_rtp_io::{StreamAudio, StreamLeg};
+use tandem_rtp_io::{MediaEvent, MediaEvents, StreamAudio, StreamLeg};
 use tandem_stream_proto::Track;
 use tokio::sync::mpsc;
 
@@ -44,7 +44,7 @@ enum RoomNotice {
     Ended(StreamEvent),
 }
 
-/// Passes the events of the room to the stream's task, and keys straight to its session.
+/// Passes the events of the room and of the leg to the stream's task, and keys straight to its session.
 struct Inbox {
     notices: mpsc::Sender<RoomNotice>,
     pipe: Arc<Pipe>,
@@ -82,21 +82,22 @@ impl Participant {
 
     fn new(request: &StreamRequest, pipe: &Arc<Pipe>, context: &Context) -> Self {
         let (sender, notices) = mpsc::channel(NOTICES_BOUND);
-        let inbox = Inbox {
+        let inbox = Arc::new(Inbox {
             notices: sender,
             pipe: Arc::clone(pipe),
-        };
+        });
+        let sink = Arc::clone(&inbox);
         let audio = stream_audio(request.spec.format);
         let source = Arc::clone(pipe);
         Self {
             place: Presence::Absent,
             rooms: context.rooms.clone(),
             residency: request.residency.clone(),
-            sink: Arc::new(inbox),
+            sink,
             notices,
             leg: context
                 .media
-                .open_stream(audio, pipe.sink(Track::Inbound), source),
+                .open_stream(audio, pipe.sink(Track::Inbound), source, inbox),
         }
     }
 
@@ -177,6 +178,15 @@ impl Inbox {
     fn post(&self, notices: RoomNotice) {
         // Fails only if the stream has ended.
         let _ = self.notices.try_send(notices);
+    }
+}
+
+impl MediaEvents for Inbox {
+    fn media_event(&self, _cookie: u64, event: MediaEvent) {
+        // Otherwise the stream would stay in its room without audio.
+        if event == MediaEvent::Failed {
+            self.post(RoomNotice::Ended(StreamEvent::Failed(ReasonCode::Internal)));
+        }
     }
 }
 

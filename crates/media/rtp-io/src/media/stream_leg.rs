@@ -9,9 +9,9 @@ use tandem_rtp_proto::Codec;
 
 use crate::command::Command;
 use crate::stream::{StreamEnds, Tap};
-use crate::{FrameSink, FrameSource, LegId, Media, StreamAudio, TapSide};
+use crate::{FrameSink, FrameSource, LegId, Media, MediaEvents, StreamAudio, TapSide};
 
-/// A leg whose peer is a program. It hears and is heard like a phone, and has no events. Dropping it closes the leg.
+/// A leg whose peer is a program. It hears and is heard like a phone. Dropping it closes the leg.
 pub struct StreamLeg {
     media: Media,
     leg: LegId,
@@ -40,15 +40,17 @@ impl Drop for StreamLeg {
 
 impl Media {
     /// Opens a leg for a stream. From now on `sink` gets frames and `source` is pulled, also outside any mix.
+    /// `events` gets the cookie 0, and [`Failed`](crate::MediaEvent::Failed) at the second panic of the leg.
     #[must_use]
     pub fn open_stream(
         &self,
         audio: StreamAudio,
         sink: Arc<dyn FrameSink>,
         source: Arc<dyn FrameSource>,
+        events: Arc<dyn MediaEvents>,
     ) -> StreamLeg {
         let leg = self.next_leg();
-        let ends = Box::new(StreamEnds::new(audio, sink, source));
+        let ends = Box::new(StreamEnds::new(audio, sink, source, events));
         self.shared.router.open(leg, Command::OpenStream(leg, ends));
         StreamLeg {
             media: self.clone(),

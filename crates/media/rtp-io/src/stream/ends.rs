@@ -10,7 +10,7 @@ use tandem_rtp_proto::{Codec, RtpPacket};
 use super::feed::PacketFeed;
 use super::writer::FrameWriter;
 use super::{FrameSink, FrameSource, MAX_FRAME_LEN, PCMU_SILENCE, StreamAudio};
-use crate::event::{IgnoredEvents, MediaEvents};
+use crate::event::MediaEvents;
 use crate::input::InputFrame;
 
 /// The source and the sink that a stream's leg has in place of sockets.
@@ -31,6 +31,7 @@ impl StreamEnds {
         audio: StreamAudio,
         sink: Arc<dyn FrameSink>,
         source: Arc<dyn FrameSource>,
+        events: Arc<dyn MediaEvents>,
     ) -> Self {
         Self {
             source,
@@ -38,7 +39,7 @@ impl StreamEnds {
             sink,
             writer: FrameWriter::new(audio),
             relayed: None,
-            events: Arc::new(IgnoredEvents),
+            events,
         }
     }
 

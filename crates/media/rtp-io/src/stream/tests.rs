@@ -13,6 +13,7 @@ use tandem_test_kit::{RtpPeer, media_ports};
 
 use super::{FrameSink, FrameSource, StreamAudio, StreamEnds, Tap, TapSide};
 use crate::config::{LegConfig, MediaConfig};
+use crate::event::IgnoredEvents;
 use crate::leg::{Leg, Route};
 use crate::mixer::Mixer;
 use crate::ports::{PortRange, Ports};
@@ -174,7 +175,7 @@ impl Call {
 
 fn stream(id: LegId, audio: StreamAudio, now: Instant) -> (Leg, Arc<Bot>) {
     let bot = Arc::new(Bot::default());
-    let ends = StreamEnds::new(audio, bot.clone(), bot.clone());
+    let ends = StreamEnds::new(audio, bot.clone(), bot.clone(), Arc::new(IgnoredEvents));
     let mut leg = Leg::of_stream(id, Box::new(ends), now);
     leg.replace_place(Route::Mix(MixId(1)));
     (leg, bot)

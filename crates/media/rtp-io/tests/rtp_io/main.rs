@@ -4,6 +4,7 @@
 
 mod keys;
 mod link;
+mod panics;
 mod peers;
 mod relay;
 mod rooms;

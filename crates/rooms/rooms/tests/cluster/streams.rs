@@ -10,7 +10,9 @@ use tandem_rtp_io::{FrameSink, FrameSource, StreamAudio, StreamLeg};
 use tandem_rtp_proto::Codec;
 use tandem_test_kit::wait_until;
 
-use crate::support::{Membership, Node, Sink, ToneParticipant, audio, join, nodes, room_owned_by};
+use crate::support::{
+    IgnoreEvents, Membership, Node, Sink, ToneParticipant, audio, join, nodes, room_owned_by,
+};
 
 /// Returns each frame to the room, as soon as it has been flushed.
 #[derive(Default)]
@@ -50,7 +52,9 @@ struct Stream {
 
 fn stream(node: &Node, room: &RoomName, encoding: StreamAudio) -> Stream {
     let echo = Arc::new(Echo::default());
-    let leg = node.media.open_stream(encoding, echo.clone(), echo);
+    let leg = node
+        .media
+        .open_stream(encoding, echo.clone(), echo, Arc::new(IgnoreEvents));
     let sink = Arc::new(Sink::default());
     let join = Join {
         kind: ParticipantKind::Stream,

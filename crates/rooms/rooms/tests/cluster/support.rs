@@ -25,7 +25,7 @@ use tonic::transport::Server;
 const HOST: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 
 /// Ignores media events: these tests check the received audio.
-struct IgnoreEvents;
+pub(crate) struct IgnoreEvents;
 
 impl MediaEvents for IgnoreEvents {
     fn media_event(&self, _: u64, _: MediaEvent) {}
