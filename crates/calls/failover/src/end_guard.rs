@@ -88,6 +88,16 @@ impl EndGuard {
         }
     }
 
+    /// Whether an end that cannot wait may be carried out. In doubt, only the peer's audio shows that it is still here.
+    #[must_use]
+    pub fn may_end_at_once(&self, ownership: Ownership) -> bool {
+        match ownership {
+            Ownership::Certain => true,
+            Ownership::InDoubt => self.has_media(),
+            Ownership::Asking | Ownership::Moved => false,
+        }
+    }
+
     /// Removes the end that has waited.
     pub fn take(&mut self) -> Option<ReasonCode> {
         self.held.take().map(|held| held.reason)
@@ -147,6 +157,18 @@ mod tests {
         guard.handle_media(true);
         assert!(guard.hold(ReasonCode::Removed, InDoubt, now));
         guard
+    }
+
+    #[test]
+    fn end_that_cannot_wait_spares_a_moved_call() {
+        let mut guard = EndGuard::default();
+        assert!(guard.may_end_at_once(Certain));
+        assert!(!guard.may_end_at_once(InDoubt));
+
+        guard.handle_media(true);
+        assert!(guard.may_end_at_once(InDoubt));
+        assert!(!guard.may_end_at_once(Asking));
+        assert!(!guard.may_end_at_once(Ownership::Moved));
     }
 
     #[test]

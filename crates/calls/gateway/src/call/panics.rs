@@ -86,8 +86,7 @@ impl LiveCall {
         if self.closing.is_some() {
             return self.finish(None, cx);
         }
-        // A gateway that has been offered the call may have it by now.
-        if !self.failover.is_frozen() {
+        if !self.has_success_status() || fence::may_end_at_once(self, cx) {
             self.clean_up(cx, Self::send_plain_end);
         }
         fence::drop_call(self, ReasonCode::Internal, cx);

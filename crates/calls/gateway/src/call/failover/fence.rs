@@ -46,6 +46,12 @@ pub(in crate::call) fn next_output(
     Some(output)
 }
 
+/// Whether an answered call that cannot be suspended may send its BYE. Otherwise it must end without one.
+pub(in crate::call) fn may_end_at_once(call: &LiveCall, cx: &CallContext<'_>) -> bool {
+    // A gateway that has been offered the call may have it by now.
+    !call.failover.is_frozen() && call.failover.end_guard.may_end_at_once(ownership(call, cx))
+}
+
 /// Suspends a call whose BYE is held back. Its audio and its script stop now: whether it has moved or ends, it is over
 /// at this gateway.
 fn hold_end(call: &mut LiveCall, cx: &mut CallContext<'_>) {
