@@ -69,6 +69,20 @@ fn call(node: &Node, from: &str, to: &str) -> Phone {
     phone
 }
 
+/// Places the calls that must outlive a panic. With its victim, the node has fifty.
+fn call_others(node: &Node) -> Vec<Phone> {
+    (0..49)
+        .map(|index| call(node, &format!("other{index}"), ECHO))
+        .collect()
+}
+
+fn expect_echoes(others: &mut [Phone]) {
+    let mut others: Vec<_> = others.iter_mut().collect();
+    talk_until("all others hear their echo", &mut others, |phones| {
+        phones.iter().all(|phone| phone.power(440.0) > 1e6)
+    });
+}
+
 fn records(node: &Node, phone: &Phone) -> Vec<Value> {
     let request = json!({"which": "all", "limit": 1000});
     let (_, list) = node.post("/twirp/tandem.admin.v1.Admin/ListCalls", &request);
@@ -126,10 +140,7 @@ fn expect_metric(node: &Node, series: &str, expected: usize) {
 fn panic_ends_only_its_call() {
     let rig = Rig::new();
     let node = rig.start_with_rules();
-    let mut others: Vec<_> = (0..49)
-        .map(|index| call(&node, &format!("other{index}"), ECHO))
-        .collect();
-    let mut others: Vec<_> = others.iter_mut().collect();
+    let mut others = call_others(&node);
 
     let points = [
         "sip-message",
@@ -158,9 +169,7 @@ fn panic_ends_only_its_call() {
         }
         let record = expect_bye(&node, &victim, "internal");
         assert_eq!(record["blame"], "node", "{point}: {record}");
-        talk_until("all others hear their echo", &mut others, |phones| {
-            phones.iter().all(|phone| phone.power(440.0) > 1e6)
-        });
+        expect_echoes(&mut others);
     }
 
     assert!(others.iter().all(|phone| phone.received(is_bye).is_none()));
@@ -229,6 +238,18 @@ fn panic_before_a_call_returns_its_quota() {
 }
 
 #[test]
+fn panic_before_the_project_is_known_is_recorded() {
+    let rig = Rig::new();
+    let node = rig.start_with_rules();
+    rig.inject("intake", "anna");
+    let anna = Phone::new(node.sip, "anna", ECHO, Codec::Pcmu, 440.0);
+    anna.invite(1, "");
+    assert!(reason(&anna.expect_status(500)).contains("internal"));
+    expect_end(&node, &anna, "internal");
+    expect_echo(&mut call(&node, "bert", ECHO));
+}
+
+#[test]
 fn repeated_panics_throttle_their_source() {
     let rig = Rig::new();
     let node = rig.start_with_rules();
@@ -247,24 +268,30 @@ fn repeated_panics_throttle_their_source() {
 fn panic_in_a_saved_call_ends_only_that_call() {
     let rig = Rig::new();
     let node = rig.start_with_rules();
-    let [mut anna, mut bert, mut cora] =
-        ["anna", "bert", "cora"].map(|name| call(&node, name, ECHO));
+    let mut others = call_others(&node);
+    let [mut bert, mut cora] = ["bert", "cora"].map(|name| call(&node, name, ECHO));
     rig.inject("restore", id_of_active(&node, &mut bert));
     rig.inject("resume", id_of_active(&node, &mut cora));
-    expect_echo(&mut anna);
+    expect_echoes(&mut others);
     node.signal("TERM");
     node.wait();
 
     let node = rig.start();
-    anna.follow_reinvite();
-    expect_echo(&mut anna);
+    // The node may continue the calls in any order.
+    let mut waiting: Vec<_> = others.iter_mut().collect();
+    until("all others have followed their re-INVITE", || {
+        waiting.retain_mut(|phone| !phone.follow_received_reinvite());
+        waiting.is_empty().then_some(())
+    });
     let record = expect_bye(&node, &bert, "node-lost");
     assert!(
         record["notices"].to_string().contains("internal"),
         "{record}"
     );
     expect_bye(&node, &cora, "internal");
-    expect_copies(node.http, "owner", 1);
+    expect_echoes(&mut others);
+    assert!(others.iter().all(|phone| phone.received(is_bye).is_none()));
+    expect_copies(node.http, "owner", others.len());
 }
 
 #[test]

@@ -83,7 +83,9 @@ struct Prepared {
 
 /// Handles an INVITE that would begin a call.
 pub(crate) fn handle_invite(invite: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
-    let intake = Intake::new(invite, cx);
+    let Some(intake) = Intake::new_or_refuse(invite, cx) else {
+        return;
+    };
     let id = intake.id.clone();
     if contain_panic(|| screen(intake, cx)).is_none() {
         refuse_after_panic(id, invite, cx);
@@ -102,6 +104,26 @@ fn refuse_after_panic(id: CallId, invite: IncomingRequest<'_>, cx: &mut CallCont
         ..Intake::new(invite, cx)
     };
     intake.refuse(None, &refused, cx);
+}
+
+/// Refuses an INVITE that has caused a panic before its project was known. Its record is in the default project, like
+/// that of a call which no project claims.
+#[cold]
+fn refuse_unreadable(invite: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
+    let intake = Intake {
+        tx: invite.tx,
+        invite: invite.message,
+        flow: invite.flow,
+        id: cx.new_call_id(ProjectId::DEFAULT),
+        is_project_provisional: false,
+        info: contain_panic(|| CallInfo::of_invite(invite.message)).unwrap_or_default(),
+        began: cx.now,
+        spans: CallSpans::none(),
+    };
+    tracing::error!(call = %intake.id, "an INVITE has caused a panic before its project was known");
+    let culprit = Culprit::from_peer(ProjectId::DEFAULT, invite.flow.peer.ip());
+    cx.shared.panics().count(culprit, cx.now);
+    intake.refuse(None, &Refused::new(PANIC_STATUS, ReasonCode::Internal), cx);
 }
 
 fn screen(mut intake: Intake<'_>, cx: &mut CallContext<'_>) {
@@ -147,9 +169,21 @@ fn screen(mut intake: Intake<'_>, cx: &mut CallContext<'_>) {
 }
 
 impl<'a> Intake<'a> {
-    /// Gives an INVITE the id of its call or of its refusal.
-    pub(crate) fn new(invite: IncomingRequest<'a>, cx: &CallContext<'_>) -> Self {
+    /// Gives an INVITE the id of its call or of its refusal. If that panics, the INVITE is refused and recorded.
+    pub(crate) fn new_or_refuse(
+        invite: IncomingRequest<'a>,
+        cx: &mut CallContext<'_>,
+    ) -> Option<Self> {
+        let intake = contain_panic(|| Self::new(invite, cx));
+        if intake.is_none() {
+            refuse_unreadable(invite, cx);
+        }
+        intake
+    }
+
+    fn new(invite: IncomingRequest<'a>, cx: &CallContext<'_>) -> Self {
         let mut info = CallInfo::of_invite(invite.message);
+        fail_point("intake", &info.caller);
         let recipient = project::of_invite(invite, &info, &cx.services.plane);
         // All later steps, the record and a gateway that takes the call over see only these numbers.
         info.caller = recipient.numbers.caller.into();

@@ -44,7 +44,9 @@ struct Replacement {
 
 /// Handles an INVITE with Replaces. It adds no call, so the limits of new calls do not apply.
 pub(crate) fn handle_invite(invite: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
-    let intake = Intake::new(invite, cx);
+    let Some(intake) = Intake::new_or_refuse(invite, cx) else {
+        return;
+    };
     let sender = Claimant::in_dialog(cx.services, invite.flow);
     let is_transfer = sender.is_own_transfer(invite.message, &cx.endpoint.refused_networks());
     match find_replaced(invite.message, is_transfer, cx) {
