@@ -34,27 +34,19 @@ pub(super) fn notify(states: &[NotifyState<'_>]) {
 
 #[cfg(test)]
 mod tests {
-    use tokio::time::Instant;
-
     use super::*;
 
-    #[tokio::test(start_paused = true)]
+    // In real time: with tokio's `test-util`, `cargo test` would compile most of the binary again.
+    #[tokio::test]
     async fn start_timeout_is_extended_until_ready() {
-        let ready_at = Instant::now() + Duration::from_mins(15);
+        let mut obstacles = std::iter::repeat_n("no\nleader".to_owned(), 2);
         let mut sent: Vec<Vec<String>> = Vec::new();
         report_start(
-            || (Instant::now() < ready_at).then(|| "no\nleader".to_owned()),
+            || obstacles.next(),
             |states| sent.push(states.iter().map(ToString::to_string).collect()),
         )
         .await;
-        assert!(Instant::now() >= ready_at);
-        sent.dedup();
-        assert_eq!(
-            sent,
-            [
-                ["STATUS=no leader", "EXTEND_TIMEOUT_USEC=600000000"],
-                ["STATUS=", "READY=1"]
-            ]
-        );
+        let waiting = ["STATUS=no leader", "EXTEND_TIMEOUT_USEC=600000000"];
+        assert_eq!(sent, [waiting, waiting, ["STATUS=", "READY=1"]]);
     }
 }
