@@ -4,20 +4,21 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use cargo_metadata::{MetadataCommand, Target};
+use cargo_metadata::{Metadata, MetadataCommand, Target};
 use syn::{Item, ItemMod};
 
-use super::{files, root};
+use super::{Crate, files, root};
 
-/// Has `test = false` only to stay out of a plain `cargo test`. `cargo xtask` selects it explicitly.
-const EXEMPT: &str = "scenarios";
-
-fn targets() -> Vec<Target> {
+fn metadata() -> Metadata {
     MetadataCommand::new()
         .manifest_path(root().join("Cargo.toml"))
         .no_deps()
         .exec()
         .expect("metadata")
+}
+
+fn targets() -> Vec<Target> {
+    metadata()
         .packages
         .into_iter()
         .flat_map(|package| package.targets)
@@ -88,7 +89,7 @@ fn has_doc_tests(text: &str) -> bool {
 fn untested_targets_have_no_tests() {
     let wrong: Vec<_> = targets()
         .iter()
-        .filter(|target| !target.test && target.name != EXEMPT)
+        .filter(|target| !target.test)
         .flat_map(module_files)
         .filter(|file| has_tests(file))
         .collect();
@@ -96,6 +97,36 @@ fn untested_targets_have_no_tests() {
         wrong.is_empty(),
         "move these tests to tests/, or remove `test = false` from Cargo.toml: {wrong:#?}"
     );
+}
+
+#[test]
+fn workspace_enables_the_scenarios() {
+    let is_enabled = metadata()
+        .packages
+        .iter()
+        .flat_map(|package| &package.dependencies)
+        .filter(|dependency| dependency.name == "tandem-test-kit")
+        .flat_map(|dependency| &dependency.features)
+        .any(|feature| feature == "scenarios");
+    assert!(
+        is_enabled,
+        "enable test-kit's feature `scenarios` in tests/Cargo.toml"
+    );
+}
+
+#[test]
+fn plain_cargo_test_runs_the_cores_and_the_binary() {
+    let found: BTreeSet<_> = metadata()
+        .workspace_default_packages()
+        .iter()
+        .map(|package| package.name.to_string())
+        .collect();
+    let expected: BTreeSet<_> = Crate::cores()
+        .into_iter()
+        .map(|core| core.package)
+        .chain(["tandem-node".to_owned()])
+        .collect();
+    assert_eq!(found, expected, "correct `default-members` in Cargo.toml");
 }
 
 #[test]

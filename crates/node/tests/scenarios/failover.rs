@@ -1,8 +1,5 @@
 //! Calls that outlive their gateway. `tests/failover/run` has more peers and transports.
 
-use std::io::{Read as _, Write as _};
-use std::net::{SocketAddr, TcpStream};
-
 use serde_json::json;
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::Method;
@@ -10,30 +7,10 @@ use tandem_test_kit::{Phone, talk_until, until};
 
 use crate::cluster::{Cluster, create_rule_everywhere};
 use crate::receiver::Receiver;
+pub(crate) use crate::support::failover::{copies, expect_copies, expect_echo};
 use crate::support::{Node, post, read_response, send, write_node_config};
 use crate::toll_fraud::{CREATE, Carrier, bearer};
 use crate::{direct, reason};
-
-pub(crate) fn copies(http: SocketAddr, holder: &str) -> Option<usize> {
-    let (mut stream, mut page) = (TcpStream::connect(http).ok()?, String::new());
-    stream.write_all(b"GET /metrics HTTP/1.0\r\n\r\n").ok()?;
-    stream.read_to_string(&mut page).ok()?;
-    let name = format!("tandem_failover_copies{{holder=\"{holder}\"}} ");
-    page.lines()
-        .find_map(|line| line.strip_prefix(&name)?.parse().ok())
-}
-
-pub(crate) fn expect_copies(http: SocketAddr, holder: &str, count: usize) {
-    until("the calls are copied", || {
-        copies(http, holder).filter(|found| *found == count)
-    });
-}
-
-pub(crate) fn expect_echo(phone: &mut Phone) {
-    talk_until("the echo", &mut [phone], |phones| {
-        phones[0].power(440.0) > 1e6
-    });
-}
 
 #[test]
 fn restarted_node_continues_its_calls() {
@@ -147,38 +124,4 @@ fn repeated_request_joins_a_continued_call() {
     });
     place(&node);
     assert_eq!(call_ids(&node), before);
-}
-
-#[test]
-fn call_outlives_killed_and_paused_gateways() {
-    let mut cluster = Cluster::start();
-    create_rule_everywhere(&cluster, &direct("echo", ""));
-    let mut anna = Phone::new(cluster.sip(0), "anna", "100", Codec::Pcmu, 440.0);
-    anna.call();
-    // An earlier copy may show the call as ringing.
-    expect_echo(&mut anna);
-    // On a busy machine, either node may be the standby.
-    until("a copy", || {
-        (1..3).find(|node| copies(cluster.http(*node), "standby") == Some(1))
-    });
-    cluster.kill(0);
-    let (second, third) = if anna.follow_reinvite() == cluster.sip(1) {
-        (1, 2)
-    } else {
-        (2, 1)
-    };
-    expect_echo(&mut anna);
-
-    expect_copies(cluster.http(third), "standby", 1);
-    cluster.signal(second, "STOP");
-    assert_eq!(anna.follow_reinvite(), cluster.sip(third));
-    expect_echo(&mut anna);
-    cluster.signal(second, "CONT");
-    expect_copies(cluster.http(second), "owner", 0);
-    expect_echo(&mut anna);
-    assert!(
-        anna.received(|message| message.method() == Method::Bye)
-            .is_none()
-    );
-    anna.bye();
 }

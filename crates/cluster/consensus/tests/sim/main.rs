@@ -1,8 +1,8 @@
 //! Tests the replicated log under random faults, in simulated time.
 //!
 //! The seed determines everything: layout, network, disks, faults, clients, Raft's timeouts and the order of the tasks.
-//! A failing test prints it. `SIM_SEED=7 cargo test --test sim random_faults` repeats that schedule, `SIM_TRACE=1` with
-//! `-- --nocapture` prints its events, and `SIM_SCHEDULES=200` runs as many from there on.
+//! A failing test prints it. `SIM_SEED=7 cargo test -p tandem-consensus --test sim random_faults` repeats that schedule,
+//! `SIM_TRACE=1` with `-- --nocapture` prints its events, and `SIM_SCHEDULES=200` runs as many from there on.
 
 mod change;
 mod disk;

@@ -65,7 +65,7 @@ fn placed_by(cluster: &Cluster, node: usize) -> usize {
 fn outbound_call_leaves_from_region_of_country() {
     require("sipp");
     let mut cluster = Cluster::start();
-    let provider = |cluster: &Cluster| Provider::play(cluster.dir.path(), "answer", &[]);
+    let provider = |cluster: &Cluster| Provider::play(cluster.path(), "answer", &[]);
     let pinned = ["--regions", "region-1", "--never-leave"];
     cluster.tandem(
         0,

@@ -52,7 +52,7 @@ fn rule_applies_at_every_gateway() {
 
 fn sipp_from(cluster: &Cluster, node: usize) {
     sipp(
-        cluster.dir.path(),
+        cluster.path(),
         cluster.sip(node),
         "u1",
         ["-r", "20", "-m", "20"],
@@ -82,7 +82,7 @@ fn rolling_restart_under_load() {
                 "-s", "+1900", "-r", "20", "-m", "30", "-d", "1000", "-nostdin",
             ])
             .args(["-default_behaviors", "all,-abortunexp"])
-            .current_dir(cluster.dir.path())
+            .current_dir(cluster.path())
             .stdout(Stdio::piped())
             .stderr(Stdio::piped())
             .spawn();

@@ -1,4 +1,7 @@
-//! A separate node for each test, and requests to its API.
+//! A separate node for each test, and requests to its API. The programs `smoke` and `scenarios` share this module.
+
+pub(crate) mod cluster;
+pub(crate) mod failover;
 
 use std::cell::RefCell;
 use std::collections::HashMap;
@@ -10,7 +13,10 @@ use std::sync::atomic::{AtomicU16, Ordering};
 use std::thread::JoinHandle;
 
 use jsonwebtoken::{EncodingKey, Header, encode};
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
 use serde_json::{Value, json};
+use tandem_sip_proto::Message;
 use tandem_test_kit::{
     MEDIA_PORTS_PER_NODE, SipSocket, TIMEOUT, media_ports, node_log, response, until,
 };
@@ -133,10 +139,7 @@ impl Node {
     }
 
     pub(crate) fn signal(&self, name: &str) {
-        let sent = Command::new("kill")
-            .args([&format!("-{name}"), &self.pid().to_string()])
-            .status();
-        assert!(sent.expect("kill runs").success());
+        send_signal(self.pid(), name);
     }
 
     /// Waits until the node ends by itself, and returns its exit code.
@@ -173,6 +176,23 @@ impl Node {
     pub(crate) fn wait_until_rooms_close(&self) {
         until("no room is left", || self.rooms().is_empty().then_some(()));
     }
+}
+
+/// Sends a signal such as `TERM`. A minimal Debian has no program `kill`.
+fn send_signal(pid: u32, name: &str) {
+    let signal: Signal = format!("SIG{name}").parse().expect("a signal");
+    let pid = Pid::from_raw(pid.try_into().expect("a process id"));
+    kill(pid, signal).expect("the process exists");
+}
+
+/// A request for a rule that sends every call to one room.
+pub(crate) fn direct(room: &str, pin: &str) -> Value {
+    json!({"dispatch_rule": {"name": "r", "rule": {"dispatchRuleDirect": {"roomName": room, "pin": pin}}}})
+}
+
+/// The text of the Reason header.
+pub(crate) fn reason(message: &Message) -> String {
+    String::from_utf8_lossy(message.header_by_text(b"Reason").unwrap_or_default()).into_owned()
 }
 
 /// Most tests have a rule and no trunk.
@@ -223,7 +243,7 @@ impl Drop for Node {
     }
 }
 
-fn token() -> String {
+pub(crate) fn token() -> String {
     token_for_room("meeting")
 }
 
