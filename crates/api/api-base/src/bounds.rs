@@ -16,6 +16,8 @@ use crate::{ApiError, Code};
 const MAX_DURATION: Duration = Duration::from_secs(315_576_000_000);
 /// The most bytes of a field that a call keeps. The SIP thread copies such fields whenever it saves the call.
 const MAX_FIELD_LEN: usize = 1 << 20;
+/// The most bytes of a field that becomes part of a SIP message, as for the value of a custom header.
+const MAX_SIP_TEXT_LEN: usize = 4 << 10;
 /// The most items of a list or map that the SIP thread, or the holder of a room's lock, goes through.
 const MAX_ITEMS: usize = 10_000;
 
@@ -57,6 +59,14 @@ pub fn read_limit(
 /// It is larger than 1 MiB.
 pub fn check_size(field: &'static str, len: usize) -> Result<(), ApiError> {
     check_amount(field, len, MAX_FIELD_LEN, "bytes")
+}
+
+/// Checks the size of a number, a host or a credential, which the SIP thread writes into messages and parses again.
+///
+/// # Errors
+/// It is larger than 4 KiB.
+pub fn check_sip_text(field: &'static str, text: &str) -> Result<(), ApiError> {
+    check_amount(field, text.len(), MAX_SIP_TEXT_LEN, "bytes")
 }
 
 /// Checks the length of a list that has no narrower limit.

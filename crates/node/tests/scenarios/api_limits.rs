@@ -47,6 +47,14 @@ fn excessive_requests_name_their_field() {
     assert_eq!(status, 400, "{answer}");
     assert_eq!(answer["meta"]["field"], "ringing_timeout");
 
+    let long = format!("+{}", "1".repeat(4_096));
+    for field in ["sip_call_to", "sip_number", "to_user_override"] {
+        let request = json!({"room_name": "meeting", field: long});
+        let (status, answer) = node.post("/twirp/livekit.SIP/CreateSIPParticipant", &request);
+        assert_eq!(status, 400, "{answer}");
+        assert_eq!(answer["meta"]["field"], field);
+    }
+
     let draft = json!({"draft": {"objects": vec![json!({}); 30_000]}});
     let (status, answer) = node.post("/twirp/tandem.admin.v1.Admin/Apply", &draft);
     assert_eq!(status, 400, "{answer}");

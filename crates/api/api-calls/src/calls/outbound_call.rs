@@ -12,7 +12,9 @@ use std::time::Duration;
 
 use rand::seq::IndexedRandom as _;
 use tandem_api_base::auth::Grant;
-use tandem_api_base::bounds::{check_count, check_map, check_size, read_duration, read_limit};
+use tandem_api_base::bounds::{
+    check_count, check_map, check_sip_text, check_size, read_duration, read_limit,
+};
 use tandem_api_base::context::Context;
 use tandem_api_base::{Answer, ApiError, Code, Outcome};
 use tandem_catalog::{check_call, check_has_codec, check_inline_trunk, texts};
@@ -402,6 +404,9 @@ fn check(request: &wire::CreateSipParticipantRequest) -> Result<(), ApiError> {
 
 /// Bounds the fields that reach the SIP thread and have no syntax that would limit them.
 fn check_sizes(request: &wire::CreateSipParticipantRequest) -> Result<(), ApiError> {
+    check_sip_text("sip_call_to", &request.sip_call_to)?;
+    check_sip_text("sip_number", &request.sip_number)?;
+    check_sip_text("to_user_override", &request.to_user_override)?;
     check_size("participant_identity", request.participant_identity.len())?;
     check_size("participant_name", request.participant_name.len())?;
     check_size("participant_metadata", request.participant_metadata.len())?;
@@ -411,6 +416,9 @@ fn check_sizes(request: &wire::CreateSipParticipantRequest) -> Result<(), ApiErr
         check_count("media.codecs", media.codecs.len())?;
     }
     if let Some(trunk) = &request.trunk {
+        check_sip_text("trunk.from_host", &trunk.from_host)?;
+        check_sip_text("trunk.auth_username", &trunk.auth_username)?;
+        check_sip_text("trunk.auth_password", &trunk.auth_password)?;
         check_map("trunk.headers_to_attributes", &trunk.headers_to_attributes)?;
         check_map("trunk.attributes_to_headers", &trunk.attributes_to_headers)?;
     }

@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use std::time::Duration;
 
 use tandem_api_base::auth::Grant;
-use tandem_api_base::bounds::{check_map, read_limit};
+use tandem_api_base::bounds::{check_map, check_sip_text, read_limit};
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::other_nodes::unknown_call;
 use tandem_api_base::request::Request;
@@ -111,6 +111,7 @@ fn transfer_timeout(context: &Context, wanted: Option<Duration>) -> Duration {
 /// The value of `Refer-To`: SIP URIs in angle brackets, others without. Phone numbers lose their separators, and an
 /// international number becomes a `tel` URI.
 fn target(given: &str) -> Result<String, ApiError> {
+    check_sip_text("transfer_to", given)?;
     let number = PhoneNumber::new(given);
     if number.as_str().starts_with('+') && number.check().is_ok() && !given.contains([':', '@']) {
         return Ok(format!("tel:{}", number.as_str()));
@@ -317,6 +318,7 @@ mod tests {
             "sip:a@b\r\nX: 1",
             "<sip:a>, <sip:b>",
             "tel:+493O333",
+            &format!("+{}", "1".repeat(4_096)),
         ] {
             let error = target(wrong).expect_err(wrong);
             assert_eq!(error.meta["field"], "transfer_to");

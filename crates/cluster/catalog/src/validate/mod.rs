@@ -47,6 +47,10 @@ pub(crate) use webhook::{
 /// The longest prefix of a room name, in bytes. The caller's number and the random suffix must also fit into
 /// [`tandem_model::RoomName::MAX_BYTES`].
 const MAX_ROOM_PREFIX_BYTES: usize = 192;
+/// The longest credential, host or caller's number of a trunk, in bytes. The SIP thread reads these for each call.
+const MAX_SIP_TEXT_BYTES: usize = 4 << 10;
+/// At least what encryption adds to a password, in bytes: its version, nonce and tag.
+const MAX_SEALING_BYTES: usize = 64;
 
 /// Checks an inbound trunk, except for the pair of username and password, and for conflicts.
 pub(crate) fn check_inbound(spec: &InboundTrunkSpec) -> Result<(), Refusal> {
@@ -103,8 +107,23 @@ fn check_lines(field: &'static str, texts: &[&str]) -> Result<(), Refusal> {
     }
 }
 
-/// Checks the credentials that are written into SIP messages. The password is not.
+fn check_length(field: &'static str, len: usize) -> Result<(), Refusal> {
+    if len > MAX_SIP_TEXT_BYTES {
+        let text = format!("{field} is longer than {MAX_SIP_TEXT_BYTES} bytes: shorten it");
+        return Err(Refusal::invalid(field, text));
+    }
+    Ok(())
+}
+
+/// The password may have any characters, because it is not written into SIP messages.
 fn check_credentials(auth: &Auth) -> Result<(), Refusal> {
+    let sealed_len = auth.password.as_ref().map_or(0, |sealed| sealed.0.len());
+    check_length(
+        "trunk.auth_password",
+        sealed_len.saturating_sub(MAX_SEALING_BYTES),
+    )?;
+    check_length("trunk.auth_username", auth.username.len())?;
+    check_length("trunk.auth_realm", auth.realm.len())?;
     check_lines("trunk.auth_username", &[&auth.username])?;
     check_lines("trunk.auth_realm", &[&auth.realm])
 }

@@ -34,6 +34,9 @@ pub(super) fn check(spec: &OutboundTrunkSpec) -> Result<(), Refusal> {
             "no outbound address specified",
         ));
     }
+    for number in &spec.numbers {
+        super::check_length("trunk.numbers", number.as_str().len())?;
+    }
     check_host("trunk.address", "trunk address", &spec.address)?;
     check_host("trunk.from_host", "from_host", &spec.from_host)?;
     let options = spec.options.as_ref();
@@ -131,6 +134,7 @@ pub(super) fn check_name(field: &'static str, host: &str) -> Result<(), Refusal>
 }
 
 fn check_host(field: &'static str, name: &str, host: &str) -> Result<(), Refusal> {
+    super::check_length(field, host.len())?;
     if host.contains("transport=") {
         let text = format!("{name} should not contain transport parameter");
         return Err(Refusal::invalid(field, text));

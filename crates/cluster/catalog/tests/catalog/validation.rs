@@ -8,7 +8,7 @@ use tandem_catalog::{
 };
 use tandem_model::{
     Attributes, Auth, CodecChoice, DispatchRule, DispatchRuleId, InboundTrunkSpec, MediaConfig,
-    OutboundTrunkSpec, PhoneNumber, Revision, RuleKind, Stamps,
+    OutboundTrunkSpec, PhoneNumber, Revision, RuleKind, Sealed, Stamps,
 };
 
 use crate::support::{self, Harness, auth, inbound, outbound, rule};
@@ -147,6 +147,27 @@ fn outbound_trunk_needs_number_and_host() {
         let of_from = fault_of_outbound(|spec| spec.from_host = host.into());
         assert_eq!(of_from, fault.map(|fault| format!("from_host {fault}")));
     }
+}
+
+#[test]
+fn texts_for_sip_messages_have_a_length() {
+    let long = "1".repeat(5_000);
+    let too_long = |field: &str| refused(&format!("{field} is longer than 4096 bytes: shorten it"));
+    assert_eq!(
+        fault_of_outbound(|spec| spec.from_host = long.as_str().into()),
+        too_long("trunk.from_host")
+    );
+    assert_eq!(
+        fault_of_outbound(|spec| spec.numbers = vec![PhoneNumber::new(&long)]),
+        too_long("trunk.numbers")
+    );
+    assert_eq!(
+        fault_of_inbound(|spec| {
+            spec.auth.username = "bob".into();
+            spec.auth.password = Some(Sealed::new(&long));
+        }),
+        too_long("trunk.auth_password")
+    );
 }
 
 #[test]
