@@ -516,6 +516,10 @@ impl Endpoint {
         if server.is_transient && status >= 200 {
             return self.drop_server(tx.0);
         }
+        // Each invented tag would otherwise count as another dialog, and so escape the bound for one call.
+        if status == 481 && self.shares.is_crowded() && self.is_refused_at_once(tx) {
+            return self.drop_server(tx.0);
+        }
         if is_reproducible {
             self.finish_server(tx.0);
         }

@@ -137,7 +137,7 @@ impl TransactionShares {
         ) && fits(held.octets, self.total.octets, self.size.octets)
     }
 
-    fn is_crowded(&self) -> bool {
+    pub(super) fn is_crowded(&self) -> bool {
         self.total.transactions > self.size.transactions / CROWDED_PART
             || self.total.octets > self.size.octets / CROWDED_PART
     }

@@ -113,6 +113,17 @@ fn flood_in_one_call_leaves_transactions_for_its_carrier() {
 }
 
 #[test]
+fn requests_for_unknown_dialogs_leave_transactions_for_their_carrier() {
+    let mut rig = with_transactions(80);
+    for (number, method) in ["OPTIONS", "INVITE", "BYE"].repeat(100).iter().enumerate() {
+        let (tx, _) = rig.take(udp(), &in_dialog(method, &format!("t{number}"), number));
+        assert_eq!(statuses(&rig.respond(tx, &Reply::new(481))), [481]);
+    }
+    assert_eq!(rig.endpoint.held(), (20, 0));
+    serve(&mut rig, &numbered(1000));
+}
+
+#[test]
 fn registrations_from_many_sources_leave_transactions() {
     let mut rig = with_transactions(800);
     for number in 0..2000 {
