@@ -178,7 +178,7 @@ impl Node {
     }
 }
 
-/// Sends a signal such as `TERM`. A minimal Debian has no program `kill`.
+/// Sends a signal such as `TERM`.
 fn send_signal(pid: u32, name: &str) {
     let signal: Signal = format!("SIG{name}").parse().expect("a signal");
     let pid = Pid::from_raw(pid.try_into().expect("a process id"));
