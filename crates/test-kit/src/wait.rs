@@ -5,8 +5,8 @@ use std::time::{Duration, Instant};
 /// The timeout of every step of a test. It is far longer than a busy machine needs, so only a fault reaches it.
 pub const TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Leaves the processor to the nodes between two attempts.
-const PAUSE: Duration = Duration::from_millis(5);
+const MIN_PAUSE: Duration = Duration::from_millis(5);
+const MAX_PAUSE: Duration = Duration::from_millis(100);
 
 /// Retries until `attempt` returns a value.
 ///
@@ -25,12 +25,13 @@ pub fn wait_until(condition: &str, mut is_true: impl FnMut() -> bool) {
 
 /// [`until`] for a test on tokio's clock. The timeout also ends an attempt that hangs.
 pub async fn until_async<T>(condition: &str, mut attempt: impl AsyncFnMut() -> Option<T>) -> T {
+    let begun = tokio::time::Instant::now();
     let attempts = async {
         loop {
             if let Some(found) = attempt().await {
                 return found;
             }
-            tokio::time::sleep(PAUSE).await;
+            tokio::time::sleep(pause_after(begun.elapsed())).await;
         }
     };
     tokio::time::timeout(TIMEOUT, attempts)
@@ -49,12 +50,18 @@ pub(crate) fn until_within<T>(
     condition: &str,
     mut attempt: impl FnMut() -> Option<T>,
 ) -> T {
-    let deadline = Instant::now() + timeout;
+    let begun = Instant::now();
     loop {
         if let Some(found) = attempt() {
             return found;
         }
-        assert!(Instant::now() < deadline, "{condition}: not in {timeout:?}");
-        std::thread::sleep(PAUSE);
+        let waited = begun.elapsed();
+        assert!(waited < timeout, "{condition}: not in {timeout:?}");
+        std::thread::sleep(pause_after(waited));
     }
+}
+
+/// Most attempts are requests, which cost a node processor time. So they become rarer, and a wait ends at most a tenth late.
+fn pause_after(waited: Duration) -> Duration {
+    (waited / 10).clamp(MIN_PAUSE, MAX_PAUSE)
 }
