@@ -2,6 +2,8 @@
 //!
 //! `getaddrinfo` blocks a thread until it gives up, and cannot be cancelled. API clients choose names, so one silent name
 //! server would take all blocking threads of the node. Here a look-up is only a future, and ends with its request.
+//!
+//! The look-ups return boxed futures, because each crate that awaits an `async fn` compiles it again, with the whole resolver.
 
 mod address;
 
@@ -11,6 +13,7 @@ use std::pin::pin;
 use std::sync::{Arc, LazyLock, Mutex};
 use std::time::{Duration, Instant};
 
+use futures::future::BoxFuture;
 use hickory_resolver::config::{
     ConnectionConfig, NameServerConfig, ProtocolConfig, ResolveHosts, ResolverConfig,
 };
@@ -46,7 +49,11 @@ static SYSTEM: LazyLock<io::Result<TokioResolver>> = LazyLock::new(|| resolver(&
 ///
 /// # Errors
 /// The name has no address, or its servers do not answer.
-pub async fn lookup_host(host: &str) -> io::Result<Vec<IpAddr>> {
+pub fn lookup_host(host: &str) -> BoxFuture<'_, io::Result<Vec<IpAddr>>> {
+    Box::pin(all_addresses(host))
+}
+
+async fn all_addresses(host: &str) -> io::Result<Vec<IpAddr>> {
     if let Ok(address) = host.parse() {
         return Ok(vec![address]);
     }
@@ -101,15 +108,17 @@ async fn addresses(
 ///
 /// # Errors
 /// The name has no such record, or its servers do not answer.
-pub async fn lookup_records(
+pub fn lookup_records(
     resolver: &TokioResolver,
     name: Name,
     kind: RecordType,
-) -> Result<Lookup, NetError> {
-    if let Some(listed) = hosts_file().lookup_static_host(&Query::query(name.clone(), kind)) {
-        return Ok(listed);
-    }
-    resolver.lookup(name, kind).await
+) -> BoxFuture<'_, Result<Lookup, NetError>> {
+    Box::pin(async move {
+        match hosts_file().lookup_static_host(&Query::query(name.clone(), kind)) {
+            Some(listed) => Ok(listed),
+            None => resolver.lookup(name, kind).await,
+        }
+    })
 }
 
 fn hosts_file() -> Arc<Hosts> {

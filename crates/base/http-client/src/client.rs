@@ -9,6 +9,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use futures::future::BoxFuture;
 use http::header::{HOST, LOCATION, SET_COOKIE};
 use http::{Request, Response, StatusCode, Uri};
 use rustls::ClientConfig;
@@ -145,14 +146,16 @@ impl HttpClient {
     ///
     /// # Errors
     /// [`RequestError`].
-    pub async fn connect(
-        &self,
-        url: &Uri,
+    pub fn connect<'a>(
+        &'a self,
+        url: &'a Uri,
         chosen_by: ChosenBy,
         ack_timeout: Option<Duration>,
-    ) -> Result<Box<dyn Transport>, RequestError> {
-        let server = Server::of(url, chosen_by)?;
-        server.open(&self.networks, &self.tls, ack_timeout).await
+    ) -> BoxFuture<'a, Result<Box<dyn Transport>, RequestError>> {
+        Box::pin(async move {
+            let server = Server::of(url, chosen_by)?;
+            server.open(&self.networks, &self.tls, ack_timeout).await
+        })
     }
 
     /// Closes the connections that have been unused for 30 s. The owner calls this regularly.
@@ -161,25 +164,28 @@ impl HttpClient {
             .retain(|(_, used_at)| now.saturating_duration_since(*used_at) < IDLE_TIMEOUT);
     }
 
-    async fn exchange(
-        &self,
+    /// The future is boxed, or each crate that sends a request would compile HTTP and TLS again.
+    fn exchange<'a>(
+        &'a self,
         mut request: Request<Bytes>,
         chosen_by: ChosenBy,
-        may_hold: BodyLimit<'_>,
-    ) -> Result<Response<Option<Bytes>>, RequestError> {
-        let server = Server::of(request.uri(), chosen_by)?;
-        to_origin_form(&mut request)?;
-        // The server may have closed an idle connection, so a failure there does not count.
-        if let Some(mut idle) = self.take_idle(&server)
-            && let Ok(response) = idle.send(request.clone(), may_hold).await
-        {
-            self.keep(idle);
-            return Ok(response);
-        }
-        let mut connection = Connection::open(server, &self.networks, &self.tls).await?;
-        let response = connection.send(request, may_hold).await?;
-        self.keep(connection);
-        Ok(response)
+        may_hold: BodyLimit<'a>,
+    ) -> BoxFuture<'a, Result<Response<Option<Bytes>>, RequestError>> {
+        Box::pin(async move {
+            let server = Server::of(request.uri(), chosen_by)?;
+            to_origin_form(&mut request)?;
+            // The server may have closed an idle connection, so a failure there does not count.
+            if let Some(mut idle) = self.take_idle(&server)
+                && let Ok(response) = idle.send(request.clone(), may_hold).await
+            {
+                self.keep(idle);
+                return Ok(response);
+            }
+            let mut connection = Connection::open(server, &self.networks, &self.tls).await?;
+            let response = connection.send(request, may_hold).await?;
+            self.keep(connection);
+            Ok(response)
+        })
     }
 
     fn take_idle(&self, server: &Server) -> Option<Connection> {

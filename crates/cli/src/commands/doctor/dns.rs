@@ -86,10 +86,9 @@ fn check_services(domain: &str, target: &Target<'_>) -> io::Result<Vec<Check>> {
 }
 
 async fn servers(name: &str) -> io::Result<Vec<(String, u16)>> {
-    let found = match tandem_dns::resolver(&[], QUERY_TIMEOUT)?
-        .lookup(name, RecordType::SRV)
-        .await
-    {
+    let resolver = tandem_dns::resolver(&[], QUERY_TIMEOUT)?;
+    let name = name.parse().map_err(io::Error::other)?;
+    let found = match tandem_dns::lookup_records(&resolver, name, RecordType::SRV).await {
         Err(error) if error.is_no_records_found() => return Ok(Vec::new()),
         outcome => outcome.map_err(io::Error::other)?,
     };
