@@ -253,6 +253,8 @@ impl OpenFile {
             let saved = outbox.positions()?;
             self.progress.restore(saved);
             self.saved = Some(saved);
+            // The node may have stopped between an erasure and its compaction.
+            self.erasure = (saved.head > 0).then_some(saved.head);
         }
         Ok(self.outbox.insert(outbox))
     }
@@ -305,5 +307,45 @@ impl OpenFile {
             outbox.compact()?;
         }
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    const NUMBER: &str = "4930123456789";
+
+    #[test]
+    fn erasure_reaches_the_file_after_a_restart() {
+        let dir = tempfile::tempdir().unwrap();
+        let start = || {
+            let progress = Arc::new(Progress::new(false, false));
+            let mut file = OpenFile::new(OutboxFile::in_dir(dir.path()), progress);
+            file.outbox().unwrap();
+            file
+        };
+        let has_number = || {
+            let mut files = fs::read_dir(dir.path()).unwrap();
+            files.any(|file| {
+                let octets = fs::read(file.unwrap().path()).unwrap();
+                String::from_utf8_lossy(&octets).contains(NUMBER)
+            })
+        };
+        let erasure = wire::RecordEntry {
+            change: Some(Change::ErasedNumber(NUMBER.to_owned())),
+            ..Default::default()
+        };
+        start().write(&[erasure], false).unwrap();
+        assert!(has_number());
+
+        let mut file = start();
+        file.progress
+            .advance(|positions| positions.local = positions.head);
+        file.write(&[], false).unwrap();
+
+        assert!(!has_number());
     }
 }
