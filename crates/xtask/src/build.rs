@@ -9,11 +9,10 @@ use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 use crate::report::Report;
 use crate::shell::{self, command};
 
-/// Clippy is a whole compiler. Used as such, it spares a second pass over the workspace and all its dependencies. It optimises
-/// less than rustc, so it builds only tests.
-pub(crate) const CARGO: &str = "env RUSTC_WORKSPACE_WRAPPER=clippy-driver cargo";
+/// The options with which Cargo and nextest share this build.
+pub(crate) const OPTIONS: &str = "--workspace --config .config/optimised.toml";
 
-const BUILD: &str = "build --workspace --lib --bins --tests --examples --bench * --keep-going \
+const BUILD: &str = "cargo build --lib --bins --tests --examples --bench * --keep-going \
                      --message-format json-render-diagnostics";
 const FOLDER: &str = "target/debug";
 /// The folders in which Cargo keeps the files of each unit of compilation, under names with the unit's hash. The
@@ -35,7 +34,7 @@ pub(crate) fn build_and_lint(report: &Report) -> bool {
     report.record("build and lints", || {
         let mut dependencies = BTreeSet::new();
         let mut has_warning = false;
-        let is_built = shell::run_reading(command(&format!("{CARGO} {BUILD}")), |line| {
+        let mut exit = shell::run_reading(command(&format!("{BUILD} {OPTIONS}")), |line| {
             if line.starts_with('{') {
                 dependencies.extend(dependency_hashes(line).map(str::to_owned));
             } else if !is_progress(line) {
@@ -44,10 +43,11 @@ pub(crate) fn build_and_lint(report: &Report) -> bool {
                 println!("build: {line}");
             }
         });
-        if is_built {
+        if exit.has_passed {
             save_dependencies(&dependencies);
         }
-        is_built && !has_warning
+        exit.has_passed &= !has_warning;
+        exit
     })
 }
 

@@ -160,7 +160,7 @@ mod tests {
         assert_eq!(
             filters(&[
                 "crates/calls/dispatch/src/lib.rs",
-                "crates/calls/gateway/tests/cluster.rs"
+                "crates/calls/gateway/tests/gateway/main.rs"
             ]),
             [
                 "package(=tandem-dispatch) + package(=tandem-gateway)",

@@ -5,11 +5,11 @@
 
 use std::thread;
 
-use crate::build::{CARGO, build_and_lint, restore_dependencies};
+use crate::build::{OPTIONS, build_and_lint, restore_dependencies};
 use crate::changes::Changes;
 use crate::load;
 use crate::report::Report;
-use crate::shell::{self, command};
+use crate::shell::{self, Exit, command};
 use crate::step::Step;
 use crate::tasks::suite;
 
@@ -98,6 +98,7 @@ const SUITE_SOURCES: &[(&str, &[&str])] = &[
     ("releases", &["tests/releases/", "tests/kit/"]),
     ("sbc", &["tests/sbc/", "tests/regions/", "tests/kit/"]),
     ("sipp", &["tests/sipp/", "tests/kit/", "loadtest/sipp/"]),
+    ("web lints", &["web/"]),
     (
         "tutorials",
         &[
@@ -230,10 +231,7 @@ pub(crate) fn nightly(_: &[&str]) -> bool {
                 "docs",
                 "env RUSTDOCFLAGS=-Dwarnings cargo doc --workspace --no-deps --quiet",
             ),
-            Step::new(
-                "doc tests",
-                &format!("{CARGO} test --workspace --doc --quiet"),
-            ),
+            Step::new("plain cargo test", "cargo test --quiet"),
             Step::new("fuzzers", "tests/fuzz/run 60"),
             Step::new("API fuzzer", "tests/fuzz/api"),
             Step::new("feed", "tests/feed/run"),
@@ -255,7 +253,7 @@ fn test_newest_sdks(report: &Report) {
             newest.run_each(&["compatibility", "peers", "agents", "bots"].map(step));
         }
         println!("== to repeat a test with these releases, first run: NEWEST=1 cargo xtask setup");
-        newest.finish()
+        Exit::unmeasured(newest.finish())
     });
     report.run(&Step::new("locked SDKs", "tests/setup"));
 }
@@ -266,11 +264,27 @@ fn run_ci(report: &Report) -> bool {
         report.skip("all other steps", "run `cargo fmt --all`");
         return false;
     }
-    // The set-up waits for downloads much of the time, so it runs beside the build. Both would install nextest.
-    report.run(&Step::new("nextest", "tests/setup nextest"));
+    report.run(&Step::new("first tools", "tests/setup --check nextest web"));
     thread::scope(|scope| {
-        scope.spawn(|| report.run(&Step::new("set-up", "tests/setup")));
-        tidy_and_build(report);
+        scope.spawn(|| report.run(&step("web lints")));
+        tidy(report);
+    });
+    if report.has_failed() {
+        report.skip(
+            "all other steps",
+            "tidy and the lints of web/ must pass first",
+        );
+        return false;
+    }
+
+    // The set-up waits for downloads much of the time, so it runs beside the build.
+    thread::scope(|scope| {
+        scope.spawn(|| {
+            if report.run(&Step::new("set-up", "tests/setup")) {
+                check_files(report);
+            }
+        });
+        build_and_lint(report);
     });
     if report.has_failed() {
         report.skip(
@@ -286,41 +300,42 @@ fn run_ci(report: &Report) -> bool {
 
 /// The order keeps two cores busy, and yet leaves nodes and other programs the time to keep their timers.
 fn run_tests(report: &Report) {
-    let rust = rust_tests("rust").with_arguments(&["-E", NOT_TIDY]);
-    thread::scope(|scope| {
-        scope.spawn(|| check_files(report));
-        report.run(&rust);
-    });
-    // On one core, the media threads of three tests would leave the SDKs no time to start.
+    report.run(&rust_tests("rust").with_arguments(&["-E", NOT_TIDY]));
+    // On one core, the media threads of several tests would leave the SDKs no time to start.
     let one_at_a_time: &[&str] = if load::is_busy() {
         &["--test-threads", "1"]
     } else {
         &[]
     };
     report.run(&step("peers").with_arguments(one_at_a_time));
-    // These mostly wait for calls.
+    // The two lanes take about the same time. The first has the suites that need most of a core, so that they never meet.
     report.run_side_by_side(&[
-        &["phones", "bots", "releases", "names"].map(suite),
-        &["guests", "sipp", "tutorials"].map(suite),
+        &["agents", "regions"].map(suite),
+        &[
+            "references",
+            "guests",
+            "sipp",
+            "tutorials",
+            "phones",
+            "bots",
+            "releases",
+            "names",
+            "public",
+            "lifecycle",
+            "addresses",
+            "sbc",
+        ]
+        .map(suite),
     ]);
-    // Each of these needs more than one core at times. `packages` links the binary again, so it comes last.
-    let alone = [
-        "agents",
-        "regions",
-        "sbc",
-        "addresses",
-        "lifecycle",
-        "public",
-        "packages",
-    ];
-    report.run_each(&alone.map(suite));
+    // It links the binary again, which the other suites start.
+    report.run(&suite("packages"));
 }
 
-/// The checks that make no calls.
+/// The checks that need no build.
 fn check_files(report: &Report) {
     let workflows = "actionlint .github/workflows/ci.yml .github/workflows/nightly.yml .github/workflows/release.yml";
     report.run(&Step::new("workflows", workflows));
-    report.run_each(&["book", "proto", "compatibility", "references"].map(suite));
+    report.run_each(&["book", "proto", "compatibility"].map(suite));
     check_dependencies(report);
 }
 
@@ -328,7 +343,8 @@ fn check_files(report: &Report) {
 fn lint(report: &Report) -> bool {
     let has_passed = report.run(&format())
         && report.run(&Step::new("nextest", "tests/setup nextest"))
-        && tidy_and_build(report);
+        && tidy(report)
+        && build_and_lint(report);
     if !has_passed {
         report.skip(
             "all tests",
@@ -338,9 +354,9 @@ fn lint(report: &Report) -> bool {
     has_passed
 }
 
-fn tidy_and_build(report: &Report) -> bool {
+fn tidy(report: &Report) -> bool {
     restore_dependencies();
-    report.run(&rust_tests("tidy").with_arguments(&["--test", "tidy"])) && build_and_lint(report)
+    report.run(&rust_tests("tidy").with_arguments(&["--test", "tidy"]))
 }
 
 fn check_dependencies(report: &Report) {
@@ -352,7 +368,7 @@ fn check_dependencies(report: &Report) {
     };
     report.run(&deny("dependencies", "bans licenses sources"));
     // The advisory database is a Git repository on GitHub, which some build machines cannot reach.
-    if shell::run_reading(command("timeout 60 cargo deny fetch db"), |_| {}) {
+    if shell::run_reading(command("timeout 60 cargo deny fetch db"), |_| {}).has_passed {
         report.run(&deny("advisories", "--disable-fetch advisories"));
     } else {
         report.skip("advisories", "their database cannot be downloaded");
@@ -371,14 +387,15 @@ fn rust_tests(name: &'static str) -> Step {
 fn nextest(name: &'static str, profile: &str) -> Step {
     Step::new(
         name,
-        &format!("{CARGO} nextest run --workspace --profile {profile}"),
+        &format!("cargo nextest run {OPTIONS} --profile {profile}"),
     )
 }
 
-/// The step that does the same as `cargo xtask test NAME`.
+/// A step that needs the tools of the set-up.
 fn step(name: &'static str) -> Step {
     match name {
         "peers" => nextest(name, "peers").with_arguments(&["--run-ignored", "only"]),
+        "web lints" => Step::new(name, "npm run --silent --prefix web lint"),
         _ => suite(name),
     }
 }

@@ -1,13 +1,13 @@
 //! Runs the steps of a task, and prints their summary.
 
 use std::collections::BTreeMap;
-use std::fmt::Write as _;
+use std::fmt::{self, Write as _};
 use std::sync::{Mutex, MutexGuard};
 use std::thread;
 use std::time::Instant;
 
 use crate::output::{Outcome, TestResult};
-use crate::shell;
+use crate::shell::{self, Exit};
 use crate::step::Step;
 
 /// How many of the slowest tests the summary lists.
@@ -31,7 +31,23 @@ struct StepResult {
     name: &'static str,
     begun_s: u64,
     took_s: u64,
-    has_passed: bool,
+    exit: Exit,
+}
+
+impl fmt::Display for StepResult {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self {
+            name,
+            begun_s,
+            took_s,
+            exit,
+        } = self;
+        write!(formatter, "{took_s:5} s  {name}, from {begun_s} s")?;
+        if let Some(time) = exit.processor_time {
+            write!(formatter, ", {} s of processor time", time.as_secs())?;
+        }
+        Ok(())
+    }
 }
 
 impl Report {
@@ -66,20 +82,20 @@ impl Report {
     }
 
     /// Counts `work` as a step, and returns whether it has passed.
-    pub(crate) fn record(&self, name: &'static str, work: impl FnOnce() -> bool) -> bool {
+    pub(crate) fn record(&self, name: &'static str, work: impl FnOnce() -> Exit) -> bool {
         let begun_s = self.begun.elapsed().as_secs();
         println!("== {name} (at {begun_s} s)");
-        let has_passed = work();
-        if !has_passed {
+        let exit = work();
+        if !exit.has_passed {
             println!("== {name} FAILED");
         }
         self.results().steps.push(StepResult {
             name,
             begun_s,
             took_s: self.begun.elapsed().as_secs() - begun_s,
-            has_passed,
+            exit,
         });
-        has_passed
+        exit.has_passed
     }
 
     pub(crate) fn skip(&self, name: &str, reason: &str) {
@@ -87,7 +103,10 @@ impl Report {
     }
 
     pub(crate) fn has_failed(&self) -> bool {
-        self.results().steps.iter().any(|step| !step.has_passed)
+        self.results()
+            .steps
+            .iter()
+            .any(|step| !step.exit.has_passed)
     }
 
     /// Prints the summary, and returns whether everything has passed.
@@ -125,7 +144,7 @@ impl Results {
         let failed_steps: Vec<_> = self
             .steps
             .iter()
-            .filter(|step| !step.has_passed)
+            .filter(|step| !step.exit.has_passed)
             .map(|step| step.name.to_owned())
             .collect();
         let failed_tests = self.commands_for(Outcome::Failed);
@@ -170,15 +189,7 @@ impl Results {
     fn step_times(&self) -> Vec<String> {
         let mut steps: Vec<_> = self.steps.iter().collect();
         steps.sort_by_key(|step| step.begun_s);
-        steps
-            .iter()
-            .map(|step| {
-                format!(
-                    "{:5} s  {}, from {} s",
-                    step.took_s, step.name, step.begun_s
-                )
-            })
-            .collect()
+        steps.iter().map(ToString::to_string).collect()
     }
 
     /// For each test with this outcome, the command that runs it alone.

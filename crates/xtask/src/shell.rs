@@ -3,7 +3,10 @@
 use std::io::{self, BufRead as _, BufReader};
 use std::path::Path;
 use std::process::{Command, Stdio};
+use std::time::Duration;
 use std::{env, fs};
+
+use crate::load;
 
 /// The folders into which `tests/setup` installs the programs that the checks use.
 const TOOL_FOLDERS: [&str; 3] = [
@@ -14,6 +17,23 @@ const TOOL_FOLDERS: [&str; 3] = [
 
 /// While this file exists, the development builds of all tasks are incremental.
 const INCREMENTAL_MARK: &str = "target/incremental";
+
+/// How a command or a step has ended.
+#[derive(Clone, Copy)]
+pub(crate) struct Exit {
+    pub(crate) has_passed: bool,
+    /// Of the process and of all that it has waited for. `None` on systems other than Linux.
+    pub(crate) processor_time: Option<Duration>,
+}
+
+impl Exit {
+    pub(crate) fn unmeasured(has_passed: bool) -> Self {
+        Self {
+            has_passed,
+            processor_time: None,
+        }
+    }
+}
 
 pub(crate) fn root() -> &'static Path {
     let own = Path::new(env!("CARGO_MANIFEST_DIR"));
@@ -71,8 +91,8 @@ pub(crate) fn run(command: &mut Command) -> bool {
     }
 }
 
-/// Runs a command, passes each line of both its outputs to `read`, and returns whether it has succeeded.
-pub(crate) fn run_reading(mut command: Command, mut read: impl FnMut(&str)) -> bool {
+/// Runs a command, and passes each line of both its outputs to `read`.
+pub(crate) fn run_reading(mut command: Command, mut read: impl FnMut(&str)) -> Exit {
     let (output, input) = io::pipe().expect("a pipe");
     // Escape codes would hide warnings and results from `read`.
     command.env("CARGO_TERM_COLOR", "never");
@@ -83,7 +103,7 @@ pub(crate) fn run_reading(mut command: Command, mut read: impl FnMut(&str)) -> b
         Ok(child) => child,
         Err(error) => {
             read(&not_started(&command, &error));
-            return false;
+            return Exit::unmeasured(false);
         }
     };
     // The command holds the pipe open, so the output would never end.
@@ -91,7 +111,12 @@ pub(crate) fn run_reading(mut command: Command, mut read: impl FnMut(&str)) -> b
     for line in BufReader::new(output).split(b'\n').map_while(Result::ok) {
         read(&String::from_utf8_lossy(&line));
     }
-    child.wait().is_ok_and(|status| status.success())
+    // Linux forgets this time as soon as the child is reaped.
+    let processor_time = load::processor_time_at_exit(&child);
+    Exit {
+        has_passed: child.wait().is_ok_and(|status| status.success()),
+        processor_time,
+    }
 }
 
 fn not_started(command: &Command, error: &io::Error) -> String {

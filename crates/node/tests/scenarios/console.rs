@@ -14,13 +14,13 @@ fn require_packages() {
     require(&format!("{WEB}/node_modules/.bin/esbuild"));
 }
 
-/// Also checks the types and the format of the sources, and runs their unit tests.
+/// Also runs the unit tests of the sources.
 #[test]
 #[ignore = "needs Node.js"]
 fn built_files_are_current() {
     require_packages();
     let checked = Command::new("npm")
-        .args(["run", "--silent", "check"])
+        .args(["run", "--silent", "verify"])
         .current_dir(WEB)
         .output()
         .expect("npm runs");
