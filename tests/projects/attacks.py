@@ -82,6 +82,9 @@ class Attacker:
         statuses = {attack.__name__: [] for attack in threads_by_attack}
 
         def repeat(attack):
+            # These calls never end, and leave Bob no ports for his other attacks through calls.
+            if attack == self.emergency_call:
+                time.sleep(seconds / 2)
             while time.monotonic() < deadline:
                 try:
                     statuses[attack.__name__].append(attack())
