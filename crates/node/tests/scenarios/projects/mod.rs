@@ -15,9 +15,10 @@ mod sip_edge;
 mod speech;
 
 use std::net::TcpStream;
+use std::time::Duration;
 
 use serde_json::{Value, json};
-use tandem_test_kit::{Phone, until};
+use tandem_test_kit::{Phone, talk, until};
 use tempfile::TempDir;
 use tungstenite::{Message, WebSocket};
 
@@ -247,6 +248,8 @@ fn undoing_and_erasing_stay_in_the_project() {
             440.0,
         );
         phone.call();
+        // A call that ends in the millisecond of its answer has no minute to bill.
+        talk(&mut [&mut phone], Duration::from_millis(20));
         phone.bye();
         until("the call has ended", || {
             calls(customer)
