@@ -56,6 +56,33 @@ fn join_as_voter(hosts: &mut Hosts, host: u8, more: &[&str]) {
     });
 }
 
+/// Takes a backup, kills the `lost` hosts, and founds the restored cluster on the host `new`.
+fn restore(hosts: &mut Hosts, lost: &[u8], new: u8) {
+    let backup = hosts.try_tandem("backup -");
+    assert!(backup.status.success(), "{backup:?}");
+    for host in lost {
+        hosts.kill(*host);
+    }
+
+    let file = hosts.file("backup", "");
+    fs::write(&file, backup.stdout).expect("written");
+    let restored = Command::new(TANDEM)
+        .args(["restore", "-", "--init", "--data-dir"])
+        .arg(hosts.data(new))
+        .stdin(File::open(file).expect("a file"))
+        .output()
+        .expect("it runs");
+    assert!(restored.status.success(), "{restored:?}");
+    fs::copy(
+        hosts.data(1).join("vault.key"),
+        hosts.data(new).join("vault.key"),
+    )
+    .expect("copied");
+    hosts.serve(new, &["--init"]);
+    hosts.wait_until_ready(new);
+    hosts.enter_at(new);
+}
+
 #[test]
 fn all_nodes_are_replaced() {
     let receiver = Receiver::start();
@@ -166,30 +193,33 @@ fn survivor_joins_the_restored_cluster_with_its_records() {
     hosts.join(2, &hosts.tandem("cluster token create"));
     call(&hosts, 2);
     expect_records(&hosts, 1);
-    let backup = hosts.try_tandem("backup -");
-    assert!(backup.status.success(), "{backup:?}");
-    hosts.kill(1);
-
-    let file = hosts.file("backup", "");
-    fs::write(&file, backup.stdout).expect("written");
-    let restored = Command::new(TANDEM)
-        .args(["restore", "-", "--init", "--data-dir"])
-        .arg(hosts.data(3))
-        .stdin(File::open(file).expect("a file"))
-        .output()
-        .expect("it runs");
-    assert!(restored.status.success(), "{restored:?}");
-    fs::copy(
-        hosts.data(1).join("vault.key"),
-        hosts.data(3).join("vault.key"),
-    )
-    .expect("copied");
-    hosts.serve(3, &["--init"]);
-    hosts.wait_until_ready(3);
-    hosts.enter_at(3);
+    restore(&mut hosts, &[1], 3);
     hosts.join(2, &hosts.tandem("cluster token create"));
     assert_eq!(hosts.members().len(), 2);
     expect_records(&hosts, 1);
+}
+
+#[test]
+fn documented_restore_has_three_voters_again() {
+    let guide = include_str!("../../../../../docs/backup.md");
+    let (_, step) = guide
+        .split_once("## Bring the other nodes back")
+        .expect("the last step");
+    let (_, command) = step.split_once("$(tandem ").expect("a token");
+    let (create_token, _) = command.split_once(')').expect("its end");
+    let mut hosts = Hosts::founded();
+    route_calls(&hosts);
+    join_as_voter(&mut hosts, 2, &[]);
+    join_as_voter(&mut hosts, 3, &[]);
+
+    restore(&mut hosts, &[1, 2, 3], 4);
+    for host in [2, 3] {
+        hosts.join(host, &hosts.tandem(create_token));
+    }
+    wait_until("three members vote", || {
+        let members = hosts.members().into_values();
+        members.filter(|member| member["is_voter"] == true).count() == 3
+    });
 }
 
 #[test]
