@@ -8,5 +8,5 @@
   <pause/>
   <nop><action><assignstr assign_to="expires" value="0"/></action></nop>
   <!-- include binding.xml -->
-  <nop><action><log message="completed"/></action></nop>
+  <nop><action><log message="completed [call_id]"/></action></nop>
 </scenario>

@@ -5,6 +5,7 @@ import http.client
 import json
 import re
 import secrets
+import threading
 import time
 import urllib.error
 import urllib.request
@@ -20,6 +21,8 @@ TIMEOUT_SECONDS = 40
 # Long enough for the election of a leader.
 REMOVAL_SECONDS = 20
 PAGE_SIZE = 10_000
+# Nodes report their load at about this interval.
+SAMPLE_SECONDS = 1
 
 
 class ApiError(KitError):
@@ -71,6 +74,18 @@ class Api:
         """The node's clock, for the filter `since`."""
         return self.call(ADMIN, "ListCalls", {"which": "live", "limit": 1})["listed_at"]
 
+    def loads(self):
+        """The latest `NodeLoad` of each running node, by its id. Empty if the cluster does not tell, as for the key of a project."""
+        try:
+            members = self.call(ADMIN, "ClusterStatus", {}).get("members", [])
+        except ApiError:
+            return {}
+        return {member["node_id"]: member["load"] for member in members if member.get("load") and member["load"].get("state") != "away"}
+
+    def releases(self):
+        """The releases that the nodes run: several during an upgrade."""
+        return sorted({load["version"] for load in self.loads().values() if load.get("version")})
+
     def hang_up(self, records):
         for record in list(records):
             self.call(ADMIN, "HangUpCall", {"call_id": record["call_id"]})
@@ -93,6 +108,30 @@ class Api:
                   "video": {"roomAdmin": True, "room": ROOM}}
         signed = encode(b'{"alg":"HS256","typ":"JWT"}') + b"." + encode(json.dumps(claims).encode())
         return (signed + b"." + encode(hmac.digest(self._secret.encode(), signed, "sha256"))).decode()
+
+
+class ProcessorUse:
+    """Samples the processor use of the nodes inside its `with`. 100 % is all cores of a node's machine."""
+
+    def __init__(self, api):
+        self._api = api
+        self._done = threading.Event()
+        self._thread = threading.Thread(target=self._sample)
+        # The highest sample of each node, by its id.
+        self.peak_percent = {}
+
+    def __enter__(self):
+        self._thread.start()
+        return self
+
+    def __exit__(self, *_):
+        self._done.set()
+        self._thread.join()
+
+    def _sample(self):
+        while not self._done.wait(SAMPLE_SECONDS):
+            for node, load in self._api.loads().items():
+                self.peak_percent[node] = max(self.peak_percent.get(node, 0), round(load.get("cpu_permille", 0) / 10))
 
 
 @dataclass(frozen=True)

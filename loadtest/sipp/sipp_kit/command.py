@@ -104,7 +104,7 @@ def read_options():
 
 def run_scenario(name, options, api, stop):
     """Returns its report.Result, also after an error."""
-    result = report.Result(name)
+    result = report.Result(name, options.number, api.releases())
     try:
         # Closing the steps removes the trunk, also if printing fails.
         with contextlib.closing(Load(SCENARIOS[name], options, api, stop).steps()) as steps:

@@ -1,5 +1,6 @@
 """The scenarios, and their steps of load."""
 import contextlib
+import itertools
 import math
 import secrets
 import time
@@ -8,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 
 from . import KitError
-from .cluster import ROOM, SIP, ApiError, Objects
+from .cluster import ROOM, SIP, ApiError, Objects, ProcessorUse
 from .programs import RESPONSE_SECONDS, Log, Sipp, TlsTunnel, free_port
 
 ACCOUNTS = 10
@@ -55,15 +56,29 @@ class Step:
     rate: float
     calls: int
     # Calls that did not reach the end of their scenario.
+    aborted: int
+    # Those, and the calls that the cluster counts as failed. SIPp cannot tell an agent from hold music.
     failed: int
     # Calls whose record lacks a room, or RTP in one direction.
     silent: int
     set_up_median_ms: float | None
     set_up_p99_ms: float | None
+    # The most calls that were answered and not yet ended at one time.
+    concurrent_calls: int
+    # The mean opinion score of the audio that the gateways have received, 1 to 4.5.
+    mos_median: float | None
+    mos_p1: float | None
+    # From the answer to an agent's first speech.
+    first_word_median_ms: float | None
+    first_word_p99_ms: float | None
+    # The highest processor use of each node, by its id.
+    processor_percent: dict
     # Tandem's requests in dialogs, by method.
     requests: dict
     # The reason codes in the cluster's records.
     reasons: dict
+    # The reason codes for which the cluster counts calls as failed.
+    failures: dict
     # The failure responses of gateways and of the API, by status, reason code and gateway.
     rejections: dict
     # The cause and the remedy of each failure in the records, by reason code.
@@ -75,6 +90,8 @@ class Step:
     def explanation(self):
         """Lines that say why calls have failed."""
         lines = [f"{count} rejected: {rejection}" for rejection, count in self.rejections.items()]
+        if not lines:
+            lines = [f"{count} failed: {reason}" for reason, count in self.failures.items()]
         if not lines and not self.has_passed():
             lines = [f"{count} ended: {reason}" for reason, count in self.reasons.items()]
         return lines + [f"{reason}: {cause}" for reason, cause in self.causes.items()]
@@ -91,7 +108,15 @@ def has_audio(record):
 
 
 def causes(records):
-    return {record["reason"]: f"{record['cause']} {record['remedy']}" for record in records if record.get("failure") == record["reason"]}
+    """A call that went on after its failure has that as a notice, and another reason for its end."""
+    return {entry["reason"]: f"{entry['cause']} {entry['remedy']}"
+            for record in records for entry in [record, *record.get("notices", [])] if entry["reason"] == record.get("failure")}
+
+
+def concurrent_calls(answered):
+    # The times are RFC 3339 in UTC, so they sort as texts.
+    changes = sorted(change for record in answered for change in [(record["answered_at"], 1), (record["ended_at"], -1)])
+    return max(itertools.accumulate(change for _, change in changes), default=0)
 
 
 class Load:
@@ -156,10 +181,11 @@ class Load:
     def _try_each_gateway(self):
         for _ in range(TRIAL_CALLS):
             step = self._run("trial", 10, len(self._gateways), TRIAL_SECONDS)
-            if step.has_passed():
+            # A trial call may end before a healthy agent has come, so only the steps count the failures in the records.
+            if step.aborted == step.silent == 0:
                 return
             self._stop.wait(1)
-        fault = "fails" if step.failed else "has no audio"
+        fault = "fails" if step.aborted else "has no audio"
         lines = [f"a single call {fault}", *step.explanation()]
         if step.rejections:
             lines.append(f"The calls come from {self._options.local_ip}. docs/reasons.md explains each reason code.")
@@ -176,12 +202,12 @@ class Load:
         # A call may wait for its answer, and for the response to its BYE.
         deadline = time.monotonic() + calls / rate + seconds + 2 * RESPONSE_SECONDS
         rejections = Counter()
-        with contextlib.ExitStack() as stack:
+        with ProcessorUse(self._api) as processors, contextlib.ExitStack() as stack:
             if self._scenario.name == "outbound":
                 sipp = self._start_callee(stack, folder, calls, seconds)
                 set_up_ms = self._dial(rate, calls, rejections)
                 # The callee would wait in vain for the calls that were refused.
-                self._wait(lambda: sipp.has_ended() or sipp.log().completed >= len(set_up_ms), deadline)
+                self._wait(lambda: sipp.has_ended() or len(sipp.log().completed) >= len(set_up_ms), deadline)
                 log = sipp.log()
             else:
                 target = self._start_callee(stack, folder, calls, TARGET_SECONDS) if self._scenario.name == "transfer" else None
@@ -189,19 +215,31 @@ class Load:
                 self._wait(lambda: all(sipp.has_ended() for sipp in callers.values()), deadline)
                 log = sum((sipp.log() for sipp in callers.values()), Log())
                 if target:
-                    self._wait(lambda: target.has_ended() or target.log().completed >= log.completed, deadline)
+                    self._wait(lambda: target.has_ended() or len(target.log().completed) >= len(log.completed), deadline)
                 set_up_ms = log.set_up_ms
                 rejections.update(f"{rejection} at {gateway}" for gateway, sipp in callers.items() for rejection in sipp.rejections())
-        records = self._new_records(log.completed)
+        records = self._new_records(len(log.completed))
+        answered = [record for record in records if record.get("answered_at")]
+        failures = {record["sip_call_id"]: record["failure"] for record in records if record.get("failure")}
+        scores = [round(score, 2) for record in answered if (score := (record.get("media") or {}).get("mos"))]
+        first_word_ms = [round(seconds * 1000) for record in answered if (seconds := record.get("first_word_seconds")) is not None]
         return Step(
             rate=rate,
             calls=calls,
-            failed=calls - log.completed,
-            silent=sum(not has_audio(record) for record in records if record.get("answered_at")),
+            aborted=calls - len(log.completed),
+            failed=calls - len(log.completed - failures.keys()),
+            silent=sum(not has_audio(record) for record in answered),
             set_up_median_ms=percentile(set_up_ms, 0.5),
             set_up_p99_ms=percentile(set_up_ms, 0.99),
+            concurrent_calls=concurrent_calls(answered),
+            mos_median=percentile(scores, 0.5),
+            mos_p1=percentile(scores, 0.01),
+            first_word_median_ms=percentile(first_word_ms, 0.5),
+            first_word_p99_ms=percentile(first_word_ms, 0.99),
+            processor_percent=processors.peak_percent,
             requests=dict(log.requests),
             reasons=dict(Counter(record.get("reason") for record in records)),
+            failures=dict(Counter(failures.values())),
             rejections=dict(rejections),
             causes=causes(records),
         )

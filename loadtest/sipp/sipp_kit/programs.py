@@ -111,13 +111,14 @@ class TlsTunnel(Program):
 class Log:
     """The lines that a scenario has logged."""
 
-    completed: int = 0
+    # The Call-IDs of the calls that have reached the end of the scenario.
+    completed: set = field(default_factory=set)
     set_up_ms: list = field(default_factory=list)
     # Tandem's requests in dialogs, by method.
     requests: Counter = field(default_factory=Counter)
 
     def __add__(self, other):
-        return Log(self.completed + other.completed, self.set_up_ms + other.set_up_ms, self.requests + other.requests)
+        return Log(self.completed | other.completed, self.set_up_ms + other.set_up_ms, self.requests + other.requests)
 
 
 class Sipp(Program):
@@ -154,8 +155,8 @@ class Sipp(Program):
         log = Log()
         for line in self._log.read_text().splitlines():
             match line.split():
-                case ["completed"]:
-                    log.completed += 1
+                case ["completed", call_id]:
+                    log.completed.add(call_id)
                 case ["set-up", started, answered]:
                     log.set_up_ms.append(int(answered) - int(started))
                 case ["request", method]:

@@ -9,7 +9,7 @@ BLUE = "#2a6f97"
 RED = "#c1440e"
 AMBER = "#e0a030"
 STYLE = """body { font: 15px sans-serif; max-width: 1000px; margin: 2em auto; color: #222 }
-table { border-collapse: collapse; width: 100% } td, th { padding: 4px 10px; border-bottom: 1px solid #ddd; text-align: left }
+table { border-collapse: collapse; width: 100%; margin: 1em 0 } td, th { padding: 4px 10px; border-bottom: 1px solid #ddd; text-align: left }
 svg { font-size: 12px }"""
 # The size of a plot and the edges of its bars' area, in pixels.
 WIDTH = 490
@@ -25,11 +25,20 @@ class Result:
     """The steps of one scenario, and the error that has ended it early."""
 
     scenario: str
+    # The user's number. None for a temporary one, which echoes.
+    number: str | None
+    # Empty if the cluster does not tell.
+    releases: list
     steps: list = field(default_factory=list)
     error: str | None = None
 
     def has_passed(self):
         return self.error is None and self.steps[0].has_passed()
+
+    def subject(self):
+        """A sentence that says what was tested."""
+        target = self.number or "a temporary number"
+        return f"Calls to {target}, at Tandem {' and '.join(self.releases) or 'of an unknown release'}."
 
     def verdict(self):
         if self.error:
@@ -93,19 +102,38 @@ def plots(steps):
     return plot("Calls", rates, calls) + plot("Set-up time, ms", rates, times)
 
 
-def table(steps):
+def counts(counted):
+    return ", ".join(f"{name}: {count}" for name, count in counted.items())
+
+
+# For each table, the headings of its columns, and the functions that give their cells for a step.
+OUTCOMES = {
+    "Calls": lambda step: step.calls,
+    "Failed": lambda step: step.failed,
+    "Without audio": lambda step: step.silent,
+    "Median, ms": lambda step: step.set_up_median_ms,
+    "p99, ms": lambda step: step.set_up_p99_ms,
+    "Tandem's requests": lambda step: counts(step.requests),
+    "Rejections": lambda step: counts(step.rejections),
+    "Failures": lambda step: counts(step.failures),
+    "Reasons of the ends": lambda step: counts(step.reasons),
+}
+SIZING = {
+    "Concurrent calls": lambda step: step.concurrent_calls,
+    "MOS, median": lambda step: step.mos_median,
+    "MOS, p1": lambda step: step.mos_p1,
+    "First word, median, ms": lambda step: step.first_word_median_ms,
+    "First word, p99, ms": lambda step: step.first_word_p99_ms,
+    "Processor use": lambda step: ", ".join(f"node {node}: {percent} %" for node, percent in step.processor_percent.items()),
+}
+
+
+def table(columns, steps):
     def row(tag, cells):
         return "<tr>" + "".join(f"<{tag}>{'' if cell is None else escape(str(cell))}</{tag}>" for cell in cells) + "</tr>"
 
-    def counts(counted):
-        return ", ".join(f"{name}: {count}" for name, count in counted.items())
-
-    rows = [row("th", ["Calls/s", "Calls", "Failed", "Without audio", "Median, ms", "p99, ms", "Tandem's requests", "Rejections",
-                       "Reasons of the ends"])]
-    for step in steps:
-        rows.append(row("td", [f"{step.rate:g}", step.calls, step.failed, step.silent, step.set_up_median_ms, step.set_up_p99_ms,
-                               counts(step.requests), counts(step.rejections), counts(step.reasons)]))
-    return f"<table>{''.join(rows)}</table>"
+    rows = [row("td", [f"{step.rate:g}", *(cell(step) for cell in columns.values())]) for step in steps]
+    return f"<table>{row('th', ['Calls/s', *columns])}{''.join(rows)}</table>"
 
 
 def write(results, options):
@@ -114,9 +142,9 @@ def write(results, options):
              f"<h1>SIPp load test of {escape(', '.join(options.sip))}</h1>",
              f"<p>From {escape(options.local_ip)}. Each step starts calls for {options.step:g} s, and waits for their ends.</p>"]
     for result in results:
-        lines.append(f"<h2>{result.scenario}</h2><p>Result: {escape(result.verdict())}.</p>")
+        lines.append(f"<h2>{result.scenario}</h2><p>{escape(result.subject())} Result: {escape(result.verdict())}.</p>")
         if result.steps:
-            lines += [plots(result.steps), table(result.steps)]
+            lines += [plots(result.steps), table(OUTCOMES, result.steps), table(SIZING, result.steps)]
             lines += [f"<p>{escape(line)}</p>" for line in result.steps[-1].explanation()]
     options.report.mkdir(parents=True, exist_ok=True)
     (options.report / "results.json").write_text(json.dumps([dataclasses.asdict(result) for result in results], indent=2))

@@ -82,5 +82,5 @@
 </nop>
 
 <label id="completed"/>
-<nop><action><log message="completed"/></action></nop>
+<nop><action><log message="completed [call_id]"/></action></nop>
 <label id="end"/>
