@@ -264,7 +264,10 @@ fn run_ci(report: &Report) -> bool {
         report.skip("all other steps", "run `cargo fmt --all`");
         return false;
     }
-    report.run(&Step::new("first tools", "tests/setup --check nextest web"));
+    if !report.run(&Step::new("first tools", "tests/setup --check nextest web")) {
+        report.skip("all other steps", "install what `first tools` names above");
+        return false;
+    }
     thread::scope(|scope| {
         scope.spawn(|| report.run(&step("web lints")));
         tidy(report);
