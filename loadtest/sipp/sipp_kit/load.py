@@ -77,7 +77,7 @@ class Step:
     requests: dict
     # The reason codes in the cluster's records.
     reasons: dict
-    # The reason codes for which the cluster counts calls as failed.
+    # The reason codes for which the cluster counts answered calls as failed.
     failures: dict
     # The failure responses of gateways and of the API, by status, reason code and gateway.
     rejections: dict
@@ -90,10 +90,9 @@ class Step:
     def explanation(self):
         """Lines that say why calls have failed."""
         lines = [f"{count} rejected: {rejection}" for rejection, count in self.rejections.items()]
-        if not lines:
-            lines = [f"{count} failed: {reason}" for reason, count in self.failures.items()]
-        if not lines and not self.has_passed():
-            lines = [f"{count} ended: {reason}" for reason, count in self.reasons.items()]
+        lines += [f"{count} failed: {reason}" for reason, count in self.failures.items()]
+        if self.silent or self.aborted > sum(self.rejections.values()):
+            lines += [f"{count} ended: {reason}" for reason, count in self.reasons.items()]
         return lines + [f"{reason}: {cause}" for reason, cause in self.causes.items()]
 
 
@@ -220,7 +219,7 @@ class Load:
                 rejections.update(f"{rejection} at {gateway}" for gateway, sipp in callers.items() for rejection in sipp.rejections())
         records = self._new_records(len(log.completed))
         answered = [record for record in records if record.get("answered_at")]
-        failures = {record["sip_call_id"]: record["failure"] for record in records if record.get("failure")}
+        failures = {record["sip_call_id"]: record["failure"] for record in answered if record.get("failure")}
         scores = [round(score, 2) for record in answered if (score := (record.get("media") or {}).get("mos"))]
         first_word_ms = [round(seconds * 1000) for record in answered if (seconds := record.get("first_word_seconds")) is not None]
         return Step(

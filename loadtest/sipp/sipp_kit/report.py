@@ -36,9 +36,9 @@ class Result:
         return self.error is None and self.steps[0].has_passed()
 
     def subject(self):
-        """A sentence that says what was tested."""
-        target = self.number or "a temporary number"
-        return f"Calls to {target}, at Tandem {' and '.join(self.releases) or 'of an unknown release'}."
+        """Says what was tested."""
+        release = f"Release of Tandem: {', '.join(self.releases) or 'unknown'}."
+        return f"{release} Called number: {self.number}." if self.number else release
 
     def verdict(self):
         if self.error:
