@@ -87,8 +87,9 @@ def work_folder(in_memory=False):
 def program(command, log_file, environment=None):
     """Runs a program in the folder of its log, and yields its process. At the end, kills it and its children."""
     with open(log_file, "a") as log:
+        # In a session of its own, it would not take precedence over the work that `cargo xtask ci` runs at a low priority.
         process = subprocess.Popen(command, cwd=log_file.parent, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log,
-                                   start_new_session=True)
+                                   process_group=0)
     try:
         yield process
     finally:

@@ -7,13 +7,16 @@ use std::fs;
 use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 
 use crate::report::Report;
-use crate::shell::{self, command};
+use crate::shell::{self, Exit, command};
+use crate::step::Step;
 
 /// The options with which Cargo and nextest share this build.
 pub(crate) const OPTIONS: &str = "--workspace --config .config/optimised.toml";
 
-const BUILD: &str = "cargo build --lib --bins --tests --examples --bench * --keep-going \
-                     --message-format json-render-diagnostics";
+const BUILD: &str = "cargo build --keep-going --message-format json-render-diagnostics";
+const ALL_TARGETS: &str = "--lib --bins --tests --examples --bench *";
+/// Without a test among the targets, Cargo would choose other features, and compile the dependencies again.
+const BINARIES: &str = "--lib --bins --test tidy";
 const FOLDER: &str = "target/debug";
 /// The folders in which Cargo keeps the files of each unit of compilation, under names with the unit's hash. The
 /// fingerprints come last, so that Cargo does not trust the files of an interrupted restore.
@@ -29,26 +32,43 @@ pub(crate) fn restore_dependencies() {
     }
 }
 
-/// Compiles every target, and returns whether that has succeeded without a warning.
-pub(crate) fn build_and_lint(report: &Report) -> bool {
-    report.record("build and lints", || {
-        let mut dependencies = BTreeSet::new();
-        let mut has_warning = false;
-        let mut exit = shell::run_reading(command(&format!("{BUILD} {OPTIONS}")), |line| {
-            if line.starts_with('{') {
-                dependencies.extend(dependency_hashes(line).map(str::to_owned));
-            } else if !is_progress(line) {
-                // Cargo's count for a crate. Its other warnings are about the network, for example.
-                has_warning |= line.starts_with("warning: `") && line.contains(" generated ");
-                println!("build: {line}");
-            }
-        });
-        if exit.has_passed {
-            save_dependencies(&dependencies);
+/// The step that compiles every target.
+pub(crate) fn all_targets() -> Step {
+    Step::new(
+        "build and lints",
+        &format!("{BUILD} {ALL_TARGETS} {OPTIONS}"),
+    )
+}
+
+/// Compiles the libraries and the binaries, and returns whether that has succeeded without a warning.
+pub(crate) fn build_binaries(report: &Report) -> bool {
+    let step = Step::new("binaries", &format!("{BUILD} {BINARIES} {OPTIONS}"));
+    report.record(step.name(), || compile(&step, |_| {}))
+}
+
+/// Runs the step of [`all_targets`], and returns whether it has succeeded without a warning.
+pub(crate) fn build_and_lint(report: &Report, step: &Step) -> bool {
+    report.record(step.name(), || compile(step, save_dependencies))
+}
+
+/// Calls `on_built` with the hashes of the dependencies, also after warnings.
+fn compile(step: &Step, on_built: impl FnOnce(&BTreeSet<String>)) -> Exit {
+    let mut dependencies = BTreeSet::new();
+    let mut has_warning = false;
+    let mut exit = shell::run_reading(step.command(), |line| {
+        if line.starts_with('{') {
+            dependencies.extend(dependency_hashes(line).map(str::to_owned));
+        } else if !is_progress(line) {
+            // Cargo's count for a crate. Its other warnings are about the network, for example.
+            has_warning |= line.starts_with("warning: `") && line.contains(" generated ");
+            println!("build: {line}");
         }
-        exit.has_passed &= !has_warning;
-        exit
-    })
+    });
+    if exit.has_passed {
+        on_built(&dependencies);
+    }
+    exit.has_passed &= !has_warning;
+    exit
 }
 
 fn is_progress(line: &str) -> bool {

@@ -5,7 +5,7 @@
 
 use std::thread;
 
-use crate::build::{OPTIONS, build_and_lint, restore_dependencies};
+use crate::build::{OPTIONS, all_targets, build_and_lint, build_binaries, restore_dependencies};
 use crate::changes::Changes;
 use crate::load;
 use crate::report::Report;
@@ -24,6 +24,7 @@ const WALKTHROUGH_PAGES: &[&str] = &[
 ];
 /// Nextest's filter that leaves out the tests that the step `tidy` has run already.
 const NOT_TIDY: &str = "not package(=tandem-tests)";
+const BINARY_COPY: &str = "target/copy/tandem";
 
 /// `check` runs each of these steps if the path of a changed file, other than a page, has one of its prefixes.
 const SUITE_SOURCES: &[(&str, &[&str])] = &[
@@ -258,7 +259,7 @@ fn test_newest_sdks(report: &Report) {
     report.run(&Step::new("locked SDKs", "tests/setup"));
 }
 
-/// Returns whether it has come as far as the tests.
+/// Returns whether it has come as far as the last test.
 fn run_ci(report: &Report) -> bool {
     if !report.run(&format()) {
         report.skip("all other steps", "run `cargo fmt --all`");
@@ -287,7 +288,7 @@ fn run_ci(report: &Report) -> bool {
                 check_files(report);
             }
         });
-        build_and_lint(report);
+        build_binaries(report);
     });
     if report.has_failed() {
         report.skip(
@@ -297,12 +298,22 @@ fn run_ci(report: &Report) -> bool {
         return false;
     }
 
-    run_tests(report);
-    true
+    run_tests(report)
 }
 
-/// The order keeps two cores busy, and yet leaves nodes and other programs the time to keep their timers.
-fn run_tests(report: &Report) {
+/// Keeps two cores busy, and yet leaves nodes and other programs the time to keep their timers: work that has none runs at a
+/// low priority beside work that has. Returns whether the test programs could be built.
+fn run_tests(report: &Report) -> bool {
+    // On a slow machine, these two suites lose audio beside any other test.
+    let is_built = thread::scope(|scope| {
+        scope.spawn(|| report.run_each(&["agents", "regions"].map(suite)));
+        build_and_lint(report, &all_targets().at_low_priority())
+    });
+    if !is_built {
+        report.skip("all other tests", "the build and the lints must pass first");
+        return false;
+    }
+
     report.run(&rust_tests("rust").with_arguments(&["-E", NOT_TIDY]));
     // On one core, the media threads of several tests would leave the SDKs no time to start.
     let one_at_a_time: &[&str] = if load::is_busy() {
@@ -311,27 +322,31 @@ fn run_tests(report: &Report) {
         &[]
     };
     report.run(&step("peers").with_arguments(one_at_a_time));
-    // The two lanes take about the same time. The first has the suites that need most of a core, so that they never meet.
+    run_short_suites(report);
+    true
+}
+
+fn run_short_suites(report: &Report) {
+    // `packages` replaces the binary, so the suites beside it start a copy.
+    let copy = format!("install -D target/debug/tandem {BINARY_COPY}");
+    report.run(&Step::new("copy of the binary", &copy));
+    let binary = shell::root().join(BINARY_COPY);
+    let suite_of_copy = |name| suite(name).with_binary(&binary);
+
+    // The lanes take about the same time. The first has the suites that need a whole core at times, so that they never meet.
     report.run_side_by_side(&[
-        &["agents", "regions"].map(suite),
         &[
             "references",
             "guests",
-            "sipp",
-            "tutorials",
-            "phones",
-            "bots",
-            "releases",
-            "names",
             "public",
             "lifecycle",
             "addresses",
             "sbc",
         ]
-        .map(suite),
+        .map(suite_of_copy),
+        &["releases", "names", "bots", "sipp", "tutorials", "phones"].map(suite_of_copy),
+        &[suite("packages").at_low_priority()],
     ]);
-    // It links the binary again, which the other suites start.
-    report.run(&suite("packages"));
 }
 
 /// The checks that need no build.
@@ -347,7 +362,7 @@ fn lint(report: &Report) -> bool {
     let has_passed = report.run(&format())
         && report.run(&Step::new("nextest", "tests/setup nextest"))
         && tidy(report)
-        && build_and_lint(report);
+        && build_and_lint(report, &all_targets());
     if !has_passed {
         report.skip(
             "all tests",

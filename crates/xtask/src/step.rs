@@ -1,5 +1,6 @@
 //! One command of a run.
 
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::shell;
@@ -11,6 +12,7 @@ pub(crate) struct Step {
     line: String,
     /// Arguments that may contain spaces.
     arguments: Vec<String>,
+    binary: Option<PathBuf>,
 }
 
 impl Step {
@@ -20,12 +22,28 @@ impl Step {
             name,
             line: line.to_owned(),
             arguments: Vec::new(),
+            binary: None,
         }
     }
 
     pub(crate) fn with_arguments(mut self, arguments: &[&str]) -> Self {
         self.arguments
             .extend(arguments.iter().map(ToString::to_string));
+        self
+    }
+
+    /// Lets the step have only the processor time that other steps leave.
+    ///
+    /// Linux shares the processor among sessions first (sched(7), "The autogroup feature"). So the step yields only to
+    /// programs that stay in the session of xtask.
+    pub(crate) fn at_low_priority(mut self) -> Self {
+        self.line = format!("nice -n 19 {}", self.line);
+        self
+    }
+
+    /// Lets a suite start this file instead of `target/debug/tandem`.
+    pub(crate) fn with_binary(mut self, binary: &Path) -> Self {
+        self.binary = Some(binary.to_owned());
         self
     }
 
@@ -36,6 +54,9 @@ impl Step {
     pub(crate) fn command(&self) -> Command {
         let mut command = shell::command(&self.line);
         command.args(&self.arguments);
+        if let Some(binary) = &self.binary {
+            command.env("TANDEM", binary);
+        }
         command
     }
 }
