@@ -262,8 +262,11 @@ fn guessing_locks_out_only_the_guesser() {
 fn stranger_without_acks_leaves_calls_for_others() {
     let (_data, node) = start("", "");
     let greedy = SpoofingHost::new(&node, 9);
+    // In bursts, because a slow stranger only replaces its own overdue calls.
     let refusal = until("the share is used up", || {
-        Some(greedy.invite(OPEN, "")).filter(|response| response.status() == 503)
+        (0..500)
+            .map(|_| greedy.invite(OPEN, ""))
+            .find(|response| response.status() == 503)
     });
     assert!(reason(&refusal).contains("source-limit"));
     assert_eq!(SpoofingHost::new(&node, 10).call(OPEN), 200);
