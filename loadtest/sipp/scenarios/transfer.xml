@@ -25,6 +25,8 @@
   <!-- A jump back to a step obeys the `next` of the step before it, so that one must have none. -->
   <nop/>
   <label id="leave"/>
+  <!-- Tandem hangs up itself after that NOTIFY. A BYE that crosses its own would get 481. -->
+  <pause milliseconds="2000"/>
   <!-- include hang-up.xml -->
   <!-- include requests.xml -->
 </scenario>
