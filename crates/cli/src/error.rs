@@ -57,6 +57,15 @@ impl CliError {
         }
     }
 
+    /// A result that was printed, but lacks some data, with exit code 4.
+    pub(crate) fn incomplete(message: impl Into<String>, remedy: impl Into<String>) -> Self {
+        Self::Failed {
+            message: message.into(),
+            remedy: remedy.into(),
+            exit: Exit::Incomplete,
+        }
+    }
+
     /// An object that a list lacks, reported like a node's own `not_found`. The command `list` shows those that exist.
     pub(crate) fn not_found(message: String, list: &str) -> Self {
         let remedy = format!("look up the name or id with `{list}`");
@@ -105,6 +114,10 @@ impl CliError {
                 exit: Exit::Conflict,
                 ..
             } => json!({"code": "aborted"}),
+            Self::Failed {
+                exit: Exit::Incomplete,
+                ..
+            } => json!({"code": "data_loss"}),
             Self::Mistakes(mistakes) => json!({"code": "invalid_argument", "mistakes": mistakes}),
             Self::Client(_) | Self::Input(_) | Self::Failed { .. } | Self::Difference => {
                 json!({"code": "invalid_argument"})
@@ -127,6 +140,8 @@ pub enum Exit {
     Difference,
     /// Conflict with another object or a later revision.
     Conflict,
+    /// The result was printed, but some of its data is missing.
+    Incomplete,
 }
 
 impl From<Exit> for ExitCode {
@@ -136,6 +151,7 @@ impl From<Exit> for ExitCode {
             Exit::Error => Self::from(1),
             Exit::Difference => Self::from(2),
             Exit::Conflict => Self::from(3),
+            Exit::Incomplete => Self::from(4),
         }
     }
 }

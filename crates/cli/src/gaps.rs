@@ -1,5 +1,6 @@
 //! Reports the nodes and databases that are missing from a result about stored calls.
 
+use clap::Args;
 use serde_json::Value;
 
 use crate::CliError;
@@ -59,20 +60,46 @@ impl Gaps {
         ))
     }
 
-    /// Ends an export or a feed, whose rows cannot say that some are missing.
-    ///
-    /// A problem is an error. A missing node is only a warning, because other nodes have copies of its records.
-    pub(crate) fn finish(&self, subject: &str) -> Result<(), CliError> {
-        if !self.problems.is_empty() {
-            return self.require_none(subject);
-        }
-        if let Some(causes) = self.causes() {
+    /// Whether data is missing. A single node that has not answered leaves no gap, because another one has its copies.
+    fn lacks_data(&self) -> bool {
+        !self.problems.is_empty() || self.unreachable_nodes > 1
+    }
+}
+
+/// The option of the commands whose results programs use for bills and reports.
+#[derive(Debug, Args)]
+pub(crate) struct Completeness {
+    /// Only warn if calls are missing from the result, in place of exit code 4
+    #[arg(long)]
+    allow_incomplete: bool,
+}
+
+impl Completeness {
+    /// Ends a command that has printed its result. `subject` names that, such as "the export".
+    pub(crate) fn check(&self, gaps: &Gaps, subject: &str) -> Result<(), CliError> {
+        let Some(causes) = gaps.causes() else {
+            return Ok(());
+        };
+        if !gaps.lacks_data() {
             let text = format!(
                 "{subject} may be incomplete: {causes}, and only the copies of their records are included"
             );
             Style::Warn.report("warning", text);
+            return Ok(());
         }
-        Ok(())
+        self.reject(format!("{subject} is incomplete: {causes}"), gaps.remedy())
+    }
+
+    /// Fails with exit code 4, or only warns.
+    pub(crate) fn reject(&self, problem: String, remedy: &str) -> Result<(), CliError> {
+        if self.allow_incomplete {
+            Style::Warn.report("warning", problem);
+            return Ok(());
+        }
+        Err(CliError::incomplete(
+            problem,
+            format!("{remedy}, or accept the result with --allow-incomplete"),
+        ))
     }
 }
 

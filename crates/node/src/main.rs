@@ -3,6 +3,7 @@
 mod admission;
 mod capture;
 mod cpu;
+mod health;
 mod node_polling;
 mod peers;
 mod periodic;

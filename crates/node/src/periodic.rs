@@ -20,6 +20,7 @@ use tandem_turn::{Refusal, Turn};
 use tokio::runtime::Handle;
 
 use crate::cpu::CpuMeter;
+use crate::health;
 
 /// How often the work is due.
 pub(crate) const PERIOD: Duration = Duration::from_secs(1);
@@ -39,10 +40,12 @@ pub(crate) struct NodeParts {
     pub(crate) turn: Option<Turn>,
 }
 
-/// Does the periodic work, and keeps the state of phones current, until aborted.
+/// Does the periodic work, and keeps the state of phones and the health checks current, until aborted.
 pub(crate) async fn run_periodic_tasks(parts: NodeParts, sip: impl Fn() -> Snapshot + Send + Sync) {
     let phones = Arc::clone(&parts.phones);
-    tokio::join!(each_second(parts, sip), phones.maintain());
+    let nodes = Arc::clone(&parts.nodes);
+    let health = health::watch(&nodes, parts.data_dir.clone());
+    tokio::join!(each_second(parts, sip), phones.maintain(), health);
 }
 
 /// Updates metrics, removes expired rooms and call records, and reloads changed certificates.

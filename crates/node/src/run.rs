@@ -23,6 +23,7 @@ mod stores;
 mod systemd;
 
 use std::convert::Infallible;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -30,6 +31,7 @@ use anyhow::{Context as _, Result, bail};
 use sd_notify::NotifyState;
 use tandem_api::{Backends, Listeners, Options, Running};
 use tandem_gateway::{Callbacks, DestinationGuard, Recordings, Services};
+use tandem_health::Check;
 use tandem_membership::enrolment::JoinError;
 use tandem_node::certificates::{Reloader, reload};
 use tandem_node::config::{Config, Threads, sections, warnings};
@@ -58,6 +60,7 @@ use self::state::State;
 use self::stores::Stores;
 use crate::admission::Admission;
 use crate::capture::SipCapture;
+use crate::health;
 use crate::peers::{ClusterPort, Credentials, advertised_address};
 use crate::periodic::{NodeParts, PERIOD, run_periodic_tasks};
 
@@ -166,6 +169,7 @@ struct Node {
     peers: Option<ClusterPort>,
     joining: Joining,
     periodic_tasks: TaskGroup,
+    data_dir: PathBuf,
 }
 
 impl Node {
@@ -356,6 +360,7 @@ impl Node {
             peers,
             joining,
             periodic_tasks,
+            data_dir: config.storage.dir.clone(),
         })
     }
 
@@ -387,7 +392,7 @@ impl Node {
                 }
                 // The API refuses changes from now on. Calls do not need the log, and continue.
                 cause = self.state.log_stopped(), if log_failure.is_none() => {
-                    tracing::error!(%cause, "the log has stopped: changes are refused, and calls continue");
+                    tracing::error!(check = Check::WritesRefused.name(), %cause, "the log has stopped: changes are refused, and calls continue");
                     self.api.drain();
                     log_failure = Some(cause);
                 }
@@ -461,6 +466,7 @@ impl Node {
 
         tracing::debug!("stopping the servers");
         self.periodic_tasks.finish().await;
+        health::save_losses(self.data_dir).await;
         let departure = self.joining.shutdown().await;
         self.api.shutdown(SHUTDOWN_TIMEOUT).await;
         // After the servers, because clients that leave cause events.

@@ -293,6 +293,21 @@ impl Records {
     }
 }
 
+/// The problem of an answer that reaches back to records which were deleted for lack of space.
+pub(crate) async fn eviction_loss(
+    reader: &mut Reader,
+    projects: ProjectScope,
+    since: Option<Timestamp>,
+) -> Option<String> {
+    let until = reader.evicted_until(projects).await?;
+    (Some(until) >= since).then(|| {
+        format!(
+            "call records from before {} were deleted early, because records.max_bytes was reached or the disk was nearly full: ask for a later period",
+            rfc3339(Some(until))
+        )
+    })
+}
+
 /// The problem of an answer that reaches back to records which PostgreSQL has lost.
 pub(crate) fn postgres_loss(store: &CallStore, since: Timestamp) -> Option<String> {
     let until = store.lost_until().filter(|until| *until >= since)?;

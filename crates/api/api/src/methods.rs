@@ -4,7 +4,7 @@ use std::sync::{Arc, LazyLock};
 
 use futures::future::BoxFuture;
 use tandem_api_accounts::AccountMethods;
-use tandem_api_admin::{AdminMethods, CallStreams, ClusterMethods};
+use tandem_api_admin::{AdminMethods, CallStreams, ClusterMethods, HealthChecks};
 use tandem_api_base::ApiError;
 use tandem_api_base::audit::AuditMethods;
 use tandem_api_base::auth::Caller;
@@ -36,6 +36,7 @@ pub static METHODS: LazyLock<Vec<&'static Method>> = LazyLock::new(|| {
         AccountMethods::methods(),
         AdminMethods::methods(),
         ClusterMethods::methods(),
+        HealthChecks::methods(),
         CallStreams::methods(),
         AuditMethods::methods(),
         VideoSdkMethods::methods(),

@@ -7,7 +7,8 @@ use std::time::Duration;
 
 use tandem_api_accounts::{AccountMethods, SipServers};
 use tandem_api_admin::{
-    AdminMethods, CallStreams, ClusterMethods, GatewayStreams, NodeDiagnosis, Watchers,
+    AdminMethods, CallStreams, ClusterMethods, GatewayStreams, HealthChecks, NodeDiagnosis,
+    Watchers,
 };
 use tandem_api_base::Handles;
 use tandem_api_base::audit::{Audit, AuditMethods, AuditQueue};
@@ -165,6 +166,7 @@ pub fn serve(
     }
     let sip_servers = SipServers::default();
     let diagnosis = NodeDiagnosis::default();
+    let health = HealthChecks::new(&handles, diagnosis.clone());
     let call_streams = CallStreams::new(&handles, options.watch, stopping.clone());
     let of_cluster: Tables = vec![
         Box::new(ClusterMethods::new(&handles, diagnosis.clone())),
@@ -174,6 +176,7 @@ pub fn serve(
         egress: egress.clone(),
         agents,
         call_streams: call_streams.clone(),
+        health: health.clone(),
         sip_servers: sip_servers.clone(),
         capture: config.capture.clone(),
         records,
@@ -206,6 +209,7 @@ pub fn serve(
         gateway_streams: GatewayStreams::new(&handles, options.watch, stopping.clone()),
         callers: callers.clone(),
         key_leases: handles.key_leases.clone(),
+        health,
         metrics,
         max_body: config.max_body,
         readiness: Readiness::new(
@@ -253,6 +257,7 @@ struct SharedServices {
     egress: EgressService,
     agents: Agents,
     call_streams: CallStreams,
+    health: HealthChecks,
     sip_servers: SipServers,
     capture: Capture,
     records: CallStore,
@@ -271,6 +276,7 @@ impl SharedServices {
             Box::new(LiveKitMethods::new(handles, self.egress.clone())),
             Box::new(DispatchService::new(handles, self.agents.clone())),
             Box::new(self.call_streams.clone()),
+            Box::new(self.health.clone()),
             Box::new(AccountMethods::new(handles, self.sip_servers.clone())),
             Box::new(AdminMethods::new(
                 handles,

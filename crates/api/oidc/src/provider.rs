@@ -9,6 +9,7 @@ use std::time::Duration;
 use chrono::{DateTime, Utc};
 use futures::future::BoxFuture;
 use openidconnect::core::CoreJsonWebKeySet;
+use tandem_health::{Check, Incident};
 use tandem_http_client::HttpClient;
 use tandem_tasks::lock;
 use tokio::sync::{Notify, watch};
@@ -34,6 +35,8 @@ const DEMAND_INTERVAL: Duration = Duration::from_secs(10);
 const SIGN_IN_DEMAND_INTERVAL: Duration = Duration::from_secs(1);
 /// How long a request waits for a fetch.
 const FETCH_WAIT: Duration = Duration::from_secs(4);
+
+const PROVIDER: Incident<'_> = Incident::new(Check::ServerFailing, "identity provider");
 
 /// The OpenID provider of a node. Clones share the state.
 #[derive(Clone)]
@@ -188,6 +191,7 @@ impl Provider {
     }
 
     fn note_success(&self, metadata: Metadata, has_new_keys: bool) {
+        PROVIDER.resolve();
         self.0.known.send_modify(|known| {
             let was_away = known.fault.take().is_some();
             if has_new_keys || was_away {
@@ -204,6 +208,9 @@ impl Provider {
     }
 
     fn note_failure(&self, fault: String) {
+        PROVIDER.raise(format_args!(
+            "the identity provider is away, so nobody can sign in: {fault}"
+        ));
         self.0.known.send_modify(|known| {
             if known.fault.as_ref() != Some(&fault) {
                 tracing::warn!(

@@ -4,6 +4,7 @@ use std::io;
 use std::net::SocketAddr;
 use std::time::Duration;
 
+use tandem_health::{Check, Incident};
 use tandem_tasks::{Spawner, coarse_sleep};
 use tokio::sync::watch;
 
@@ -74,6 +75,8 @@ struct Follower {
 impl Follower {
     fn update(&mut self, found: &io::Result<Vec<SocketAddr>>) {
         let was_failing = std::mem::replace(&mut self.is_failing, found.is_err());
+        let failure = format!("the name in {} does not resolve", self.setting);
+        Incident::new(Check::ServerFailing, self.setting).report(&failure, found);
         let current = *self.sender.borrow();
         match found.as_deref() {
             // Servers rotate the addresses of a name, which is no reason to change.

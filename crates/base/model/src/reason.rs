@@ -280,7 +280,7 @@ reasons! {
     /// The TwiML of the call has rejected it.
     TwimlRejected = "twiml-rejected", Nobody, "The TwiML of the call has rejected it.", "Nothing, if the application has meant it.";
     /// The target of a Dial verb did not answer, or could not be called.
-    DialFailed = "dial-failed", Nobody, "The target of a Dial verb did not answer, or could not be called.", "Set tandem.voice.trunk, and look into the record of the call to the target.";
+    DialFailed = "dial-failed", Nobody, "The target of a Dial verb did not answer, or could not be called.", "Look into the record of the call to the target.";
     /// The server of the routing callback is away, or has responded with an error.
     RouteUnreachable = "route-unreachable", Application, "The server of the routing callback is away, or has responded with an error. The call has followed its rule.", "Check that the server runs at tandem.route.url. The call's trace has the request, with its status or error.";
     /// The routing callback has not responded in time.
@@ -357,9 +357,23 @@ reasons! {
     SpeechBusy = "speech-busy", Node, "The built-in voice has spoken, because the project had its whole share of the requests to the speech server.", "Ask the operator to raise speech.project_requests, or to use a faster server.";
     /// Calls of this source or project have caused so many panics that the gateway refuses new ones for a moment.
     PanicLimit = "panic-limit", Node, "Calls of this source or project keep causing internal errors, so the gateway refuses new ones for a moment.", "Look at the calls that have ended with internal, and report the bug with the lines around `panicked at` in the gateway's log.";
+    /// A Dial verb names an account that does not exist.
+    AccountUnknown = "account-unknown", Application, "A Dial verb names an account that does not exist.", "Correct the name in the TwiML, or create the account. `tandem account list` shows the accounts.";
+    /// A number was to be called, but no outbound trunk can carry the call.
+    NoOutboundTrunk = "no-outbound-trunk", Node, "A number was to be called, but its outbound trunk is not set or was deleted, has no route to it, or has no number to show.", "Name an existing outbound trunk in the rule: tandem.voice.trunk for a Dial verb, and --forward-trunk for a forwarding.";
+    /// The registered phone answered the INVITE with a status of 5xx.
+    PhoneFailed = "phone-failed", Nobody, "The registered phone could not take the call, and responded with an error.", "Read the SIP status, and check the phone. Some phones respond so while they restart, or when they must not be disturbed.";
+    /// The bot of a media stream has sent only messages that mean nothing in the stream's format.
+    StreamUnknownMessages = "stream-unknown-messages", Application, "The bot of a media stream has sent only messages that mean nothing in the stream's format, so the caller has heard nothing.", "Check that the bot uses the stream's format. In Twilio's, audio has the event media.";
 }
 
 impl ReasonCode {
+    /// Whether a call that ends with this code was cut off by the failure of a node.
+    #[must_use]
+    pub fn is_loss(self) -> bool {
+        matches!(self, Self::NodeLost | Self::RoomLost | Self::AudioNotMoved)
+    }
+
     /// The responsible party if a call ends with this code, and with this final status of its INVITE.
     #[must_use]
     pub fn blame_with_status(self, status: u16) -> Blame {
@@ -385,7 +399,7 @@ impl ReasonCode {
                 | Self::TextNotSpoken
                 | Self::SsmlIgnored
         );
-        self.blame() == Blame::Application && !is_recoverable
+        self == Self::NoOutboundTrunk || (self.blame() == Blame::Application && !is_recoverable)
     }
 }
 

@@ -12,6 +12,18 @@ macro_rules! kinds {
             $(#[doc = $unit] $variant,)+
         }
 
+        impl PoolKind {
+            /// What the pool holds, in words.
+            pub(crate) fn unit(self) -> &'static str {
+                match self { $(Self::$variant => $unit,)+ }
+            }
+
+            /// The size in words, which name its setting if it has one.
+            pub(crate) fn size(self) -> &'static str {
+                match self { $(Self::$variant => $size,)+ }
+            }
+        }
+
         #[cfg(test)]
         const TABLE: &str = concat!(
             "| Pool | Owner of a unit | Size at each node | Rejection |\n|---|---|---|---|\n",

@@ -4,6 +4,7 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use tandem_health::{Check, Incident};
 use tandem_limits::units_to_leave;
 use tandem_model::PoolOwner;
 use tandem_tasks::lock;
@@ -82,9 +83,14 @@ impl Pool {
         let mut counts = lock(&self.0.counts);
         let free = counts.free;
         let held = counts.by_owner.get(owner).copied().unwrap_or(0);
-        if held >= max_units || free <= units_to_leave(held, self.0.size) {
+        let is_used_up = free <= units_to_leave(held, self.0.size);
+        if is_used_up || held >= max_units {
+            drop(counts);
             // The owner is left out, because it may be a client's address.
             tracing::debug!(pool = ?self.0.kind, held, free, "an owner has its share of a pool");
+            if is_used_up {
+                self.report_used_up();
+            }
             return None;
         }
         counts.free -= 1;
@@ -93,6 +99,15 @@ impl Pool {
             pool: self.clone(),
             owner: owner.clone(),
         })
+    }
+
+    fn report_used_up(&self) {
+        let kind = self.0.kind;
+        Incident::new(Check::LimitReached, "").raise(format_args!(
+            "the pool \"{}\" is used up. Its size: {}",
+            kind.unit(),
+            kind.size()
+        ));
     }
 }
 

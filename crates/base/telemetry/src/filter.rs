@@ -3,7 +3,7 @@
 use tracing_subscriber::filter::{LevelFilter, Targets};
 
 /// The prefix of the targets of all our crates, and the target of the binary.
-const OWN_TARGETS: &str = "tandem";
+pub(crate) const OWN_TARGETS: &str = "tandem";
 /// The most detailed level of a library that the filter does not name. Below it, libraries log each packet and frame,
 /// with the addresses, header fields and keys in them.
 const MAX_LIBRARY_LEVEL: LevelFilter = LevelFilter::INFO;

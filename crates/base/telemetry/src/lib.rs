@@ -5,6 +5,7 @@
 //! appear in logs: wrap them in [`Private`]. Read [`instruments`] first.
 
 mod clock;
+mod errors;
 mod export;
 mod filter;
 pub mod instruments;

@@ -81,7 +81,9 @@ pub fn init(config: &LogConfig) -> Result<Logs, LogError> {
     };
     // If the layer for log lines took spans too, every call would pay for them even without an exporter.
     let filter = filter.with_target(spans::TARGET, LevelFilter::OFF);
-    let registry = tracing_subscriber::registry().with(lines.with_filter(filter));
+    let registry = tracing_subscriber::registry()
+        .with(lines.with_filter(filter))
+        .with(crate::errors::layer());
     let Some(export) = &config.export else {
         // No `None` layer is added, because `tracing` could then not cache that a span or a debug line is disabled.
         registry.try_init()?;

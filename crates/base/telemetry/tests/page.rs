@@ -45,6 +45,7 @@ fn recorded_values_are_on_the_page() {
         "tandem_rtp_legs 4",
         "tandem_rtp_stalls_total 1",
         "tandem_emergency_calls_total{step=\"dialled\"} 0",
+        "tandem_failover_calls_total{outcome=\"lost\"} 0",
         "tandem_rooms 2",
         "tandem_participants 3",
         "tandem_revision 11",
@@ -65,5 +66,5 @@ fn recorded_values_are_on_the_page() {
         .lines()
         .filter(|line| line.starts_with("# TYPE "))
         .count();
-    assert_eq!((described, typed), (31, 31), "{text}");
+    assert_eq!((described, typed), (32, 32), "{text}");
 }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::thread::{park, park_timeout, sleep};
 use std::time::{Duration, Instant};
 
+use tandem_health::{Check, Incident};
 use tandem_tasks::CancellationToken;
 use tandem_telemetry::instruments;
 use tokio::task::{JoinError, spawn_blocking};
@@ -44,6 +45,8 @@ pub(crate) async fn run(
     }
 }
 
+const STORAGE: Incident<'_> = Incident::new(Check::StorageFailing, "calls.journal");
+
 pub(crate) fn write_changes(
     copies: &CallCopies,
     mut journal: CallFile,
@@ -60,11 +63,12 @@ pub(crate) fn write_changes(
         if journal.is_purged() {
             purges.complete(purge);
         }
-        // Reported once, because the write is tried again every second.
+        STORAGE.report("calls would not survive a restart", &result);
+        // Logged once, because the write is tried again every second.
         if let Err(error) = &result
             && !has_failed
         {
-            tracing::error!(%error, "calls cannot be stored, and would not survive a restart: check the disk of storage.dir");
+            tracing::error!(check = STORAGE.name(), %error, "calls cannot be stored, and would not survive a restart: check the disk of storage.dir");
         }
         has_failed = result.is_err();
         let calls = copies.protocol().own_calls();

@@ -235,6 +235,10 @@ impl Outbound {
             .offer_to_gateways(request, preferred, &mut metric)
             .await;
         self.metrics.placed(metric);
+        if let Err(PlaceError::Unplaced(unplaced)) = &placed {
+            let trunk = request.dial.trunk_id.as_ref();
+            tandem_call_log::report_unplaced(request.call.project(), trunk, unplaced.reason);
+        }
         placed
     }
 

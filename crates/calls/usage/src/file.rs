@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use prost::Message as _;
+use tandem_health::{Check, Incident};
 use tandem_membership::nodes::Nodes;
 use tandem_tasks::{CancellationToken, coarse_sleep};
 use tandem_wire::internal::UsageReport;
@@ -92,15 +93,18 @@ impl Usage {
                 tandem_disk::replace(&path, &to_wire::report(report).encode_to_vec())
             })
             .await;
-            match written.unwrap_or_else(|error| Err(error.into())) {
+            let written = written.unwrap_or_else(|error| Err(error.into()));
+            let storage = Incident::new(Check::StorageFailing, "usage");
+            storage.report("the usage of quotas would not survive a restart", &written);
+            match written {
                 Ok(()) => {
                     saved = changes;
                     has_failed = false;
                 }
-                // Reported once, because the write is tried again twice a second.
+                // Logged once, because the write is tried again twice a second.
                 Err(_) if has_failed => {}
                 Err(error) => {
-                    tracing::error!(%error, "the usage cannot be saved: a restart would forget recent calls");
+                    tracing::error!(check = storage.name(), %error, "the usage cannot be saved: a restart would forget recent calls");
                     has_failed = true;
                 }
             }

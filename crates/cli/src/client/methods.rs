@@ -4,10 +4,10 @@ use std::marker::PhantomData;
 
 use tandem_wire::admin::{
     AddStreamRequest, CreateProjectRequest, CreateProjectResponse, DiagnoseRequest,
-    DiagnoseResponse, GetProjectRequest, GetProjectUsageRequest, ListProjectsRequest,
-    ListProjectsResponse, ListStreamsRequest, ListStreamsResponse, MediaStream, Project,
-    ProjectUsage, RemoveStreamRequest, RequireReservationsRequest, RequireReservationsResponse,
-    UpdateProjectRequest,
+    DiagnoseResponse, GetHealthRequest, GetHealthResponse, GetProjectRequest,
+    GetProjectUsageRequest, ListProjectsRequest, ListProjectsResponse, ListStreamsRequest,
+    ListStreamsResponse, MediaStream, Project, ProjectUsage, RemoveStreamRequest,
+    RequireReservationsRequest, RequireReservationsResponse, UpdateProjectRequest,
 };
 use tandem_wire::admin::{
     ApplyRequest, ApplyResponse, Call, CallTrace, ClusterAddLearnerRequest, ClusterDemoteRequest,
@@ -203,6 +203,8 @@ pub(crate) const UPDATE_KEY: Method<UpdateKeyRequest, Key> = Method::new(ADMIN, 
 pub(crate) const REVOKE_KEY: Method<RevokeKeyRequest, Key> = Method::new(ADMIN, "RevokeKey");
 pub(crate) const DIAGNOSE: Method<DiagnoseRequest, DiagnoseResponse> =
     Method::new(ADMIN, "Diagnose");
+pub(crate) const GET_HEALTH: Method<GetHealthRequest, GetHealthResponse> =
+    Method::new(ADMIN, "GetHealth");
 pub(crate) const LIST_USAGE: Method<ListUsageRequest, ListUsageResponse> =
     Method::new(ADMIN, "ListUsage");
 pub(crate) const LIST_AGENTS: Method<ListAgentsRequest, ListAgentsResponse> =

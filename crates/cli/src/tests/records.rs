@@ -34,8 +34,17 @@ impl Ran {
 
     /// The message and the remedy of a failure with exit code 1.
     fn failure(&self) -> String {
+        self.failure_with(Exit::Error)
+    }
+
+    /// The same for exit code 4.
+    fn gap(&self) -> String {
+        self.failure_with(Exit::Incomplete)
+    }
+
+    fn failure_with(&self, exit: Exit) -> String {
         let error = self.outcome.as_ref().expect_err("the command fails");
-        assert_eq!(error.exit(), Exit::Error);
+        assert_eq!(error.exit(), exit);
         format!("{error}. {}", error.remedy("tandem").expect("a remedy"))
     }
 
@@ -135,11 +144,11 @@ fn partial_export_keeps_its_rows() {
     first["problems"] = json!(["PostgreSQL does not answer"]);
     let partial = Ran::with("call list -o csv", &[first, page(&["b"], "")]);
     assert_eq!(partial.printed.lines().count(), 3);
-    assert!(partial.failure().contains("PostgreSQL does not answer"));
+    assert!(partial.gap().contains("PostgreSQL does not answer"));
 
     let broken = Ran::with("call list -o jsonl", &[page(&["a", "b"], "1")]);
     assert_eq!(broken.printed.lines().count(), 2);
-    assert!(broken.failure().contains("broke off after 2 calls"));
+    assert!(broken.gap().contains("broke off after 2 calls"));
 }
 
 #[test]
@@ -252,9 +261,9 @@ fn stats_rows_count_each_call_once() {
     assert_eq!(
         Ran::with("stats --by trunk -o csv", &[stats()]).lines(),
         [
-            "key,name,since,until,attempts,answered,asr,ner,acd_seconds,pdd_seconds,minutes,peak_calls,mos,packet_loss,first_word_seconds,agent_failures,reply_seconds,longest_wait_seconds,agent_talk_share,ignored_interruptions,caller_failures,carrier_failures,application_failures,node_failures",
-            "ST_1,carrier,2026-03-01T00:00:00Z,2026-03-02T00:00:00Z,1200,900,0.7500,0.9800,124.200,1.234,1863.000,14,4.38,0.0010,0.820,0,,,,0,0,0,0,0",
-            "ST_2,,2026-03-01T00:00:00Z,2026-03-02T00:00:00Z,50,0,0.0000,0.0000,,,0.000,0,,,,0,,,,0,0,0,0,0",
+            "key,name,since,until,attempts,answered,asr,ner,acd_seconds,pdd_seconds,minutes,peak_calls,mos,packet_loss,first_word_seconds,agent_failures,reply_seconds,longest_wait_seconds,agent_talk_share,ignored_interruptions,caller_failures,carrier_failures,application_failures,node_failures,moved_calls,lost_calls",
+            "ST_1,carrier,2026-03-01T00:00:00Z,2026-03-02T00:00:00Z,1200,900,0.7500,0.9800,124.200,1.234,1863.000,14,4.38,0.0010,0.820,0,,,,0,0,0,0,0,0,0",
+            "ST_2,,2026-03-01T00:00:00Z,2026-03-02T00:00:00Z,50,0,0.0000,0.0000,,,0.000,0,,,,0,,,,0,0,0,0,0,0,0",
         ]
     );
 
@@ -270,9 +279,39 @@ fn stats_rows_count_each_call_once() {
     stepped["problems"] = json!(["the database is locked"]);
     assert!(
         Ran::with("stats -o csv", &[stepped])
-            .failure()
+            .gap()
             .contains("the database is locked")
     );
+}
+
+#[test]
+fn missing_data_fails_unless_it_is_allowed() {
+    for line in [
+        "stats",
+        "stats -o json",
+        "call list -o csv",
+        "call list --all",
+        "project usage default",
+        "project usage default -o csv",
+    ] {
+        let answers = [json!({"problems": ["the database is locked"]})];
+        let ran = Ran::with(line, &answers);
+        assert!(ran.gap().contains("--allow-incomplete"), "{line}");
+        let allowed = Ran::with(&format!("{line} --allow-incomplete"), &answers);
+        assert_eq!(allowed.lines(), Vec::from_iter(ran.printed.lines()));
+    }
+    // Each record has two copies.
+    let two_away = Ran::with("stats", &[json!({"unreachable_nodes": 2})]);
+    assert!(two_away.gap().contains("2 of the nodes did not answer"));
+}
+
+#[test]
+fn failover_adds_its_columns() {
+    let answer =
+        json!({"total": {"stats": {"attempts": "13", "moved_calls": "3", "lost_calls": "10"}}});
+    let ran = Ran::with("stats", &[answer]);
+    assert!(ran.lines()[0].ends_with("MOVED  LOST"), "{}", ran.printed);
+    assert!(ran.lines()[1].ends_with("3      10"), "{}", ran.printed);
 }
 
 #[test]
@@ -316,7 +355,7 @@ fn incomplete_feed_keeps_its_rows_and_its_cursor() {
         let ran = Ran::with(&line, &[first, empty, last]);
         assert_eq!(ran.sent("cursor"), json!(["", "one", "two"]));
         assert_eq!(ran.printed.lines().count(), 3);
-        assert!(ran.failure().contains("the feed is incomplete"));
+        assert!(ran.gap().contains("the feed is incomplete"));
         assert_eq!(std::fs::read_to_string(path).unwrap(), "three\n");
     }
 }

@@ -66,6 +66,18 @@ impl TranscriptionError {
         }
     }
 
+    /// Whether the recogniser or its settings have failed, and not a limit or the audio.
+    pub(crate) fn is_of_server(&self) -> bool {
+        matches!(
+            self,
+            Self::Timeout(_)
+                | Self::InvalidSettings
+                | Self::Request(_)
+                | Self::Status(_)
+                | Self::InvalidResponse
+        )
+    }
+
     /// The kind of the failure, for the timeline of a call.
     #[must_use]
     pub fn step_error(&self) -> StepError {

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use tandem_audio::wav_header;
+use tandem_health::{Check, Incident};
 use tandem_http_client::HttpClient;
 use tandem_model::{PoolOwner, Residency, Transcript};
 use tandem_pools::{Permit, Pool, PoolKind, Turns};
@@ -298,6 +299,9 @@ async fn busy_after<T>(
         .map_err(|_| TranscriptionError::Busy)
 }
 
+const RECOGNISER: Incident<'_> = Incident::new(Check::ServerFailing, "transcription.url")
+    .with_remedy("Check that the server at transcription.url runs, and transcription.model and transcription.api_key.");
+
 fn report(source: &'static str, outcome: &Outcome, began: Instant) {
     let label = match outcome {
         Ok(Some(_)) => "text",
@@ -308,6 +312,11 @@ fn report(source: &'static str, outcome: &Outcome, began: Instant) {
         }
     };
     instruments::transcription(source, label, began.elapsed());
+    match outcome {
+        Ok(_) => RECOGNISER.resolve(),
+        Err(error) if error.is_of_server() => RECOGNISER.raise(error),
+        Err(_) => {}
+    }
 }
 
 #[cfg(test)]

@@ -6,9 +6,10 @@ use tandem_sip_proto::Method;
 use tandem_test_kit::{Phone, talk_until, until};
 
 use crate::cluster::{Cluster, create_rule_everywhere};
+use crate::health::problem;
 use crate::receiver::Receiver;
 pub(crate) use crate::support::failover::{copies, expect_copies, expect_echo};
-use crate::support::{Node, post, read_response, send, write_node_config};
+use crate::support::{Node, files_with, post, read_response, send, write_node_config};
 use crate::toll_fraud::{CREATE, Carrier, bearer};
 use crate::{direct, reason};
 
@@ -70,9 +71,23 @@ fn call_that_cannot_be_continued_gets_a_bye() {
     drop(node);
 
     // The phone answers no re-INVITE.
-    let _node = Node::serve(&config);
+    let node = Node::serve(&config);
     let bye = anna.expect("BYE", |message| message.method() == Method::Bye);
     assert!(reason(&bye).contains("node-lost"));
+
+    // The operator learns of the loss, even if the node crashes again.
+    until("the loss is saved", || {
+        files_with(data.path(), "calls-lost").pop()
+    });
+    let stats = until("the loss is counted", || {
+        let (_, answer) = node.post("/twirp/tandem.admin.v1.Admin/GetCallStats", &json!({}));
+        Some(answer["total"]["stats"].clone()).filter(|stats| stats["lost_calls"] == "1")
+    });
+    assert_eq!(stats["ner"], 0.0);
+    drop(node);
+    let node = Node::serve(&config);
+    let loss = until("the loss is known", || problem(&node, "calls-lost"));
+    assert_eq!(loss["severity"], "critical");
 }
 
 #[test]

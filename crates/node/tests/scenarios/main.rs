@@ -23,6 +23,7 @@ mod examples;
 mod explain;
 mod failover;
 mod fields;
+mod health;
 mod history;
 mod hostile;
 mod injection;

@@ -140,7 +140,12 @@ fn ringing_calls_end_with_status_and_reason() {
         ("/broken", 480, "twiml-invalid", &["twiml-invalid"]),
         ("/huge", 480, "voice-url-failed", &["voice-url-failed"]),
         ("/missing", 480, "voice-url-failed", &["voice-url-failed"]),
-        ("/nobody", 480, "dial-failed", &["dial-failed"]),
+        (
+            "/nobody",
+            480,
+            "dial-failed",
+            &["account-unknown", "dial-failed"],
+        ),
     ];
 
     for (count, (path, status, reason, expected)) in cases.into_iter().enumerate() {

@@ -8,6 +8,7 @@ mod details;
 mod ended;
 mod events;
 mod log;
+mod outcome;
 mod peer_kind;
 mod q850;
 mod query;
@@ -22,6 +23,7 @@ pub use details::{
 };
 pub use events::{CallEvent, CallObserver, LockoutEvent, MoveStep, TransferStep};
 pub use log::{CallLog, ENDED_CALLS, REFUSED_CALLS};
+pub use outcome::{report_end, report_unplaced};
 pub use peer_kind::PeerKind;
 pub use query::{CallFilter, CallKey, CallPosition, CallQuery};
 pub use record::{

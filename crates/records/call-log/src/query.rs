@@ -83,7 +83,7 @@ pub struct CallQuery<'a> {
     pub rule: &'a str,
     /// The whole name of the room.
     pub room: &'a str,
-    /// Why the call was refused or ended.
+    /// Why the call was refused or ended, or one of its notices.
     pub reason: Option<ReasonCode>,
     /// Omits calls that ended earlier.
     pub since: Option<Timestamp>,
@@ -104,6 +104,7 @@ pub(crate) struct CallSummary<'a> {
     pub(crate) room: &'a str,
     pub(crate) verdict: Option<&'a VerdictRecord>,
     pub(crate) reason: Option<ReasonCode>,
+    pub(crate) notices: &'a [ReasonCode],
     pub(crate) times: Times,
     pub(crate) sip_call_id: &'a str,
     pub(crate) final_status: Option<u16>,
@@ -122,6 +123,7 @@ impl<'a> CallSummary<'a> {
             room: record.room.as_ref().map_or("", RoomName::as_str),
             verdict: record.verdict.as_ref(),
             reason: record.reason,
+            notices: &record.notices,
             times: record.times,
             sip_call_id: &record.sip_call_id,
             final_status: record.final_status,
@@ -203,7 +205,6 @@ impl CallQuery<'_> {
             && self
                 .direction
                 .is_none_or(|direction| direction == call.direction)
-            && (self.reason.is_none() || self.reason == call.reason)
             && is(self.trunk, trunk.map(TrunkId::as_str))
             && is(self.rule, rule.map(DispatchRuleId::as_str))
             && is(self.room, Some(call.room))
@@ -219,7 +220,10 @@ impl CallQuery<'_> {
                 .is_some_and(|status| wanted.contains(&status))
         };
         let is_poor = |max: f32| call.mos.is_some_and(|mos| mos <= max);
-        self.statuses.as_ref().is_none_or(has_status) && self.max_mos.is_none_or(is_poor)
+        let has_reason = |wanted| call.reason == Some(wanted) || call.notices.contains(&wanted);
+        self.statuses.as_ref().is_none_or(has_status)
+            && self.max_mos.is_none_or(is_poor)
+            && self.reason.is_none_or(has_reason)
     }
 
     fn matches_numbers(&self, call: &CallSummary<'_>) -> bool {

@@ -71,13 +71,17 @@ impl CallRecord {
             self.notices
                 .iter()
                 .copied()
-                // Callers who wait for a person are meant to overflow to the fallback.
-                .filter(|notice| *notice != ReasonCode::WaitTimeout || self.details.agent.is_some())
-                .find(|notice| notice.fails_call_as_notice())
+                .find(|notice| self.has_failed_by_notice(*notice))
         };
         self.reason
             .filter(|reason| self.blame_for(*reason) != Blame::Nobody)
             .or_else(notice)
+    }
+
+    pub(crate) fn has_failed_by_notice(&self, notice: ReasonCode) -> bool {
+        // Callers who wait for a person are meant to overflow to the fallback.
+        let is_intended = notice == ReasonCode::WaitTimeout && self.details.agent.is_none();
+        !is_intended && notice.fails_call_as_notice() && self.notices.contains(&notice)
     }
 
     /// The party that has caused [`Self::failure`].
@@ -87,7 +91,7 @@ impl CallRecord {
             .map_or(Blame::Nobody, |reason| self.blame_for(reason))
     }
 
-    fn blame_for(&self, reason: ReasonCode) -> Blame {
+    pub(crate) fn blame_for(&self, reason: ReasonCode) -> Blame {
         reason.blame_with_status(self.final_status.unwrap_or_default())
     }
 
@@ -152,6 +156,18 @@ impl CallRecord {
             Direction::Inbound => &self.parties.from,
             Direction::Outbound => &self.parties.to,
         }
+    }
+
+    /// Whether the failure of a node has cut the call off after its answer.
+    #[must_use]
+    pub fn is_lost(&self) -> bool {
+        self.times.answered.is_some() && self.reason.is_some_and(ReasonCode::is_loss)
+    }
+
+    /// Whether another process has continued the call, after a failure or a planned stop, and has not lost it.
+    #[must_use]
+    pub fn has_moved(&self) -> bool {
+        self.notices.contains(&ReasonCode::TakenOver) && !self.is_lost()
     }
 
     /// Whether nobody saw the end of an answered call, because its node was lost.

@@ -7,6 +7,7 @@ use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
+use tandem_health::{Check, Incident};
 use tandem_model::Timestamp;
 use tandem_wire::internal as wire;
 
@@ -18,6 +19,7 @@ const FILE_SUFFIX: &str = ".gap";
 const NANOS_PER_HOUR: u64 = HOUR * 1_000_000_000;
 /// The beginning of a gap that may concern any earlier call.
 pub(crate) const EPOCH: Timestamp = Timestamp { unix_nanos: 0 };
+pub(crate) const RECORDS_LOST: Incident<'_> = Incident::new(Check::RecordsLost, "");
 
 /// Why calls may be missing.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -127,6 +129,9 @@ impl GapFiles {
 
     /// Notes that calls which began at `since` or later may be missing. A failure is only logged, because calls go on.
     pub(crate) fn note(&self, cause: GapCause, since: Timestamp) {
+        if cause == GapCause::Damaged {
+            RECORDS_LOST.raise("a file of call records was damaged, so records may be missing");
+        }
         if let Err(error) = self.create(cause, since) {
             // The outbox is on the same disk, and reports its failure.
             tracing::debug!(%error, ?cause, "a gap in the call records cannot be noted");
@@ -159,6 +164,8 @@ impl GapFiles {
     /// Call it at a start: the records that waited in the former process are lost.
     pub(crate) fn give_up_unsaved(&self) {
         for gap in self.unsaved() {
+            RECORDS_LOST
+                .raise("call records were lost in a restart, because the disk had not taken them");
             if self.create(GapCause::Dropped, gap.since).is_ok() {
                 self.remove(gap);
             }

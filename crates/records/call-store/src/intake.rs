@@ -6,9 +6,9 @@ use tandem_call_log::{CallRecord, RecordChange, RecordSink};
 use tandem_limits::ProjectShares;
 use tandem_model::Timestamp;
 use tandem_tasks::lock;
-use tandem_telemetry::instruments;
 
 use crate::gaps::{GapCause, GapFiles};
+use crate::progress::report_dropped;
 
 /// The most changes that wait. The writer takes them five times a second, so only a stalled disk fills the queue.
 const MAX_QUEUED: usize = 100_000;
@@ -51,7 +51,7 @@ impl RecordSink for Intake {
         if queue.changes.len() >= MAX_QUEUED {
             let started = record.times.answered.map(|_| record.times.started);
             queue.dropped_since = queue.dropped_since.into_iter().chain(started).min();
-            return instruments::records("dropped", 1);
+            return report_dropped(1);
         }
         if let Some(change) = queue.admit(change, &record) {
             queue.changes.push((change, record));

@@ -7,11 +7,13 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use tandem_health::{Check, Incident};
 use tandem_model::Timestamp;
 use tandem_telemetry::instruments;
 use tokio::sync::watch;
 
 use crate::StoreError;
+use crate::gaps::RECORDS_LOST;
 use crate::outbox::Positions;
 
 /// A file or a server that has records.
@@ -32,13 +34,26 @@ impl Storage {
         }
     }
 
+    fn incident(self) -> Incident<'static> {
+        match self {
+            Self::Outbox | Self::Local => Incident::new(Check::StorageFailing, self.name()),
+            Self::Postgres => Incident::new(Check::ServerFailing, self.name()),
+        }
+    }
+
+    /// The name for the operator.
+    pub(crate) fn title(self) -> &'static str {
+        match self {
+            Self::Outbox => "records/outbox.db",
+            Self::Local => "records/calls.db",
+            Self::Postgres => "PostgreSQL",
+        }
+    }
+
     /// A sentence for the operator.
     pub(crate) fn describe(self, node_id: u64, error: &StoreError) -> String {
-        match self {
-            Self::Outbox => format!("node {node_id} cannot write records/outbox.db: {error}"),
-            Self::Local => format!("node {node_id} cannot use records/calls.db: {error}"),
-            Self::Postgres => format!("node {node_id} cannot use PostgreSQL: {error}"),
-        }
+        let verb = if self == Self::Outbox { "write" } else { "use" };
+        format!("node {node_id} cannot {verb} {}: {error}", self.title())
     }
 }
 
@@ -74,6 +89,15 @@ impl State {
             Storage::Local => self.positions.local,
             Storage::Postgres => self.positions.postgres,
         }
+    }
+}
+
+/// Tells the operator of records that are lost for good.
+pub(crate) fn report_dropped(count: u64) {
+    if count > 0 {
+        instruments::records("dropped", count);
+        RECORDS_LOST
+            .raise("call records were dropped, because the disk was full or stalled for too long");
     }
 }
 
@@ -149,6 +173,14 @@ impl Progress {
     /// Tells the operator when a storage begins to fail, and when it works again.
     pub(crate) fn report(&self, place: Storage, outcome: Result<(), StoreError>) {
         instruments::records_failing(place.name(), outcome.is_err());
+        let incident = place.incident();
+        match &outcome {
+            Ok(()) => incident.resolve(),
+            Err(error) => incident.raise(format_args!(
+                "call records cannot be written to {}: {error}",
+                place.title()
+            )),
+        }
         self.state.send_if_modified(|state| match outcome {
             Ok(()) => {
                 let had_failed = state.failures.remove(&place).is_some();
@@ -161,7 +193,7 @@ impl Progress {
             }
             Err(error) => {
                 if state.failures.get(&place) != Some(&error) {
-                    tracing::error!(place = place.name(), %error, "call records cannot be written: they wait, and calls go on");
+                    tracing::error!(check = incident.name(), place = place.name(), %error, "call records cannot be written: they wait, and calls go on");
                 }
                 state.failures.insert(place, error);
                 true

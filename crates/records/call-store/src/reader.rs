@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-use tandem_model::{ProjectId, ProjectScope};
+use tandem_model::{ProjectId, ProjectScope, Timestamp};
 use tandem_sip_trace::Captured;
 use tandem_tasks::lock;
 use tandem_wire::internal as wire;
@@ -210,6 +210,16 @@ impl Reader {
             .in_projects(projects)
             .ended_since(tandem_telemetry::now().saturating_sub(self.databases.retention.calls));
         self.gather(move |sql: &mut dyn Sql| search.run(sql)).await
+    }
+
+    /// The latest start among the records that were deleted for lack of space, and would not have expired yet.
+    pub async fn evicted_until(&mut self, projects: ProjectScope) -> Option<Timestamp> {
+        let expired = tandem_telemetry::now().saturating_sub(self.databases.retention.calls);
+        self.gather(move |sql: &mut dyn Sql| database::evicted_until(sql, projects))
+            .await
+            .into_iter()
+            .max()
+            .filter(|until| *until > expired)
     }
 
     /// The latest call with this name.

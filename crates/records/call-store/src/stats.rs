@@ -158,6 +158,8 @@ enum Sum {
     NodeFailures,
     TranscriptionMillis,
     SpeechCharacters,
+    MovedCalls,
+    LostCalls,
 }
 
 impl Sum {
@@ -173,7 +175,7 @@ impl Sum {
 }
 
 /// The names of the columns, in the order of [`Sum`]. Nodes exchange the sums in this order, so add new ones at the end.
-pub(crate) const SUM_COLUMNS: [&str; 27] = [
+pub(crate) const SUM_COLUMNS: [&str; 29] = [
     "attempts",
     "answered",
     "effective",
@@ -201,6 +203,8 @@ pub(crate) const SUM_COLUMNS: [&str; 27] = [
     "node_failures",
     "transcription_ms",
     "speech_characters",
+    "moved_calls",
+    "lost_calls",
 ];
 
 /// The sums over some ended calls. They are integers, so that a replaced record can be taken out exactly.
@@ -215,6 +219,8 @@ impl Sums {
         sums.set(Sum::Answered, is_answered.into());
         sums.set_blame(record.blame(), is_answered);
         sums.set(Sum::AgentFailures, record.has_agent_failed().into());
+        sums.set(Sum::MovedCalls, record.has_moved().into());
+        sums.set(Sum::LostCalls, record.is_lost().into());
         let duration = record.times.duration().unwrap_or_default();
         sums.set(Sum::DurationMillis, duration.as_millis());
         sums.set(Sum::BilledMinutes, duration.as_millis().div_ceil(60_000));
@@ -333,10 +339,24 @@ impl Sums {
         self.mean(Sum::Answered, Sum::Attempts)
     }
 
-    /// The network effectiveness ratio, 0 to 1 (ITU-T E.425).
+    /// The network effectiveness ratio, 0 to 1 (ITU-T E.425). A lost call lowers it, although it was answered.
     #[must_use]
     pub fn ner(&self) -> Option<f64> {
-        self.mean(Sum::Effective, Sum::Attempts)
+        // Subtracted only here, because the stored sum must mean the same at nodes of release 0.3.0.
+        let effective = self.get(Sum::Effective).saturating_sub(self.lost_calls());
+        ratio(effective, self.attempts())
+    }
+
+    /// The number of calls that another process has continued.
+    #[must_use]
+    pub fn moved_calls(&self) -> u64 {
+        self.get(Sum::MovedCalls)
+    }
+
+    /// The number of answered calls that the failure of a node has cut off.
+    #[must_use]
+    pub fn lost_calls(&self) -> u64 {
+        self.get(Sum::LostCalls)
     }
 
     /// The number of calls that this party has made fail, answered or not.

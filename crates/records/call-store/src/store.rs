@@ -181,6 +181,7 @@ impl CallStore {
         let mut entries = Vec::new();
         for mut call in lost {
             tracing::debug!(call = %call.record.id, node = call.writer.node_id, "the end of an abandoned call is estimated");
+            tandem_call_log::report_end(&call.record);
             // This node has the record as its own from now on, so that it counts in the statistics even if the other returns.
             call.writer.origin = self.origin();
             entries.push(self.entry_for(&call, Change::Ended(codec::record::encode(&call.record))));

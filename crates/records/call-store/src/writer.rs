@@ -19,7 +19,7 @@ use crate::entries::{Circumstances, Entries};
 use crate::gaps::{GapCause, GapFiles};
 use crate::intake::Intake;
 use crate::outbox::{Outbox, OutboxFile, Positions};
-use crate::progress::{Progress, Storage};
+use crate::progress::{Progress, Storage, report_dropped};
 
 /// The longest time for which a record is only in memory.
 const FLUSH_INTERVAL: Duration = Duration::from_millis(200);
@@ -162,7 +162,7 @@ impl Writer {
             return;
         }
         let dropped = entries.split_off(MAX_UNSAVED.min(entries.len()));
-        instruments::records("dropped", count_records(&dropped));
+        report_dropped(count_records(&dropped));
         self.note_gap(GapCause::Dropped, &dropped);
         self.note_gap(GapCause::Unsaved, &entries);
         self.unsaved = entries;

@@ -302,6 +302,7 @@ impl Archive {
         tracing::debug!(recording = %id, octets = recording.size, "a recording is being uploaded");
         match self.upload(&mut recording).await {
             Ok(url) => {
+                recording.incident("upload").resolve();
                 let local = std::mem::replace(&mut recording.location, url);
                 recording.status = Status::Complete;
                 recording.error = None;

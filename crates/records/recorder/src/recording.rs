@@ -2,6 +2,7 @@ use std::time::{Duration, SystemTime};
 
 use futures::future::BoxFuture;
 use serde::{Deserialize, Serialize};
+use tandem_health::{Check, Incident};
 use tandem_model::{ProjectId, Region, Residency, RoomName, SocketUrl};
 use tandem_rooms::Subject;
 use tandem_telemetry::instruments;
@@ -200,7 +201,27 @@ impl Recording {
     pub(crate) fn report_fault(&self, step: &'static str, error: &std::io::Error) {
         instruments::recording_fault(step);
         // The full text of a store's error has the file's name, which may contain a phone number.
-        tracing::error!(recording = %self.id, step, cause = %error.kind(), "a recording has a fault: `tandem recording list` shows it");
+        let cause = error.kind();
+        let incident = self.incident(step);
+        tracing::error!(check = incident.name(), recording = %self.id, step, %cause, "a recording has a fault: `tandem recording list` shows it");
+        incident.raise(format_args!("recordings fail at the step {step}: {cause}"));
+    }
+
+    /// The health check that watches a step.
+    pub(crate) fn incident(&self, step: &'static str) -> Incident<'static> {
+        if step != "upload" {
+            return Incident::new(Check::StorageFailing, "recordings.dir").with_remedy(
+                "Check the free space and the permissions of recordings.dir. `tandem recording list` shows each error.",
+            );
+        }
+        let bucket = match self.store {
+            Store::Directory | Store::NodeBucket => Incident::new(Check::ServerFailing, "bucket"),
+            Store::RequestedBucket(_) => Incident::new(Check::ServerFailing, "bucket of a request")
+                .in_project(self.project()),
+        };
+        bucket.with_remedy(
+            "Check the address and the credentials of the bucket. `tandem recording list` shows each error.",
+        )
     }
 }
 

@@ -9,6 +9,7 @@ use std::ops::Bound;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use tandem_health::{Check, Incident};
 use tandem_http_client::HttpClient;
 use tandem_model::ProjectId;
 use tandem_tasks::{CancellationToken, ProcessorShare, catch_panic, coarse_interval};
@@ -200,6 +201,9 @@ impl Dispatcher {
             .state_by_receiver
             .get_mut(&delivery.receiver)
             .expect("a receiver stays while it has pending deliveries");
+        Incident::new(Check::WebhookFailing, &delivery.receiver)
+            .in_project(delivery.project_id())
+            .report(&format!("webhook {} fails", delivery.receiver), &result);
         let retries = self.shared.config.retries;
         let pending_for = receiver.schedule.pending_for(sequence, now);
         let delay = result
@@ -263,10 +267,13 @@ impl Dispatcher {
         instruments::webhook_backlog(pending, failed, longest_delay);
         if dropped > 0 {
             instruments::webhooks(WebhookOutcome::Dropped, dropped);
-            tracing::error!(
-                dropped,
-                "webhook events were dropped: too many are set aside, or a project is at its limit"
+            let problem =
+                "webhook events were dropped: too many are set aside, or a project is at its limit";
+            let incident = Incident::new(Check::DataDropped, "webhook events").with_remedy(
+                "Repair the receivers that `tandem webhook list` names, or raise the project's webhook_megabytes.",
             );
+            tracing::error!(check = incident.name(), dropped, "{problem}");
+            incident.raise(problem);
         }
     }
 }

@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use prost::Message as _;
 use tandem_disk::{Durability, Journal, OnDamage};
+use tandem_health::{Check, Incident};
 use tandem_tasks::{CancellationToken, coarse_interval};
 use tandem_telemetry::instruments;
 use tokio::task::{JoinSet, spawn_blocking};
@@ -54,6 +55,8 @@ pub(crate) struct Writer {
     /// Whether the journal lacks changes, so that only a snapshot can repair it.
     has_failed: bool,
 }
+
+const STORAGE: Incident<'_> = Incident::new(Check::StorageFailing, "webhook events");
 
 impl Writer {
     pub(crate) fn new(shared: Arc<Shared>, journal: Journal) -> Self {
@@ -168,6 +171,7 @@ impl Writer {
         self.journal.replace(frames)?;
         if std::mem::take(&mut self.has_failed) {
             tracing::info!("webhook events are stored again");
+            STORAGE.resolve();
             instruments::webhook_storage_failed(false);
         }
         Ok(())
@@ -180,10 +184,12 @@ impl Writer {
     }
 
     fn record_failure(&mut self, result: io::Result<()>) {
-        if let Err(error) = result
-            && !std::mem::replace(&mut self.has_failed, true)
-        {
-            tracing::error!(%error, "webhook events cannot be stored, and a restart would lose undelivered ones: check the disk of storage.dir");
+        let Err(error) = result else { return };
+        STORAGE.raise(format_args!(
+            "undelivered webhook events would not survive a restart: {error}"
+        ));
+        if !std::mem::replace(&mut self.has_failed, true) {
+            tracing::error!(check = STORAGE.name(), %error, "webhook events cannot be stored, and a restart would lose undelivered ones: check the disk of storage.dir");
             instruments::webhook_storage_failed(true);
         }
     }

@@ -28,6 +28,15 @@ pub struct Session {
     playout: Playout,
     unsent: VecDeque<Message>,
     has_overflowed: bool,
+    heard: Heard,
+}
+
+/// The best of the bot's messages so far.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Heard {
+    Nothing,
+    Unknown,
+    Command,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -60,6 +69,7 @@ impl Session {
             playout: Playout::new(Encoding::of(info.format)),
             unsent: VecDeque::new(),
             has_overflowed: false,
+            heard: Heard::Nothing,
             info,
         }
     }
@@ -118,6 +128,12 @@ impl Session {
     /// # Errors
     /// [`ProtocolError`] if the message exceeds a limit of the queue.
     pub fn handle_command(&mut self, command: Command) -> Result<(), ProtocolError> {
+        let heard = if command == Command::Unknown {
+            Heard::Unknown
+        } else {
+            Heard::Command
+        };
+        self.heard = self.heard.max(heard);
         match command {
             Command::Audio(_) if self.info.listen.is_some() => {}
             Command::Audio(audio) => self.playout.push_audio(audio)?,
@@ -127,6 +143,12 @@ impl Session {
             Command::Disconnect | Command::Unknown => {}
         }
         Ok(())
+    }
+
+    /// Whether a bot that is meant to speak has sent messages, and none of them has had a meaning.
+    #[must_use]
+    pub fn has_only_unknown_messages(&self) -> bool {
+        self.heard == Heard::Unknown && self.info.listen.is_none()
     }
 
     /// Fills `frame` with the bot's next 20 ms, and returns `false` if there is nothing to play. Call it every 20 ms.

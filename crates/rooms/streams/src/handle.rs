@@ -43,6 +43,12 @@ impl StreamHandle {
         self.pipe.update(Session::begin);
     }
 
+    /// Whether a bot that is meant to speak has sent messages, and none of them has had a meaning.
+    #[must_use]
+    pub fn has_only_unknown_messages(&self) -> bool {
+        self.pipe.session().has_only_unknown_messages()
+    }
+
     /// Sends a key of the caller to a stream that only listens. Participants get the keys from their room.
     pub fn key(&self, key: char) {
         self.pipe.update(|session| session.handle_key(key));

@@ -47,6 +47,8 @@ const STRANGERS_RETRY: Duration = Duration::from_millis(1);
 /// The longest sleep. Shutdown and idle connections are noticed at least this often.
 const MAX_SLEEP: Duration = Duration::from_millis(1000);
 
+const OVERLOAD: &str = "SIP requests got 503, because the SIP threads are overloaded or sip.limits.transactions was reached";
+
 /// The most ready sockets that one call of `epoll_wait` returns.
 const MAX_READY: usize = 64;
 
@@ -313,6 +315,8 @@ impl<T: TransactionUser> Shard<T> {
         } else {
             Lateness::InTime
         };
+        let peer = flow.peer.ip();
+        let rejected_before = self.endpoint.counters().overloaded;
         match lateness {
             Lateness::InTime => {
                 self.trace.received(&message, flow, now);
@@ -337,6 +341,9 @@ impl<T: TransactionUser> Shard<T> {
                 self.trace.received(&message, flow, now);
                 self.endpoint.handle_late_message(message, flow, now);
             }
+        }
+        if self.endpoint.counters().overloaded > rejected_before {
+            self.report_limit(peer, OVERLOAD);
         }
     }
 

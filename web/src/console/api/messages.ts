@@ -123,10 +123,22 @@ export interface CallStats {
   first_word_seconds?: number;
   application_failures: Uint64;
   agent_failures: Uint64;
+  moved_calls: Uint64;
+  lost_calls: Uint64;
   reply_seconds?: number;
   longest_wait_seconds?: number;
   agent_talk_share?: number;
   ignored_interruptions: Uint64;
+}
+
+export interface HealthProblem {
+  check: string;
+  severity: string;
+  text: string;
+  remedy: string;
+  project: string;
+  node_ids: Uint64[];
+  count: Uint64;
 }
 
 export interface CallStatsGroup {
@@ -650,7 +662,7 @@ export interface AdminResponses {
   ListSIPPresence: {items: Presence[]; next_page?: {after_id: string}};
   ListSIPServer: {items: SipServer[]; domain: string};
   ListTrunkHealth: {items: TrunkHealth[]; unreachable_nodes: number};
-  Diagnose: {findings: {subject: string; text: string}[]};
+  GetHealth: {problems: HealthProblem[]};
   ListUsage: {items: Usage[]};
   ListWebhookEvents: {events: WebhookEvent[]} & Gaps;
   MoveCall: CallMove;

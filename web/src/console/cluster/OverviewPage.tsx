@@ -2,7 +2,7 @@ import {Card, Empty} from "../../shared/components";
 import {admin} from "../api/client";
 import type {Call, CallStats, HistoryEntry, Member} from "../api/messages";
 import {useQuery} from "../api/query";
-import {inProject, may} from "../api/session";
+import {may} from "../api/session";
 import {blameLabel, blameTone, hasFailed} from "../blame";
 import {CallTable, failureCause} from "../calls/CallTable";
 import {useLatestCalls} from "../calls/latest";
@@ -17,12 +17,12 @@ import {Loaded, Missing} from "../ui/feedback";
 import {Age, NONE, Prose, count, number} from "../ui/format";
 import {Bar, Stat, Page, Table, type Column} from "../ui/layout";
 import {liveCalls, readyNodes} from "./ClusterPage";
+import {HealthWarnings} from "./health";
 import {NodeState, cluster} from "./status";
 
 const SHOWN_CALLS = 7;
 const SHOWN_REASONS = 4;
 const SHOWN_CHANGES = 4;
-const SHOWN_FINDINGS = 3;
 
 const NODE_COLUMNS: Column<Member>[] = [
   {
@@ -61,10 +61,6 @@ function Stats({stats}: {stats?: CallStats}) {
   );
 }
 
-/** The search finds calls by their end, so a failure that a call has outlasted leads to that call. */
-const linkToFailure = ({failure, reason, call_id, project}: Call) =>
-  failure === reason ? link("calls", {reason}) : inProject(project, link(`calls/${call_id}`));
-
 function Reasons({failed}: {failed: Call[]}) {
   if (failed.length === 0) return <Empty>No recent call has failed.</Empty>;
   const groups = [...new Set(failed.map((call) => call.failure))].map((failure) =>
@@ -78,7 +74,7 @@ function Reasons({failed}: {failed: Call[]}) {
         .map(({0: call, length}) => (
           <div key={call.failure}>
             <div class="actions justify-content-between">
-              <a class="fw-medium" href={linkToFailure(call)}>
+              <a class="fw-medium" href={link("calls", {reason: call.failure})}>
                 {call.failure}
               </a>
               <strong>{length}</strong>
@@ -91,27 +87,6 @@ function Reasons({failed}: {failed: Call[]}) {
           </div>
         ))}
     </>
-  );
-}
-
-function Findings() {
-  const findings = useQuery("slow", () => admin("Diagnose", {})).data?.findings;
-  if (!findings?.length) return null;
-  return (
-    <Card title="Needs attention" flush>
-      <ul class="list-group list-group-flush">
-        {findings.slice(0, SHOWN_FINDINGS).map(({text}) => (
-          <li key={text} class="list-group-item text-break">
-            <Prose text={text} />
-          </li>
-        ))}
-        {findings.length > SHOWN_FINDINGS && (
-          <li class="list-group-item">
-            <code>tandem status</code> lists {findings.length - SHOWN_FINDINGS} more.
-          </li>
-        )}
-      </ul>
-    </Card>
   );
 }
 
@@ -180,7 +155,7 @@ export function OverviewPage() {
           >
             <Loaded query={query}>{({calls}) => <Reasons failed={calls.filter(hasFailed)} />}</Loaded>
           </Card>
-          {may.value.readCluster && <Findings />}
+          <HealthWarnings />
           <LatestChanges />
         </div>
       </div>

@@ -8,6 +8,7 @@ import {isDisconnected} from "../api/client";
 import {signOut} from "../api/provider";
 import {isPaused} from "../api/query";
 import {holder, may, tokenProblem} from "../api/session";
+import {HealthAlerts} from "../cluster/health";
 import {ClusterAlerts, cluster} from "../cluster/status";
 import {ProjectPicker, RevisionFollower} from "../projects/picker";
 import {Dialog} from "../ui/dialogs";
@@ -126,6 +127,7 @@ export function Shell() {
       <main class="vstack gap-3">
         {isDisconnected.value && <ConnectionAlert />}
         {may.value.readCluster ? <ClusterAlerts /> : may.value.read && <RevisionFollower />}
+        {may.value.read && <HealthAlerts />}
         <WriteWarnings />
         <ErrorBoundary key={route.value.path}>{page}</ErrorBoundary>
         <Toast />

@@ -19,6 +19,12 @@ export function useSteps(trunk_id?: string) {
   return useQuery("slow", load, [key, trunk_id]);
 }
 
+/** Empty in a period without a failover. */
+function failoverNote(stats?: CallStats) {
+  const [moved, lost] = [Number(stats?.moved_calls ?? 0), Number(stats?.lost_calls ?? 0)];
+  return moved + lost > 0 ? ` · ${number(moved)}\u00a0moved · ${number(lost)}\u00a0lost` : "";
+}
+
 export function PeriodStats({stats}: {stats?: CallStats}) {
   const {attempts, minutes, asr, ner, pdd_seconds, acd_seconds, mos, packet_loss} = stats ?? {};
   return (
@@ -26,7 +32,7 @@ export function PeriodStats({stats}: {stats?: CallStats}) {
       <Stat
         label="Ended calls"
         value={attempts ? number(attempts) : NONE}
-        note={ifSet(minutes, (sum) => count(Math.round(sum), "minute"))}
+        note={ifSet(minutes, (sum) => count(Math.round(sum), "minute")) + failoverNote(stats)}
       />
       <Stat
         label="Answered (ASR)"

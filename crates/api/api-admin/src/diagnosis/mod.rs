@@ -6,13 +6,14 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
 use tandem_api_base::auth::Grant;
+use tandem_api_base::blocking::on_blocking_thread;
 use tandem_api_base::context::Context;
 use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::warnings::{KnownWorkers, Warnings, project_option};
-use tandem_api_base::{Answer, Handles, Outcome};
+use tandem_api_base::{Answer, ApiError, Handles, Outcome};
 use tandem_catalog::{Catalog, Object};
 use tandem_control_plane::ControlPlane;
-use tandem_model::{ApiKeyId, InboundTrunkSpec, ProjectId, Role};
+use tandem_model::{ApiKeyId, InboundTrunkSpec, ProjectId, ProjectScope, Role};
 use tandem_sip_proto::RefusedNetworks;
 use tandem_wire::admin::{DiagnoseRequest, DiagnoseResponse, Finding};
 
@@ -36,9 +37,14 @@ impl NodeDiagnosis {
     pub fn set(&self, describe: impl Fn() -> DiagnoseResponse + Send + Sync + 'static) {
         self.0.get_or_init(|| Box::new(describe));
     }
+
+    fn describe(&self) -> DiagnoseResponse {
+        self.0.get().map(|describe| describe()).unwrap_or_default()
+    }
 }
 
 /// The method `Diagnose`.
+#[derive(Clone)]
 pub(crate) struct DiagnosisService {
     plane: ControlPlane,
     node: NodeDiagnosis,
@@ -65,23 +71,19 @@ impl DiagnosisService {
     ) -> Outcome<DiagnoseResponse> {
         context.caller.check(Grant::SipRead)?;
         let catalog = self.plane.catalog();
-        let mut response = self
-            .node
-            .0
-            .get()
-            .map(|describe| describe())
-            .unwrap_or_default();
-        response.findings.extend(self.findings_in(&catalog));
+        let mut response = self.node.describe();
         response.all_projects = context.caller.is_operator() && !catalog.projects().is_empty();
-        if response.all_projects {
-            let restricted = RestrictedTrunks::look_up(&catalog, &self.networks).await;
-            response
-                .findings
-                .extend(self.findings_of_projects(&catalog, &restricted));
+        let projects = if response.all_projects {
+            ProjectScope::All
+        } else {
+            ProjectScope::One(ProjectId::DEFAULT)
+        };
+        for (project, mut finding) in self.catalog_findings(projects).await? {
+            finding
+                .text
+                .insert_str(0, &project_prefix(&catalog, project));
+            response.findings.push(finding);
         }
-        response
-            .findings
-            .extend(findings("keys", self.overpowered_keys(&catalog)));
         // The name of a key with a weak secret would help a viewer to become an admin.
         if context.caller.check(Grant::Operate).is_err() {
             response
@@ -90,6 +92,39 @@ impl DiagnosisService {
         }
         response.time = Some(timestamp(tandem_telemetry::now()));
         Ok(Answer::at(catalog.revision(), response))
+    }
+
+    /// The findings about this node's file and certificates.
+    pub(crate) fn node_findings(&self) -> Vec<Finding> {
+        self.node.describe().findings
+    }
+
+    /// The findings about the stored settings of some projects. Those about keys belong to the default project.
+    pub(crate) async fn catalog_findings(
+        &self,
+        projects: ProjectScope,
+    ) -> Result<Vec<(ProjectId, Finding)>, ApiError> {
+        let root = self.plane.catalog();
+        let restricted = if projects == ProjectScope::All && !root.projects().is_empty() {
+            self.restricted_trunks(&root).await
+        } else {
+            BTreeMap::new()
+        };
+        on_blocking_thread(self, move |this| {
+            this.findings_of_projects(&root, projects, restricted)
+        })
+        .await
+    }
+
+    async fn restricted_trunks(&self, root: &Catalog) -> BTreeMap<ProjectId, Vec<Finding>> {
+        let restricted = RestrictedTrunks::look_up(root, &self.networks).await;
+        root.of_each_project()
+            .skip(1)
+            .map(|catalog| {
+                let found = findings("trunks", restricted.problems(catalog));
+                (catalog.project_id(), found.collect())
+            })
+            .collect()
     }
 
     /// The findings about the settings of one project.
@@ -104,31 +139,34 @@ impl DiagnosisService {
             .collect()
     }
 
-    /// The findings of all projects but the default one.
+    /// `restricted` has the findings about the projects' destinations.
     fn findings_of_projects(
         &self,
         root: &Catalog,
-        restricted: &RestrictedTrunks<'_>,
-    ) -> Vec<Finding> {
+        projects: ProjectScope,
+        mut restricted: BTreeMap<ProjectId, Vec<Finding>>,
+    ) -> Vec<(ProjectId, Finding)> {
         let mut all = Vec::new();
-        for (index, catalog) in root.of_each_project().skip(1).enumerate() {
-            if all.len() >= MAX_TOTAL_FINDINGS {
-                let text = format!(
-                    "{} more projects were not checked: solve these problems first",
-                    root.projects().len() - index
-                );
-                all.extend(findings("trunks", std::iter::once(text)));
-                break;
-            }
-            let prefix = project_prefix(root, catalog.project_id());
-            let found = self
-                .findings_in(catalog)
-                .into_iter()
-                .chain(findings("trunks", restricted.problems(catalog)));
-            all.extend(found.map(|finding| Finding {
-                text: format!("{prefix}{}", finding.text),
-                ..finding
-            }));
+        if projects.contains(ProjectId::DEFAULT) {
+            let keys = findings("keys", self.overpowered_keys(root));
+            all.extend(keys.map(|finding| (ProjectId::DEFAULT, finding)));
+        }
+        let mut catalogs = root
+            .of_each_project()
+            .filter(|catalog| projects.contains(catalog.project_id()));
+        while all.len() < MAX_TOTAL_FINDINGS
+            && let Some(catalog) = catalogs.next()
+        {
+            let project = catalog.project_id();
+            let mut found = self.findings_in(catalog);
+            found.extend(restricted.remove(&project).unwrap_or_default());
+            all.extend(found.into_iter().map(|finding| (project, finding)));
+        }
+        if let count @ 1.. = catalogs.count() {
+            let text =
+                format!("{count} more projects were not checked: solve these problems first");
+            let unchecked = findings("trunks", std::iter::once(text));
+            all.extend(unchecked.map(|finding| (ProjectId::DEFAULT, finding)));
         }
         all
     }
@@ -176,12 +214,13 @@ impl DiagnosisService {
                         .signs
                         .then_some("the receiver of signed webhooks")?
                 };
-let project = ApiKeyId::project_of(key.id.as_str());
-let prefix = project_prefix(catalog, project);
-Some(format!(
-"{prefix}{user} has the key {}, which can change trunks and rules: give it one of \
+                let project = ApiKeyId::project_of(key.id.as_str());
+                let prefix = project_prefix(catalog, project);
+                Some(format!(
+                    "{prefix}{user} has the key {}, which can change trunks and rules: give it one of \
                      `tandem key create --role application{}`",
-key.id, project_option(project)
+                    key.id,
+                    project_option(project)
                 ))
             })
     }
@@ -195,7 +234,7 @@ fn findings(subject: &str, texts: impl Iterator<Item = String>) -> impl Iterator
 }
 
 /// The beginning of a finding that names its project; empty for the default one.
-fn project_prefix(root: &Catalog, id: ProjectId) -> String {
+pub(crate) fn project_prefix(root: &Catalog, id: ProjectId) -> String {
     match root.projects().get(id).map(|project| &*project.spec.name) {
         None => String::new(),
         Some("") => format!("project {id}: "),

@@ -79,7 +79,7 @@ impl Grouping {
 }
 
 /// `None` if the catalog has no trunk with this id.
-pub(super) fn trunk_name(catalog: &Catalog, id: &str) -> Option<String> {
+pub(crate) fn trunk_name(catalog: &Catalog, id: &str) -> Option<String> {
     let id = TrunkId::try_new(id).ok()?;
     catalog
         .inbound_trunk(&id)

@@ -250,6 +250,8 @@ fn stats_to_wire(stats: &Stats) -> wire::CallStats {
         carrier_failures: sums.failures(Blame::Carrier),
         application_failures: sums.failures(Blame::Application),
         node_failures: sums.failures(Blame::Node),
+        moved_calls: sums.moved_calls(),
+        lost_calls: sums.lost_calls(),
         agent_failures: sums.agent_failures(),
         reply_seconds: sums.reply_seconds(),
         longest_wait_seconds: sums.longest_wait_seconds(),

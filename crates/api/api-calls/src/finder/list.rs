@@ -28,6 +28,7 @@ use super::CallFinder;
 use crate::call_to_wire::{time, upgraded};
 use crate::call_view::{CallView, Recency, RecordDefects, listed};
 use crate::hidden_numbers::hides_numbers;
+use crate::records::eviction_loss;
 
 const PAGE_SIZE: PageSize = PageSize {
     default: 100,
@@ -171,15 +172,23 @@ impl CallFinder {
                     limit + 1,
                 )
                 .await;
+            // A full page has not come as far as the oldest records.
+            if let Some(reader) = &mut reader
+                && table == Table::Calls
+                && found.len() <= limit
+            {
+                let loss = eviction_loss(reader, projects, query.since).await;
+                answer.problems.extend(loss);
+            }
             answer.calls.extend(
                 found
                     .iter()
                     .map(|call| listed(call, table, &context.caller)),
             );
         }
-        answer.problems = reader
-            .map(|reader| reader.problems().to_vec())
-            .unwrap_or_default();
+        if let Some(reader) = reader {
+            answer.problems.extend_from_slice(reader.problems());
+        }
         if has_ended_calls {
             answer.problems.extend(self.records.losses(query.since));
         }

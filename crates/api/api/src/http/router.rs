@@ -120,6 +120,7 @@ async fn cluster_address(State(http): State<Http>) -> Response {
 }
 
 async fn metrics(State(http): State<Http>) -> Response {
+    instruments::health(&http.health.known_problems().await);
     let status = http.plane.status();
     let last = status.last_log_index.unwrap_or_default();
     instruments::cluster(&ClusterGauges {

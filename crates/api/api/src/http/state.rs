@@ -1,7 +1,7 @@
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-use tandem_api_admin::{CallStreams, GatewayStreams, Watchers};
+use tandem_api_admin::{CallStreams, GatewayStreams, HealthChecks, Watchers};
 use tandem_api_base::audit::Audit;
 use tandem_api_base::commands::Commands;
 use tandem_api_base::keys::KeyLeases;
@@ -30,6 +30,7 @@ pub(crate) struct Http {
     pub(crate) gateway_streams: GatewayStreams,
     pub(crate) callers: Callers,
     pub(crate) key_leases: KeyLeases,
+    pub(crate) health: HealthChecks,
     pub(crate) metrics: MetricsPage,
     /// The longest body of a request, in bytes.
     pub(crate) max_body: usize,

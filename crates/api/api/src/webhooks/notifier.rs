@@ -21,6 +21,7 @@ use tandem_rooms::Rooms;
 use tandem_tasks::{CancellationToken, TaskGroup};
 use tandem_usage::Usage;
 
+use tandem_health::{Check, Incident};
 use tandem_model::{ACCOUNTS_TRUNK, CallId, ProjectId, ReasonCode, Timestamp};
 use tandem_telemetry::instruments::{self, WebhookOutcome};
 use tandem_webhooks::{Subject, Webhooks, WebhooksOwner};
@@ -308,10 +309,11 @@ impl Notifier {
 fn report_dropped(dropped: u64) {
     if dropped > 0 {
         instruments::webhooks(WebhookOutcome::Dropped, dropped);
-        tracing::error!(
-            dropped,
-            "webhook events were dropped: the disk or the processor is too slow"
-        );
+        let problem = "webhook events were dropped: the disk or the processor is too slow";
+        let incident = Incident::new(Check::DataDropped, "webhook events")
+            .with_remedy("Give the node a faster disk or more cores.");
+        tracing::error!(check = incident.name(), dropped, "{problem}");
+        incident.raise(problem);
     }
 }
 

@@ -75,6 +75,7 @@ const ROWS: &[(Needs, &[&str])] = &[
             "ListProjects",
             "GetProjectUsage",
             "Diagnose",
+            "GetHealth",
             "GetVaultStatus",
             "ExplainPlacement",
             "ListHistory",

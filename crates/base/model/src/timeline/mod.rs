@@ -193,7 +193,12 @@ impl fmt::Display for ApplicationStep {
             write!(formatter, ", line {line}")?;
         }
         if !self.element.is_empty() {
-            write!(formatter, ", {}", self.element)?;
+            let separator = if self.url.is_empty() && self.line.is_none() {
+                ""
+            } else {
+                ", "
+            };
+            write!(formatter, "{separator}{}", self.element)?;
         }
         write!(formatter, ": {}", self.detail)
     }

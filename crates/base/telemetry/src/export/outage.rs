@@ -8,6 +8,10 @@ use std::time::Duration;
 use opentelemetry_sdk::Resource;
 use opentelemetry_sdk::error::OTelSdkResult;
 use opentelemetry_sdk::trace::{SpanData, SpanExporter};
+use tandem_health::{Check, Incident};
+
+const COLLECTOR: Incident<'_> = Incident::new(Check::ServerFailing, "collector")
+    .with_remedy("Check the collector, and the OTEL_EXPORTER_OTLP variables.");
 
 /// Logs the first failure of a series, and the series' end.
 #[derive(Default, Debug)]
@@ -17,12 +21,14 @@ pub(super) struct Outage {
 
 impl Outage {
     pub(super) fn begin(&self, error: &dyn Display) {
+        COLLECTOR.raise(format_args!("spans do not reach the collector: {error}"));
         if !self.has_begun.swap(true, Ordering::Relaxed) {
             tracing::warn!(%error, "spans do not reach the collector: check it, and the OTEL_EXPORTER_OTLP variables");
         }
     }
 
     fn end(&self) {
+        COLLECTOR.resolve();
         if self.has_begun.swap(false, Ordering::Relaxed) {
             tracing::info!("spans reach the collector again");
         }

@@ -9,6 +9,10 @@ const PROTECTED: &str = "tandem_failover_protected";
 
 pub(super) fn describe() {
     describe_counter!(TAKE_OVERS, Unit::Count, "Failovers of calls, by outcome");
+    // `increase` sees the first failover only if its series exists before.
+    for outcome in ["resumed", "received", "failed", "lost", "unanswered"] {
+        counter!(TAKE_OVERS, "outcome" => outcome).increment(0);
+    }
     describe_gauge!(COPIES, Unit::Count, "Copies of calls, by holder");
     describe_gauge!(PROTECTED, "1 while calls are copied to this place");
 }

@@ -1143,6 +1143,75 @@ pub struct TrustChange {
     pub state: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetHealthRequest {
+    /// Includes the problems of all projects. Only for admins of the default project, who get them without it too.
+    #[prost(bool, tag = "1")]
+    pub all_projects: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct GetHealthResponse {
+    /// That of the worst problem: "ok", "warning" or "critical".
+    #[prost(string, tag = "1")]
+    pub severity: ::prost::alloc::string::String,
+    /// In the order of their checks. A check with many problems has the first 20, and one that counts the others.
+    #[prost(message, repeated, tag = "2")]
+    pub problems: ::prost::alloc::vec::Vec<HealthProblem>,
+    /// The groups of checks that were run, in their order.
+    #[prost(message, repeated, tag = "3")]
+    pub subjects: ::prost::alloc::vec::Vec<HealthSubject>,
+    /// How many nodes have not reported their problems.
+    #[prost(uint32, tag = "4")]
+    pub unreachable_nodes: u32,
+    /// The ids of these nodes. Only for the default project.
+    #[prost(uint64, repeated, tag = "5")]
+    pub unreachable_node_ids: ::prost::alloc::vec::Vec<u64>,
+    /// The answering node. Only for the default project.
+    #[prost(uint64, tag = "6")]
+    pub node_id: u64,
+    /// Its clock.
+    #[prost(message, optional, tag = "7")]
+    pub time: ::core::option::Option<crate::well_known::Timestamp>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct HealthProblem {
+    /// The stable name of the check, such as "calls-lost". docs/health-checks.md lists them.
+    #[prost(string, tag = "1")]
+    pub check: ::prost::alloc::string::String,
+    /// "warning" or "critical".
+    #[prost(string, tag = "2")]
+    pub severity: ::prost::alloc::string::String,
+    /// The name of its `HealthSubject`.
+    #[prost(string, tag = "3")]
+    pub subject: ::prost::alloc::string::String,
+    /// What is wrong.
+    #[prost(string, tag = "4")]
+    pub text: ::prost::alloc::string::String,
+    /// The next step. Empty if the text names it.
+    #[prost(string, tag = "5")]
+    pub remedy: ::prost::alloc::string::String,
+    /// The id of the project that it concerns, if the requester may know that. Empty for the default project and the nodes.
+    #[prost(string, tag = "6")]
+    pub project: ::prost::alloc::string::String,
+    /// The nodes that have reported it. Empty for a problem of the whole cluster, and in the answer to a project.
+    #[prost(uint64, repeated, tag = "7")]
+    pub node_ids: ::prost::alloc::vec::Vec<u64>,
+    /// How often it has occurred. 0 for a state, such as a wrong setting.
+    #[prost(uint64, tag = "8")]
+    pub count: u64,
+    /// The time since its last occurrence.
+    #[prost(uint32, tag = "9")]
+    pub age_seconds: u32,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct HealthSubject {
+    /// Such as "nodes" or "calls".
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// What to say of it if it has no problem.
+    #[prost(string, tag = "2")]
+    pub summary: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DiagnoseRequest {}
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct DiagnoseResponse {
@@ -2282,6 +2351,12 @@ pub struct CallStats {
     pub application_failures: u64,
     #[prost(uint64, tag = "20")]
     pub node_failures: u64,
+    /// Calls that another process has continued, after a failure or a planned stop.
+    #[prost(uint64, tag = "21")]
+    pub moved_calls: u64,
+    /// Answered calls that the failure of a node has cut off. They lower `ner`.
+    #[prost(uint64, tag = "22")]
+    pub lost_calls: u64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct EraseCallsRequest {
@@ -2602,7 +2677,7 @@ pub struct ListCallsRequest {
     pub rule_id: ::prost::alloc::string::String,
     #[prost(string, tag = "9")]
     pub room_name: ::prost::alloc::string::String,
-    /// A reason code.
+    /// A reason code that the call has ended with, or has among its notices.
     #[prost(string, tag = "10")]
     pub reason: ::prost::alloc::string::String,
     /// Omits calls that ended before this time.
@@ -5500,6 +5575,31 @@ pub mod admin_client {
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "WatchCalls"));
             self.inner.server_streaming(req, path, codec).await
+        }
+        /// Runs the health checks at all nodes, also without a quorum. A project gets only its own problems.
+        pub async fn get_health(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetHealthRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetHealthResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/GetHealth",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "GetHealth"));
+            self.inner.unary(req, path, codec).await
         }
         /// Lists the problems of this node's set-up with their remedies, and its public ports.
         pub async fn diagnose(

@@ -3303,6 +3303,12 @@ impl serde::Serialize for CallStats {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.CallStats", len)?;
         if true {
             #[allow(clippy::needless_borrow)]
@@ -3380,6 +3386,16 @@ impl serde::Serialize for CallStats {
             #[allow(clippy::needless_borrows_for_generic_args)]
             struct_ser.serialize_field("node_failures", ToString::to_string(&self.node_failures).as_str())?;
         }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("moved_calls", ToString::to_string(&self.moved_calls).as_str())?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("lost_calls", ToString::to_string(&self.lost_calls).as_str())?;
+        }
         struct_ser.end()
     }
 }
@@ -3424,6 +3440,10 @@ impl<'de> serde::Deserialize<'de> for CallStats {
             "applicationFailures",
             "node_failures",
             "nodeFailures",
+            "moved_calls",
+            "movedCalls",
+            "lost_calls",
+            "lostCalls",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -3448,6 +3468,8 @@ impl<'de> serde::Deserialize<'de> for CallStats {
             CarrierFailures,
             ApplicationFailures,
             NodeFailures,
+            MovedCalls,
+            LostCalls,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -3490,6 +3512,8 @@ impl<'de> serde::Deserialize<'de> for CallStats {
                             "carrierFailures" | "carrier_failures" => Ok(GeneratedField::CarrierFailures),
                             "applicationFailures" | "application_failures" => Ok(GeneratedField::ApplicationFailures),
                             "nodeFailures" | "node_failures" => Ok(GeneratedField::NodeFailures),
+                            "movedCalls" | "moved_calls" => Ok(GeneratedField::MovedCalls),
+                            "lostCalls" | "lost_calls" => Ok(GeneratedField::LostCalls),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -3529,6 +3553,8 @@ impl<'de> serde::Deserialize<'de> for CallStats {
                 let mut carrier_failures__ = None;
                 let mut application_failures__ = None;
                 let mut node_failures__ = None;
+                let mut moved_calls__ = None;
+                let mut lost_calls__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Attempts => {
@@ -3691,6 +3717,22 @@ impl<'de> serde::Deserialize<'de> for CallStats {
                                 Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
                             ;
                         }
+                        GeneratedField::MovedCalls => {
+                            if moved_calls__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("movedCalls"));
+                            }
+                            moved_calls__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::LostCalls => {
+                            if lost_calls__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("lostCalls"));
+                            }
+                            lost_calls__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -3717,6 +3759,8 @@ impl<'de> serde::Deserialize<'de> for CallStats {
                     carrier_failures: carrier_failures__.unwrap_or_default(),
                     application_failures: application_failures__.unwrap_or_default(),
                     node_failures: node_failures__.unwrap_or_default(),
+                    moved_calls: moved_calls__.unwrap_or_default(),
+                    lost_calls: lost_calls__.unwrap_or_default(),
                 })
             }
         }
@@ -15078,6 +15122,309 @@ impl<'de> serde::Deserialize<'de> for GetCarrierSettingsRequest {
         deserializer.deserialize_struct("tandem.admin.v1.GetCarrierSettingsRequest", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for GetHealthRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.GetHealthRequest", len)?;
+        if true {
+            struct_ser.serialize_field("all_projects", &self.all_projects)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for GetHealthRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "all_projects",
+            "allProjects",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            AllProjects,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "allProjects" | "all_projects" => Ok(GeneratedField::AllProjects),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = GetHealthRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.GetHealthRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<GetHealthRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut all_projects__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::AllProjects => {
+                            if all_projects__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allProjects"));
+                            }
+                            all_projects__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(GetHealthRequest {
+                    all_projects: all_projects__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.GetHealthRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for GetHealthResponse {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.GetHealthResponse", len)?;
+        if true {
+            struct_ser.serialize_field("severity", &self.severity)?;
+        }
+        if true {
+            struct_ser.serialize_field("problems", &self.problems)?;
+        }
+        if true {
+            struct_ser.serialize_field("subjects", &self.subjects)?;
+        }
+        if true {
+            struct_ser.serialize_field("unreachable_nodes", &self.unreachable_nodes)?;
+        }
+        if true {
+            struct_ser.serialize_field("unreachable_node_ids", &self.unreachable_node_ids.iter().map(ToString::to_string).collect::<Vec<_>>())?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("node_id", ToString::to_string(&self.node_id).as_str())?;
+        }
+        struct_ser.serialize_field("time", &self.time)?;
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for GetHealthResponse {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "severity",
+            "problems",
+            "subjects",
+            "unreachable_nodes",
+            "unreachableNodes",
+            "unreachable_node_ids",
+            "unreachableNodeIds",
+            "node_id",
+            "nodeId",
+            "time",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Severity,
+            Problems,
+            Subjects,
+            UnreachableNodes,
+            UnreachableNodeIds,
+            NodeId,
+            Time,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "severity" => Ok(GeneratedField::Severity),
+                            "problems" => Ok(GeneratedField::Problems),
+                            "subjects" => Ok(GeneratedField::Subjects),
+                            "unreachableNodes" | "unreachable_nodes" => Ok(GeneratedField::UnreachableNodes),
+                            "unreachableNodeIds" | "unreachable_node_ids" => Ok(GeneratedField::UnreachableNodeIds),
+                            "nodeId" | "node_id" => Ok(GeneratedField::NodeId),
+                            "time" => Ok(GeneratedField::Time),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = GetHealthResponse;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.GetHealthResponse")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<GetHealthResponse, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut severity__ = None;
+                let mut problems__ = None;
+                let mut subjects__ = None;
+                let mut unreachable_nodes__ = None;
+                let mut unreachable_node_ids__ = None;
+                let mut node_id__ = None;
+                let mut time__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Severity => {
+                            if severity__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("severity"));
+                            }
+                            severity__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Problems => {
+                            if problems__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("problems"));
+                            }
+                            problems__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Subjects => {
+                            if subjects__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("subjects"));
+                            }
+                            subjects__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::UnreachableNodes => {
+                            if unreachable_nodes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("unreachableNodes"));
+                            }
+                            unreachable_nodes__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::UnreachableNodeIds => {
+                            if unreachable_node_ids__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("unreachableNodeIds"));
+                            }
+                            unreachable_node_ids__ = 
+                                Some(map_.next_value::<Vec<::pbjson::private::NumberDeserialize<_>>>()?
+                                    .into_iter().map(|x| x.0).collect())
+                            ;
+                        }
+                        GeneratedField::NodeId => {
+                            if node_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("nodeId"));
+                            }
+                            node_id__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Time => {
+                            if time__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("time"));
+                            }
+                            time__ = map_.next_value()?;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(GetHealthResponse {
+                    severity: severity__.unwrap_or_default(),
+                    problems: problems__.unwrap_or_default(),
+                    subjects: subjects__.unwrap_or_default(),
+                    unreachable_nodes: unreachable_nodes__.unwrap_or_default(),
+                    unreachable_node_ids: unreachable_node_ids__.unwrap_or_default(),
+                    node_id: node_id__.unwrap_or_default(),
+                    time: time__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.GetHealthResponse", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for GetLeaderRevisionRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -16687,6 +17034,360 @@ impl<'de> serde::Deserialize<'de> for HeaderField {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.HeaderField", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for HealthProblem {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.HealthProblem", len)?;
+        if true {
+            struct_ser.serialize_field("check", &self.check)?;
+        }
+        if true {
+            struct_ser.serialize_field("severity", &self.severity)?;
+        }
+        if true {
+            struct_ser.serialize_field("subject", &self.subject)?;
+        }
+        if true {
+            struct_ser.serialize_field("text", &self.text)?;
+        }
+        if true {
+            struct_ser.serialize_field("remedy", &self.remedy)?;
+        }
+        if true {
+            struct_ser.serialize_field("project", &self.project)?;
+        }
+        if true {
+            struct_ser.serialize_field("node_ids", &self.node_ids.iter().map(ToString::to_string).collect::<Vec<_>>())?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("count", ToString::to_string(&self.count).as_str())?;
+        }
+        if true {
+            struct_ser.serialize_field("age_seconds", &self.age_seconds)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for HealthProblem {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "check",
+            "severity",
+            "subject",
+            "text",
+            "remedy",
+            "project",
+            "node_ids",
+            "nodeIds",
+            "count",
+            "age_seconds",
+            "ageSeconds",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Check,
+            Severity,
+            Subject,
+            Text,
+            Remedy,
+            Project,
+            NodeIds,
+            Count,
+            AgeSeconds,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "check" => Ok(GeneratedField::Check),
+                            "severity" => Ok(GeneratedField::Severity),
+                            "subject" => Ok(GeneratedField::Subject),
+                            "text" => Ok(GeneratedField::Text),
+                            "remedy" => Ok(GeneratedField::Remedy),
+                            "project" => Ok(GeneratedField::Project),
+                            "nodeIds" | "node_ids" => Ok(GeneratedField::NodeIds),
+                            "count" => Ok(GeneratedField::Count),
+                            "ageSeconds" | "age_seconds" => Ok(GeneratedField::AgeSeconds),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = HealthProblem;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.HealthProblem")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<HealthProblem, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut check__ = None;
+                let mut severity__ = None;
+                let mut subject__ = None;
+                let mut text__ = None;
+                let mut remedy__ = None;
+                let mut project__ = None;
+                let mut node_ids__ = None;
+                let mut count__ = None;
+                let mut age_seconds__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Check => {
+                            if check__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("check"));
+                            }
+                            check__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Severity => {
+                            if severity__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("severity"));
+                            }
+                            severity__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Subject => {
+                            if subject__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("subject"));
+                            }
+                            subject__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Text => {
+                            if text__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("text"));
+                            }
+                            text__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Remedy => {
+                            if remedy__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("remedy"));
+                            }
+                            remedy__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Project => {
+                            if project__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("project"));
+                            }
+                            project__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::NodeIds => {
+                            if node_ids__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("nodeIds"));
+                            }
+                            node_ids__ = 
+                                Some(map_.next_value::<Vec<::pbjson::private::NumberDeserialize<_>>>()?
+                                    .into_iter().map(|x| x.0).collect())
+                            ;
+                        }
+                        GeneratedField::Count => {
+                            if count__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("count"));
+                            }
+                            count__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::AgeSeconds => {
+                            if age_seconds__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("ageSeconds"));
+                            }
+                            age_seconds__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(HealthProblem {
+                    check: check__.unwrap_or_default(),
+                    severity: severity__.unwrap_or_default(),
+                    subject: subject__.unwrap_or_default(),
+                    text: text__.unwrap_or_default(),
+                    remedy: remedy__.unwrap_or_default(),
+                    project: project__.unwrap_or_default(),
+                    node_ids: node_ids__.unwrap_or_default(),
+                    count: count__.unwrap_or_default(),
+                    age_seconds: age_seconds__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.HealthProblem", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for HealthSubject {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.HealthSubject", len)?;
+        if true {
+            struct_ser.serialize_field("name", &self.name)?;
+        }
+        if true {
+            struct_ser.serialize_field("summary", &self.summary)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for HealthSubject {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "name",
+            "summary",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Name,
+            Summary,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "name" => Ok(GeneratedField::Name),
+                            "summary" => Ok(GeneratedField::Summary),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = HealthSubject;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.HealthSubject")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<HealthSubject, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut name__ = None;
+                let mut summary__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Name => {
+                            if name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("name"));
+                            }
+                            name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Summary => {
+                            if summary__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("summary"));
+                            }
+                            summary__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(HealthSubject {
+                    name: name__.unwrap_or_default(),
+                    summary: summary__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.HealthSubject", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for HistoryEntry {

@@ -8,6 +8,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use http::header::{COOKIE, LOCATION, SET_COOKIE};
 use http::{HeaderMap, Response, StatusCode};
+use tandem_health::{Check, Incident};
 use tandem_http_client::RequestError;
 use tandem_model::{CallId, HttpMethod, StepError, StepKind};
 use tandem_pools::Permit;
@@ -81,24 +82,40 @@ impl FormRequest {
             }
             page
         });
-        match page.map(|page| page.response.status()) {
+        let failure = match page.map(|page| page.response.status()) {
             Ok(status) if status.is_success() => {
-                tracing::debug!(call = %self.call, "a status callback is accepted")
+                tracing::debug!(call = %self.call, "a status callback is accepted");
+                return self.incident().resolve();
             }
-            Ok(status) => {
-                tracing::warn!(call = %self.call, ?url, %status, "a status callback has failed")
-            }
-            Err(error) => {
-                tracing::warn!(call = %self.call, ?url, %error, "a status callback has failed")
-            }
-        }
+            Ok(status) => status.to_string(),
+            Err(error) => error.to_string(),
+        };
+        tracing::warn!(call = %self.call, ?url, %failure, "a status callback has failed");
+        self.report_failure(&failure);
     }
 
     /// Records a status callback that is never sent.
     pub(super) fn discard(&self) {
         tracing::warn!(call = %self.call, "a status callback is dropped: too many wait for its server");
+        let failure = "too many callbacks wait for the server";
         self.begin(StepKind::StatusCallback, &self.target)
-            .finish(|step| step.fail(StepError::Busy, "too many callbacks wait for the server"));
+            .finish(|step| step.fail(StepError::Busy, failure));
+        self.report_failure(failure);
+    }
+
+    fn incident(&self) -> Incident<'_> {
+        Incident::new(
+            Check::WebhookFailing,
+            self.target.url.endpoint().authority(),
+        )
+        .in_project(self.call.project())
+        .with_remedy("Repair that server. `tandem call trace ID` shows the callbacks of a call.")
+    }
+
+    fn report_failure(&self, failure: &str) {
+        let server = self.target.url.endpoint().authority();
+        self.incident()
+            .raise(format_args!("status callbacks to {server} fail: {failure}"));
     }
 
     /// The event of a status callback, such as `CallStatus=ringing`.

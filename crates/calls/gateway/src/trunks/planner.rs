@@ -160,7 +160,7 @@ impl PlannerTask {
         };
         let mut ranked = Vec::from_iter(catalog.of_each_project().flat_map(monitored));
         if ranked.len() > MAX_TRUNKS {
-            tracing::warn!(
+            tracing::error!(
                 MAX_TRUNKS,
                 "too many trunks need monitoring; the last ones are ignored"
             );

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use tandem_health::{Check, Incident};
 use tandem_tasks::{CancellationToken, Spawner};
 use tokio::sync::watch;
 use tokio::task::spawn_blocking;
@@ -43,6 +44,8 @@ pub(super) async fn start(registry: &Arc<PhoneRegistry>, path: PathBuf, tasks: &
     tasks.spawn_graceful("writer of registrations", writer);
 }
 
+const STORAGE: Incident<'_> = Incident::new(Check::StorageFailing, "registrations");
+
 async fn run(
     registry: Arc<PhoneRegistry>,
     mut journal: PhoneFile,
@@ -69,6 +72,7 @@ async fn run(
             return;
         };
         journal = returned;
+        STORAGE.report("registrations would not survive a restart", &result);
         match result {
             Ok(last_change) => {
                 has_failed = false;
@@ -76,9 +80,9 @@ async fn run(
                 sleep(WRITE_PAUSE).await;
             }
             Err(error) => {
-                // Reported once, because the write is tried again every second.
+                // Logged once, because the write is tried again every second.
                 if !std::mem::replace(&mut has_failed, true) {
-                    tracing::error!(%error, "registrations cannot be stored, and would not survive a restart: check the disk of storage.dir");
+                    tracing::error!(check = STORAGE.name(), %error, "registrations cannot be stored, and would not survive a restart: check the disk of storage.dir");
                 }
                 // No acknowledgement waits for a disk that fails.
                 registry.stored.send_replace(u64::MAX);

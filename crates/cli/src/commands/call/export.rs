@@ -9,7 +9,7 @@ use super::csv_columns;
 use crate::CliError;
 use crate::client::renewing::RenewingClient;
 use crate::client::{Connection, Received, field, methods};
-use crate::gaps::Gaps;
+use crate::gaps::{Completeness, Gaps};
 use crate::output::rows::{RowFormat, RowWriter};
 
 /// The pages of a search that are not read yet.
@@ -63,6 +63,7 @@ impl<'a> Pages<'a> {
 pub(super) fn write(
     mut pages: Pages<'_>,
     format: RowFormat,
+    completeness: &Completeness,
     out: &mut dyn Write,
 ) -> Result<(), CliError> {
     // Read before the titles are written, so that a refused search prints nothing.
@@ -80,11 +81,11 @@ pub(super) fn write(
         gaps.add(Gaps::new(page.unreachable_nodes, &page.problems));
         next = pages.read().map_err(|error| broken_off(written, &error))?;
     }
-    gaps.finish("the export")
+    completeness.check(&gaps, "the export")
 }
 
 fn broken_off(written: usize, cause: &CliError) -> CliError {
-    CliError::new(
+    CliError::incomplete(
         format!("the export is incomplete: it broke off after {written} calls: {cause}"),
         "remove the cause, then run the command again",
     )

@@ -15,7 +15,7 @@ use crate::CliError;
 use crate::args::Common;
 use crate::client::renewing::RenewingClient;
 use crate::client::{ClientError, Received, field, methods};
-use crate::gaps::{Gaps, warn_of_problems};
+use crate::gaps::{Completeness, Gaps, warn_of_problems};
 use crate::output::rows::{self, CsvColumn, RowWriter};
 use crate::output::table::{Table, plain};
 use crate::output::{Output, show_item};
@@ -38,6 +38,8 @@ pub struct FeedArgs {
     #[arg(short, long)]
     follow: bool,
     #[command(flatten)]
+    completeness: Completeness,
+    #[command(flatten)]
     common: Common,
 }
 
@@ -51,7 +53,7 @@ pub(super) fn run(args: &FeedArgs, out: &mut dyn Write) -> Result<(), CliError> 
     if args.follow {
         reader.follow()
     } else {
-        reader.catch_up()
+        reader.catch_up(&args.completeness)
     }
 }
 
@@ -63,7 +65,7 @@ struct Reader<'a> {
 }
 
 impl Reader<'_> {
-    fn catch_up(&mut self) -> Result<(), CliError> {
+    fn catch_up(&mut self, completeness: &Completeness) -> Result<(), CliError> {
         let mut has_losses = false;
         let last = loop {
             let page = self.fetch()?;
@@ -74,12 +76,13 @@ impl Reader<'_> {
             }
         };
         // Only the last page counts, because the cursor does not pass calls that were held back.
-        Gaps::new(last.unreachable_nodes, &last.problems).finish("the feed")?;
+        let gaps = Gaps::new(last.unreachable_nodes, &last.problems);
+        completeness.check(&gaps, "the feed")?;
         if has_losses {
-            return Err(CliError::new(
-                "the feed is incomplete: calls may be missing for good",
-                "compare with your carrier's records; the next run continues after the gap",
-            ));
+            return completeness.reject(
+                "the feed is incomplete: calls may be missing for good, and the next run continues after the gap".to_owned(),
+                "compare with your carrier's records",
+            );
         }
         Ok(())
     }

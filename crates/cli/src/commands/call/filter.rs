@@ -52,7 +52,7 @@ pub(super) struct Filter {
     /// Only calls with this final SIP status, such as 486, or with one of a class, such as 4xx
     #[arg(long, value_parser = parse_status)]
     status: Option<u32>,
-    /// Only calls that were rejected or ended for this reason, such as no-trunk
+    /// Only calls that were rejected or ended for this reason, or have it as a notice, such as no-trunk
     #[arg(long, value_name = "CODE")]
     reason: Option<String>,
     /// Only calls whose audio scores at most this in either direction, 1 to 4.5

@@ -15,7 +15,7 @@ use super::filter::Filter;
 use crate::CliError;
 use crate::age::{from_timestamp, now, span, to_timestamp};
 use crate::client::{Received, field, methods, set_field};
-use crate::gaps::warn_of_problems;
+use crate::gaps::{Completeness, Gaps, warn_of_problems};
 use crate::output::rows::{self, RowFormat};
 use crate::output::table::{Cell, Column, Table};
 use crate::output::{Output, show_item};
@@ -79,6 +79,8 @@ pub struct ListArgs {
     #[arg(short, long, conflicts_with_all = ["watch", "page_token", "until"])]
     follow: bool,
     #[command(flatten)]
+    completeness: Completeness,
+    #[command(flatten)]
     view: View,
 }
 
@@ -103,7 +105,7 @@ pub(super) fn run(args: &ListArgs, out: &mut dyn Write) -> Result<(), CliError> 
     if let Some(format) = row_format.filter(|_| !args.follow) {
         let limit = args.limit.and_then(NonZeroU32::new);
         let pages = Pages::new(&view.common.connection, bulk, limit)?;
-        return export::write(pages, format, out);
+        return export::write(pages, format, &args.completeness, out);
     }
     let fetch = || {
         if args.all {
@@ -118,6 +120,10 @@ pub(super) fn run(args: &ListArgs, out: &mut dyn Write) -> Result<(), CliError> 
     let last = view.show_and_return(fetch, out, |output, page| {
         table(output, request.all_projects).render(&page.calls)
     })?;
+    if args.all {
+        let gaps = Gaps::new(last.unreachable_nodes, &last.problems);
+        return args.completeness.check(&gaps, "the list");
+    }
     let token = &last.next_page_token;
     if !token.is_empty() && view.common.output.is_text() {
         Style::Dim.report("more calls", format!("add --all, or --page {token}"));

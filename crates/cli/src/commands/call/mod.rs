@@ -94,7 +94,7 @@ pub enum CallCommand {
     /// Print the calls that have ended, been corrected or been erased since the last run, as for billing
     ///
     /// Each call comes at least once, and its latest line replaces the earlier ones. The position is stored after the
-    /// calls are printed, and works at any node. The exit code is 1 if a database fails or records are lost.
+    /// calls are printed, and works at any node. The exit code is 4 if a database fails or records are lost.
     Feed(feed::FeedArgs),
 }
 

@@ -1,12 +1,11 @@
 //! `tandem status` shows the problems that a cluster knows of. `tandem doctor` also tries one node from this machine: its
 //! name, its ports, and a call.
 
-mod applications;
 mod dns;
+mod health;
 mod phone;
 mod ports;
 mod report;
-mod state;
 mod test_call;
 
 use std::io::Write;
@@ -14,11 +13,11 @@ use std::net::IpAddr;
 
 use clap::Args;
 use http::Uri;
-use tandem_wire::admin::DiagnoseResponse;
+use tandem_wire::admin::{DiagnoseRequest, DiagnoseResponse};
 
 use self::ports::Target;
 use self::report::Check;
-use self::state::State;
+use crate::client::methods;
 use crate::progress::Progress;
 use crate::{CliError, Client, Common};
 
@@ -36,8 +35,8 @@ pub struct DoctorArgs {
 }
 
 pub(crate) fn status(common: &Common, out: &mut dyn Write) -> Result<(), CliError> {
-    let state = State::fetch(&Client::new(&common.connection)?)?;
-    report::print(&state.checks(), &common.output, out)
+    let checks = health::fetch(&Client::new(&common.connection)?)?;
+    report::print(&checks, &common.output, out)
 }
 
 pub(crate) fn run(args: &DoctorArgs, out: &mut dyn Write) -> Result<(), CliError> {
@@ -46,10 +45,10 @@ pub(crate) fn run(args: &DoctorArgs, out: &mut dyn Write) -> Result<(), CliError
     if let Some(address) = args.address {
         client.send_to(address);
     }
-    let state = State::fetch(&client)?;
-    let mut checks = state.checks();
+    let node = client.call(&methods::DIAGNOSE, &DiagnoseRequest {})?;
+    let mut checks = health::fetch(&client)?;
     checks.extend(Progress::during("trying the node", || {
-        try_node(&client, &url, state.node(), args)
+        try_node(&client, &url, &node, args)
     }));
     report::print(&checks, &args.common.output, out)
 }

@@ -4,6 +4,7 @@ use std::io::Write;
 
 use serde::Serialize;
 use serde_json::json;
+use tandem_wire::admin::HealthProblem;
 
 use crate::CliError;
 use crate::output::table::plain;
@@ -17,6 +18,18 @@ pub(super) struct Check {
     subject: String,
     /// For a failed check, the problem and its remedy.
     text: String,
+    /// `None` for a check that has passed, and for one that this command has made itself.
+    #[serde(flatten)]
+    raised: Option<Raised>,
+}
+
+/// The fields of [`HealthProblem`] that scripts need.
+#[derive(Clone, Debug, Serialize)]
+struct Raised {
+    check: String,
+    severity: String,
+    count: u64,
+    age_seconds: u32,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
@@ -37,31 +50,36 @@ impl Check {
             status,
             subject: subject.to_owned(),
             text,
+            raised: None,
         }
     }
 
     pub(super) fn skipped(subject: &str, cause: impl Into<String>) -> Self {
         Self {
             status: Status::Skipped,
-            subject: subject.to_owned(),
-            text: cause.into(),
+            ..Self::new(subject, Ok(cause.into()))
         }
     }
 
-    /// A failed check for each problem, or one that has passed with the text `otherwise`.
-    pub(super) fn each(
-        subject: &str,
-        problems: impl IntoIterator<Item = String>,
-        otherwise: impl Into<String>,
-    ) -> Vec<Self> {
-        let mut checks: Vec<_> = problems
-            .into_iter()
-            .map(|problem| Self::new(subject, Err(problem)))
-            .collect();
-        if checks.is_empty() {
-            checks.push(Self::new(subject, Ok(otherwise.into())));
+    /// A problem that the cluster has reported. `text` replaces the problem's own.
+    pub(super) fn from_problem(problem: &HealthProblem, text: String) -> Self {
+        let text = match problem.remedy.as_str() {
+            "" => text,
+            remedy => format!("{text}. {remedy}"),
+        };
+        Self {
+            raised: Some(Raised {
+                check: problem.check.clone(),
+                severity: problem.severity.clone(),
+                count: problem.count,
+                age_seconds: problem.age_seconds,
+            }),
+            ..Self::new(&problem.subject, Err(text))
         }
-        checks
+    }
+
+    pub(super) fn is_about(&self, subject: &str) -> bool {
+        self.subject == subject
     }
 
     pub(super) fn has_failed(&self) -> bool {
@@ -69,12 +87,20 @@ impl Check {
     }
 
     fn line(&self) -> String {
+        let raised = self.raised.as_ref();
         let status = match self.status {
             Status::Ok => Style::Good.paint("ok  "),
             Status::Skipped => Style::Dim.paint("skip"),
+            Status::Failed if raised.is_some_and(|raised| raised.severity == "warning") => {
+                Style::Warn.paint("WARN")
+            }
             Status::Failed => Style::Bad.paint("FAIL"),
         };
-        format!("{status}  {:12} {}\n", self.subject, plain(&self.text))
+        let name = raised
+            .map(|raised| Style::Dim.paint(format_args!(" [{}]", plain(&raised.check))))
+            .unwrap_or_default();
+        let subject = plain(&self.subject);
+        format!("{status}  {subject:12} {}{name}\n", plain(&self.text))
     }
 }
 

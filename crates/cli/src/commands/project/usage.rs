@@ -10,7 +10,7 @@ use tandem_wire::admin::{GetProjectUsageRequest, ListProjectsRequest, ProjectUsa
 
 use crate::CliError;
 use crate::client::{methods, to_json};
-use crate::gaps::Gaps;
+use crate::gaps::{Completeness, Gaps};
 use crate::output::Output;
 use crate::output::rows::{self, CsvColumn, RowFormat, RowWriter};
 use crate::output::table::{Cell, Column, Table};
@@ -75,6 +75,8 @@ pub struct UsageArgs {
     #[arg(long, value_name = "YYYY-MM")]
     month: Option<String>,
     #[command(flatten)]
+    completeness: Completeness,
+    #[command(flatten)]
     view: View,
 }
 
@@ -95,10 +97,19 @@ struct Row {
 }
 
 pub(super) fn run(args: &UsageArgs, out: &mut dyn Write) -> Result<(), CliError> {
-    match args.view.row_format()? {
-        Some(format) => export(&items(&fetch(args)?), format, out),
-        None => args.view.show_with(|| fetch(args), out, render),
+    let list = match args.view.row_format()? {
+        Some(format) => {
+            let list = fetch(args)?;
+            export(&items(&list), format, out)?;
+            list
+        }
+        None => args.view.show_and_return(|| fetch(args), out, render)?,
+    };
+    let mut gaps = Gaps::default();
+    for usage in items(&list) {
+        gaps.add(Gaps::new(0, &usage.problems));
     }
+    args.completeness.check(&gaps, "the usage")
 }
 
 fn fetch(args: &UsageArgs) -> Result<Value, CliError> {
@@ -161,18 +172,12 @@ fn minutes(part: Option<UsagePart>) -> u64 {
     part.inbound.unwrap_or_default().minutes + part.outbound.unwrap_or_default().minutes
 }
 
-/// Writes all rows, and then fails if any is incomplete.
 fn export(items: &[ProjectUsage], format: RowFormat, out: &mut dyn Write) -> Result<(), CliError> {
     let mut writer = RowWriter::begin(format, CSV_COLUMNS, out)?;
-    let mut gaps = Gaps::default();
-    for usage in items {
-        for row in to_rows(usage) {
-            writer.write(&row, &to_json(&row))?;
-        }
-        gaps.add(Gaps::new(0, &usage.problems));
+    for row in items.iter().flat_map(to_rows) {
+        writer.write(&row, &to_json(&row))?;
     }
-    writer.flush()?;
-    gaps.finish("the export")
+    Ok(writer.flush()?)
 }
 
 fn to_rows(usage: &ProjectUsage) -> Vec<Row> {

@@ -9,11 +9,11 @@ use chrono::{DateTime, Utc};
 use clap::Args;
 use tandem_wire::admin::{GetCallStatsRequest, GetCallStatsResponse};
 
-use self::row::{CSV_COLUMNS, CSV_PROJECT, Row};
+use self::row::{CSV_COLUMNS, CSV_FAILOVER, CSV_PROJECT, Row};
 use crate::CliError;
 use crate::age::{parse_duration, parse_time, to_timestamp};
 use crate::client::{methods, to_json};
-use crate::gaps::Gaps;
+use crate::gaps::{Completeness, Gaps};
 use crate::names::{NameOrId, Named};
 use crate::output::rows::{self, RowFormat, RowWriter};
 use crate::style::Style;
@@ -50,6 +50,8 @@ pub struct StatsArgs {
     all_projects: bool,
 
     #[command(flatten)]
+    completeness: Completeness,
+    #[command(flatten)]
     view: View,
 }
 
@@ -58,13 +60,18 @@ pub(crate) fn run(args: &StatsArgs, out: &mut dyn Write) -> Result<(), CliError>
     let row_format = view.row_format()?;
     let request = request(args)?;
     let fetch = || Ok(view.client()?.call(&methods::GET_CALL_STATS, &request)?);
-    let Some(format) = row_format else {
-        return view.show_with(fetch, out, |output, stats| {
+    let stats = match row_format {
+        Some(format) => {
+            let stats = fetch()?;
+            export(&request, &stats, format, out)?;
+            stats
+        }
+        None => view.show_and_return(fetch, out, |output, stats| {
             table::render(&request, stats, output)
-        });
+        })?,
     };
-    let stats = fetch()?;
-    export(&request, &stats, format, out)
+    let gaps = Gaps::new(stats.unreachable_nodes, &stats.problems);
+    args.completeness.check(&gaps, "the result")
 }
 
 fn request(args: &StatsArgs) -> Result<GetCallStatsRequest, CliError> {
@@ -93,6 +100,7 @@ fn export(
 ) -> Result<(), CliError> {
     let mut columns = CSV_COLUMNS.to_vec();
     columns.extend(request.all_projects.then_some(CSV_PROJECT));
+    columns.extend(CSV_FAILOVER);
     let mut writer = RowWriter::begin(format, &columns, out)?;
     for row in Row::all(request, stats) {
         writer.write(&row, &to_json(&row))?;
@@ -101,7 +109,7 @@ fn export(
     if let Some(text) = table::left_out(stats) {
         Style::Warn.report("warning", text);
     }
-    Gaps::new(stats.unreachable_nodes, &stats.problems).finish("the export")
+    Ok(())
 }
 
 /// Returns seconds.

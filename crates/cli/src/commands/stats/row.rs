@@ -45,8 +45,14 @@ pub(super) const CSV_COLUMNS: &[CsvColumn<Row>] = &[
     ("node_failures", |row| row.node_failures.to_string()),
 ];
 
-/// The last column of an export of all projects.
+/// The next column in an export of all projects.
 pub(super) const CSV_PROJECT: CsvColumn<Row> = ("project", |row| row.project.clone());
+
+/// These are later than release 0.3.0, and so follow the project.
+pub(super) const CSV_FAILOVER: [CsvColumn<Row>; 2] = [
+    ("moved_calls", |row| row.moved_calls.to_string()),
+    ("lost_calls", |row| row.lost_calls.to_string()),
+];
 
 /// The statistics of one group in one period. The fields are those of [`CallStatsGroup`] and [`CallStats`].
 ///
@@ -82,6 +88,8 @@ pub(super) struct Row {
     carrier_failures: u64,
     pub(super) application_failures: u64,
     node_failures: u64,
+    pub(super) moved_calls: u64,
+    pub(super) lost_calls: u64,
 }
 
 impl Row {
@@ -157,6 +165,8 @@ impl Row {
             carrier_failures: stats.carrier_failures,
             application_failures: stats.application_failures,
             node_failures: stats.node_failures,
+            moved_calls: stats.moved_calls,
+            lost_calls: stats.lost_calls,
         }
     }
 }

@@ -43,6 +43,12 @@ const APPLICATION: &[Column<Row>] = &[
     ("APPLICATION", |row| Cell::text(&row.application)),
 ];
 
+/// A period with a failover has these too.
+const FAILOVER: &[Column<Row>] = &[
+    ("MOVED", |row| Cell::text(&row.moved_calls)),
+    ("LOST", |row| Cell::text(&row.lost_calls)),
+];
+
 const WIDE: &[Column<Row>] = &[
     ("ANSWERED", |row| Cell::text(&row.answered)),
     ("KEY", |row| Cell::text(&row.key)),
@@ -54,7 +60,12 @@ pub(super) fn render(
     stats: &GetCallStatsResponse,
     output: &Output,
 ) -> String {
-    let table = output.table(&columns(request), WIDE, &rows(request, stats));
+    let rows = rows(request, stats);
+    let mut columns = columns(request);
+    if rows.iter().any(|row| row.moved_calls + row.lost_calls > 0) {
+        columns.extend(FAILOVER);
+    }
+    let table = output.table(&columns, WIDE, &rows);
     let mut text = format!(
         "{table}\nEnded calls that began from {} until {}.\n",
         plain(&stats.since),

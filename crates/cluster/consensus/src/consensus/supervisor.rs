@@ -13,6 +13,8 @@ use openraft::async_runtime::watch::WatchReceiver;
 use tokio::time::{Instant, sleep_until};
 
 use super::Consensus;
+use tandem_health::Check;
+
 use crate::context::NodeContext;
 use crate::describe::{NotAdmitted, check_admissible, describe};
 use crate::generated::raft::{DescribeRequest, Description, Finding, LeaderReport};
@@ -256,6 +258,7 @@ fn log_change(before: &Finding, now: &Finding) {
     let node = now.node_id;
     match (before.journal_differs, now.journal_differs) {
         (false, true) => tracing::error!(
+            check = Check::WritesRefused.name(),
             node,
             "a member's journal differs: changes are refused until `tandem cluster repair`, and calls continue"
         ),

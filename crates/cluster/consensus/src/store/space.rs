@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use tandem_health::Check;
 use tokio::sync::watch;
 
 /// The time between two attempts while the disk is full.
@@ -57,6 +58,7 @@ impl DiskSpace {
             return result;
         }
         tracing::error!(
+            check = Check::WritesRefused.name(),
             "the disk of storage.dir is full: changes are refused until it has room, and calls continue"
         );
         self.waiting.send_modify(|waiting| *waiting += 1);

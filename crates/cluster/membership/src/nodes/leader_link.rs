@@ -23,8 +23,14 @@ impl Nodes {
     /// Why a change that is sent to this node would fail; `None` if it would be recorded.
     #[must_use]
     pub fn write_obstacle(&self) -> Option<String> {
+        self.probe_leader();
+        self.known_write_obstacle()
+    }
+
+    /// Like [`Self::write_obstacle`], but causes no request. In a large cluster, it may miss a broken link to the leader.
+    #[must_use]
+    pub fn known_write_obstacle(&self) -> Option<String> {
         self.plane.status().write_obstacle.or_else(|| {
-            self.probe_leader();
             let unreachable = self.unreachable_leader(self.plane.node_id());
             unreachable.as_ref().map(ToString::to_string)
         })

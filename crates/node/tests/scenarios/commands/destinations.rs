@@ -186,5 +186,5 @@ fn forwarding_over_a_deleted_trunk_is_a_failure() {
             .is_some_and(|reason| !reason.is_empty())
             .then(|| call["failure"].clone())
     });
-    assert_eq!(failure, "fallback-failed");
+    assert_eq!(failure, "no-outbound-trunk");
 }

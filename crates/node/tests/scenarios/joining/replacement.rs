@@ -30,7 +30,7 @@ fn expect_records(hosts: &Hosts, count: usize) {
     wait_until(&format!("{count} calls are listed and counted"), || {
         let export = hosts.try_tandem("call list --state ended -o jsonl");
         let listed = String::from_utf8_lossy(&export.stdout).lines().count();
-        let stats = hosts.json("stats");
+        let stats = hosts.json("stats --allow-incomplete");
         export.status.success()
             && listed == count
             && stats["total"]["stats"]["attempts"].as_str() == Some(&count.to_string())
@@ -181,7 +181,7 @@ fn last_copy_is_removed_only_by_force() {
     let export = hosts.try_tandem("call list -o jsonl");
     let text = String::from_utf8_lossy(&export.stderr);
     assert!(text.contains("node 2 has left the cluster"), "{text}");
-    assert_eq!(export.status.code(), Some(1));
+    assert_eq!(export.status.code(), Some(4));
     let stats = String::from_utf8_lossy(&hosts.try_tandem("stats").stderr).into_owned();
     assert!(stats.contains("node 2 has left the cluster"), "{stats}");
 }

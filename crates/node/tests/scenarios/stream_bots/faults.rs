@@ -65,6 +65,23 @@ fn bot_that_cannot_be_reached() {
 }
 
 #[test]
+fn bot_with_only_unknown_messages_is_blamed() {
+    let desk = Desk::with_limits("");
+    let bot = Bot::start();
+    for (number, also_speaks, blame) in [("1", false, "application"), ("2", true, "nobody")] {
+        let phone = call(&desk, number, bot.url());
+        let stream = bot.stream();
+        stream.send_json(&json!({"event": "audio", "data": "AAAA"}));
+        if also_speaks {
+            stream.play(&[0x20; 160]);
+        }
+        stream.close(1000);
+        phone.answer_ok(&phone.expect("BYE", is_bye));
+        assert_eq!(ended_call(desk.node.http, number)["blame"], blame);
+    }
+}
+
+#[test]
 fn bad_messages_end_only_their_own_call() {
     let desk = Desk::with_limits("");
     let bot = Bot::start();

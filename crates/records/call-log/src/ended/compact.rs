@@ -172,6 +172,7 @@ impl<'a> Ended<'a> {
             room: self.text(4),
             verdict: self.compact.verdict.as_ref(),
             reason: self.compact.reason,
+            notices: &self.compact.notices,
             times: self.compact.times,
             sip_call_id: self.sip_call_id(),
             final_status: self.compact.final_status,

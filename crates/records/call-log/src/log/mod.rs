@@ -13,6 +13,7 @@ use tandem_tasks::lock;
 
 use crate::ended::{CompactRecord, EndedCalls};
 use crate::events::{EventSender, RecordSnapshot};
+use crate::outcome::{change_and_report, report_end, report_notice};
 use crate::sink::OpenState;
 use crate::{
     CallEvent, CallFilter, CallKey, CallObserver, CallRecord, CallState, LockoutEvent,
@@ -169,7 +170,7 @@ impl CallLog {
             // The snapshot copies texts, so it is only taken if an event could be sent.
             let before = events.is_enabled().then(|| RecordSnapshot::of(record));
             let stored = OpenState::of(record);
-            change(record);
+            change_and_report(record, change);
             if record.times.answered.is_some() && OpenState::of(record) != stored {
                 self.store(RecordChange::Opened, record.clone());
             }
@@ -226,9 +227,7 @@ impl CallLog {
         ended: Timestamp,
         change: impl FnOnce(&mut CallRecord),
     ) {
-        record.state = CallState::Ended;
-        record.times.ended = Some(ended);
-        change(&mut record);
+        complete(&mut record, ended, change);
         self.keep(&self.inner.flood, RecordChange::Flooded, Box::new(record));
     }
 
@@ -252,15 +251,14 @@ impl CallLog {
         ended: Timestamp,
         change: impl FnOnce(&mut CallRecord),
     ) {
-        record.state = CallState::Ended;
-        record.times.ended = Some(ended);
-        change(record);
+        complete(record, ended, change);
         self.inner.events.send(CallEvent::Ended, record);
     }
 
     /// Adds an irregularity to an ended call.
     pub fn notice_after_end(&self, id: &CallId, reason: ReasonCode) {
         if let Some(record) = self.ended().notice(id.as_str(), reason) {
+            report_notice(&record, reason);
             self.store(RecordChange::Amended, Box::new(record));
         }
     }
@@ -421,6 +419,14 @@ impl CallLog {
     fn stores(&self) -> impl Iterator<Item = &Mutex<EndedCalls>> {
         [&self.inner.ended, &self.inner.refused, &self.inner.flood].into_iter()
     }
+}
+
+/// Applies the last change to a record, and reports the call's outcome to the health checks.
+fn complete(record: &mut CallRecord, ended: Timestamp, change: impl FnOnce(&mut CallRecord)) {
+    record.state = CallState::Ended;
+    record.times.ended = Some(ended);
+    change_and_report(record, change);
+    report_end(record);
 }
 
 #[cfg(test)]

@@ -10,7 +10,7 @@ type Column = (&'static str, fn(&StoredCall) -> Value);
 
 /// docs/records.md describes each.
 #[rustfmt::skip]
-pub(super) const COLUMNS: [Column; 32] = [
+pub(super) const COLUMNS: [Column; 33] = [
     ("started_ns", |call| call.record.times.started.into()),
     ("call_id", |call| call.record.id.as_str().into()),
     ("sip_call_id", |call| Value::key(&call.record.sip_call_id)),
@@ -36,6 +36,7 @@ pub(super) const COLUMNS: [Column; 32] = [
     ("end_is_estimated", |call| call.record.is_end_estimated().into()),
     ("final_status", |call| call.record.final_status.map(u64::from).into()),
     ("reason", |call| call.record.reason.map(ReasonCode::code).into()),
+    ("notices", |call| notices(&call.record).into()),
     ("q850_cause", |call| call.record.q850_cause().map(u64::from).into()),
     ("mos", |call| call.record.mos().map(|mos| Value::Real(mos.into())).into()),
     ("attributes", |call| attributes(&call.record).into()),
@@ -69,7 +70,17 @@ fn other_parties(record: &CallRecord) -> Option<Value> {
         .map(|(number, _)| number.trim_start_matches('+'))
         .filter(|number| !known.contains(number))
         .collect();
-    (!others.is_empty()).then(|| format!(" {} ", others.join(" ")).as_str().into())
+    list(&others)
+}
+
+fn notices(record: &CallRecord) -> Option<Value> {
+    let codes: Vec<_> = record.notices.iter().map(|notice| notice.code()).collect();
+    list(&codes)
+}
+
+/// Each word is between spaces, so that a search can match whole words. `None` without words.
+fn list(words: &[&str]) -> Option<Value> {
+    (!words.is_empty()).then(|| format!(" {} ", words.join(" ")).as_str().into())
 }
 
 /// A JSON object; `None` if it would be empty.

@@ -7,6 +7,7 @@ mod blocks;
 mod calls;
 mod columns;
 mod erasure;
+mod evictions;
 pub(crate) mod feed;
 mod knowledge;
 mod open_calls;
@@ -25,6 +26,7 @@ use self::batch::Batch;
 pub(crate) use self::erasure::{
     calls_of_number, erased_number, is_erasure, keys_of_number, tombstones,
 };
+pub(crate) use self::evictions::evicted_until;
 pub(crate) use self::knowledge::Knowledge;
 pub use self::open_calls::AbandonedCall;
 pub(crate) use self::open_calls::{Silence, abandoned, stored_keys};

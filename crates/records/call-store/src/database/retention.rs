@@ -7,9 +7,10 @@
 
 use std::time::Duration;
 
+use tandem_health::{Check, Incident};
 use tandem_model::{CallId, ProjectId, Timestamp};
 
-use super::{Table, blocks, feed};
+use super::{Table, blocks, evictions, feed};
 use crate::config::DAY;
 use crate::period::{HOUR, MINUTE, MINUTES_KEPT};
 use crate::sql::{Dialect, Sql};
@@ -43,8 +44,80 @@ impl Retention {
 
 /// The deletions that remain of one sweep.
 pub(crate) struct Sweep {
-    /// Each is a table and a condition.
-    deletions: Vec<(&'static str, String)>,
+    deletions: Vec<Deletion>,
+}
+
+/// The rows of a table that meet a condition.
+struct Deletion {
+    table: &'static str,
+    condition: String,
+    /// The bound that makes the rows go before their time; `None` for rows that have expired.
+    eviction: Option<Eviction>,
+}
+
+#[derive(Clone, Copy)]
+enum Eviction {
+    MaxBytes,
+    FullDisk,
+}
+
+impl Deletion {
+    fn new(table: &'static str, condition: String) -> Self {
+        Self {
+            table,
+            condition,
+            eviction: None,
+        }
+    }
+
+    /// Deletes up to [`STEP_ROWS`] rows, and returns whether more may be left.
+    fn step(&self, sql: &mut dyn Sql) -> Result<bool, StoreError> {
+        let Self {
+            table, condition, ..
+        } = self;
+        let delete = format!(
+            "DELETE FROM {table} WHERE (started_ns, call_id) IN \
+             (SELECT started_ns, call_id FROM {table} WHERE {condition} LIMIT {STEP_ROWS}) RETURNING {}",
+            feed::expired_columns(table),
+        );
+        sql.begin()?;
+        let deleted = sql.query(&delete, &[])?;
+        feed::expire(sql, table, &deleted)?;
+        if self.eviction.is_some() && *table == Table::Calls.name() {
+            evictions::note(sql, &deleted)?;
+        }
+        sql.commit()?;
+        // Anybody can fill the table of refused calls.
+        if let Some(eviction) = self.eviction
+            && !deleted.is_empty()
+            && *table != Table::Refused.name()
+        {
+            eviction.report(table);
+        }
+        Ok(deleted.len() as u64 == STEP_ROWS)
+    }
+}
+
+impl Eviction {
+    fn report(self, table: &str) {
+        let (cause, remedy) = match self {
+            Self::MaxBytes => (
+                "records.max_bytes was reached",
+                "Raise records.max_bytes, or shorten the retention so that it fits.",
+            ),
+            Self::FullDisk => (
+                "the disk is nearly full",
+                "Enlarge the disk, or free some space.",
+            ),
+        };
+        let problem = format!(
+            "the oldest {table} were deleted from the database before their time, because {cause}"
+        );
+        tracing::warn!("{problem}");
+        Incident::new(Check::DataDropped, table)
+            .with_remedy(remedy)
+            .raise(problem);
+    }
 }
 
 impl Sweep {
@@ -61,21 +134,21 @@ impl Sweep {
             before(retention.calls),
             feed::is_orphan()
         );
-        let mut deletions = vec![("feed", orphans)];
+        let mut deletions = vec![Deletion::new("feed", orphans)];
         for table in Table::ALL {
             let limit = before(retention.calls);
-            deletions.push((
+            deletions.push(Deletion::new(
                 table.name(),
                 format!("started_ns < {limit} AND ended_ns < {limit}"),
             ));
         }
-        deletions.push((
+        deletions.push(Deletion::new(
             "erased_calls",
             format!("started_ns < {}", before(retention.calls)),
         ));
         for has_failed in [false, true] {
             let limit = before(retention.of_trace(has_failed));
-            deletions.push((
+            deletions.push(Deletion::new(
                 "traces",
                 format!(
                     "has_failed = {} AND written_ns < {limit}",
@@ -84,13 +157,13 @@ impl Sweep {
             ));
         }
         if let Some(limit) = start_after(sql, "refused_calls", STRANGERS, MAX_STRANGERS)? {
-            deletions.push((
+            deletions.push(Deletion::new(
                 "refused_calls",
                 format!("{STRANGERS} AND started_ns <= {limit}"),
             ));
         }
         if size(sql)? > retention.max_bytes {
-            deletions.extend(beyond_shares(sql, retention.max_bytes, |_| true)?);
+            deletions.extend(beyond_shares(sql, retention.max_bytes, Eviction::MaxBytes)?);
         }
         let forget = "DELETE FROM deleted_orphans WHERE deleted_ns < $1";
         sql.execute(forget, vec![before(DELETED_ORPHANS_KEPT).into()])?;
@@ -103,28 +176,14 @@ impl Sweep {
     /// Plans to delete the oldest rows of a customer that has more than half of `max_bytes`. All other rows stay, because
     /// the operator has not chosen this limit.
     pub(crate) fn for_full_disk(sql: &mut dyn Sql, max_bytes: u64) -> Result<Self, StoreError> {
-        let deletions = beyond_shares(sql, max_bytes, |part| part.is_of_one_customer)?;
-        if !deletions.is_empty() {
-            tracing::warn!(
-                "the disk is nearly full: the largest project loses its oldest call records"
-            );
-        }
+        let deletions = beyond_shares(sql, max_bytes, Eviction::FullDisk)?;
         Ok(Self { deletions })
     }
 
     /// Deletes some rows, or adds some earlier records to the feed. Returns whether the sweep is done.
     pub(crate) fn step(&mut self, sql: &mut dyn Sql) -> Result<bool, StoreError> {
-        while let Some((table, condition)) = self.deletions.last() {
-            let delete = format!(
-                "DELETE FROM {table} WHERE (started_ns, call_id) IN \
-                 (SELECT started_ns, call_id FROM {table} WHERE {condition} LIMIT {STEP_ROWS}) RETURNING {}",
-                feed::expired_columns(table),
-            );
-            sql.begin()?;
-            let deleted = sql.query(&delete, &[])?;
-            feed::expire(sql, table, &deleted)?;
-            sql.commit()?;
-            if deleted.len() as u64 == STEP_ROWS {
+        while let Some(deletion) = self.deletions.last() {
+            if deletion.step(sql)? {
                 return Ok(false);
             }
             self.deletions.pop();
@@ -173,8 +232,12 @@ fn size(sql: &mut dyn Sql) -> Result<u64, StoreError> {
 fn beyond_shares(
     sql: &mut dyn Sql,
     max_bytes: u64,
-    may_shrink: fn(&Part) -> bool,
-) -> Result<Vec<(&'static str, String)>, StoreError> {
+    eviction: Eviction,
+) -> Result<Vec<Deletion>, StoreError> {
+    let may_shrink = |part: &Part| match eviction {
+        Eviction::MaxBytes => true,
+        Eviction::FullDisk => part.is_of_one_customer,
+    };
     let mut deletions = Vec::new();
     for (table, percent, row_bytes) in SHARES {
         let mean = format!(
@@ -190,8 +253,11 @@ fn beyond_shares(
             .filter(may_shrink)
         {
             if let Some(limit) = start_after(sql, table, &rows, kept)? {
-                tracing::debug!(table, "the oldest rows are deleted to make space");
-                deletions.push((table, format!("{rows} AND started_ns <= {limit}")));
+                deletions.push(Deletion {
+                    table,
+                    condition: format!("{rows} AND started_ns <= {limit}"),
+                    eviction: Some(eviction),
+                });
             }
         }
     }

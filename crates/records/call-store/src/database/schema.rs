@@ -14,6 +14,7 @@ const SQLITE: &[&str] = &[
     include_str!("../../migrations/sqlite/7.sql"),
     include_str!("../../migrations/sqlite/8.sql"),
     include_str!("../../migrations/sqlite/9.sql"),
+    include_str!("../../migrations/sqlite/10.sql"),
 ];
 const POSTGRES: &[&str] = &[
     include_str!("../../migrations/postgres/1.sql"),
@@ -26,6 +27,7 @@ const POSTGRES: &[&str] = &[
     include_str!("../../migrations/postgres/8.sql"),
     include_str!("../../migrations/postgres/9.sql"),
     include_str!("../../migrations/postgres/10.sql"),
+    include_str!("../../migrations/postgres/11.sql"),
 ];
 
 /// The key of the advisory lock under which nodes migrate one at a time: "tandem" in ASCII.

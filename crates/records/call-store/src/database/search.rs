@@ -217,7 +217,10 @@ impl Filter {
         filter.require_text("rule_id", query.rule);
         filter.require_text("room", query.room);
         filter.require_text("agent", query.agent);
-        filter.require_text("reason", query.reason.map_or("", |reason| reason.code()));
+        if let Some(reason) = query.reason {
+            let values = [reason.code().into(), format!(" {reason} ").as_str().into()];
+            filter.require("(reason = ? OR instr(notices, ?) > 0)", values);
+        }
         if let Some(statuses) = &query.statuses {
             let limits = [statuses.start(), statuses.end()].map(|status| u64::from(*status).into());
             filter.require("final_status BETWEEN ? AND ?", limits);

@@ -26,6 +26,7 @@ with_both_databases!(
     pages_across_blocks,
     stats_of_a_trunk,
     failed_application_spares_its_trunk,
+    moved_and_lost_calls_are_counted_and_found,
     calls_and_stats_of_all_projects,
     abandoned_call_gets_an_estimated_end,
     outline_gives_way_to_the_open_call,
@@ -377,6 +378,34 @@ async fn pages_across_blocks(node: Node) {
     assert!(listed.iter().map(number_of).eq((0..9_500).rev()));
 }
 
+async fn moved_and_lost_calls_are_counted_and_found(node: Node) {
+    for (number, reason) in [(1, ReasonCode::CallerHangup), (2, ReasonCode::NodeLost)] {
+        node.end(&CallRecord {
+            reason: Some(reason),
+            notices: vec![ReasonCode::RoomMoved, ReasonCode::TakenOver],
+            ..call(number)
+        });
+    }
+    (3..5).for_each(|number| node.end(&call(number)));
+
+    let stats = node.stats("all", "").await;
+    let sums = stats.sums();
+    assert_eq!([sums.moved_calls(), sums.lost_calls()], [1, 1]);
+    assert_eq!(sums.ner(), Some(0.75));
+    for (reason, count) in [
+        (ReasonCode::TakenOver, 2),
+        (ReasonCode::NodeLost, 1),
+        (ReasonCode::RoomLost, 0),
+    ] {
+        let query = CallQuery {
+            reason: Some(reason),
+            ..CallQuery::default()
+        };
+        let search = Search::new(Table::Calls, &query, None, 10);
+        assert_eq!(node.reader().await.search(search).await.len(), count);
+    }
+}
+
 async fn failed_application_spares_its_trunk(node: Node) {
     node.end(&CallRecord {
         reason: Some(ReasonCode::VoiceUrlFailed),
@@ -651,6 +680,12 @@ async fn flood_of_one_project_deletes_its_own_calls(node: Node) {
     })
     .await;
     assert_eq!(node.all().await.len(), 10);
+    let mut reader = node.reader().await;
+    let own = ProjectScope::One(ProjectId::DEFAULT);
+    assert_eq!(reader.evicted_until(own).await, None);
+    let until = reader.evicted_until(ProjectScope::One(bob)).await;
+    assert!(until > Some(call(1_000).times.started), "{until:?}");
+    assert_eq!(reader.evicted_until(ProjectScope::All).await, until);
 }
 
 async fn retention_by_age_and_size(node: Node) {

@@ -9,6 +9,7 @@ use std::time::Instant;
 use bytes::Bytes;
 use nix::libc;
 use nix::sys::epoll::EpollFlags;
+use tandem_health::{Check, Incident};
 use tandem_sip_proto::{Failure, Flow, Message, Transport};
 
 use super::{FIRST_CONNECTION, Shard, TransactionUser, WAKER, spare_descriptor, watch};
@@ -172,6 +173,10 @@ impl<T: TransactionUser> Shard<T> {
                         "a SIP connection was refused: the process has no descriptor left"
                     );
                     self.strangers.closed_connections += 1;
+                    // The peer is unknown, but the next carrier would be refused too.
+                    Incident::new(Check::CarrierTurnedAway, "").raise(
+                        "SIP connections were refused, because the process has reached its limit of open files",
+                    );
                 }
                 Err(_) => return,
             }

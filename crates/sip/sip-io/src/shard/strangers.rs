@@ -17,6 +17,7 @@ use std::time::{Duration, Instant};
 use ahash::HashSet;
 use bytes::Bytes;
 use nix::sys::epoll::{EpollEvent, EpollFlags};
+use tandem_health::{Check, Incident};
 use tandem_limits::{FairQueue, Rate, RecentMap, Source, TokenBucket};
 use tandem_model::ProjectId;
 use tandem_sip_proto::{Endpoint, Failure, Flow};
@@ -52,6 +53,9 @@ const BEHIND_OCTETS: usize = 32 << 10;
 const DEMOTION: Duration = Duration::from_secs(1);
 /// The most known sources whose rate is remembered. A flooding one is always among the latest.
 const MAX_KNOWN_SOURCES: usize = 4096;
+
+const CONNECTION_LIMIT: &str = "SIP connections of carriers or phones were closed, because sip.limits.connections or \
+    sip.limits.connections_per_source was reached";
 
 /// The rates and the waiting input of strangers.
 pub(super) struct Strangers {
@@ -273,7 +277,19 @@ impl<T: TransactionUser> Shard<T> {
                 "a SIP connection exceeds the share of its source"
             );
             self.strangers.closed_connections += 1;
+            if let Some(closed) = self.connections.get(excess) {
+                self.report_limit(closed.peer.ip(), CONNECTION_LIMIT);
+            }
             self.remove_connection(excess, Failure::Unreachable);
+        }
+    }
+
+    /// Tells the operator that a limit has turned a peer away, unless that is a stranger. `problem` names the limit.
+    pub(super) fn report_limit(&self, peer: IpAddr, problem: &str) {
+        if self.user.lists(peer) {
+            Incident::new(Check::CarrierTurnedAway, "").raise(problem);
+        } else if self.user.knows(peer) {
+            Incident::new(Check::LimitReached, "").raise(problem);
         }
     }
 

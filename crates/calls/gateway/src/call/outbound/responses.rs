@@ -129,6 +129,9 @@ impl Outbound {
         if why.reason == ReasonCode::TrunkSilent && dial.phones.is_some() {
             why = CallFailed::unavailable(ReasonCode::PhoneSilent);
         }
+        if why.reason == ReasonCode::TrunkFailed && dial.phones.is_some() {
+            why.reason = ReasonCode::PhoneFailed;
+        }
         self.with_forwarding(why)
     }
 }

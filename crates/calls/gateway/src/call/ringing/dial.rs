@@ -8,7 +8,7 @@ use tandem_call::Input;
 use tandem_model::{Dialtone, ReasonCode, attribute};
 use tandem_outbound::{Branch, PlaceError, RingStep};
 use tandem_rtp_io::Toward;
-use tandem_twiml::{Dial, Document, ScriptError, Verb};
+use tandem_twiml::{Address, Dial, Document, ScriptError, Verb};
 use tandem_usage::CallOwner;
 
 use super::callees::Callees;
@@ -40,13 +40,12 @@ pub(in crate::call) fn begin(
     let mut requests = Callees::of(call.profile(), cx.node())
         .map(|callees| callees.dialled(dial, &owner))
         .unwrap_or_default();
+    if requests.len() < dial.callees.len() {
+        explain_missing_callee(call, dial, requests.is_empty(), cx);
+    }
     if requests.is_empty() {
-        tracing::debug!(call = %call.id, "a Dial has no such account, or no trunk");
         script::dial::handle_failure(call, ReasonCode::DialFailed, cx);
         return None;
-    }
-    if requests.len() < dial.callees.len() {
-        cx.services.notice(&call.id, ReasonCode::DialFailed);
     }
     // A callee's screening and status callbacks often carry the caller's words.
     if call.script.has_speech_input() {
@@ -84,6 +83,34 @@ pub(in crate::call) fn begin(
     // Before the answer, the caller's own network plays the ringback.
     set_ringback(call, call.is_answered(), cx);
     Some(Input::SuspendWait(true))
+}
+
+/// Records why a callee cannot be called. That fails the call only if the `<Dial>` has no other callee.
+fn explain_missing_callee(call: &LiveCall, dial: &Dial, is_alone: bool, cx: &CallContext<'_>) {
+    let missing =
+        Callees::of(call.profile(), cx.node()).and_then(|callees| callees.first_missing(dial));
+    let (reason, detail) = match missing {
+        Some(Address::Account(name)) => (
+            ReasonCode::AccountUnknown,
+            format!("no account has the name {name:?}"),
+        ),
+        Some(Address::Sip { server, .. }) => (
+            ReasonCode::NoOutboundTrunk,
+            format!("no outbound trunk that this call may use has the address {server:?}"),
+        ),
+        Some(Address::Number(_)) => (
+            ReasonCode::NoOutboundTrunk,
+            "the call has no outbound trunk that reaches the number".to_owned(),
+        ),
+        None => return,
+    };
+    let notice = if is_alone {
+        reason
+    } else {
+        ReasonCode::DialFailed
+    };
+    cx.services.notice(&call.id, notice);
+    script::dial::note_mistake(call, notice, &detail, cx);
 }
 
 /// Refuses a transfer that cannot be made, before its verbs replace those that serve the caller now.

@@ -36,6 +36,14 @@ impl Callees<'_> {
         requests.collect()
     }
 
+    /// The first callee that [`Self::dialled`] leaves out.
+    pub(super) fn first_missing<'a>(&self, dial: &'a twiml::Dial) -> Option<&'a Address> {
+        dial.callees
+            .iter()
+            .map(|callee| &callee.address)
+            .find(|address| self.addressed(address, None).is_none())
+    }
+
     /// The policy by which the callee's gateway runs its screening, and sends its status callbacks.
     fn voice_attributes(&self, callee: &Callee) -> Attributes {
         let mut values = Vec::new();

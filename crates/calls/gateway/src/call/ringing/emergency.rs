@@ -1,6 +1,7 @@
 //! Reports the emergency calls of phones.
 
 use tandem_call_log::CallEvent;
+use tandem_health::{Check, Incident};
 use tandem_model::{CallId, ReasonCode};
 use tandem_telemetry::instruments;
 
@@ -15,6 +16,10 @@ pub(in crate::call) fn report_dialled(call: &CallId, services: &Services) {
 
 /// Reports that the emergency service was not reached.
 pub(in crate::call) fn report_failed(call: &CallId, reason: ReasonCode) {
-    tracing::error!(%call, %reason, "an emergency call has failed");
+    let incident = Incident::new(Check::EmergencyCallFailed, "").in_project(call.project());
+    incident.raise(format_args!(
+        "the emergency call {call} has failed with {reason}"
+    ));
+    tracing::error!(%call, %reason, check = incident.name(), "an emergency call has failed");
     instruments::emergency_call("failed");
 }

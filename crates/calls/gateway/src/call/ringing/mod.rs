@@ -495,7 +495,7 @@ fn after_no_answer(
         Some(Fallback::Room(room)) => move_room::to_fallback(call, room, cx),
         // Any failure of a call to the number outranks this reason, so it has had no trunk, no route or no number to show.
         Some(Fallback::Number(..)) if error.reason() == ReasonCode::NotRegistered => {
-            return RingOutcome::Failed(480, ReasonCode::FallbackFailed);
+            return RingOutcome::Failed(480, ReasonCode::NoOutboundTrunk);
         }
         // These have rung as the last step.
         Some(Fallback::Account(_) | Fallback::Number(..)) | None => false,

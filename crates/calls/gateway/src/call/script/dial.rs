@@ -4,7 +4,7 @@
 //! which reports when the other party has left.
 
 use tandem_call::Input;
-use tandem_model::{CallId, ReasonCode};
+use tandem_model::{ApplicationStep, CallId, ReasonCode, StepError, StepKind};
 use tandem_twiml::{DialAnswer, DialOutcome};
 
 use crate::call::{CallContext, LiveCall};
@@ -31,6 +31,22 @@ pub(in crate::call) fn handle_acceptance(call: &mut LiveCall, cx: &CallContext<'
 /// The call has dialled as many numbers as it may.
 pub(in crate::call) fn handle_limit(call: &mut LiveCall) {
     call.script.running().script.handle_dial_limit();
+}
+
+/// Adds to the call's record and timeline why the `<Dial>` has caused the notice `reason`.
+pub(in crate::call) fn note_mistake(
+    call: &LiveCall,
+    reason: ReasonCode,
+    detail: &str,
+    cx: &CallContext<'_>,
+) {
+    let mut step = ApplicationStep {
+        element: "<Dial>".into(),
+        reason: Some(reason),
+        ..ApplicationStep::new(StepKind::Verb)
+    };
+    step.fail(StepError::Invalid, detail);
+    call.script.timeline(call.profile(), cx.services).add(step);
 }
 
 /// The callee cannot be reached.

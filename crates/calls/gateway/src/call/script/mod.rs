@@ -509,6 +509,9 @@ fn narrow(owner: &mut CallOwner, call: CallProfile<'_>) {
 
 /// Sends the last requests of an ended call, and closes its streams and recordings.
 pub(super) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<'_>) {
+    if let Some(running) = &call.script.running {
+        running.streams.judge_messages(&call.id, cx.services);
+    }
     let is_stopped = call.script.stop();
     // A call that goes on at another gateway has not ended for its application.
     if is_stopped && reason != ReasonCode::TakenOver && !call.failover.is_reported_elsewhere() {

@@ -5,6 +5,8 @@
 
 use std::sync::Arc;
 
+use std::time::{Duration, Instant};
+
 use tandem_model::{CallId, HttpMethod, ReasonCode, StreamSpec};
 use tandem_rtp_io::LegId;
 use tandem_streams::{StreamCall, StreamEvent, StreamHandle, StreamRequest};
@@ -20,6 +22,9 @@ use crate::command::ScriptEvent;
 use crate::services::Services;
 use crate::slot::Slot;
 
+/// Pipecat sends messages of its application before its first audio, so a bot is not judged by them earlier.
+const FIRST_AUDIO_TIME: Duration = Duration::from_secs(2);
+
 /// The running streams of one call.
 #[derive(Default)]
 pub(super) struct CallStreams {
@@ -32,6 +37,7 @@ struct Stream {
     id: StreamId,
     handle: StreamHandle,
     listens: bool,
+    started_at: Instant,
     /// `None` without a status callback, and after the last one.
     status: Option<StatusCallback>,
 }
@@ -118,6 +124,7 @@ impl CallStreams {
             id,
             handle,
             listens,
+            started_at: Instant::now(),
             status,
         });
         sid
@@ -156,12 +163,24 @@ impl CallStreams {
                 services.notice(call, ReasonCode::StreamBadMessage);
                 None
             }
-            StreamEvent::Finished => Some(StreamEnd::Finished),
+            StreamEvent::Finished => {
+                stream.judge_messages(call, services);
+                Some(StreamEnd::Finished)
+            }
             StreamEvent::Removed => Some(StreamEnd::Removed),
             StreamEvent::Failed(reason) => {
                 stream.report("stream-error", Some(reason));
                 stream.status = None;
                 Some(StreamEnd::Failed(reason))
+            }
+        }
+    }
+
+    /// Blames the bots that have had the time to speak, and have sent only unknown messages. Call it when the call ends.
+    pub(super) fn judge_messages(&self, call: &CallId, services: &Services) {
+        for stream in &self.list {
+            if stream.started_at.elapsed() >= FIRST_AUDIO_TIME {
+                stream.judge_messages(call, services);
             }
         }
     }
@@ -180,6 +199,12 @@ impl CallStreams {
 }
 
 impl Stream {
+    fn judge_messages(&self, call: &CallId, services: &Services) {
+        if self.handle.has_only_unknown_messages() {
+            services.notice(call, ReasonCode::StreamUnknownMessages);
+        }
+    }
+
     /// Sends the status callback, if there is one.
     fn report(&mut self, event: &str, error: Option<ReasonCode>) {
         let Some(status) = &mut self.status else {

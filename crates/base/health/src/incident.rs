@@ -1,0 +1,110 @@
+//! Reports failures and successes to the board of this process.
+
+use std::fmt::Display;
+use std::sync::Mutex;
+use std::time::Instant;
+
+use tandem_model::ProjectId;
+use tandem_tasks::lock;
+
+use crate::board::Board;
+use crate::{Check, Problem};
+
+/// The most bytes that are kept of a text. It may quote the error of a server.
+const MAX_TEXT_LEN: usize = 400;
+
+/// Global like the metrics, so that code at any depth can report without a handle.
+static BOARD: Mutex<Board> = Mutex::new(Board::new());
+
+/// Names something that can fail: a check, the thing that it watches, and the project of that thing.
+///
+/// Its methods take one lock and never block for long, so the SIP threads may call them.
+#[derive(Clone, Copy, Debug)]
+pub struct Incident<'a> {
+    check: Check,
+    project: ProjectId,
+    source: &'a str,
+    remedy: &'a str,
+}
+
+impl<'a> Incident<'a> {
+    /// An incident of the node, which the default project sees. `source` is as in [`Problem::source`].
+    #[must_use]
+    pub const fn new(check: Check, source: &'a str) -> Self {
+        Self {
+            check,
+            project: ProjectId::DEFAULT,
+            source,
+            remedy: "",
+        }
+    }
+
+    /// Lets this project see the incident.
+    #[must_use]
+    pub const fn in_project(self, project: ProjectId) -> Self {
+        Self { project, ..self }
+    }
+
+    /// Replaces the check's own remedy.
+    #[must_use]
+    pub const fn with_remedy(self, remedy: &'a str) -> Self {
+        Self { remedy, ..self }
+    }
+
+    /// The name of the check. An error in the log that has it in the field `check` does not also raise
+    /// [`Check::ErrorLogged`].
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        self.check.name()
+    }
+
+    /// Reports one occurrence. Report a lasting failure again at each attempt, because a problem expires.
+    ///
+    /// `text` is as in [`Problem::text`]. Occurrences with the same text are counted together.
+    pub fn raise(self, text: impl Display) {
+        let mut text = text.to_string();
+        text.truncate(text.floor_char_boundary(MAX_TEXT_LEN));
+        let mut problem = Problem {
+            source: self.source.to_owned(),
+            count: 1,
+            ..Problem::new(self.check, text).in_project(self.project)
+        };
+        if !self.remedy.is_empty() {
+            problem = problem.with_remedy(self.remedy);
+        }
+        let is_new = lock(&BOARD).add(problem, Instant::now());
+        if is_new {
+            tracing::debug!(check = self.name(), project = %self.project, "a health check is raised");
+        }
+    }
+
+    /// Reports that the source has worked, which ends or shortens its problems.
+    pub fn resolve(self) {
+        lock(&BOARD).note_success(self.check, self.project, self.source);
+    }
+
+    /// Reports the outcome of one attempt. The text of a failure is `failure`, followed by the error.
+    pub fn report<T>(self, failure: &str, outcome: &Result<T, impl Display>) {
+        match outcome {
+            Ok(_) => self.resolve(),
+            Err(error) => self.raise(format_args!("{failure}: {error}")),
+        }
+    }
+}
+
+/// The problems that were raised in this process and are not over, in the order of their checks.
+#[must_use]
+pub fn recent_problems() -> Vec<Problem> {
+    lock(&BOARD).problems(Instant::now())
+}
+
+/// Those of [`recent_problems`] that a node keeps over a restart.
+#[must_use]
+pub fn recent_losses() -> Vec<Problem> {
+    lock(&BOARD).problems_of(Check::is_loss, Instant::now())
+}
+
+/// Takes over a problem of this node's former process, for the rest of its lifetime.
+pub fn restore(problem: Problem) {
+    lock(&BOARD).add(problem, Instant::now());
+}
