@@ -149,3 +149,23 @@ tests:
         eval_time: 90m
         exp_samples:
           - {labels: '{alertname="TandemApplicationFails",rule="menu",application="ivr.test"}', value: 1}
+  # Node b is upgraded after 5 minutes, which wakes nobody. After 20 it dies with its calls and its address, and loses its target.
+  - interval: 1m
+    input_series:
+      - {series: 'tandem_health_check{job="tandem",instance="a",check="member-away",severity="warning"}', values: 0x4 1 0x13 1x20}
+      - {series: 'tandem_health_check{job="tandem",instance="a",check="floating-ip-missing",severity="warning"}', values: 0x4 1 0x13 1x20}
+      - {series: 'tandem_health_check{job="tandem",instance="a",check="calls-lost",severity="critical"}', values: 0x19 1x20}
+      - {series: 'tandem_health_check{job="tandem",instance="b",check="calls-lost",severity="critical"}', values: 0x19 stale}
+    promql_expr_test:
+      - {expr: 'count_over_time(ALERTS{alertstate="firing"}[19m])', eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname, check) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="TandemHealthCritical",check="calls-lost"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="TandemHealthCritical"}', value: 1}
+          - {labels: '{alertname="TandemHealthWarning"}', value: 2}
+          - {labels: '{alertname="TandemMemberAway"}', value: 1}
+          - {labels: '{alertname="TandemFloatingIpMissing"}', value: 1}

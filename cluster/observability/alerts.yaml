@@ -3,6 +3,39 @@
 # A counter with labels appears with its first event, which `increase` does not see. Rules for rare events therefore
 # also select new series, with `unless`.
 groups:
+  # These cover all health checks of the nodes, also those of later releases. docs/health-checks.md lists them.
+  - name: tandem-health
+    rules:
+      # The range keeps the alert through a restart of the node that has reported the problem.
+      - alert: TandemHealthCritical
+        expr: max by (job, check) (max_over_time(tandem_health_check{severity="critical"}[2m])) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: The health check {{ $labels.check }} fails in {{ $labels.job }}.
+          description: "`tandem status` names the cause and the remedy. See docs/health-checks.md#{{ $labels.check }}."
+      # An upgrade raises warnings too, but only for a moment. The range bridges the gaps of a problem that comes and goes.
+      - alert: TandemHealthWarning
+        expr: max by (job, check) (max_over_time(tandem_health_check{severity="warning"}[1m])) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The health check {{ $labels.check }} warns in {{ $labels.job }}.
+          description: "`tandem status` names the cause and the remedy. See docs/health-checks.md#{{ $labels.check }}."
+      # Unlike TandemNodeDown, this also fires if service discovery has dropped the node's target.
+      - alert: TandemMemberAway
+        expr: max by (job) (tandem_health_check{check="member-away"}) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: A member of {{ $labels.job }} has been away for five minutes.
+          description: "`tandem status` names it. Start it, or run `tandem cluster remove ID`."
+      - alert: TandemFloatingIpMissing
+        expr: max by (job) (tandem_health_check{check="floating-ip-missing"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: No node of {{ $labels.job }} has one of its floating IP addresses.
+          description: Calls to that address fail. Check keepalived, or the program that moves the address.
   - name: tandem-cluster
     rules:
       - alert: TandemNodeDown
