@@ -112,7 +112,7 @@ class Audit:
         return any(leg.destination != leg.signalled_address and self.deaf_seconds[leg] <= MAX_DEAF_SECONDS for leg in legs)
 
     def conclude(self, feed):
-        """Ends the remaining calls, prints what does not agree, and returns how much that is. All faults must be mended."""
+        """Ends the remaining calls, and reports what does not agree. All faults must be mended."""
         self.settle("the overdue legs end", lambda: all(self.overstays[leg] > MAX_OVERSTAY_SECONDS for leg in self.overdue()))
         overdue = self.overdue()
         for leg in self.legs():
@@ -135,7 +135,6 @@ class Audit:
         for leg, seconds in self.overstays.most_common(1):
             print(f"the longest that a leg has gone on after its end was due: {seconds:.1f} s")
             self.tell_conversation(leg)
-        return self.violations
 
     def settle(self, expectation, attempt):
         try:

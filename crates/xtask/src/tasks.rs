@@ -278,6 +278,11 @@ const GROUPS: &[Group] = &[
                 "Ten minutes of mixed calls and overlapping faults from a `SEED`, and an audit; needs root or sudo",
             ),
             Task::script(
+                "long alarms",
+                "tests/regions/false-alarms",
+                "Ten minutes of busy callees, a scanner and upgrades, which must wake nobody; needs root or sudo",
+            ),
+            Task::script(
                 "long records",
                 "tests/telemetry/records",
                 "100,000 calls on three nodes that restart, crash and are lost; `postgres` chooses that database",
