@@ -69,6 +69,8 @@ impl Stores {
         is_leaving: bool,
     ) -> Option<StoreFiles> {
         let is_drained = if is_leaving {
+            // Once more, because in a scale-down the node with the other copy may have left since the first hand-over.
+            self.outboxes.hand_over(HAND_OVER_TIMEOUT).await;
             self.records.leave(time_limit, HAND_OVER_TIMEOUT).await
         } else {
             self.records.shutdown(time_limit).await
