@@ -131,9 +131,14 @@ def peer_status(node, client, certificate):
     command = ["curl", "-sS", "--noproxy", "*", "--http2", "--insecure", "--cert", certificate, "--data-binary", "@-"]
     command += ["-H", "content-type: application/grpc", "-H", "te: trailers", "-H", "tandem-cluster: tandem", "-H", f"tandem-node: {sender}", "-D", "-", "-o", "/dev/null"]
     empty_message = bytes(5)
-    with node.inside():
-        done = subprocess.run([*command, f"https://{node.ip}:7883/tandem.internal.v1.Rooms/ListRooms"], input=empty_message,
-                              capture_output=True, timeout=DEADLINE_SECONDS)
+    curl_stream_error = 92
+    # A refusal resets the stream if it precedes the body (RFC 9113 §8.1), and curl may then drop the response.
+    for _ in range(10):
+        with node.inside():
+            done = subprocess.run([*command, f"https://{node.ip}:7883/tandem.internal.v1.Rooms/ListRooms"], input=empty_message,
+                                  capture_output=True, timeout=DEADLINE_SECONDS)
+        if done.returncode != curl_stream_error:
+            break
     status = re.search(rb"grpc-status: *(\d+)", done.stdout)
     assert status, done
     return status[1].decode()
