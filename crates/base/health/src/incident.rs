@@ -98,7 +98,7 @@ pub fn recent_problems() -> Vec<Problem> {
     lock(&BOARD).problems(Instant::now())
 }
 
-/// Those of [`recent_problems`] that a node keeps over a restart.
+/// The subset of [`recent_problems`] that a node keeps over a restart.
 #[must_use]
 pub fn recent_losses() -> Vec<Problem> {
     lock(&BOARD).problems_of(Check::is_loss, Instant::now())

@@ -15,7 +15,7 @@ pub struct Problem {
     pub project: ProjectId,
     /// The thing that fails, such as the id of a rule or the name of a setting; empty for the node as a whole.
     pub source: String,
-    /// What is wrong, as a clause without a final full stop.
+    /// The description, as a clause without a final full stop.
     pub text: String,
     /// The next step, in whole sentences; empty if the text names it.
     pub remedy: String,

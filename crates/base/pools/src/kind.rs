@@ -13,7 +13,7 @@ macro_rules! kinds {
         }
 
         impl PoolKind {
-            /// What the pool holds, in words.
+            /// The contents of the pool, in words.
             pub(crate) fn unit(self) -> &'static str {
                 match self { $(Self::$variant => $unit,)+ }
             }
