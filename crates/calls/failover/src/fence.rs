@@ -57,6 +57,8 @@ pub(crate) struct Fence {
     pause_round: u64,
     /// Until this instant, a question that has failed still counts as open.
     insists_until: Option<Instant>,
+    /// When a question was last settled.
+    settled_at: Option<Instant>,
     advanced_at: Option<Instant>,
     lease: Option<Instant>,
     /// `None` if the gateway needs the next lease at once.
@@ -299,8 +301,14 @@ impl Fence {
         let is_settled = is_answered || pending.epochs.is_empty();
         if is_settled && pending.round >= question.wanted_round {
             self.questions.remove(&node);
+            self.settled_at = Some(now);
         }
         pending.epochs
+    }
+
+    /// Whether a doubt about any node has ended within this time.
+    pub(crate) fn has_settled_within(&self, time: Duration, now: Instant) -> bool {
+        self.settled_at.is_some_and(|at| now < at + time)
     }
 
     /// Whether a node has yet to say that it has taken no call over.

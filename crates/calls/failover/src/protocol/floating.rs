@@ -17,7 +17,8 @@ use crate::held::Replica;
 use crate::own::{Attempt, AttemptKind, OwnCall, State};
 use crate::tombstones::Tombstone;
 use crate::{
-    Advice, Approach, Batch, CallCopy, NoticeKind, Orphan, Output, Ownership, PortState, Process,
+    ADDRESS_CHECK_TIMEOUT, Advice, Approach, Batch, CallCopy, NoticeKind, Orphan, Output,
+    Ownership, PortState, Process,
 };
 
 /// For this long after an address has arrived, its calls are checked although their primary seems to have it too. That
@@ -134,6 +135,16 @@ impl Protocol {
         port.is_some_and(|port| !held_ips.contains(port.address.ip()))
             && held_ips.has_changed_within(self.config.max_outage, now)
             && self.config.is_clustered
+    }
+
+    /// Whether a standby that has just come back into reach may be checking a call whose audio does not arrive here. It may
+    /// have the address too, and its answer that it has not taken the call over says nothing about its next check.
+    pub(super) fn may_be_checked(&self, call: &OwnCall, now: Instant) -> bool {
+        let port = call.copy.saved.floating_port;
+        port.is_some_and(|port| port.state == PortState::Stalled)
+            && self
+                .fence
+                .has_settled_within(CHECK_PAUSE + ADDRESS_CHECK_TIMEOUT, now)
     }
 
     /// Whether this node has the address of a call, and has yet to check it there.

@@ -439,7 +439,9 @@ impl Protocol {
         let ownership = self.fence.ownership(call);
         // A standby may act before the batch that it has missed times out here.
         let overdue = self.standbys.overdue(self.config.silence_timeout, now);
-        let may_move = !overdue.is_empty() || self.has_lost_address(call, now);
+        let may_move = !overdue.is_empty()
+            || self.has_lost_address(call, now)
+            || self.may_be_checked(call, now);
         if ownership == Ownership::Certain && may_move {
             return Ownership::InDoubt;
         }

@@ -41,7 +41,7 @@ fn random_faults() {
 
 #[test]
 fn seeds_that_have_found_bugs() {
-    for seed in [128, 269, 284, 732] {
+    for seed in [128, 269, 284, 610, 732] {
         run_mix(seed, Mix::Addresses);
     }
 }
