@@ -48,7 +48,17 @@ class Ends(CallEnds):
         self.bodies[event["call"]["sipCallId"]].setdefault(json.dumps(event), End(time.time(), event["call"]))
 
     def of(self, leg):
-        return list(self.bodies[leg.dialog.call_id].values())
+        """Returns the ends of the call that has served a leg.
+
+        A repeated INVITE begins a second call if the floating address has moved meanwhile. The first one is left out, if it
+        has ended as it must: unanswered, and with `node-lost`.
+        """
+        ends = list(self.bodies[leg.dialog.call_id].values())
+        call_ids = {end.call["callId"] for end in ends}
+        unanswered = [end for end in ends if end.call["reason"] == "node-lost" and not end.call.get("answeredAt")]
+        if leg.has_repeated_invite and len(call_ids) == 2 and unanswered:
+            ends.remove(unanswered[0])
+        return ends
 
 
 class Audit:
@@ -129,9 +139,9 @@ class Audit:
         for leftover in self.leftovers():
             self.report(leftover)
 
-        records = {record["sip_call_id"]: record for record in self.world.nodes[0].calls("all")}
+        records = {record["call_id"]: record for record in self.world.nodes[0].calls("all")}
         for leg in self.legs():
-            self.check_leg(leg, records.get(leg.dialog.call_id))
+            self.check_leg(leg, records)
         self.check_stats(list(records.values()))
         self.check_feed(feed)
         reasons = collections.Counter(record.get("reason") for record in records.values())
@@ -153,8 +163,9 @@ class Audit:
         values = {(node, gauge): node.metric(gauge) for node in self.world.nodes for gauge in IDLE_GAUGES}
         return [f"{node} has {gauge} {value:.0f}" for (node, gauge), value in values.items() if value]
 
-    def check_leg(self, leg, record):
+    def check_leg(self, leg, records):
         ends = self.ends.of(leg)
+        record = ends and records.get(ends[0].call["callId"])
         if self.overstays[leg] > MAX_OVERSTAY_SECONDS:
             self.report(f"a leg has gone on for {self.overstays[leg]:.0f} s after its end was due", leg)
         if self.longest_deaf_seconds[leg] > MAX_DEAF_SECONDS:

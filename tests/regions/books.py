@@ -61,6 +61,7 @@ class Leg:
         self.ended_at = None
         # "carrier" or "tandem".
         self.ended_by = None
+        self.has_repeated_invite = False
         self.remote_sequence = 0
         self.statuses = {}
         self.acknowledged = threading.Event()
@@ -92,6 +93,7 @@ class Leg:
             for _ in range(int(seconds / RETRANSMIT_SECONDS)):
                 if self.carrier.arrival.wait_for(lambda: sequence in self.statuses, RETRANSMIT_SECONDS):
                     return self.statuses[sequence]
+                self.has_repeated_invite |= method == "INVITE" and not self.answered_at
                 self.carrier.transmit(octets, self.dialog.peer)
 
     def hang_up(self):
