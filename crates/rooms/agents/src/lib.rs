@@ -4,6 +4,7 @@
 //! after another, and offers it again if its agent is lost. Read [`Dispatcher`] and [`JobState`] first.
 //! In rooms of an external LiveKit server, a [`Supervisor`] repeats the dispatches instead.
 
+mod balancer;
 mod dispatcher;
 mod job;
 mod output;

@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 use tandem_model::{RoomName, WorkerId};
 use tandem_room::{Dispatch, ParticipantInfo, RoomSnapshot};
 
+use crate::balancer::{Balancer, Candidate};
 use crate::job::WantedJob;
 use crate::{Job, JobError, JobKind, JobState, Output, Site, Sites, Worker};
 
@@ -26,6 +27,7 @@ pub(crate) struct Pool {
     /// asked first for every job.
     unresponsive: BTreeSet<WorkerId>,
     sites: Sites,
+    balancer: Balancer,
     pub(crate) outputs: VecDeque<Output>,
 }
 
@@ -33,6 +35,7 @@ impl Pool {
     pub(crate) fn remove(&mut self, id: &WorkerId) {
         self.workers.remove(id);
         self.demoted_until.remove(id);
+        self.balancer.remove(id);
         self.unresponsive.remove(id);
     }
 
@@ -135,8 +138,8 @@ impl Pool {
         })
     }
 
-    /// The nearest free worker within the job's regions, and of equally near ones the least loaded. Workers that would
-    /// probably fail come after all others, however near they are.
+    /// The nearest free worker within the job's regions, and of equally near ones the balancer's choice. Workers that
+    /// would probably fail come after all others, however near they are.
     fn choose(&self, job: &Job, now: Instant) -> Option<WorkerId> {
         let rank = |id: &WorkerId, worker: &Worker| {
             let site = self.sites.of(worker.node);
@@ -144,15 +147,23 @@ impl Pool {
             let is_silent = site.is_silent || self.unresponsive.contains(id);
             (is_demoted, is_silent, site.round_trip)
         };
-        let allowed = self.free_workers(job).filter(|(_, worker)| {
-            job.residency
-                .allows(self.sites.of(worker.node).region.as_ref())
-        });
-        let best = allowed.min_by(|(one_id, one), (other_id, other)| {
-            let by_load = one.expected_load().total_cmp(&other.expected_load());
-            rank(one_id, one).cmp(&rank(other_id, other)).then(by_load)
-        });
-        best.map(|(id, _)| id.clone())
+        let allowed: Vec<_> = self
+            .free_workers(job)
+            .filter(|(_, worker)| {
+                job.residency
+                    .allows(self.sites.of(worker.node).region.as_ref())
+            })
+            .collect();
+        let best_rank = allowed.iter().map(|(id, worker)| rank(id, worker)).min()?;
+        let candidates = allowed
+            .into_iter()
+            .filter(|(id, worker)| rank(id, worker) == best_rank)
+            .map(|(id, worker)| Candidate {
+                id,
+                load: worker.expected_load(),
+            })
+            .collect();
+        self.balancer.choose(&job.id, candidates, now).cloned()
     }
 
     /// Asks the best worker that has not had its turn. If there is none, the job becomes pending.
@@ -162,6 +173,7 @@ impl Pool {
         {
             // Counted at once, so that a burst of jobs is spread before the worker's next report.
             worker.status.jobs = worker.status.jobs.saturating_add(1);
+            self.balancer.note_offer(&id, now);
             job.asked.push(id.clone());
             job.worker = Some(id.clone());
             let offer = Output::Offer(id, job.id.clone());

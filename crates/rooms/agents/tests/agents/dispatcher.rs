@@ -56,8 +56,10 @@ impl Bench {
             phases: Vec::new(),
             now,
         };
-        for worker in workers {
+        for (rank, worker) in (0_u8..).zip(workers) {
             bench.add_worker(worker, "helper", JobKind::Room);
+            // Among equal loads the choice would be random.
+            bench.report_load(worker, 0.001 * f32::from(rank));
         }
         bench
     }
