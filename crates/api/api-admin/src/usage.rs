@@ -45,6 +45,7 @@ impl UsageService {
             PageSize::WHOLE.of(request.limit),
             &request.page_token,
         )?;
+        self.usage.refresh().await;
         let catalog = self.plane.catalog();
         let inbound = catalog
             .inbound_trunks()

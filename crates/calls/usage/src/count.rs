@@ -1,8 +1,8 @@
 //! The counters of one quota owner at one node, and their sum over all nodes.
 //!
-//! An *owner* is a trunk, API key or account. Times are Unix time in milliseconds.
+//! An *owner* is a project, trunk, API key or account. Times are Unix time in milliseconds.
 
-use tandem_model::{ReasonCode, SpeechUsage};
+use tandem_model::{Quota, ReasonCode, SpeechLimits, SpeechUsage};
 
 use crate::{Budget, Denied};
 
@@ -11,6 +11,18 @@ const MINUTE_MS: u64 = 60_000;
 /// The last second slides in steps of this length. A fixed second would allow twice the rate around its end.
 const STEP_MS: u64 = 100;
 const STEPS: usize = 10;
+
+/// The nodes that are known to have a version of a count.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub(crate) enum Reach {
+    /// Only this node, which has counted it.
+    #[default]
+    Local,
+    /// The collector, or some other nodes.
+    Partial,
+    /// It was sent to all nodes.
+    All,
+}
 
 /// The calls of one owner at one node.
 #[derive(Clone, Copy, Default, Debug)]
@@ -27,6 +39,11 @@ pub(crate) struct Count {
     pub(crate) live: u32,
     /// The calls that began in each step up to `updated_at`, latest first.
     pub(crate) recent: [u32; STEPS],
+    pub(crate) reach: Reach,
+    /// Whether it was last sent in an urgent report. The other nodes may reject calls because of that version.
+    pub(crate) was_urgent: bool,
+    /// The ledger's number of changes when it got this version.
+    pub(crate) sequence: u64,
 }
 
 impl Count {
@@ -120,5 +137,65 @@ impl Totals {
     /// Whole minutes of answered calls.
     pub(crate) fn minutes(self) -> u64 {
         self.talk_ms / MINUTE_MS
+    }
+}
+
+/// All limits of an owner that depend on the counts of other nodes.
+#[derive(Clone, Copy, Default, Debug)]
+pub(crate) struct Limits {
+    quota: Quota,
+    speech: SpeechLimits,
+}
+
+/// How far an owner is from its limits.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Headroom {
+    Unlimited,
+    /// It has used less than half of each limit.
+    Ample,
+    Low,
+}
+
+impl Limits {
+    pub(crate) fn new(quota: Quota) -> Self {
+        Self {
+            quota,
+            speech: SpeechLimits::default(),
+        }
+    }
+
+    pub(crate) fn with_speech(self, speech: SpeechLimits) -> Self {
+        Self { speech, ..self }
+    }
+
+    pub(crate) fn minutes_per_day(self) -> u32 {
+        self.quota.minutes_per_day
+    }
+
+    pub(crate) fn headroom(self, totals: Totals) -> Headroom {
+        let Self { quota, speech } = self;
+        let millis = |minutes: u32| u64::from(minutes) * MINUTE_MS;
+        let uses = [
+            (totals.calls, u64::from(quota.calls_per_day)),
+            (totals.talk_ms, millis(quota.minutes_per_day)),
+            (totals.live, quota.concurrent_calls.into()),
+            (totals.last_second, quota.calls_per_second.into()),
+            (
+                totals.speech.transcription_ms,
+                millis(speech.transcription_minutes_per_day),
+            ),
+            (
+                totals.speech.speech_characters,
+                speech.speech_characters_per_day.into(),
+            ),
+        ];
+        let is_half_used = |(used, limit): (u64, u64)| limit > 0 && used >= limit.div_ceil(2);
+        if uses.into_iter().any(is_half_used) {
+            Headroom::Low
+        } else if uses.into_iter().any(|(_, limit)| limit > 0) {
+            Headroom::Ample
+        } else {
+            Headroom::Unlimited
+        }
     }
 }

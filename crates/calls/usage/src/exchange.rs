@@ -1,61 +1,39 @@
 //! Exchanges counts with the other nodes, and ends calls whose minutes are used up.
 //!
-//! Each node counts its own calls for each trunk, API key and account with a quota. It sends a *report* of the changed
-//! counts to all reachable nodes. A node that may have missed one gets all counts in a *catch-up*.
+//! Each node counts its own calls for each project, API key and account, and for each trunk with a quota. A *report* has
+//! counts for another node, which answers with its counts of the same owners.
 
-use std::path::Path;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use futures::future::join_all;
 use tandem_consensus::NodeId;
-use tandem_membership::nodes::{HEARTBEAT_EXPIRY, Nodes};
+use tandem_membership::nodes::HEARTBEAT_EXPIRY;
 use tandem_model::{CallId, Quota, ReasonCode};
 use tandem_peers::upgrade;
-use tandem_tasks::{Spawner, coarse_interval, coarse_sleep};
-use tandem_wire::internal::UsageReport;
+use tandem_tasks::{Spawner, coarse_sleep};
 use tandem_wire::internal::usage_client::UsageClient;
 use tandem_wire::internal::usage_server::{self, UsageServer};
+use tandem_wire::internal::{ListCountsRequest, ListCountsResponse, UsageReport};
 use tokio::time::sleep;
 use tonic::{Request, Response, Status};
 
-use crate::informed::{Informed, Processes};
-use crate::ledger::Report;
+use crate::count::{Headroom, Limits};
+use crate::informed::Processes;
+use crate::ledger::{Ledger, Report, ReportKind};
+use crate::router::{Topology, headroom};
 use crate::{Budget, Denied, QuotaOwner, Usage, from_wire, now_ms, to_wire};
 
 /// How long a node may take to answer, beside the time to connect. After that its last known counts apply.
-const EXCHANGE_TIMEOUT: Duration = Duration::from_millis(500);
-/// The pause after a report, in which further changes gather.
-const REPORT_PAUSE: Duration = Duration::from_millis(5);
+pub(crate) const EXCHANGE_TIMEOUT: Duration = Duration::from_millis(500);
 /// How often talk time is counted.
 const TICK: Duration = Duration::from_secs(1);
-/// How often all counts are sent to the nodes that may have missed a report.
-const CATCH_UP_INTERVAL: Duration = Duration::from_secs(3);
 /// How often a call tries again after it has competed with calls at other nodes.
 const MAX_RETRIES: u32 = 4;
 /// The longest pause before such a try, beside two round trips.
 const RETRY_PAUSE: Duration = Duration::from_millis(50);
-
-/// Sends nothing while no count changes and all nodes have the last report.
-async fn send_changes(usage: Arc<Usage>) {
-    let mut informed = Informed::default();
-    let mut catch_ups = coarse_interval(CATCH_UP_INTERVAL);
-    loop {
-        tokio::select! {
-            () = usage.changed.notified() => {
-                let unsent = usage.ledger().take_unsent(now_ms());
-                if let Some(report) = unsent {
-                    informed.note_change(&usage.exchange(report, usage.reachable()).await);
-                }
-                sleep(REPORT_PAUSE).await;
-            }
-            _ = catch_ups.tick() => {
-                let lacking = informed.lacking(usage.reachable());
-                informed.note_catch_up(usage.catch_up(lacking).await);
-            }
-        }
-    }
-}
+/// The most counts in an answer to `ListCounts`, which then has less than a megabyte.
+const PAGE_SIZE: usize = 10_000;
 
 async fn count_minutes(usage: Arc<Usage>, cut_off: impl Fn(&CallId, ReasonCode)) {
     loop {
@@ -68,19 +46,6 @@ async fn count_minutes(usage: Arc<Usage>, cut_off: impl Fn(&CallId, ReasonCode))
 }
 
 impl Usage {
-    /// Reads the saved counts from `dir`, which must exist, and starts the tasks that save and exchange them.
-    pub async fn start(nodes: Arc<Nodes>, dir: &Path, tasks: &Spawner) -> Arc<Self> {
-        let usage = Arc::new(Self::open(nodes, dir.join("usage")).await);
-        tasks.spawn_graceful(
-            "writer of usage",
-            Arc::clone(&usage).keep_saved(tasks.stopping()),
-        );
-        if usage.nodes.plane().cluster().is_some() {
-            tasks.spawn("sender of usage", send_changes(Arc::clone(&usage)));
-        }
-        usage
-    }
-
     /// Starts to count talk time. `cut_off` ends a call whose minutes are used up, and is called each second until the
     /// call has ended.
     pub fn enforce_minutes(
@@ -94,7 +59,8 @@ impl Usage {
         );
     }
 
-    /// Counts a new call like [`Usage::admit`], and waits until the disk and all reachable nodes have the count.
+    /// Counts a new call like [`Usage::admit`], and waits until the disk and the collector have the count. From half
+    /// of a limit on, it waits for all reachable nodes.
     ///
     /// A node counts first and reads the others afterwards. Of two calls that compete for the last place, at least one
     /// therefore sees the other. It steps back, and tries again after a random pause.
@@ -146,9 +112,11 @@ impl Usage {
     }
 
     async fn confirm(&self, call: &CallId, budgets: &[Budget]) -> Result<(), Denied> {
-        let owners: Vec<_> = budgets.iter().map(|budget| budget.owner.clone()).collect();
-        let report = self.ledger().own_report(owners, now_ms());
-        self.exchange(report, self.reachable()).await;
+        let topology = self.topology();
+        if !self.confirm_at_collector(budgets, &topology).await {
+            let report = self.own_report(ReportKind::Broadcast, budgets);
+            self.exchange(report, topology.peers().clone()).await;
+        }
         self.change(|ledger, now| {
             // The totals already contain this call.
             ledger
@@ -157,34 +125,95 @@ impl Usage {
         })
     }
 
-    /// The other members, without those that lack a recent heartbeat, because each call would wait for their timeout.
-    fn reachable(&self) -> Processes {
-        let plane = self.nodes.plane();
-        let members = plane.status().members.into_keys();
-        let others = members.filter(|node| *node != plane.node_id());
-        let reachable = others.filter_map(|node| {
-            let (heartbeat, age) = self.nodes.heartbeat_of(node)?;
-            (age < HEARTBEAT_EXPIRY).then_some((node, heartbeat.incarnation))
-        });
-        reachable.collect()
+    /// Returns whether all budgets are below half of their limits by the collector's counts. The other half covers the
+    /// calls that a new collector may not know yet.
+    async fn confirm_at_collector(&self, budgets: &[Budget], topology: &Topology) -> bool {
+        let Some(collector) = topology.collector() else {
+            return false;
+        };
+        if topology.always_broadcasts() || self.is_near_limit(budgets) {
+            return false;
+        }
+        let report = to_wire::report(self.own_report(ReportKind::Collect, budgets), now_ms());
+        self.exchange_with(collector, &report).await && !self.is_near_limit(budgets)
     }
 
-    /// Sends everything to some nodes. Returns those that have it now.
-    async fn catch_up(&self, nodes: Processes) -> Processes {
-        if nodes.is_empty() {
-            return nodes;
+    fn is_near_limit(&self, budgets: &[Budget]) -> bool {
+        let limits = self.limits_reader();
+        let ledger = self.ledger();
+        budgets.iter().any(|Budget { owner, .. }| {
+            headroom(&ledger, owner, limits(owner), now_ms()) == Headroom::Low
+        })
+    }
+
+    fn own_report(&self, kind: ReportKind, budgets: &[Budget]) -> Report {
+        let owners = budgets.iter().map(|budget| &budget.owner);
+        self.ledger().own_report(kind, owners, now_ms())
+    }
+
+    /// Leaves out the members that lack a recent heartbeat, because each call would wait for their timeout.
+    pub(crate) fn topology(&self) -> Topology {
+        let plane = self.nodes.plane();
+        let members = plane.members();
+        let mut topology = Topology::new(plane.node_id(), members.voters().into_keys().collect());
+        for (node, _) in members.iter() {
+            if node != plane.node_id()
+                && let Some((heartbeat, age)) = self.nodes.heartbeat_of(node)
+                && age < HEARTBEAT_EXPIRY
+            {
+                topology.add(node, heartbeat.incarnation, heartbeat.collects_usage);
+            }
         }
-        let report = self.ledger().catch_up_report(now_ms());
-        let Some(report) = report else {
-            return nodes;
-        };
-        tracing::debug!(nodes = ?nodes.keys(), "sending all counts of usage");
-        self.exchange(report, nodes).await
+        topology
+    }
+
+    /// Reads the limits of owners from the present catalog; `None` for an owner that it does not have.
+    pub(crate) fn limits_reader(&self) -> impl Fn(&QuotaOwner) -> Option<Limits> + use<> {
+        let root = self.nodes.plane().catalog();
+        move |owner| match owner {
+            QuotaOwner::Project(id) => {
+                let limits = &root.projects().get(*id)?.spec.limits;
+                Some(Limits::new(limits.quota).with_speech(limits.speech))
+            }
+            QuotaOwner::Key(key) => {
+                let key = root.api_keys().get(key)?;
+                Some(Limits::new(key.spec.limits.usage.quota))
+            }
+            QuotaOwner::Account(id) => {
+                let account = root.containing(id.as_str()).accounts().by_id(id.as_str())?;
+                Some(Limits::new(Budget::of_account(account).quota))
+            }
+            QuotaOwner::Trunk(id) => {
+                let catalog = root.containing(id.as_str());
+                let inbound = catalog.inbound_trunk(id).map(|trunk| &trunk.spec.options);
+                let outbound = catalog.outbound_trunk(id).map(|trunk| &trunk.spec.options);
+                let options = inbound.or(outbound)?.as_ref();
+                Some(
+                    options
+                        .map_or_else(Limits::default, |options| Limits::new(options.limits.quota)),
+                )
+            }
+        }
+    }
+
+    /// Stores the counts of another node.
+    pub(crate) fn merge(&self, report: UsageReport) {
+        self.receive(|ledger, now| ledger.merge(from_wire::report(report, now)));
+    }
+
+    /// Received counts may bring an owner near a limit, which all nodes must then learn.
+    fn receive<T>(&self, change: impl FnOnce(&mut Ledger, u64) -> T) -> T {
+        let mut ledger = self.ledger();
+        let outcome = change(&mut ledger, now_ms());
+        if ledger.has_unsent() {
+            self.changed.notify_one();
+        }
+        outcome
     }
 
     /// Returns the nodes that have answered. For the others their last known counts apply.
-    async fn exchange(&self, report: Report, nodes: Processes) -> Processes {
-        let report = &to_wire::report(report);
+    pub(crate) async fn exchange(&self, report: Report, nodes: Processes) -> Processes {
+        let report = &to_wire::report(report, now_ms());
         let exchanges = nodes.into_iter().map(|(node, incarnation)| async move {
             let has_answered = self.exchange_with(node, report).await;
             has_answered.then_some((node, incarnation))
@@ -203,40 +232,16 @@ impl Usage {
         else {
             return false;
         };
-        let reply = from_wire::report(reply);
-        self.ledger().merge(reply, now_ms());
+        self.merge(reply);
         true
     }
 
     /// Adds the talk time since the last tick. Returns the calls whose minutes are used up.
     fn count_talk_time(&self) -> Vec<CallId> {
-        let catalog = self.nodes.plane().catalog();
         // Limits are read from the present catalog, so that raising one keeps live calls from being cut off.
+        let limits = self.limits_reader();
         let limit = |budget: &Budget| {
-            if let QuotaOwner::Project(id) = budget.owner
-                && let Some(project) = catalog.projects().get(id)
-            {
-                return project.spec.limits.quota.minutes_per_day;
-            }
-            if let QuotaOwner::Account(id) = &budget.owner
-                && let Some(account) = catalog
-                    .containing(id.as_str())
-                    .accounts()
-                    .by_id(id.as_str())
-            {
-                return Budget::of_account(account).quota.minutes_per_day;
-            }
-            let QuotaOwner::Trunk(id) = &budget.owner else {
-                return budget.quota.minutes_per_day;
-            };
-            let catalog = catalog.containing(id.as_str());
-            let inbound = catalog.inbound_trunk(id).map(|trunk| &trunk.spec.options);
-            match inbound.or(catalog.outbound_trunk(id).map(|trunk| &trunk.spec.options)) {
-                Some(options) => options
-                    .as_ref()
-                    .map_or(0, |options| options.limits.quota.minutes_per_day),
-                None => budget.quota.minutes_per_day,
-            }
+            limits(&budget.owner).map_or(budget.quota.minutes_per_day, Limits::minutes_per_day)
         };
         self.change(|ledger, now| {
             ledger.advance(|call| self.nodes.plane().calls().has_live(call), now);
@@ -253,11 +258,27 @@ impl usage_server::Usage for UsageService {
         &self,
         request: Request<UsageReport>,
     ) -> Result<Response<UsageReport>, Status> {
-        let report = from_wire::report(request.into_inner());
-        let usage = upgrade(&self.0)?;
-        let mut ledger = usage.ledger();
-        let own = ledger.own_report(report.counts.iter().map(|count| count.0.clone()), now_ms());
-        ledger.merge(report, now_ms());
-        Ok(Response::new(to_wire::report(own)))
+        // Under one lock, so that of two competing calls the later one sees the earlier.
+        let reply = upgrade(&self.0)?.receive(|ledger, now| {
+            let report = from_wire::report(request.into_inner(), now);
+            let reply = ledger.reply(&report, now);
+            ledger.merge(report);
+            to_wire::report(reply, now)
+        });
+        Ok(Response::new(reply))
+    }
+
+    async fn list_counts(
+        &self,
+        request: Request<ListCountsRequest>,
+    ) -> Result<Response<ListCountsResponse>, Status> {
+        let now = now_ms();
+        let cursor = request.into_inner().cursor;
+        let page = upgrade(&self.0)?.ledger().page(cursor, PAGE_SIZE, now);
+        Ok(Response::new(ListCountsResponse {
+            report: Some(to_wire::report(page.report, now)),
+            cursor: page.cursor,
+            has_more: page.has_more,
+        }))
     }
 }

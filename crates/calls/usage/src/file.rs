@@ -49,10 +49,12 @@ impl Usage {
         {
             tracing::error!(%error, "the saved usage cannot be read: today's calls are counted from 0");
         }
+        let now = now_ms();
+        let saved = from_wire::report(saved.unwrap_or_default(), now);
         Self {
             nodes,
-            ledger: Ledger::restored(node, from_wire::report(saved.unwrap_or_default()), now_ms())
-                .into(),
+            ledger: Ledger::restored(node, saved, now).into(),
+            fetcher: tokio::sync::Mutex::default(),
             has_calls: false.into(),
             changed: Notify::new(),
             file: UsageFile {
@@ -88,9 +90,10 @@ impl Usage {
                 continue;
             }
             let path = self.file.path.clone();
-            let report = self.ledger().full_report();
+            let now = now_ms();
+            let report = self.ledger().full_report(now);
             let written = spawn_blocking(move || {
-                tandem_disk::replace(&path, &to_wire::report(report).encode_to_vec())
+                tandem_disk::replace(&path, &to_wire::report(report, now).encode_to_vec())
             })
             .await;
             let written = written.unwrap_or_else(|error| Err(error.into()));

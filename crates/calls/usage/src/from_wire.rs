@@ -5,10 +5,16 @@ use tandem_wire::internal::{self as wire, usage_count};
 
 use crate::QuotaOwner;
 use crate::count::Count;
-use crate::ledger::Report;
+use crate::ledger::{Report, ReportKind};
 
 /// Skips kinds of owners that only a later release knows.
-pub(crate) fn report(report: wire::UsageReport) -> Report {
+pub(crate) fn report(report: wire::UsageReport, now: u64) -> Report {
+    let kind = match report.kind() {
+        wire::UsageReportKind::Unspecified => ReportKind::Urgent,
+        wire::UsageReportKind::Broadcast => ReportKind::Broadcast,
+        wire::UsageReportKind::Collect => ReportKind::Collect,
+        wire::UsageReportKind::Direct => ReportKind::Direct,
+    };
     let counts = report.counts.into_iter().filter_map(|sent| {
         let owner = match sent.owner? {
             usage_count::Owner::TrunkId(id) => QuotaOwner::Trunk(TrunkId::try_new(id).ok()?),
@@ -18,7 +24,8 @@ pub(crate) fn report(report: wire::UsageReport) -> Report {
         };
         let count = Count {
             version: sent.version,
-            updated_at: 0,
+            // Counted from the arrival, so that expiry does not depend on the sender's clock.
+            updated_at: now.saturating_sub(sent.age_ms),
             day: sent.day,
             calls: sent.calls,
             talk_ms: sent.talk_ms,
@@ -28,11 +35,13 @@ pub(crate) fn report(report: wire::UsageReport) -> Report {
             },
             live: sent.live,
             recent: sent.recent.try_into().unwrap_or_default(),
+            ..Count::default()
         };
         Some((owner, sent.node, count))
     });
     let destinations = report.destinations.into_iter();
     Report {
+        kind,
         counts: counts.collect(),
         destinations: destinations
             .map(|known| (known.key, known.destination))

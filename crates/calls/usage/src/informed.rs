@@ -14,8 +14,8 @@ pub(crate) type Processes = BTreeMap<NodeId, Incarnation>;
 pub(crate) struct Informed(Processes);
 
 impl Informed {
-    /// Notes that only these processes have received a change.
-    pub(crate) fn note_change(&mut self, reached: &Processes) {
+    /// Notes that all other processes may have missed a change.
+    pub(crate) fn retain(&mut self, reached: &Processes) {
         self.0
             .retain(|node, known| reached.get(node) == Some(known));
     }
@@ -23,6 +23,11 @@ impl Informed {
     /// Notes that these processes have received all counts.
     pub(crate) fn note_catch_up(&mut self, reached: Processes) {
         self.0.extend(reached);
+    }
+
+    /// Notes that a node may lack a count that was not sent to all.
+    pub(crate) fn forget(&mut self, node: NodeId) {
+        self.0.remove(&node);
     }
 
     /// Those of `processes` that may lack a count. A restarted node may have lost what it had received.
@@ -46,7 +51,7 @@ mod tests {
         };
         let mut informed = Informed::default();
         informed.note_catch_up(processes(&[(1, 1), (2, 1), (3, 1)]));
-        informed.note_change(&processes(&[(1, 1), (2, 1), (4, 1)]));
+        informed.retain(&processes(&[(1, 1), (2, 1), (4, 1)]));
         let lacking = informed.lacking(processes(&[(1, 1), (2, 2), (3, 1), (4, 1)]));
         assert_eq!(lacking, processes(&[(2, 2), (3, 1), (4, 1)]));
     }

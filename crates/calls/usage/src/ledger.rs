@@ -1,7 +1,7 @@
 //! The bookkeeping of quotas. Each node changes only its own counts, and keeps the newest version of the others'.
 //!
-//! An *owner* is a trunk, API key or account, and has one `Count` for each node. A *budget* is an owner with its quota;
-//! a call counts for each of its budgets. The ledger also has the destinations that each owner has called. Times are
+//! An *owner* is a project, trunk, API key or account, and has one `Count` for each node. A *budget* is an owner with its
+//! quota; a call counts for each of its budgets. The ledger also has the destinations that each owner has called. Times are
 //! Unix time in milliseconds.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
@@ -9,10 +9,11 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use tandem_consensus::NodeId;
 use tandem_model::{CallId, SpeechUsage};
 
-use crate::count::{Count, DAY_MS};
+use crate::count::{Count, DAY_MS, Reach};
 use crate::{Budget, Denied, QuotaOwner, Totals};
 
-/// The live calls of a node that is silent for this long no longer count. Nodes report them every second.
+/// The live calls of a node that is silent for this long no longer count. Nodes report them every second,
+/// if their owner has a limit.
 pub(crate) const LIVE_EXPIRY_MS: u64 = 3_500;
 /// An admitted call that is not among the node's live calls after this time is no longer counted as live. Its requester
 /// may have disconnected before it began.
@@ -20,18 +21,56 @@ pub(crate) const BEGIN_TIMEOUT_MS: u64 = 5_000;
 /// The most talk time that is added to a call in one step, so that a jump of the clock does not use up a quota.
 const MAX_STEP_MS: u64 = 60_000;
 
+/// The receivers of a report, and what they do with it.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub(crate) enum ReportKind {
+    /// For all nodes, which in turn broadcast the counts of these owners that they have held back.
+    Urgent,
+    /// For all nodes.
+    Broadcast,
+    /// For the collector, which answers with the counts of all nodes.
+    Collect,
+    /// Other nodes may lack these counts.
+    #[default]
+    Direct,
+}
+
+impl ReportKind {
+    fn reach(self) -> Reach {
+        match self {
+            Self::Urgent | Self::Broadcast => Reach::All,
+            Self::Collect | Self::Direct => Reach::Partial,
+        }
+    }
+}
+
 /// Counts and known destinations, for another node or for the file.
 #[derive(Default, Debug)]
 pub(crate) struct Report {
+    pub(crate) kind: ReportKind,
     pub(crate) counts: Vec<(QuotaOwner, NodeId, Count)>,
     /// Pairs of an owner's stored name and a destination.
     pub(crate) destinations: Vec<(String, String)>,
 }
 
 impl Report {
-    fn into_non_empty(self) -> Option<Self> {
-        (!self.counts.is_empty() || !self.destinations.is_empty()).then_some(self)
+    pub(crate) fn new(kind: ReportKind) -> Self {
+        Self {
+            kind,
+            ..Self::default()
+        }
     }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.counts.is_empty() && self.destinations.is_empty()
+    }
+}
+
+/// A part of the counts that have changed after some cursor.
+pub(crate) struct Page {
+    pub(crate) report: Report,
+    pub(crate) cursor: u64,
+    pub(crate) has_more: bool,
 }
 
 /// The counts of all nodes, without I/O and clock. The numbers of trunks, keys, accounts and countries bound its size.
@@ -41,8 +80,10 @@ pub(crate) struct Ledger {
     counts: HashMap<QuotaOwner, BTreeMap<NodeId, Count>>,
     calls: HashMap<CallId, CountedCall>,
     destinations: BTreeMap<String, BTreeSet<String>>,
-    /// The owners whose count at this node has changed since the last `take_unsent`.
+    /// The owners that have got a count that other nodes lack, since the last `take_unsent`.
     unsent: HashSet<QuotaOwner>,
+    /// Those of `unsent` whose counts another node has asked for, by an urgent report.
+    requested: HashSet<QuotaOwner>,
     has_unsent_destinations: bool,
     changes: u64,
 }
@@ -65,7 +106,8 @@ impl Ledger {
             count.live = 0;
             count.recent.fill(0);
         }
-        ledger.merge(saved, now);
+        saved.kind = ReportKind::Direct;
+        ledger.merge(saved);
         for owner in ledger.own_owners() {
             // An empty change raises the version, because the other nodes may have a later one than was saved.
             ledger.change(&owner, now, |_| {});
@@ -234,23 +276,36 @@ impl Ledger {
     }
 
     /// Stores the parts of a report that are newer than the known ones.
-    pub(crate) fn merge(&mut self, report: Report, now: u64) {
-        for (owner, node, count) in report.counts {
-            let known = self
-                .counts
-                .entry(owner)
-                .or_default()
-                .entry(node)
-                .or_default();
+    pub(crate) fn merge(&mut self, report: Report) {
+        let reach = report.kind.reach();
+        let mut urgent = HashSet::new();
+        for (owner, node, mut count) in report.counts {
+            let nodes = self.counts.entry(owner.clone()).or_default();
+            let known = nodes.entry(node).or_default();
+            if node == self.node {
+                // A count of an earlier process of this node comes back. Its live calls would never expire here.
+                count.live = known.live;
+            }
             if count.version > known.version {
-                // The time of arrival replaces the sender's time, so that expiry does not depend on its clock.
+                self.changes += 1;
                 *known = Count {
-                    updated_at: now,
+                    reach,
+                    sequence: self.changes,
                     ..count
                 };
-                self.changes += 1;
+                if reach != Reach::All {
+                    self.unsent.insert(owner.clone());
+                }
+            } else if count.version == known.version && reach == Reach::All {
+                known.reach = reach;
+            }
+            if report.kind == ReportKind::Urgent {
+                urgent.insert(owner);
             }
         }
+        urgent.retain(|owner| self.counts.get(owner).is_some_and(has_held_count));
+        self.unsent.extend(urgent.iter().cloned());
+        self.requested.extend(urgent);
         // The sender informs the other nodes itself. If each receiver did too, all nodes would send to all.
         let has_unsent_destinations = self.has_unsent_destinations;
         for (key, destination) in report.destinations {
@@ -259,50 +314,132 @@ impl Ledger {
         self.has_unsent_destinations = has_unsent_destinations;
     }
 
+    /// The answer to a report of another node, with the counts of the same owners.
+    pub(crate) fn reply(&self, request: &Report, now: u64) -> Report {
+        let owners: HashSet<_> = request.counts.iter().map(|count| &count.0).collect();
+        let own = |kind| self.own_report(kind, owners.iter().copied(), now);
+        match request.kind {
+            // This node broadcasts its counts itself, so the requester need not.
+            ReportKind::Urgent => own(ReportKind::Broadcast),
+            ReportKind::Broadcast | ReportKind::Direct => own(ReportKind::Direct),
+            ReportKind::Collect => Report {
+                counts: owners
+                    .iter()
+                    .flat_map(|owner| self.counts_of(owner, now))
+                    .collect(),
+                ..Report::default()
+            },
+        }
+    }
+
     /// This node's counts of some owners.
-    pub(crate) fn own_report(
+    pub(crate) fn own_report<'a>(
         &self,
-        owners: impl IntoIterator<Item = QuotaOwner>,
+        kind: ReportKind,
+        owners: impl IntoIterator<Item = &'a QuotaOwner>,
         now: u64,
     ) -> Report {
         let counts = owners.into_iter().filter_map(|owner| {
-            let count = self.counts.get(&owner)?.get(&self.node)?.at(now);
-            Some((owner, self.node, count))
+            let count = self.counts.get(owner)?.get(&self.node)?.at(now);
+            Some((owner.clone(), self.node, count))
         });
         Report {
             counts: counts.collect(),
-            destinations: Vec::new(),
+            ..Report::new(kind)
         }
     }
 
     /// The counts of all nodes, so that those of a lost node still count after a restart of this one.
-    pub(crate) fn full_report(&self) -> Report {
-        let counts = self.counts.iter().flat_map(|(owner, nodes)| {
-            nodes
-                .iter()
-                .map(|(node, count)| (owner.clone(), *node, *count))
-        });
+    pub(crate) fn full_report(&self, now: u64) -> Report {
+        self.catch_up_report(|_, _, _| true, now)
+    }
+
+    /// The selected counts, and all destinations.
+    pub(crate) fn catch_up_report(
+        &self,
+        is_selected: impl Fn(&QuotaOwner, NodeId, &Count) -> bool,
+        now: u64,
+    ) -> Report {
         Report {
-            counts: counts.collect(),
+            kind: ReportKind::Direct,
+            counts: self.select(is_selected, now),
             destinations: self.owned_destinations(),
         }
     }
 
-    /// This node's changes since this method last ran; `None` without any.
-    pub(crate) fn take_unsent(&mut self, now: u64) -> Option<Report> {
-        let owners = std::mem::take(&mut self.unsent);
-        let mut report = self.own_report(owners, now);
-        if std::mem::take(&mut self.has_unsent_destinations) {
-            report.destinations = self.owned_destinations();
+    /// Up to `limit` counts that have changed after `cursor`: those of this node, and those that it holds back for others.
+    pub(crate) fn page(&self, cursor: u64, limit: usize, now: u64) -> Page {
+        let mut counts = self.select(
+            |_, node, count| {
+                count.sequence > cursor && (node == self.node || count.reach != Reach::All)
+            },
+            now,
+        );
+        counts.sort_unstable_by_key(|(_, _, count)| count.sequence);
+        let first_left_out = counts.get(limit).map(|(_, _, count)| count.sequence);
+        counts.truncate(limit);
+        Page {
+            report: Report {
+                counts,
+                ..Report::default()
+            },
+            cursor: first_left_out.map_or(self.changes, |sequence| sequence - 1),
+            has_more: first_left_out.is_some(),
         }
-        report.into_non_empty()
     }
 
-    /// All counts of this node and all destinations, for a node that has missed a report; `None` without any.
-    pub(crate) fn catch_up_report(&self, now: u64) -> Option<Report> {
-        let mut report = self.own_report(self.own_owners(), now);
-        report.destinations = self.owned_destinations();
-        report.into_non_empty()
+    /// Has [`Self::take_unsent`] return every owner with a count that some node may lack.
+    pub(crate) fn review(&mut self) {
+        let held = self
+            .counts
+            .iter()
+            .filter(|(_, nodes)| has_held_count(nodes))
+            .map(|(owner, _)| owner.clone());
+        self.unsent.extend(held);
+    }
+
+    pub(crate) fn has_unsent(&self) -> bool {
+        !self.unsent.is_empty()
+    }
+
+    /// The owners that have got a count that other nodes lack, since this method last ran.
+    pub(crate) fn take_unsent(&mut self) -> HashSet<QuotaOwner> {
+        std::mem::take(&mut self.unsent)
+    }
+
+    /// The owners whose counts another node has asked for, since this method last ran.
+    pub(crate) fn take_requested(&mut self) -> HashSet<QuotaOwner> {
+        std::mem::take(&mut self.requested)
+    }
+
+    /// All destinations if this node has added one since this method last ran, and otherwise none.
+    pub(crate) fn take_unsent_destinations(&mut self) -> Vec<(String, String)> {
+        if std::mem::take(&mut self.has_unsent_destinations) {
+            return self.owned_destinations();
+        }
+        Vec::new()
+    }
+
+    /// This node's count of an owner, if no other node has its present version.
+    pub(crate) fn local_count(&self, owner: &QuotaOwner) -> Option<&Count> {
+        self.counts
+            .get(owner)?
+            .get(&self.node)
+            .filter(|count| count.reach == Reach::Local)
+    }
+
+    /// Adds the counts of an owner that the receivers of `report` may lack, and marks them as sent.
+    pub(crate) fn fill(&mut self, report: &mut Report, owner: &QuotaOwner, now: u64) {
+        let reach = report.kind.reach();
+        for (node, count) in self.counts.get_mut(owner).into_iter().flatten() {
+            if count.reach == reach || count.reach == Reach::All {
+                continue;
+            }
+            count.reach = reach;
+            count.was_urgent = report.kind == ReportKind::Urgent;
+            let sent = as_sent(*count, *node == self.node, now);
+            report.counts.push((owner.clone(), *node, sent));
+        }
     }
 
     /// The number of changes so far.
@@ -312,6 +449,35 @@ impl Ledger {
 
     pub(crate) fn has_calls(&self) -> bool {
         !self.calls.is_empty()
+    }
+
+    fn counts_of(
+        &self,
+        owner: &QuotaOwner,
+        now: u64,
+    ) -> impl Iterator<Item = (QuotaOwner, NodeId, Count)> {
+        let nodes = self.counts.get(owner).into_iter().flatten();
+        nodes.map(move |(node, count)| {
+            let sent = as_sent(*count, *node == self.node, now);
+            (owner.clone(), *node, sent)
+        })
+    }
+
+    fn select(
+        &self,
+        is_selected: impl Fn(&QuotaOwner, NodeId, &Count) -> bool,
+        now: u64,
+    ) -> Vec<(QuotaOwner, NodeId, Count)> {
+        let mut selected = Vec::new();
+        for (owner, nodes) in &self.counts {
+            for (node, count) in nodes {
+                if is_selected(owner, *node, count) {
+                    let sent = as_sent(*count, *node == self.node, now);
+                    selected.push((owner.clone(), *node, sent));
+                }
+            }
+        }
+        selected
     }
 
     fn own_owners(&self) -> HashSet<QuotaOwner> {
@@ -369,7 +535,19 @@ impl Ledger {
         // The time in microseconds exceeds the versions of an earlier process, even those that it did not save.
         count.version = (count.version + 1).max(now * 1_000);
         change(count);
-        self.unsent.insert(owner.clone());
         self.changes += 1;
+        count.reach = Reach::Local;
+        count.sequence = self.changes;
+        self.unsent.insert(owner.clone());
     }
+}
+
+/// Whether some node may lack one of these counts.
+fn has_held_count(nodes: &BTreeMap<NodeId, Count>) -> bool {
+    nodes.values().any(|count| count.reach != Reach::All)
+}
+
+/// The count of another node keeps its age, so that its live calls expire at the same time everywhere.
+fn as_sent(count: Count, is_own: bool, now: u64) -> Count {
+    if is_own { count.at(now) } else { count }
 }

@@ -1,33 +1,39 @@
 //! Counts the calls of accounts, of API keys, and of trunks with a quota, over the whole cluster and without the Raft log.
 //!
-//! Each node counts its own calls, and sends every change to the others. The sum decides.
+//! Each node counts its own calls, and the sum decides. `router.rs` says which nodes are sent a change.
 
 mod budget;
 mod count;
 mod exchange;
+mod fetch;
 mod file;
 mod from_wire;
 mod informed;
 mod ledger;
 mod owner_codec;
+mod router;
+mod sender;
 #[cfg(test)]
 mod tests;
 mod to_wire;
 
+use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 
 use tandem_membership::nodes::Nodes;
 use tandem_model::{ACCOUNTS_TRUNK, CallId, ProjectId, SpeechUsage};
-use tandem_tasks::lock;
+use tandem_tasks::{Spawner, lock};
 use tandem_telemetry::instruments;
 use tokio::sync::Notify;
 
 pub use budget::{Budget, CallOwner, Denied, QuotaOwner};
 pub use count::Totals;
 pub use exchange::UsageService;
+use fetch::Fetcher;
 use file::UsageFile;
 use ledger::Ledger;
+use sender::Sender;
 
 /// The first call of an API key or account to a destination.
 #[derive(Clone, Copy, Debug)]
@@ -50,11 +56,26 @@ pub struct Usage {
     has_calls: AtomicBool,
     /// Wakes the task that informs the other nodes.
     changed: Notify,
+    fetcher: tokio::sync::Mutex<Fetcher>,
     file: UsageFile,
     observer: OnceLock<Observer>,
 }
 
 impl Usage {
+    /// Reads the saved counts from `dir`, which must exist, and starts the tasks that save and exchange them.
+    pub async fn start(nodes: Arc<Nodes>, dir: &Path, tasks: &Spawner) -> Arc<Self> {
+        let usage = Arc::new(Self::open(nodes, dir.join("usage")).await);
+        tasks.spawn_graceful(
+            "writer of usage",
+            Arc::clone(&usage).keep_saved(tasks.stopping()),
+        );
+        if usage.nodes.plane().cluster().is_some() {
+            let sender = Sender::new(Arc::clone(&usage));
+            tasks.spawn_graceful("sender of usage", sender.run(tasks.stopping()));
+        }
+        usage
+    }
+
     /// Counts a new call, unless it is counted already. Never waits: calls that other nodes have admitted within the
     /// last round trip may be missing from the sum.
     ///
@@ -150,7 +171,8 @@ impl Usage {
         self.observer.get_or_init(|| Box::new(observer));
     }
 
-    /// The sum over all nodes.
+    /// The sum over all nodes. Below half of an owner's limits it may lack calls of other nodes, unless
+    /// [`Self::refresh`] has just run.
     #[must_use]
     pub fn totals(&self, owner: &QuotaOwner) -> Totals {
         self.ledger().totals(owner, now_ms())

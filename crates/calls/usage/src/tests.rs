@@ -1,3 +1,5 @@
+mod cluster;
+
 use tandem_model::{Quota, ReasonCode};
 
 use crate::count::DAY_MS;
@@ -12,6 +14,10 @@ fn ledger(node: u64) -> Ledger {
 
 fn call(number: u32) -> CallId {
     CallId::try_new(format!("SCL_{number}")).expect("an id")
+}
+
+fn over_wire(report: Report, now: u64) -> Report {
+    from_wire::report(to_wire::report(report, now), now)
 }
 
 fn admit(ledger: &mut Ledger, number: u32, quota: Quota, now: u64) -> Result<(), ReasonCode> {
@@ -32,10 +38,7 @@ fn speech_of_all_nodes_counts_until_midnight() {
     first.add_speech(&owner, usage(1), NOON);
     second.add_speech(&owner, usage(2), NOON);
 
-    second.merge(
-        from_wire::report(to_wire::report(first.full_report())),
-        NOON,
-    );
+    second.merge(over_wire(first.full_report(NOON), NOON));
 
     assert_eq!(second.totals(&owner, NOON).speech, usage(3));
     assert_eq!(second.totals(&owner, NOON + DAY_MS / 2).speech, usage(0));
@@ -52,11 +55,7 @@ fn daily_calls_last_until_midnight() {
     first.cancel(&call(1), NOON);
     assert_eq!(admit(&mut first, 2, quota, NOON), Ok(()));
     assert_eq!(admit(&mut first, 2, quota, NOON), Ok(()), "a repeat");
-    let mut again = Ledger::restored(
-        1,
-        from_wire::report(to_wire::report(first.full_report())),
-        NOON,
-    );
+    let mut again = Ledger::restored(1, over_wire(first.full_report(NOON), NOON), NOON);
     let midnight = NOON + DAY_MS / 2;
     assert_eq!(
         admit(&mut again, 3, quota, midnight - 1),
@@ -127,7 +126,7 @@ fn lost_calls_free_their_places() {
         ..Quota::default()
     };
     assert_eq!(admit(&mut there, 1, quota, NOON), Ok(()));
-    here.merge(there.take_unsent(NOON).expect("a change"), NOON);
+    here.merge(there.full_report(NOON));
     assert_eq!(
         admit(&mut here, 2, quota, NOON),
         Err(ReasonCode::CallsAtOnce)
@@ -146,10 +145,10 @@ fn late_report_is_ignored() {
         ..Quota::default()
     };
     assert_eq!(admit(&mut there, 1, quota, NOON), Ok(()));
-    let late = there.take_unsent(NOON).expect("a change");
+    let late = there.full_report(NOON);
     there.end(&call(1), NOON);
-    here.merge(there.take_unsent(NOON).expect("a change"), NOON);
-    here.merge(late, NOON);
+    here.merge(there.full_report(NOON));
+    here.merge(late);
     assert_eq!(admit(&mut here, 2, quota, NOON), Ok(()));
 }
 
@@ -170,4 +169,41 @@ fn first_quota_of_a_key_counts_its_running_calls() {
     };
     assert_eq!(admit(1, 0), Ok(()));
     assert_eq!(admit(2, 1), Err(ReasonCode::CallsAtOnce));
+}
+
+#[test]
+fn relayed_live_calls_keep_their_age() {
+    let [mut origin, mut relay, mut here] = [1, 2, 3].map(ledger);
+    let owner = QuotaOwner::Key("key".into());
+    assert_eq!(admit(&mut origin, 1, Quota::default(), NOON), Ok(()));
+    relay.merge(over_wire(origin.full_report(NOON), NOON));
+    let later = NOON + LIVE_EXPIRY_MS - 1;
+    here.merge(over_wire(relay.full_report(later), later));
+    assert_eq!(here.totals(&owner, later).live, 1);
+    assert_eq!(here.totals(&owner, later + 1).live, 0);
+}
+
+#[test]
+fn count_of_a_crashed_process_returns_without_its_live_calls() {
+    let [mut crashed, mut restarted] = [1, 1].map(ledger);
+    assert_eq!(admit(&mut crashed, 1, Quota::default(), NOON), Ok(()));
+    restarted.merge(crashed.full_report(NOON));
+    let totals = restarted.totals(&QuotaOwner::Key("key".into()), NOON);
+    assert_eq!([totals.calls, totals.live], [1, 0]);
+}
+
+#[test]
+fn pages_have_each_change_once() {
+    let mut ledger = ledger(1);
+    let change = |ledger: &mut Ledger, project| {
+        let owner = QuotaOwner::Project(ProjectId::from_random(project));
+        ledger.add_speech(&owner, SpeechUsage::default(), NOON);
+    };
+    (1..=3).for_each(|project| change(&mut ledger, project));
+    let first = ledger.page(0, 2, NOON);
+    let second = ledger.page(first.cursor, 2, NOON);
+    change(&mut ledger, 1);
+    let third = ledger.page(second.cursor, 2, NOON);
+    let shapes = [first, second, third].map(|page| (page.report.counts.len(), page.has_more));
+    assert_eq!(shapes, [(2, true), (1, false), (1, false)]);
 }

@@ -3,9 +3,9 @@
 use tandem_wire::internal::{self as wire, usage_count};
 
 use crate::QuotaOwner;
-use crate::ledger::Report;
+use crate::ledger::{Report, ReportKind};
 
-pub(crate) fn report(report: Report) -> wire::UsageReport {
+pub(crate) fn report(report: Report, now: u64) -> wire::UsageReport {
     let counts = report
         .counts
         .into_iter()
@@ -25,9 +25,17 @@ pub(crate) fn report(report: Report) -> wire::UsageReport {
             speech_characters: count.speech.speech_characters,
             live: count.live,
             recent: count.recent.into(),
+            age_ms: now.saturating_sub(count.updated_at),
         });
     let known = |(key, destination)| wire::KnownDestination { key, destination };
+    let kind = match report.kind {
+        ReportKind::Urgent => wire::UsageReportKind::Unspecified,
+        ReportKind::Broadcast => wire::UsageReportKind::Broadcast,
+        ReportKind::Collect => wire::UsageReportKind::Collect,
+        ReportKind::Direct => wire::UsageReportKind::Direct,
+    };
     wire::UsageReport {
+        kind: kind.into(),
         counts: counts.collect(),
         destinations: report.destinations.into_iter().map(known).collect(),
     }

@@ -9691,6 +9691,21 @@ pub mod pacing_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListCountsRequest {
+    /// `cursor` of the last response of the same process, which leaves out the unchanged counts. 0 for all.
+    #[prost(uint64, tag = "1")]
+    pub cursor: u64,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListCountsResponse {
+    #[prost(message, optional, tag = "1")]
+    pub report: ::core::option::Option<UsageReport>,
+    #[prost(uint64, tag = "2")]
+    pub cursor: u64,
+    #[prost(bool, tag = "3")]
+    pub has_more: bool,
+}
 /// Also the format of the file that keeps the counts during a restart.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct UsageReport {
@@ -9698,6 +9713,8 @@ pub struct UsageReport {
     pub counts: ::prost::alloc::vec::Vec<UsageCount>,
     #[prost(message, repeated, tag = "2")]
     pub destinations: ::prost::alloc::vec::Vec<KnownDestination>,
+    #[prost(enumeration = "UsageReportKind", tag = "3")]
+    pub kind: i32,
 }
 /// The calls of one trunk, key, account or project at one node.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -9724,6 +9741,9 @@ pub struct UsageCount {
     pub transcription_ms: u64,
     #[prost(uint64, tag = "13")]
     pub speech_characters: u64,
+    /// The time since `node` has reported `live` and `recent`. 0 in its own reports.
+    #[prost(uint64, tag = "14")]
+    pub age_ms: u64,
     #[prost(oneof = "usage_count::Owner", tags = "1, 2, 10, 11")]
     pub owner: ::core::option::Option<usage_count::Owner>,
 }
@@ -9748,6 +9768,43 @@ pub struct KnownDestination {
     pub key: ::prost::alloc::string::String,
     #[prost(string, tag = "2")]
     pub destination: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum UsageReportKind {
+    /// Sent to all nodes, which in turn send all nodes the counts of these owners that they have held back.
+    /// Release 0.3.0 sends only this kind.
+    Unspecified = 0,
+    /// Sent to all nodes.
+    Broadcast = 1,
+    /// Sent to the collector, which answers with the counts of all nodes.
+    Collect = 2,
+    /// Other nodes may lack these counts.
+    Direct = 3,
+}
+impl UsageReportKind {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "USAGE_REPORT_KIND_UNSPECIFIED",
+            Self::Broadcast => "USAGE_REPORT_KIND_BROADCAST",
+            Self::Collect => "USAGE_REPORT_KIND_COLLECT",
+            Self::Direct => "USAGE_REPORT_KIND_DIRECT",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "USAGE_REPORT_KIND_UNSPECIFIED" => Some(Self::Unspecified),
+            "USAGE_REPORT_KIND_BROADCAST" => Some(Self::Broadcast),
+            "USAGE_REPORT_KIND_COLLECT" => Some(Self::Collect),
+            "USAGE_REPORT_KIND_DIRECT" => Some(Self::Direct),
+            _ => None,
+        }
+    }
 }
 /// Generated client implementations.
 pub mod usage_client {
@@ -9862,6 +9919,31 @@ pub mod usage_client {
                 .insert(GrpcMethod::new("tandem.internal.v1.Usage", "Exchange"));
             self.inner.unary(req, path, codec).await
         }
+        /// Returns the receiver's own counts, and those of others that it has collected. Release 0.3.0 lacks it.
+        pub async fn list_counts(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListCountsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListCountsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Usage/ListCounts",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Usage", "ListCounts"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -9881,6 +9963,14 @@ pub mod usage_server {
             &self,
             request: tonic::Request<super::UsageReport>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<super::UsageReport>, tonic::Status>> + Send;
+        /// Returns the receiver's own counts, and those of others that it has collected. Release 0.3.0 lacks it.
+        fn list_counts(
+            &self,
+            request: tonic::Request<super::ListCountsRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<super::ListCountsResponse>,
+            tonic::Status,
+        >> + Send;
     }
     #[derive(Debug)]
     pub struct UsageServer<T> {
@@ -9986,6 +10076,49 @@ pub mod usage_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ExchangeSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Usage/ListCounts" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListCountsSvc<T: Usage>(pub Arc<T>);
+                    impl<T: Usage> tonic::server::UnaryService<super::ListCountsRequest>
+                    for ListCountsSvc<T> {
+                        type Response = super::ListCountsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListCountsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Usage>::list_counts(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListCountsSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -11541,6 +11674,9 @@ pub struct HeartbeatReply {
     /// Whether the node stores changes promptly, and has the vault key. Release 0.3.0 leaves it out.
     #[prost(bool, tag = "33")]
     pub is_healthy: bool,
+    /// Whether the node collects and fetches counts of usage. Release 0.3.0 leaves it out, and must be sent every change.
+    #[prost(bool, tag = "40")]
+    pub collects_usage: bool,
     /// Absent without TLS.
     #[prost(message, optional, tag = "140")]
     pub certificate: ::core::option::Option<CertificateReport>,

@@ -92,6 +92,7 @@ fn heartbeat(heartbeat: &wire::HeartbeatReply) -> Option<Heartbeat> {
             .and_then(CertificateReport::from_wire),
         is_draining: heartbeat.is_draining,
         is_healthy: heartbeat.is_healthy,
+        collects_usage: heartbeat.collects_usage,
         unreachable_leader: heartbeat.unreachable_leader,
         revision: Revision(heartbeat.revision),
         staleness: heartbeat.staleness_ms.map(Duration::from_millis),

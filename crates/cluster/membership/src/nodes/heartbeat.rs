@@ -120,6 +120,9 @@ pub struct Heartbeat {
     /// Whether the node stores changes promptly, and has the vault key. False for a node of release 0.3.0, which does
     /// not say.
     pub is_healthy: bool,
+    /// Whether the node collects and fetches counts of usage. False for a node of release 0.3.0, which must be sent every
+    /// change.
+    pub collects_usage: bool,
     /// The leader, if it does not answer the node.
     pub unreachable_leader: Option<NodeId>,
     /// The last revision that the node has applied.
@@ -211,6 +214,7 @@ pub(super) mod tests {
             is_ready: true,
             is_draining: false,
             is_healthy: true,
+            collects_usage: true,
             unreachable_leader: None,
             revision: Revision(1),
             staleness: None,

@@ -293,6 +293,7 @@ impl Nodes {
             is_ready: self.has_started(),
             is_draining: self.is_draining(),
             is_healthy: self.is_healthy(),
+            collects_usage: true,
             unreachable_leader: self.missed_leader(),
             revision: self.plane.revision(),
             staleness: self.plane.staleness(),

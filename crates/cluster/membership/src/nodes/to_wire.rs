@@ -67,6 +67,7 @@ fn report(report: &Report) -> wire::HeartbeatReply {
         certificate: heartbeat.certificate.map(CertificateReport::to_wire),
         is_draining: heartbeat.is_draining,
         is_healthy: heartbeat.is_healthy,
+        collects_usage: heartbeat.collects_usage,
         unreachable_leader: heartbeat.unreachable_leader,
         revision: heartbeat.revision.0,
         staleness_ms: heartbeat.staleness.map(millis),
