@@ -44,6 +44,8 @@ struct State {
     resolved: BTreeMap<Name, ResolvedName>,
     /// The servers to which calls over the operator's trunks were redirected.
     redirected: RecentAddresses,
+    /// No name of `carriers` is due before this time.
+    idle_until: Option<Instant>,
 }
 
 struct ResolvedName {
@@ -88,6 +90,7 @@ impl CarrierDirectory {
                     Some(resolved.addresses.to_vec())
                 });
             state.carriers = Arc::new(carriers);
+            state.idle_until = None;
         }
         Arc::clone(&state.carriers)
     }
@@ -111,11 +114,15 @@ impl CarrierDirectory {
     /// Also forgets the names that no trunk has any more.
     fn due_servers(&self, root: &Catalog) -> Vec<Destination> {
         let carriers = self.carriers(root);
+        let now = Instant::now();
+        let mut state = lock(&self.state);
+        if state.idle_until.is_some_and(|until| now < until) {
+            return Vec::new();
+        }
         let mut servers: BTreeMap<_, _> = carriers
             .named_servers()
             .map(|server| (name(server), server))
             .collect();
-        let mut state = lock(&self.state);
         state.resolved.retain(|name, _| servers.contains_key(name));
         servers.retain(|name, _| {
             state
@@ -123,6 +130,11 @@ impl CarrierDirectory {
                 .get(name)
                 .is_none_or(|resolved| resolved.looked_up_at.elapsed() >= LOOKUP_INTERVAL)
         });
+        // Another thread may have built newer carriers meanwhile, whose names are not checked yet.
+        if servers.is_empty() && Arc::ptr_eq(&carriers, &state.carriers) {
+            let oldest = state.resolved.values().map(|name| name.looked_up_at).min();
+            state.idle_until = Some(oldest.unwrap_or(now) + LOOKUP_INTERVAL);
+        }
         servers.into_values().cloned().collect()
     }
 }

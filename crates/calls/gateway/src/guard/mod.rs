@@ -278,7 +278,8 @@ impl DestinationGuard {
         self.plane.catalog_of(ProjectId::DEFAULT)
     }
 
-    fn carriers(&self) -> Arc<OperatorCarriers> {
+    /// The same `Arc` for as long as the operator's trunks and their addresses stay the same.
+    pub(crate) fn carriers(&self) -> Arc<OperatorCarriers> {
         self.directory.carriers(&self.root())
     }
 }

@@ -11,8 +11,11 @@ use futures::stream::FuturesUnordered;
 use tandem_model::{ProjectId, TrunkId};
 use tandem_pools::{Permit, Pool, PoolKind};
 use tandem_sip_io::{LookupError, LookupResult, Resolver};
+use tandem_sip_proto::Flow;
 use tandem_sip_proto::locate::Destination;
 use tokio::sync::oneshot;
+
+use super::monitor::is_same;
 
 /// How long a DNS result is kept. Records with a shorter lifetime are looked up by each call anyway.
 const LOOKUP_LIFETIME: Duration = Duration::from_secs(60);
@@ -53,6 +56,9 @@ pub(super) struct TrunkAddresses {
     waiting: BTreeMap<ProjectId, VecDeque<AddressKey>>,
     running: BTreeSet<AddressKey>,
     results: FuturesUnordered<BoxFuture<'static, (AddressKey, Query, LookupResult)>>,
+    /// No result in `known` expires earlier, except those that are being looked up again.
+    next_expiry: Option<Instant>,
+    has_changed: bool,
 }
 
 impl TrunkAddresses {
@@ -65,6 +71,8 @@ impl TrunkAddresses {
             waiting: BTreeMap::new(),
             running: BTreeSet::new(),
             results: FuturesUnordered::new(),
+            next_expiry: None,
+            has_changed: false,
         }
     }
 
@@ -73,11 +81,38 @@ impl TrunkAddresses {
         self.known
             .retain(|key, _| needed.get(key) == self.needed.get(key));
         self.needed = needed;
+        self.queue_due();
+    }
+
+    /// Begins to look up the expired addresses. Does not go through the others while none has expired.
+    pub(super) fn renew(&mut self) {
+        if self.next_expiry.is_some_and(|at| at <= Instant::now()) {
+            self.queue_due();
+        } else {
+            // Other projects may have had all permits.
+            self.start_all_waiting();
+        }
+    }
+
+    /// Whether a look-up has had a first or another result since this method last ran.
+    pub(super) fn take_changed(&mut self) -> bool {
+        std::mem::take(&mut self.has_changed)
+    }
+
+    fn queue_due(&mut self) {
+        let now = Instant::now();
+        let is_due = |lookup: &Lookup| lookup.expires_at() <= now;
+        self.next_expiry = self
+            .known
+            .values()
+            .filter(|lookup| !is_due(lookup))
+            .map(Lookup::expires_at)
+            .min();
         let mut due: Vec<_> = self
             .needed
             .iter()
             .filter(|(key, _)| !self.running.contains(*key))
-            .filter(|(key, _)| self.known.get(*key).is_none_or(Lookup::is_expired))
+            .filter(|(key, _)| self.known.get(*key).is_none_or(is_due))
             .collect();
         // New names first and then the oldest results, or names that keep failing would take every turn.
         due.sort_by_key(|(key, _)| self.known.get(*key).map(|lookup| lookup.at));
@@ -88,6 +123,11 @@ impl TrunkAddresses {
                 .or_default()
                 .push_back(key.clone());
         }
+        self.start_all_waiting();
+    }
+
+    fn start_all_waiting(&mut self) {
+        self.waiting.retain(|_, keys| !keys.is_empty());
         for project in Vec::from_iter(self.waiting.keys().copied()) {
             self.start_waiting(project);
         }
@@ -97,10 +137,11 @@ impl TrunkAddresses {
     pub(super) async fn complete(&mut self) {
         while let Some((key, query, found)) = self.results.next().await {
             self.running.remove(&key);
-            // The trunk may have changed meanwhile.
             if self.needed.get(&key) == Some(&query) {
-                let at = Instant::now();
-                self.known.insert(key, Lookup { found, at });
+                self.store(key, found);
+            } else {
+                // The trunk has changed meanwhile, and its new address has waited for this look-up.
+                self.next_expiry = Some(Instant::now());
             }
             self.start_waiting(query.project);
         }
@@ -125,6 +166,16 @@ impl TrunkAddresses {
             &self.needed.get(&key)?.destination,
             self.known.get(&key)?.found.clone(),
         ))
+    }
+
+    fn store(&mut self, key: AddressKey, found: LookupResult) {
+        let former = self.known.get(&key).map(|lookup| &lookup.found);
+        self.has_changed |= !are_same(former, Some(&found));
+        let at = Instant::now();
+        let lookup = Lookup { found, at };
+        let expiry = lookup.expires_at();
+        self.next_expiry = Some(self.next_expiry.map_or(expiry, |next| next.min(expiry)));
+        self.known.insert(key, lookup);
     }
 
     fn start_waiting(&mut self, project: ProjectId) {
@@ -153,12 +204,23 @@ impl TrunkAddresses {
 }
 
 impl Lookup {
-    fn is_expired(&self) -> bool {
+    fn expires_at(&self) -> Instant {
         let lasts = match &self.found {
             Ok(_) => LOOKUP_LIFETIME,
             Err(_) => FAILURE_LIFETIME,
         };
-        self.at.elapsed() >= lasts
+        self.at + lasts
+    }
+}
+
+/// Ignores the order of targets: those of one rank come in another order each time.
+pub(super) fn are_same(one: Option<&LookupResult>, other: Option<&LookupResult>) -> bool {
+    let has = |flows: &[Flow], flow: &Flow| flows.iter().any(|other| is_same(other, flow));
+    match (one, other) {
+        (Some(Ok(one)), Some(Ok(other))) => {
+            one.len() == other.len() && one.iter().all(|flow| has(other, flow))
+        }
+        (one, other) => one == other,
     }
 }
 
@@ -203,6 +265,14 @@ mod tests {
         assert!(addresses.complete().now_or_never().is_none());
         assert!(addresses.is_pending(&TrunkId::from_random(0)));
         assert!(!addresses.is_pending(&TrunkId::from_random(600)));
+        assert!(addresses.take_changed());
+
+        let key = (TrunkId::from_random(600), AddressKind::Registrar);
+        let found = addresses.known[&key].found.clone();
+        addresses.store(key.clone(), found);
+        assert!(!addresses.take_changed(), "the same result again");
+        addresses.store(key, Err(LookupError::Busy));
+        assert!(addresses.take_changed());
         owner.shutdown();
     }
 }

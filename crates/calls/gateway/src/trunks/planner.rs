@@ -11,19 +11,18 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_catalog::Catalog;
+use tandem_dispatch::destinations::OperatorCarriers;
 use tandem_dispatch::placement::{GatewayView, may_serve};
 use tandem_membership::nodes::Nodes;
 use tandem_model::{OutboundTrunk, ProjectId, Revision, TrunkId};
 use tandem_outbound::Outbound;
-use tandem_outbound::lines::LineDuty;
-use tandem_sip_io::{CommandSender, LookupResult, Resolver};
-use tandem_sip_proto::Flow;
+use tandem_outbound::lines::{DutyInputs, LineDuty};
+use tandem_sip_io::{CommandSender, Resolver};
 use tandem_tasks::{TaskGroup, coarse_interval};
 use tokio::time::timeout;
 
-use super::addresses::{AddressKey, AddressKind, Query, TrunkAddresses};
+use super::addresses::{AddressKey, AddressKind, Query, TrunkAddresses, are_same};
 use super::binding::registrar_at;
-use super::monitor::is_same;
 use crate::command::{GatewayCommand, TrunkPlan};
 use crate::guard::DestinationGuard;
 use crate::sip::next_hop::first_hop;
@@ -63,6 +62,10 @@ impl TrunkPlanner {
             trunks: Vec::new(),
             silent: Vec::new(),
             addresses: TrunkAddresses::new(resolver),
+            duty_inputs: None,
+            tasks: Vec::new(),
+            carriers: None,
+            is_outdated: false,
             sent: Vec::new(),
         };
         let task = TaskGroup::current();
@@ -89,6 +92,13 @@ struct PlannerTask {
     /// The trunks that route sets skip because of their silence.
     silent: Vec<TrunkId>,
     addresses: TrunkAddresses,
+    /// The state of the gateways and their claims from which `tasks` follow.
+    duty_inputs: Option<DutyInputs>,
+    tasks: Vec<TrunkTasks>,
+    /// The carriers against which the targets of projects were checked. `None` without projects.
+    carriers: Option<Arc<OperatorCarriers>>,
+    /// Whether the plans may differ from `sent`.
+    is_outdated: bool,
     /// The last plans that were sent to the gateway.
     sent: Vec<TrunkPlan>,
 }
@@ -112,38 +122,61 @@ impl PlannerTask {
                 }
             }
             let catalog = self.nodes.plane().catalog();
-            self.update_trunks(&catalog);
-            if self.trunks.is_empty() && self.sent.is_empty() {
-                self.addresses.refresh(BTreeMap::new());
+            let has_new_trunks = self.update_trunks(&catalog);
+            if self.trunks.is_empty() && self.tasks.is_empty() && self.sent.is_empty() {
                 continue;
             }
-            let gateways = self.nodes.gateways();
-            let own = self.nodes.plane().node_id();
-            let mut duties = self.outbound.lines().duties(&self.trunks);
-            let tasks = |trunk: Arc<OutboundTrunk>| TrunkTasks {
-                project: catalog.projects().of_object(trunk.id.as_str()),
-                probes: probes(
-                    catalog.containing(trunk.id.as_str()),
-                    &trunk,
-                    &gateways,
-                    own,
-                ),
-                duty: duties.remove(&trunk.id).unwrap_or(LineDuty::None),
-                trunk,
-            };
-            let all_tasks: Vec<TrunkTasks> = self.trunks.iter().cloned().map(tasks).collect();
-            self.addresses.refresh(Self::needed_addresses(&all_tasks));
+            // Read before the tasks are computed, so that the next tick sees a change in between.
+            let duty_inputs = self.outbound.lines().duty_inputs();
+            if has_new_trunks || duty_inputs.is_none() || duty_inputs != self.duty_inputs {
+                self.duty_inputs = duty_inputs;
+                self.update_tasks(&catalog);
+            }
+            self.addresses.renew();
             let _ = timeout(LOOKUP_WAIT, self.addresses.complete()).await;
-            self.send_plans(&all_tasks);
+            self.is_outdated |= self.addresses.take_changed();
+            self.update_carriers(&catalog);
+            if self.is_outdated {
+                self.send_plans();
+            }
         }
     }
 
-    fn update_trunks(&mut self, catalog: &Catalog) {
+    fn update_tasks(&mut self, catalog: &Catalog) {
+        let gateways = self.nodes.gateways();
+        let own = self.nodes.plane().node_id();
+        let mut duties = self.outbound.lines().duties(&self.trunks);
+        let tasks = |trunk: Arc<OutboundTrunk>| TrunkTasks {
+            project: catalog.projects().of_object(trunk.id.as_str()),
+            probes: probes(
+                catalog.containing(trunk.id.as_str()),
+                &trunk,
+                &gateways,
+                own,
+            ),
+            duty: duties.remove(&trunk.id).unwrap_or(LineDuty::None),
+            trunk,
+        };
+        self.tasks = self.trunks.iter().cloned().map(tasks).collect();
+        self.addresses.refresh(Self::needed_addresses(&self.tasks));
+        self.is_outdated = true;
+    }
+
+    /// A new address of one of the operator's carriers may forbid a project's target.
+    fn update_carriers(&mut self, catalog: &Catalog) {
+        let carriers = (!catalog.projects().is_empty()).then(|| self.guard.carriers());
+        self.is_outdated |=
+            carriers.as_ref().map(Arc::as_ptr) != self.carriers.as_ref().map(Arc::as_ptr);
+        self.carriers = carriers;
+    }
+
+    /// Returns whether the catalog or the silent trunks have changed.
+    fn update_trunks(&mut self, catalog: &Catalog) -> bool {
         let health = self.outbound.trunk_chooser().health();
         let silent = health.follow_probes(catalog);
         let is_known = self.revision.replace(catalog.revision()) == Some(catalog.revision());
         if is_known && silent == self.silent {
-            return;
+            return false;
         }
         self.silent = silent;
         let needs_tasks = |trunk: &Arc<OutboundTrunk>| {
@@ -169,6 +202,7 @@ impl PlannerTask {
             ranked.truncate(MAX_TRUNKS);
         }
         self.trunks = ranked.into_iter().map(|(_, trunk)| trunk).collect();
+        true
     }
 
     fn needed_addresses(all_tasks: &[TrunkTasks]) -> BTreeMap<AddressKey, Query> {
@@ -196,7 +230,7 @@ impl PlannerTask {
     }
 
     /// Sends the plans to the gateway if they have changed.
-    fn send_plans(&mut self, all_tasks: &[TrunkTasks]) {
+    fn send_plans(&mut self) {
         // Checked each time, so that a change by the operator does not wait for the next look-up.
         let found = |tasks: &TrunkTasks, kind| {
             let (hop, found) = self.addresses.get(&tasks.trunk.id, kind)?;
@@ -227,7 +261,8 @@ impl PlannerTask {
                 Some(plan(tasks))
             }
         };
-        let plans: Vec<TrunkPlan> = all_tasks
+        let plans: Vec<TrunkPlan> = self
+            .tasks
             .iter()
             .filter(is_any)
             .filter_map(current)
@@ -237,14 +272,15 @@ impl PlannerTask {
                 .iter()
                 .zip(&self.sent)
                 .all(|(one, other)| one.is_same_as(other));
-        // If the queue is full, `sent` stays as it is, and the next tick tries again.
-        if !is_known
-            && self
+        // If the queue is full, the plans stay outdated, and the next tick tries again.
+        if is_known
+            || self
                 .command_sender
                 .post(GatewayCommand::Trunks(plans.clone()))
                 .is_ok()
         {
             self.sent = plans;
+            self.is_outdated = false;
         }
     }
 }
@@ -271,16 +307,6 @@ fn with_probes(trunk: &Arc<OutboundTrunk>, silent: &[TrunkId]) -> Arc<OutboundTr
         options.health_interval.get_or_insert(SILENT_INTERVAL);
     }
     trunk
-}
-
-fn are_same(one: Option<&LookupResult>, other: Option<&LookupResult>) -> bool {
-    let has = |flows: &[Flow], flow: &Flow| flows.iter().any(|other| is_same(other, flow));
-    match (one, other) {
-        (Some(Ok(one)), Some(Ok(other))) => {
-            one.len() == other.len() && one.iter().all(|flow| has(other, flow))
-        }
-        (one, other) => one == other,
-    }
 }
 
 /// Whether the gateway `own` sends OPTIONS to a trunk. Every gateway that may call over the trunk does, because one may

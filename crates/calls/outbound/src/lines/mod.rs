@@ -19,7 +19,7 @@ use std::time::{Duration, Instant};
 use tandem_catalog::Catalog;
 use tandem_consensus::NodeId;
 use tandem_dispatch::LineGroups;
-use tandem_dispatch::placement::{GatewayState, GatewayView, registrar_of};
+use tandem_dispatch::placement::{GatewayState, GatewayView, Load, registrar_of};
 use tandem_membership::nodes::{HEARTBEAT_INTERVAL, NodeState, Nodes};
 use tandem_model::{OutboundTrunk, TrunkId};
 use tandem_tasks::Spawner;
@@ -64,6 +64,15 @@ impl LineGateway {
     }
 }
 
+/// All that [`Lines::duties`] depends on, beside the catalog. Equal inputs give equal duties.
+#[derive(PartialEq, Eq, Debug)]
+pub struct DutyInputs {
+    /// Without their loads, which change with each call and decide nothing here.
+    gateways: Vec<GatewayView>,
+    is_informed: bool,
+    table_version: u64,
+}
+
 /// The lines of the cluster, as this node knows them.
 pub struct Lines {
     nodes: Arc<Nodes>,
@@ -98,7 +107,25 @@ impl Lines {
         lines
     }
 
-    /// Decides this gateway's part for each line among `trunks`, and gives up all others. Call it several times a second.
+    /// Costs the same for any number of lines. `None` for some seconds after a take-over, while duties change with time.
+    #[must_use]
+    pub fn duty_inputs(&self) -> Option<DutyInputs> {
+        let table_version = self.table.borrow().settled_version(Instant::now())?;
+        let mut gateways = self.candidates();
+        for gateway in &mut gateways {
+            if let GatewayState::Ready(load) = &mut gateway.state {
+                *load = Load::default();
+            }
+        }
+        Some(DutyInputs {
+            is_informed: self.is_informed(&gateways),
+            gateways,
+            table_version,
+        })
+    }
+
+    /// Decides this gateway's part for each line among `trunks`, and gives up all others. Call it several times a second,
+    /// unless the catalog and [`Self::duty_inputs`] are unchanged.
     #[must_use]
     pub fn duties(&self, trunks: &[Arc<OutboundTrunk>]) -> BTreeMap<TrunkId, LineDuty> {
         let catalog = self.nodes.plane().catalog();

@@ -85,6 +85,9 @@ pub(super) struct Table {
     others: BTreeMap<NodeId, Sender>,
     lines: BTreeMap<TrunkId, Claims>,
     take_overs: BTreeMap<TrunkId, TakeOver>,
+    /// The number of new reports from other nodes.
+    merges: u64,
+    last_take_over: Option<Instant>,
 }
 
 impl Table {
@@ -109,6 +112,13 @@ impl Table {
     /// The version of this node's report.
     pub(super) fn version(&self) -> u64 {
         self.own.version
+    }
+
+    /// Grows with each change of a claim. `None` while [`Self::decide`] may change its answer with time alone.
+    pub(super) fn settled_version(&self, now: Instant) -> Option<u64> {
+        self.last_take_over
+            .is_none_or(|began| now >= began + MIN_TAKE_OVER_INTERVAL)
+            .then_some(self.own.version + self.merges)
     }
 
     pub(super) fn sender(&self, node: NodeId) -> Option<Sender> {
@@ -215,6 +225,7 @@ impl Table {
             return false;
         }
         self.others.insert(report.node, report.sender);
+        self.merges += 1;
         for (line, claims) in &mut self.lines {
             if !report.claims.contains_key(line) {
                 claims.release(report.node);
@@ -259,6 +270,7 @@ impl Table {
         let claims = self.lines.entry(line.clone()).or_default();
         claims.set(self.node, claim);
         self.take_overs.insert(line.clone(), take_over);
+        self.last_take_over = Some(now);
         self.own.version += 1;
     }
 
@@ -281,6 +293,25 @@ impl Table {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn table_settles_after_the_timers_of_a_take_over() {
+        let line = TrunkId::try_new("ST_1").expect("an id");
+        let own = Choice::Own {
+            is_informed: true,
+            is_alone: false,
+        };
+        let now = Instant::now();
+        let later = now + MIN_TAKE_OVER_INTERVAL;
+        let mut table = Table::default();
+        table.decide(&line, own, now);
+        assert_eq!(table.settled_version(now + NOTICE_TIME), None);
+        let settled = table.settled_version(later).expect("no timer");
+        table.decide(&line, own, later);
+        assert_eq!(table.settled_version(later), Some(settled));
+        table.merge(Table::new(2, Incarnation(1), BTreeMap::new()).report());
+        assert!(table.settled_version(later) > Some(settled));
+    }
 
     #[test]
     fn line_follows_its_source_ip_without_removal() {
