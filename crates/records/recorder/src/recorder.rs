@@ -306,6 +306,13 @@ impl Recorder {
             .await
     }
 
+    /// Whether this node has no recording of any project.
+    pub async fn is_empty(&self) -> bool {
+        self.archive
+            .with_index(|index| index.latest_ids(1).is_empty())
+            .await
+    }
+
     /// Ends a recording, and waits until its file is complete. An upload follows later. Also returns the calls of its
     /// room. Their copies for failover must have the stop too, or a take-over would begin the recording again.
     ///

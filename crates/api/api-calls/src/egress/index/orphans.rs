@@ -101,13 +101,20 @@ impl Orphans {
     pub(in crate::egress) async fn follow_deletions(&self) {
         let mut backoff = Backoff::new(FIRST_PAUSE, EXPIRY_INTERVAL);
         loop {
-            let deleted = self.index.deleted_orphans().await;
-            for id in deleted.iter().filter_map(|id| RecordingId::parse(id)) {
-                // Most of these ids belong to other nodes, and are unknown here. After any other error, the next round
-                // tries again.
-                let _ = self.index.recorder.delete(id).await;
+            // Otherwise all nodes of a cluster that records nothing would keep asking each other.
+            if !self.index.recorder.is_empty().await {
+                self.remove_deleted().await;
             }
             backoff.wait().await;
+        }
+    }
+
+    async fn remove_deleted(&self) {
+        let deleted = self.index.deleted_orphans().await;
+        for id in deleted.iter().filter_map(|id| RecordingId::parse(id)) {
+            // Most of these ids belong to other nodes, and are unknown here. After any other error, the next round
+            // tries again.
+            let _ = self.index.recorder.delete(id).await;
         }
     }
 
