@@ -15,7 +15,7 @@ use super::knowledge::Knowledge;
 use super::{StoredCall, Table};
 use crate::gaps::GAP_DIMENSION;
 use crate::period::{HOUR, MINUTE, round_down};
-use crate::sql::{Row, Sql, Value, placeholders};
+use crate::sql::{Dialect, Row, Sql, Value, placeholders};
 use crate::stats::{Group, SUM_COLUMNS};
 use crate::{Dimension, Period, StoreError, Sums};
 
@@ -25,8 +25,11 @@ const KEY_COLUMNS: &str =
 /// The rows of a request in any dimension, with the parameters of [`select_period`].
 const SELECTION: &str = "step_seconds = $1 AND start_seconds >= $3 AND start_seconds < $4 \
     AND $5 IN ('', trunk_id) AND $6 IN ('', direction)";
-/// The most rows that one answer is made of. Fifty trunks have 36,000 in a month.
+/// The most minutes or hours of all groups that one answer is made of. Fifty trunks have 36,000 in a month.
 const MAX_ROWS: usize = 500_000;
+/// Keeps those 36,000 in a hash table. By default, PostgreSQL would sort the rows of all gateways, and compile the statement.
+const AGGREGATION_SETTINGS: &str =
+    "SET LOCAL work_mem = '32MB'; SET LOCAL enable_sort = off; SET LOCAL jit = off";
 
 /// A row, in the order of [`KEY_COLUMNS`].
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -301,22 +304,69 @@ fn totals(sql: &mut dyn Sql, step: u64) -> Result<Vec<String>, StoreError> {
     Ok(names)
 }
 
-/// One row for each origin, group and step that has calls.
+/// One row for each origin, group and step that has calls. PostgreSQL adds up all origins, and calls the result 0.
 pub(crate) fn read_stats(
     sql: &mut dyn Sql,
     request: &wire::StatsRequest,
 ) -> Result<Vec<wire::StatsRow>, StoreError> {
-    // PostgreSQL's sum of BIGINT has another type.
-    let sums = SUM_COLUMNS
-        .map(|sum| format!("CAST(sum({sum}) AS BIGINT)"))
-        .join(", ");
-    let selection = selection(sql, request)?;
-    let select = format!(
-        "SELECT CAST(0 AS BIGINT) AS step_seconds, dimension, start_seconds, key, origin, '' AS trunk_id, \
-         '' AS direction, CAST(sum(peak) AS BIGINT) AS peak, {sums} FROM stats \
-         WHERE {selection} GROUP BY dimension, start_seconds, key, origin LIMIT {MAX_ROWS}"
+    let select = select_steps(
+        sql.dialect(),
+        &selection(sql, request)?,
+        request.step_seconds,
     );
-    Ok(sum_by_step(request, select_period(sql, &select, request)?))
+    let rows = match sql.dialect() {
+        Dialect::Sqlite => select_period(sql, &select, request)?,
+        Dialect::Postgres => {
+            sql.begin()?;
+            sql.script(AGGREGATION_SETTINGS)?;
+            let rows = select_period(sql, &select, request)?;
+            sql.commit()?;
+            rows
+        }
+    };
+    if rows.iter().map(|row| row.number("starts")).sum::<u64>() >= MAX_ROWS as u64 {
+        return Err(StoreError::TooSlow);
+    }
+    let mut steps = Steps::new(request);
+    for row in &rows {
+        let key = group_key(request, row);
+        let step = steps.entry(row.number("origin"), key, row.number("step"));
+        add_sums(step, row.signed_after("peaks"));
+        step.peaks
+            .extend(row.text("peaks").split(' ').filter_map(parse_peak));
+    }
+    Ok(steps.into_rows())
+}
+
+/// The statement that adds up each minute or hour of a group, and then those of each step. The peaks keep their times, because
+/// the asking node adds those of other databases and projects to them.
+fn select_steps(dialect: Dialect, selection: &str, step_seconds: u64) -> String {
+    // A node's own database also has copies, which count only while their origin does not answer.
+    let (origin, keys) = match dialect {
+        Dialect::Sqlite => ("origin", "key, origin"),
+        Dialect::Postgres => ("CAST(0 AS BIGINT)", "key"),
+    };
+    let step = match step_seconds {
+        0 => "CAST(0 AS BIGINT)".to_owned(),
+        seconds => format!("start_seconds - start_seconds % {seconds}"),
+    };
+    // PostgreSQL's sum of BIGINT has another type.
+    let sum = |name| format!("CAST(sum({name}) AS BIGINT) AS {name}");
+    let peak = sum("peak");
+    let sums = SUM_COLUMNS.map(sum).join(", ");
+    format!(
+        "SELECT {step} AS step, dimension, key, {origin} AS origin, count(*) AS starts, \
+         string_agg(start_seconds || '=' || peak, ' ') FILTER (WHERE peak > 0) AS peaks, {sums} FROM (\
+            SELECT dimension, start_seconds, {keys}, {peak}, {sums} FROM stats WHERE {selection} \
+            GROUP BY dimension, start_seconds, {keys} LIMIT {MAX_ROWS}\
+         ) AS by_start GROUP BY step, dimension, {keys}"
+    )
+}
+
+/// Reads `START=CALLS`.
+fn parse_peak(text: &str) -> Option<(u64, u32)> {
+    let (start, calls) = text.split_once('=')?;
+    Some((start.parse().ok()?, calls.parse().unwrap_or(u32::MAX)))
 }
 
 /// The rows of some origins as they are stored, so that those of several databases can be compared.
@@ -332,7 +382,12 @@ pub(crate) fn read_copied_stats(
         all_columns(),
         origins.join(", ")
     );
-    select_period(sql, &select, request)
+    let rows = select_period(sql, &select, request)?;
+    let read = |row| wire::StoredStatsRow {
+        key: group_key(request, row),
+        ..read_row(row)
+    };
+    Ok(rows.iter().map(read).collect())
 }
 
 /// The condition for the rows of a request.
@@ -362,34 +417,41 @@ fn projects(sql: &mut dyn Sql) -> Result<BTreeSet<ProjectId>, StoreError> {
         .collect())
 }
 
+/// Runs a statement for the hours of the period, and for the minutes at its ends.
 fn select_period(
     sql: &mut dyn Sql,
     select: &str,
     request: &wire::StatsRequest,
-) -> Result<Vec<wire::StoredStatsRow>, StoreError> {
-    let mut all = Vec::new();
-    for (length, part) in period(request).parts() {
-        let parameters = [
+) -> Result<Vec<Row>, StoreError> {
+    let parameters = |(length, part): (u64, Range<u64>)| {
+        vec![
             length.into(),
             request.dimension.as_str().into(),
             part.start.into(),
             part.end.into(),
             request.trunk_id.as_str().into(),
             request.direction.as_str().into(),
-        ];
-        let rows = sql.query(select, &parameters)?;
-        if rows.len() == MAX_ROWS {
-            return Err(StoreError::TooSlow);
-        }
-        all.extend(rows.iter().map(read_row));
+        ]
+    };
+    let lists: Vec<_> = period(request)
+        .parts()
+        .into_iter()
+        .map(parameters)
+        .collect();
+    let rows = sql.query_each(select, &lists)?;
+    if rows.len() >= MAX_ROWS {
+        return Err(StoreError::TooSlow);
     }
-    if request.all_projects {
-        for row in &mut all {
-            let (project, _) = ProjectId::split(&row.dimension);
-            row.key = project.qualify(&row.key).into_owned();
-        }
+    Ok(rows)
+}
+
+/// The column `key`, which in an answer for all projects begins with the row's project.
+fn group_key(request: &wire::StatsRequest, row: &Row) -> String {
+    if !request.all_projects {
+        return row.text("key").to_owned();
     }
-    Ok(all)
+    let (project, _) = ProjectId::split(row.text("dimension"));
+    project.qualify(row.text("key")).into_owned()
 }
 
 /// Adds stored rows up to one for each origin, group and step of the request.
@@ -397,27 +459,56 @@ pub(crate) fn sum_by_step(
     request: &wire::StatsRequest,
     rows: Vec<wire::StoredStatsRow>,
 ) -> Vec<wire::StatsRow> {
-    let mut steps = BTreeMap::new();
+    let mut steps = Steps::new(request);
     for row in rows {
-        let start = period(request).step_of(row.start_unix_seconds);
-        let step = steps
-            .entry((row.origin, row.key.clone(), start))
-            .or_insert_with(|| wire::StatsRow {
-                origin: row.origin,
-                key: row.key,
-                start_unix_seconds: start,
-                sums: vec![0; SUM_COLUMNS.len()],
-                peaks: BTreeMap::new(),
-            });
-        for (sum, added) in step.sums.iter_mut().zip(row.sums) {
-            *sum = sum.saturating_add(added);
-        }
+        let step = steps.entry(row.origin, row.key, row.start_unix_seconds);
+        add_sums(step, row.sums);
         if row.peak > 0 {
             let peak = step.peaks.entry(row.start_unix_seconds).or_default();
             *peak = peak.saturating_add(row.peak);
         }
     }
-    steps.into_values().collect()
+    steps.into_rows()
+}
+
+fn add_sums(step: &mut wire::StatsRow, sums: impl IntoIterator<Item = i64>) {
+    for (sum, added) in step.sums.iter_mut().zip(sums) {
+        *sum = sum.saturating_add(added);
+    }
+}
+
+/// The answer to a request while it is put together.
+struct Steps<'a> {
+    request: &'a wire::StatsRequest,
+    /// By origin, key and the start of the step.
+    rows: BTreeMap<(u64, String, u64), wire::StatsRow>,
+}
+
+impl<'a> Steps<'a> {
+    fn new(request: &'a wire::StatsRequest) -> Self {
+        Self {
+            request,
+            rows: BTreeMap::new(),
+        }
+    }
+
+    /// The row of the step that has this Unix second.
+    fn entry(&mut self, origin: u64, key: String, time: u64) -> &mut wire::StatsRow {
+        let start = period(self.request).step_of(time);
+        self.rows
+            .entry((origin, key.clone(), start))
+            .or_insert_with(|| wire::StatsRow {
+                origin,
+                key,
+                start_unix_seconds: start,
+                sums: vec![0; SUM_COLUMNS.len()],
+                peaks: BTreeMap::new(),
+            })
+    }
+
+    fn into_rows(self) -> Vec<wire::StatsRow> {
+        self.rows.into_values().collect()
+    }
 }
 
 fn period(request: &wire::StatsRequest) -> Period {
