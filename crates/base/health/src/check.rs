@@ -130,6 +130,7 @@ checks! {
     StorageFailing = "storage-failing", "data", Warning, Outage, "A node cannot write some of its data to disk, so a restart would lose it.", "Check the free space and the permissions of storage.dir, and the disk itself.";
     RecordsLost = "records-lost", "data", Critical, Loss, "Call records are missing, because a disk was full, damaged, or stalled for too long.", "Check the disk and its free space, and compare your bills with your carrier's records.";
     DataDropped = "data-dropped", "data", Warning, Loss, "A bound has deleted or dropped data before its time, such as call records or webhook events.", "Raise the bound that the problem names, or keep less data.";
+    RecordsUnlimited = "records-unlimited", "data", Warning, Outage, "The call records in PostgreSQL take more than 20 GB, and only their age limits them.", "Check that the server's disk holds the records of the whole `limits.call_retention`. Then set `records.max_bytes` on every node to the space that they may take.";
     Settings = "settings", "settings", Warning, State, "A setting of a node, project, account, route or webhook is valid, but unsafe or unable to work.", "Change it as the problem says.";
     Certificate = "certificate", "certificate", Warning, State, "A certificate expires soon, or cannot be renewed.", "Replace or renew it as the problem says.";
     Keys = "keys", "keys", Warning, State, "An API key has a weak secret, or more rights than its user needs. Only admins see these problems.", "Replace the key as the problem says.";

@@ -14,7 +14,7 @@ use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 use tokio::sync::watch;
 
-use crate::database::{self, Sweep};
+use crate::database::{self, Sweep, SweepLease};
 use crate::local::LocalFile;
 use crate::outbox::{OutboxFile, Rows, is_for_all_databases};
 use crate::progress::{Progress, Storage};
@@ -48,6 +48,7 @@ pub(crate) enum Target {
     Postgres {
         server: Box<Server>,
         replayer: Box<Replayer>,
+        origin: u64,
     },
 }
 
@@ -254,7 +255,20 @@ impl Applier {
         }
         self.awaits_clock = now.is_none();
         self.next_sweep = Instant::now() + SWEEP_INTERVAL;
+        if !self.may_sweep(sql)? {
+            return Ok(None);
+        }
         Sweep::begin(sql, self.retention, now).map(Some)
+    }
+
+    /// Takes or renews the lease, if the database is shared.
+    fn may_sweep(&self, sql: &mut dyn Sql) -> Result<bool, StoreError> {
+        match self.target {
+            Target::Local { .. } => Ok(true),
+            Target::Postgres { origin, .. } => {
+                SweepLease::new(origin, self.retention, !self.awaits_clock).acquire(sql)
+            }
+        }
     }
 
     /// Returns whether the sweep goes on.
@@ -266,12 +280,13 @@ impl Applier {
             if let Target::Local { file, .. } = &self.target
                 && let Some(max_bytes) = file.size_for_full_disk()
             {
-                self.sweep = Some(Sweep::for_full_disk(sql, max_bytes)?);
+                self.sweep = Some(Sweep::for_full_disk(max_bytes));
             }
             self.next_disk_check = Instant::now() + DISK_CHECK_INTERVAL;
         }
         // Taken, so that a step that fails does not fail again before every batch of entries.
         if let Some(mut sweep) = self.sweep.take()
+            && self.may_sweep(sql)?
             && !sweep.step(sql)?
         {
             self.sweep = Some(sweep);

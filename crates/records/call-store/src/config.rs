@@ -11,6 +11,8 @@ use crate::StoreError;
 use crate::sql::remove_file;
 
 pub(crate) const DAY: Duration = Duration::from_secs(24 * 60 * 60);
+/// Without [`Retention::max_bytes`], the limit of a node's own database, and the size of PostgreSQL that raises a warning.
+pub(crate) const DEFAULT_MAX_BYTES: u64 = 20_000_000_000;
 
 /// Where and for how long a node keeps records.
 #[derive(Clone, Debug)]
@@ -57,8 +59,8 @@ pub struct Retention {
     pub traces: Duration,
     /// For the SIP traces of other calls; a week by default. Zero stores none.
     pub failed_traces: Duration,
-    /// The approximate size of one database; 20 GB by default.
-    pub max_bytes: u64,
+    /// The approximate size of one database. By default, a node's own one may have 20 GB, and PostgreSQL any size.
+    pub max_bytes: Option<u64>,
 }
 
 impl Default for Retention {
@@ -67,7 +69,7 @@ impl Default for Retention {
             calls: 90 * DAY,
             traces: DAY,
             failed_traces: 7 * DAY,
-            max_bytes: 20_000_000_000,
+            max_bytes: None,
         }
     }
 }

@@ -136,6 +136,7 @@ impl StoreOwner {
             let postgres = applier(Target::Postgres {
                 server: Box::new(server.clone()),
                 replayer: Box::new(replayer),
+                origin,
             });
             let is_running = running.subscribe();
             appliers.push(spawn("records-pg", move || {

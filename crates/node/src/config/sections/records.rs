@@ -29,9 +29,10 @@ pub struct Records {
     /// them, and else stay on the nodes.
     #[serde(deserialize_with = "region_name")]
     pub postgres_location: Option<String>,
-    /// Approximate size of a database above which its oldest records and traces are deleted. A record takes about 1 kB.
+    /// Approximate size of a database above which its oldest records and traces are deleted. By default, a node's SQLite file
+    /// may have 20 GB, and only their age limits the records in PostgreSQL.
     #[schemars(range(min = 1_000_000, max = 1_000_000_000_000_000_u64))]
-    pub max_bytes: u64,
+    pub max_bytes: Option<u64>,
     /// How long the SIP trace of a call that ended normally is kept; `0s` stores none.
     #[serde(with = "Between::<0, { 100 * 365 * DAY }>")]
     pub trace_retention: Duration,

@@ -16,7 +16,9 @@ mod salvage;
 mod scan;
 mod schema;
 mod search;
+mod space;
 mod stats;
+mod sweep_lease;
 mod traces;
 
 use tandem_call_log::CallRecord;
@@ -38,6 +40,7 @@ pub use self::search::{CallName, Search};
 pub(crate) use self::stats::{
     origins, read_copied_stats, read_stats, stats_of_origin, sum_by_step,
 };
+pub(crate) use self::sweep_lease::SweepLease;
 pub(crate) use self::traces::read_trace;
 use crate::sql::{Row, Sql, Value, empty_write_ahead_log};
 use crate::{StoreError, codec};

@@ -1,7 +1,7 @@
 //! Deletes what is too old or takes too much space.
 //!
-//! Each limit becomes a time before which rows are deleted. So several nodes can sweep one database at once, and together
-//! delete no more than one would.
+//! Each limit becomes a time before which rows are deleted. So it does no harm if another node sweeps the same database
+//! meanwhile, as those with release 0.3.0 do.
 //!
 //! A *sweep* is one pass over all limits. `Sweep::begin` plans its deletions, and `Sweep::step` runs them in portions.
 
@@ -10,8 +10,9 @@ use std::time::Duration;
 use tandem_health::{Check, Incident};
 use tandem_model::{CallId, ProjectId, Timestamp};
 
+use super::space::{HEADROOM_PERCENT, TableSizes, database_size};
 use super::{Table, blocks, evictions, feed};
-use crate::config::DAY;
+use crate::config::{DAY, DEFAULT_MAX_BYTES};
 use crate::period::{HOUR, MINUTE, MINUTES_KEPT};
 use crate::sql::{Dialect, Sql};
 use crate::{Retention, StoreError};
@@ -27,12 +28,8 @@ const STRANGERS: &str = "trunk_id IS NULL AND account_id IS NULL";
 pub(super) const HOURS_KEPT: Duration = DAY.saturating_mul(400);
 /// The longest absence of a node after which it still learns which of its recordings other nodes have deleted.
 const DELETED_ORPHANS_KEPT: Duration = DAY.saturating_mul(90);
-/// The percentage of `max_bytes` for each table, and an estimate of the bytes of one row with its indexes.
-const SHARES: [(&str, u64, &str); 3] = [
-    ("calls", 70, "2 * length(record) + 400"),
-    ("refused_calls", 5, "2 * length(record) + 400"),
-    ("traces", 20, "length(trace) * 5 / 4 + 100"),
-];
+/// The most evictions of one sweep. The first one falls short if much of the file is not records.
+const MAX_EVICTION_ROUNDS: u8 = 6;
 
 impl Retention {
     /// How long the statistics of whole hours are kept.
@@ -40,11 +37,27 @@ impl Retention {
     pub fn stats(self) -> Duration {
         HOURS_KEPT.max(self.calls)
     }
+
+    /// PostgreSQL has no default, because it has the records of all nodes, and a disk that was chosen for them.
+    fn max_bytes_in(self, dialect: Dialect) -> Option<u64> {
+        match dialect {
+            Dialect::Sqlite => Some(self.max_bytes.unwrap_or(DEFAULT_MAX_BYTES)),
+            Dialect::Postgres => self.max_bytes,
+        }
+    }
 }
 
 /// The deletions that remain of one sweep.
 pub(crate) struct Sweep {
     deletions: Vec<Deletion>,
+    /// Applied after the deletions, which may free enough space. `None` once it is met.
+    size_limit: Option<SizeLimit>,
+}
+
+struct SizeLimit {
+    max_bytes: u64,
+    eviction: Eviction,
+    rounds_left: u8,
 }
 
 /// The rows of a table that meet a condition.
@@ -163,22 +176,28 @@ impl Sweep {
                 format!("{STRANGERS} AND started_ns <= {limit}"),
             ));
         }
-        if size(sql)? > retention.max_bytes {
-            deletions.extend(beyond_shares(sql, retention.max_bytes, Eviction::MaxBytes)?);
-        }
         let forget = "DELETE FROM deleted_orphans WHERE deleted_ns < $1";
         sql.execute(forget, vec![before(DELETED_ORPHANS_KEPT).into()])?;
         let minutes_kept = Duration::from_secs(MINUTES_KEPT + HOUR);
         delete_stats(sql, MINUTE, before(minutes_kept))?;
         delete_stats(sql, HOUR, before(retention.stats()))?;
-        Ok(Self { deletions })
+        let max_bytes = retention.max_bytes_in(sql.dialect());
+        if max_bytes.is_none() {
+            report_size_without_limit(database_size(sql)?);
+        }
+        Ok(Self {
+            deletions,
+            size_limit: max_bytes.map(|max_bytes| SizeLimit::new(max_bytes, Eviction::MaxBytes)),
+        })
     }
 
     /// Plans to delete the oldest rows of a customer that has more than half of `max_bytes`. All other rows stay, because
     /// the operator has not chosen this limit.
-    pub(crate) fn for_full_disk(sql: &mut dyn Sql, max_bytes: u64) -> Result<Self, StoreError> {
-        let deletions = beyond_shares(sql, max_bytes, Eviction::FullDisk)?;
-        Ok(Self { deletions })
+    pub(crate) fn for_full_disk(max_bytes: u64) -> Self {
+        Self {
+            deletions: Vec::new(),
+            size_limit: Some(SizeLimit::new(max_bytes, Eviction::FullDisk)),
+        }
     }
 
     /// Deletes some rows, or adds some earlier records to the feed. Returns whether the sweep is done.
@@ -188,6 +207,13 @@ impl Sweep {
                 return Ok(false);
             }
             self.deletions.pop();
+        }
+        if let Some(size_limit) = &mut self.size_limit {
+            self.deletions = size_limit.plan_round(sql)?;
+            if !self.deletions.is_empty() {
+                return Ok(false);
+            }
+            self.size_limit = None;
         }
         if !feed::backfill(sql)? {
             return Ok(false);
@@ -206,7 +232,7 @@ impl Sweep {
 fn shrink(sql: &mut dyn Sql) -> Result<bool, StoreError> {
     let free = sql.number("PRAGMA freelist_count", &[])?.unwrap_or(0);
     let all = sql.number("PRAGMA page_count", &[])?.unwrap_or(0);
-    if free <= all / 20 {
+    if free <= all * HEADROOM_PERCENT / 100 {
         return Ok(true);
     }
     sql.query(&format!("PRAGMA incremental_vacuum({STEP_PAGES})"), &[])?;
@@ -216,39 +242,63 @@ fn shrink(sql: &mut dyn Sql) -> Result<bool, StoreError> {
     Ok(!has_shrunk)
 }
 
-/// The bytes in use. PostgreSQL's result includes the space of deleted rows, so it only says when to look closer.
-fn size(sql: &mut dyn Sql) -> Result<u64, StoreError> {
-    let select = match sql.dialect() {
-        Dialect::Sqlite => {
-            "SELECT (page_count - freelist_count) * page_size FROM pragma_page_count, pragma_freelist_count, pragma_page_size"
-        }
-        Dialect::Postgres => {
-            "SELECT pg_total_relation_size('calls') + pg_total_relation_size('refused_calls') + pg_total_relation_size('traces')"
-        }
-    };
-    Ok(sql.number(select, &[])?.unwrap_or(0))
+/// Release 0.3.0 kept PostgreSQL below the default, so its disk may not have been chosen for more.
+fn report_size_without_limit(size: u64) {
+    let incident = Incident::new(Check::RecordsUnlimited, "");
+    if size > DEFAULT_MAX_BYTES {
+        incident.raise(format_args!(
+            "the call records in PostgreSQL take more than {} GB, and records.max_bytes is not set",
+            DEFAULT_MAX_BYTES / 1_000_000_000
+        ));
+    } else {
+        incident.resolve();
+    }
 }
 
-/// The deletions that bring each table down to its share of `max_bytes`, by the mean size of its latest rows.
-fn beyond_shares(
-    sql: &mut dyn Sql,
-    max_bytes: u64,
-    eviction: Eviction,
-) -> Result<Vec<Deletion>, StoreError> {
-    let may_shrink = |part: &Part| match eviction {
-        Eviction::MaxBytes => true,
-        Eviction::FullDisk => part.is_of_one_customer,
-    };
-    let mut deletions = Vec::new();
-    for (table, percent, row_bytes) in SHARES {
-        let mean = format!(
-            "SELECT CAST(avg(bytes) AS BIGINT) FROM \
-             (SELECT {row_bytes} AS bytes FROM {table} ORDER BY started_ns DESC LIMIT 1000) AS latest"
-        );
-        let Some(row_bytes) = sql.number(&mean, &[])? else {
-            continue;
+impl SizeLimit {
+    fn new(max_bytes: u64, eviction: Eviction) -> Self {
+        Self {
+            max_bytes,
+            eviction,
+            rounds_left: MAX_EVICTION_ROUNDS,
+        }
+    }
+
+    /// The deletions that should bring the database within the limit; none if it is within, or no round is left.
+    fn plan_round(&mut self, sql: &mut dyn Sql) -> Result<Vec<Deletion>, StoreError> {
+        if self.rounds_left == 0 {
+            return Ok(Vec::new());
+        }
+        self.rounds_left -= 1;
+        let Some(sizes) = TableSizes::beyond(sql, self.max_bytes)? else {
+            return Ok(Vec::new());
         };
-        let max_rows = max_bytes / 100 * percent / row_bytes;
+        let goal = match self.eviction {
+            Eviction::MaxBytes => sizes.fitted(self.max_bytes),
+            // Only a customer's rows may go, so one table cannot count on the space that another should free.
+            Eviction::FullDisk => sizes.within_shares(self.max_bytes),
+        };
+        tracing::debug!(?sizes, ?goal, "the call records exceed their space");
+        let mut deletions = Vec::new();
+        for (table, kept_part) in sizes.reductions(goal) {
+            let count = sql.number(&format!("SELECT count(*) FROM {table}"), &[])?;
+            let max_rows = (count.unwrap_or(0) as f64 * kept_part) as u64;
+            deletions.extend(self.plan_table(sql, table, max_rows)?);
+        }
+        Ok(deletions)
+    }
+
+    fn plan_table(
+        &self,
+        sql: &mut dyn Sql,
+        table: &'static str,
+        max_rows: u64,
+    ) -> Result<Vec<Deletion>, StoreError> {
+        let may_shrink = |part: &Part| match self.eviction {
+            Eviction::MaxBytes => true,
+            Eviction::FullDisk => part.is_of_one_customer,
+        };
+        let mut deletions = Vec::new();
         for Part { rows, kept, .. } in divide_rows(sql, table, max_rows)?
             .into_iter()
             .filter(may_shrink)
@@ -257,12 +307,12 @@ fn beyond_shares(
                 deletions.push(Deletion {
                     table,
                     condition: format!("{rows} AND started_ns <= {limit}"),
-                    eviction: Some(eviction),
+                    eviction: Some(self.eviction),
                 });
             }
         }
+        Ok(deletions)
     }
-    Ok(deletions)
 }
 
 /// Some rows of a table.

@@ -28,6 +28,7 @@ const POSTGRES: &[&str] = &[
     include_str!("../../migrations/postgres/9.sql"),
     include_str!("../../migrations/postgres/10.sql"),
     include_str!("../../migrations/postgres/11.sql"),
+    include_str!("../../migrations/postgres/12.sql"),
 ];
 
 /// The key of the advisory lock under which nodes migrate one at a time: "tandem" in ASCII.

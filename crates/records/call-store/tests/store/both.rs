@@ -35,6 +35,7 @@ with_both_databases!(
     erasure,
     index_of_recordings,
     retention_by_age_and_size,
+    eviction_deletes_little_more_than_the_excess,
     flood_of_one_project_deletes_its_own_calls,
     hostile_texts_are_stored,
 );
@@ -668,7 +669,7 @@ async fn flood_of_one_project_deletes_its_own_calls(node: Node) {
     }
     assert_eq!(node.all().await.len(), 10);
     let node = node
-        .restart_after(|config| config.retention.max_bytes = 1_000_000)
+        .restart_after(|config| config.retention.max_bytes = Some(1_000_000))
         .await;
     until_async("the oldest calls are deleted", async || {
         let search = Search::new(Table::Calls, &CallQuery::default(), None, 2_000);
@@ -701,12 +702,12 @@ async fn retention_by_age_and_size(node: Node) {
     assert_eq!(node.all().await.len(), 3_001);
 
     let node = node.restart_after(|config| {
-        config.retention.max_bytes = 1_000_000;
+        config.retention.max_bytes = Some(1_000_000);
         config.retention.traces = Duration::from_nanos(1);
     });
     let node = node.await;
     let kept = until_async("the oldest calls are deleted", async || {
-        Some(node.all().await).filter(|all| all.len() < 3_001)
+        Some(node.all().await).filter(|all| all.len() < 1_500)
     })
     .await;
     assert!(
@@ -733,6 +734,34 @@ async fn retention_by_age_and_size(node: Node) {
     })
     .await;
     assert_eq!(node.stats("all", "").await.sums().attempts(), 3_001);
+}
+
+async fn eviction_deletes_little_more_than_the_excess(node: Node) {
+    for mut record in (0..4_000).map(call) {
+        record.details.from_uri = Some("x".repeat(300).into());
+        node.end(&record);
+    }
+    let node = node.restart().await;
+    node.reader().await;
+    let size = match &node.postgres {
+        Some(postgres) => postgres
+            .query("SELECT pg_total_relation_size('calls')")
+            .parse()
+            .unwrap(),
+        None => std::fs::metadata(node.file("calls.db")).unwrap().len(),
+    };
+    let node = node
+        .restart_after(|config| config.retention.max_bytes = Some(size / 10 * 9))
+        .await;
+    until_async("the oldest calls are deleted", async || {
+        (node.all().await.len() < 4_000).then_some(())
+    })
+    .await;
+    // PostgreSQL's files have not shrunk, which must not make the next sweep delete again.
+    let node = node.restart().await;
+    node.await_sweep().await;
+    let kept = node.all().await.len();
+    assert!((3_300..3_750).contains(&kept), "{kept}");
 }
 
 async fn hostile_texts_are_stored(node: Node) {

@@ -24,7 +24,7 @@ async fn only_the_size_limits_records_while_the_clock_is_in_doubt() {
     let node = node
         .restart_after(|config| {
             config.retention.calls = Duration::from_secs(1);
-            config.retention.max_bytes = 1_000_000;
+            config.retention.max_bytes = Some(1_000_000);
         })
         .await;
     // Unlike a search, this read also sees expired calls.

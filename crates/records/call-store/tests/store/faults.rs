@@ -129,7 +129,7 @@ async fn lower_limit_shrinks_the_file() {
     let size = |node: &Node| fs::metadata(node.file("calls.db")).unwrap().len();
     assert!(size(&node) > 3_000_000, "{}", size(&node));
     let node = node
-        .restart_after(|config| config.retention.max_bytes = 1_000_000)
+        .restart_after(|config| config.retention.max_bytes = Some(1_000_000))
         .await;
     until_async("the file is within its limit", async || {
         (size(&node) < 1_000_000).then_some(())

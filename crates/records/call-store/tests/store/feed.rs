@@ -145,7 +145,7 @@ async fn only_unread_expired_calls_are_a_loss(node: Node) {
     assert_eq!(up_to_date.calls(&node).await, [1]);
 
     let node = node
-        .restart_after(|config| config.retention.max_bytes = 1)
+        .restart_after(|config| config.retention.max_bytes = Some(1))
         .await;
     until_async("the calls are deleted", async || {
         let search = Search::new(Table::Calls, &CallQuery::default(), None, 1);
@@ -174,7 +174,7 @@ async fn earlier_records_are_added(node: Node) {
     if let Some(postgres) = &node.postgres {
         assert_eq!(
             postgres.query("DELETE FROM migrations WHERE version >= 9"),
-            "DELETE 3"
+            "DELETE 4"
         );
     }
     let path = node.file("calls.db");

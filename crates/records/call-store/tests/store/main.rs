@@ -10,5 +10,6 @@ mod clocks;
 mod faults;
 mod feed;
 mod records;
+mod shared;
 mod support;
 mod traces;

@@ -14,7 +14,7 @@ use tandem_test_kit::{PostgresServer, TIMEOUT};
 use tandem_wire::internal::StatsRequest;
 use tempfile::TempDir;
 
-use crate::records::number_of;
+use crate::records::{failed, number_of};
 
 /// Runs each of these functions as a test with SQLite, and as one with PostgreSQL.
 macro_rules! with_both_databases {
@@ -66,6 +66,16 @@ impl Node {
             ..StoreConfig::new(dir.path().to_owned())
         };
         Self::open(config, postgres, is_copied, ClockCheck::default(), dir).await
+    }
+
+    /// Starts another node with the same PostgreSQL and the same limits.
+    pub(crate) async fn start_peer(&self) -> Self {
+        let dir = tempfile::tempdir().unwrap();
+        let config = StoreConfig {
+            dir: dir.path().to_owned(),
+            ..self.config.clone()
+        };
+        Self::open(config, None, false, ClockCheck::default(), dir).await
     }
 
     async fn open(
@@ -135,6 +145,17 @@ impl Node {
     pub(crate) async fn reader(&self) -> Reader {
         self.store().settle(Scope::All, TIMEOUT).await.unwrap();
         self.store().reader(Scope::All).await
+    }
+
+    /// Waits for the sweep that follows a start, if it has at most ten steps. Adds calls that are refused.
+    pub(crate) async fn await_sweep(&self) {
+        // Each entry waits for a round of the appliers, which also does a step.
+        for number in 100_000..100_010 {
+            let record = failed(number, 403);
+            let ended = record.times.started;
+            self.calls.refuse(record, ended, |_| {});
+            self.reader().await;
+        }
     }
 
     /// The numbers of the matching calls, the latest first.
