@@ -13,7 +13,7 @@ use tandem_api_base::time::rfc3339;
 use tandem_api_base::{ApiError, Code, Handles};
 use tandem_call_log::{CallFilter, CallKey, CallPosition, CallQuery, CallRecord, CallState};
 use tandem_call_store::{
-    CallName, CallStore, Reader, RecordPeers, Scope, Search, StoredCall, Table,
+    CallName, CallStore, Reader, RecordPeers, Scope, Search, SearchPage, StoredCall, Table,
 };
 use tandem_control_plane::ControlPlane;
 use tandem_model::{CallId, ProjectScope, Timestamp};
@@ -35,6 +35,17 @@ pub struct FoundCall {
     pub trace: Option<Captured>,
     /// Whether no other node can know more: its end is no estimate, and it is no copy that still lacks the trace.
     pub is_complete: bool,
+}
+
+/// A search for the latest `limit` matching calls of a table before a position.
+pub(crate) struct TableSearch<'a> {
+    pub(crate) projects: ProjectScope,
+    pub(crate) table: Table,
+    pub(crate) query: &'a CallQuery<'a>,
+    pub(crate) before: Option<CallPosition<'a>>,
+    pub(crate) limit: usize,
+    /// As for [`Reader::search_page`].
+    pub(crate) max_rows: Option<u64>,
 }
 
 /// Reads memory and databases as one.
@@ -161,19 +172,23 @@ impl Records {
         record.map(|record| self.own(record))
     }
 
-    /// At least the latest `limit` matching calls of a table before a position, in no order.
+    /// May return more calls than the limit.
     ///
     /// Memory has the live calls, those of floods, and the latest ones while a database fails. Without a reader, only
     /// memory is searched.
     pub(crate) async fn search(
         &self,
         reader: Option<&mut Reader>,
-        projects: ProjectScope,
-        table: Table,
-        query: &CallQuery<'_>,
-        before: Option<CallPosition<'_>>,
-        limit: usize,
-    ) -> Vec<StoredCall> {
+        search: &TableSearch<'_>,
+    ) -> SearchPage {
+        let TableSearch {
+            projects,
+            table,
+            query,
+            before,
+            limit,
+            max_rows,
+        } = *search;
         let memory = self.plane.calls().of_projects(projects);
         let recent = match table {
             _ if query.node.is_some_and(|node| node != self.plane.node_id()) => Vec::new(),
@@ -185,19 +200,16 @@ impl Records {
             .filter(|record| !record.is_end_estimated())
             .map(|record| record.id.to_string())
             .collect();
-        let mut calls = match reader {
+        let mut page = match reader {
             Some(reader) => {
-                reader
-                    .search_in(
-                        projects,
-                        Search::new(table, query, before, limit).skipping(listed),
-                    )
-                    .await
+                let stored = Search::new(table, query, before, limit).skipping(listed);
+                reader.search_page(projects, stored, max_rows).await
             }
-            None => Vec::new(),
+            None => SearchPage::default(),
         };
-        calls.extend(recent.into_iter().map(|record| self.own(record)));
-        calls
+        page.calls
+            .extend(recent.into_iter().map(|record| self.own(record)));
+        page
     }
 
     /// The calls that began since a time and that this node replays for what-if, and why some may be missing.

@@ -11,7 +11,7 @@ use tandem_api_base::context::Context;
 use tandem_api_base::forward::other_nodes::unknown_call;
 use tandem_api_base::keys::LimitsByKey;
 use tandem_api_base::{ApiError, Code, Handles};
-use tandem_api_calls::{CallFinder, CallService, MAX_SCANNED, is_page_token};
+use tandem_api_calls::{CallFinder, CallService, is_page_token};
 use tandem_call_log::{CallRecord, CallState};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{IdSuffix, PhoneNumber, ReasonCode, RoomName, TrunkId};
@@ -110,9 +110,9 @@ impl Calls {
             .collect();
         // Some libraries would take an empty page for the end of the list.
         if calls.is_empty() && scan.next_token.is_some() {
-            return Err(ApiError::invalid(format!(
-                "none of the next {MAX_SCANNED} calls is on this page: narrow the list with StartTime> and StartTime<"
-            )));
+            return Err(ApiError::invalid(
+                "the search has stopped before it found a call for this page: narrow the list with StartTime> and StartTime<",
+            ));
         }
         for warning in scan.warnings {
             form.add_warning(warning);

@@ -135,6 +135,16 @@ fn export_follows_pages_up_to_its_limit() {
 }
 
 #[test]
+fn list_follows_short_pages_up_to_its_limit() {
+    let pages = [page(&[], "1"), page(&["a"], "2"), page(&["b", "c"], "3")];
+    let ran = Ran::with("call list --limit 3 -o json", &pages);
+    assert_eq!(ran.sent("page_token"), json!(["", "1", "2"]));
+    assert_eq!(ran.sent("limit"), json!([3, 3, 2]));
+    let printed: Value = serde_json::from_str(&ran.printed).expect("JSON");
+    assert_eq!(printed, page(&["a", "b", "c"], "3"));
+}
+
+#[test]
 fn partial_export_keeps_its_rows() {
     let mut first = page(&["a"], "1");
     first["unreachable_nodes"] = 1.into();

@@ -195,8 +195,9 @@ impl Applier {
         };
         let has_entries = self.apply(&mut *sql)?;
         let has_deletions = self.sweep(&mut *sql)?;
+        let has_rooms = database::index_rooms(&mut *sql)?;
         self.sql = Some(sql);
-        Ok(has_entries || has_deletions)
+        Ok(has_entries || has_deletions || has_rooms)
     }
 
     /// Whether to repair the file now. A `true` consumes the report of damage, and starts `REPAIR_INTERVAL` again.

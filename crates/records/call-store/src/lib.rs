@@ -34,7 +34,7 @@ mod writer;
 pub use codec::details as stored_details;
 pub use config::{PostgresConfig, Retention, StoreConfig};
 pub use copies::{Copies, Uncopied};
-pub use database::{AbandonedCall, CallName, Search, StoredCall, Table};
+pub use database::{AbandonedCall, CallName, Search, SearchPage, StoredCall, Table};
 pub use error::StoreError;
 pub use feed::{FeedCursor, FeedItem, FeedPage, MAX_FEED_PAGE};
 pub use gaps::{Gap, GapCause, GapFiles};

@@ -15,6 +15,7 @@ use tokio::sync::{oneshot, watch};
 use tokio::task::spawn_blocking;
 
 use crate::applier::{Applier, Target};
+use crate::database::build_room_index;
 use crate::entries::{Author, Entries};
 use crate::intake::Intake;
 use crate::local::LocalFile;
@@ -142,6 +143,8 @@ impl StoreOwner {
             appliers.push(spawn("records-pg", move || {
                 postgres.run(&postgres_woken, &is_running)
             })?);
+            let server = server.clone();
+            appliers.push(spawn("records-index", move || build_room_index(&server))?);
         } else {
             Replayer::discard_log(&config.dir);
         }

@@ -13,7 +13,9 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use crate::local::LocalFile;
 use crate::progress::{Progress, Storage};
 use crate::sql::{Postgres, Server, Sql};
-use crate::{CallName, Retention, Search, StoreError, StoredCall, Table, codec, database};
+use crate::{
+    CallName, Retention, Search, SearchPage, StoreError, StoredCall, Table, codec, database,
+};
 
 /// The most reads at once of each database. Further ones wait.
 const MAX_READS: usize = 4;
@@ -205,11 +207,28 @@ impl Reader {
 
     /// Like [`Self::search`], among the calls of these projects.
     pub async fn search_in(&mut self, projects: ProjectScope, search: Search) -> Vec<StoredCall> {
+        self.search_page(projects, search, None).await.calls
+    }
+
+    /// Like [`Self::search_in`], with a bound on the work. Each database reads at most `max_rows` rows in the order of
+    /// time, and as many by each index that fits the search. A search for a `Call-ID` is never bounded.
+    pub async fn search_page(
+        &mut self,
+        projects: ProjectScope,
+        search: Search,
+        max_rows: Option<u64>,
+    ) -> SearchPage {
         // Expired records are hidden here, because they are deleted only once a minute.
         let search = search
             .in_projects(projects)
             .ended_since(tandem_telemetry::now().saturating_sub(self.databases.retention.calls));
-        self.gather(move |sql: &mut dyn Sql| search.run(sql)).await
+        let read = move |sql: &mut dyn Sql| search.run(sql, max_rows).map(Some);
+        let mut joined = SearchPage::default();
+        for page in self.gather(read).await {
+            joined.calls.extend(page.calls);
+            joined.stop = joined.stop.max(page.stop);
+        }
+        joined
     }
 
     /// The latest start among the records that were deleted for lack of space, and would not have expired yet.

@@ -20,10 +20,10 @@ use crate::request::{MethodName, Reply, Request};
 use crate::{ApiError, Code, Outcome};
 
 /// How long to wait for the answer of one node.
-const NODE_TIMEOUT: Duration = Duration::from_secs(2);
+pub const NODE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// How long to wait for a node that must plan a draft or read a past revision first.
-const LONG_WORK_TIMEOUT: Duration = Duration::from_secs(8);
+pub const LONG_WORK_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// The `reason` in the error of a node that does not have the call.
 pub(crate) const UNKNOWN_CALL: &str = "unknown-call";
@@ -119,6 +119,24 @@ impl Forwarder {
         replies.into_iter().flatten().collect()
     }
 
+    /// The answer of one node. A node that fails, or is silent for `limit` after it has connected, is noted as missing.
+    pub async fn ask_node(
+        &self,
+        node: u64,
+        method: MethodName<'_>,
+        request: &Request,
+        limit: Duration,
+    ) -> Option<Reply> {
+        let limit = self.plane.peers().with_connect_time(node, limit);
+        match timeout(limit, self.to_node(node, method, request)).await {
+            Ok(Ok(reply)) => return Some(reply),
+            // The node has answered, and has no part.
+            Ok(Err(error)) if error.code == Code::NotFound => {}
+            Ok(Err(_)) | Err(_) => request.context.missing_nodes.add([node]),
+        }
+        None
+    }
+
     /// Asks all running nodes at once. The result has an item for each other node, which is `None` without a reply.
     async fn gather(
         &self,
@@ -131,16 +149,7 @@ impl Forwarder {
         missing.add(others.down.iter().copied());
         let mut asked = Vec::new();
         for node in others.alive {
-            asked.push(async move {
-                let limit = self.plane.peers().with_connect_time(node, limit);
-                match timeout(limit, self.to_node(node, method, request)).await {
-                    Ok(Ok(reply)) => return Some(reply),
-                    // The node has answered, and has no part.
-                    Ok(Err(error)) if error.code == Code::NotFound => {}
-                    Ok(Err(_)) | Err(_) => missing.add([node]),
-                }
-                None
-            });
+            asked.push(self.ask_node(node, method, request, limit));
         }
         let mut replies = join_all(asked).await;
         replies.extend(others.down.iter().map(|_| None));

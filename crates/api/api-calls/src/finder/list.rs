@@ -1,34 +1,37 @@
 //! Lists the calls of all nodes, with filters and pages.
 //!
-//! Each node searches its memory and its databases for the latest calls before the page token's position. The node that
-//! the client has asked merges these lists, drops the copies of one call, and cuts the page.
+//! Each node searches its memory and its databases for the latest calls before a position, with a bound on its work. The
+//! node that the client has asked merges these parts into a page (`merge`).
 //!
 //! Calls that were refused at once are kept in a table of their own (`Table::Refused`), because anybody can cause many
 //! of them.
 
-use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
+use std::time::{Duration, Instant};
 
+use futures::future::join_all;
 use prost::Message as _;
-use serde::{Deserialize, Serialize};
 use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
+use tandem_api_base::forward::other_nodes::{LONG_WORK_TIMEOUT, NODE_TIMEOUT};
 use tandem_api_base::messages::to_wire::timestamp;
-use tandem_api_base::paging::{PageSize, read_token, write_token};
+use tandem_api_base::paging::{PageSize, write_token};
 use tandem_api_base::projects::read_scope;
-use tandem_api_base::request::{ADMIN_SERVICE, Reply, Request};
+use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_api_base::{ApiError, Outcome};
-use tandem_call_log::{CallPosition, CallQuery, CallState, Direction};
-use tandem_call_store::{OLDER_NODE, Table};
-use tandem_model::{PhoneNumber, ReasonCode, Timestamp};
+use tandem_call_log::{CallQuery, CallState, Direction};
+use tandem_call_store::{OLDER_NODE, StoredCall, Table};
+use tandem_model::{PhoneNumber, ProjectScope, ReasonCode};
 use tandem_wire::admin as wire;
 
 use super::CallFinder;
+use super::cursor::{self, Cursor, PartRequest, Position, Positions, table_of};
+use super::merge::{Merge, Order};
 use crate::call_to_wire::{time, upgraded};
-use crate::call_view::{CallView, Recency, RecordDefects, listed};
+use crate::call_view::{CallView, listed};
 use crate::hidden_numbers::hides_numbers;
-use crate::records::eviction_loss;
+use crate::records::{TableSearch, eviction_loss};
 
 const PAGE_SIZE: PageSize = PageSize {
     default: 100,
@@ -38,9 +41,13 @@ const PAGE_SIZE: PageSize = PageSize {
 const MAX_QUICK_PAGE: usize = 500;
 /// The most bytes that the tag and the length of a call add to a page.
 const CALL_OVERHEAD: usize = 6;
+/// The most rows that a database reads for one part of a page, in each stage of its search.
+const MAX_SEARCHED_ROWS: u64 = 20_000;
+/// A request that has taken this long asks no node again, and returns a token.
+const SEARCH_TIME: Duration = Duration::from_secs(3);
 
 /// The most calls that one request reads for a filter that the databases cannot apply.
-pub const MAX_SCANNED: usize = 20_000;
+const MAX_SCANNED: usize = 20_000;
 /// The fewest and the most calls that such a request reads at a time.
 const MIN_BATCH: usize = 50;
 const MAX_BATCH: usize = 2_000;
@@ -50,7 +57,7 @@ const MAX_BATCH: usize = 2_000;
 pub struct Scan {
     pub calls: Vec<CallView>,
     /// The `page_token` that continues the list; `None` after its last call. With fewer calls than were wanted, the scan
-    /// has reached [`MAX_SCANNED`].
+    /// has read 20,000 calls, or has searched for 3 s.
     pub next_token: Option<String>,
     /// Why calls may be missing, in printable ASCII.
     pub warnings: BTreeSet<String>,
@@ -65,47 +72,49 @@ impl CallFinder {
     pub async fn scan(
         &self,
         context: &Context,
-        mut request: wire::ListCallsRequest,
+        request: wire::ListCallsRequest,
         wanted: usize,
         filter: &(dyn Fn(&CallView) -> bool + Sync),
     ) -> Result<Scan, ApiError> {
+        let listing = Listing::new(context, &request)?;
         let mut scan = Scan::default();
-        let mut cursor = Cursor::read(&request.page_token)?;
+        let mut start: Cursor = cursor::read(&request.page_token)?;
         let mut scanned = 0;
-        while scanned < MAX_SCANNED {
+        loop {
             // One more shows whether a further page exists. The batches grow while the filter passes few calls.
             let limit = wanted
                 .saturating_add(scanned + 1)
                 .clamp(MIN_BATCH, MAX_BATCH);
-            request.limit = limit as u32;
-            let mut batch = self.gather(context, &request).await?;
-            sort_and_dedup(&mut batch.calls);
-            let is_last = batch.calls.len() <= limit;
+            let mut passed = start.positions.clone();
             // Strictly by time, without the quota for refused calls. Numbered pages need the same order for every limit.
-            batch.calls.truncate(limit);
+            let (merge, answer) = self.gather(&listing, start, limit, Order::ByTime).await?;
+            let batch = merge.into_page();
             let warning =
                 |problem: &String| format!("partial answer: {}", problem.escape_default());
-            scan.warnings.extend(batch.problems.iter().map(warning));
+            scan.warnings.extend(answer.problems.iter().map(warning));
             scanned += batch.calls.len();
             for call in batch.calls.into_iter().map(CallView) {
                 let passes = filter(&call);
                 if passes && scan.calls.len() == wanted {
-                    scan.next_token = Some(write_token(&cursor));
+                    scan.next_token = Some(write_token(&passed));
                     return Ok(scan);
                 }
-                cursor.advance(&call);
+                passed[table_of(&call)] = Some(Position::from_call(&call));
                 scan.calls.extend(passes.then_some(call));
             }
-            if is_last {
+            let Some(next) = batch.next else {
+                return Ok(scan);
+            };
+            if scanned >= MAX_SCANNED || listing.is_late() {
+                scan.next_token = Some(write_token(&next.positions));
                 return Ok(scan);
             }
-            request.page_token = write_token(&cursor);
+            start = next;
         }
-        scan.next_token = Some(request.page_token);
-        Ok(scan)
     }
 
-    /// `ListCalls`: one page of the calls of all nodes that answer, the latest first.
+    /// `ListCalls`: one page of the calls of all nodes that answer, the latest first. A page that is short or empty has a
+    /// token too, unless it is the last.
     ///
     /// # Errors
     /// `invalid_argument` for a wrong filter or page token.
@@ -114,74 +123,161 @@ impl CallFinder {
         context: &Context,
         request: wire::ListCallsRequest,
     ) -> Outcome<wire::ListCallsResponse> {
-        let mut answer = self.gather(context, &request).await?;
+        let listing = Listing::new(context, &request)?;
         // Only the asking node cuts the page, after it has merged the calls of all nodes.
         if context.is_forwarded {
-            return Ok(answer.into());
+            let part = cursor::read(&request.page_token)?;
+            return Ok(self.own_part(&listing, &part).await.into());
         }
-        let cursor = Cursor::read(&request.page_token)?;
+        let start = cursor::read(&request.page_token)?;
         let limit = PAGE_SIZE.of(request.limit);
+        let (mut merge, mut answer) = self
+            .gather(&listing, start, limit, Order::AdmittedFirst)
+            .await?;
         // Over gRPC a page must also fit into the client's largest message.
-        let longest = answer
-            .calls
-            .iter()
-            .map(|call| call.encoded_len() + CALL_OVERHEAD)
-            .max();
-        let fitting = context
-            .max_page_len
-            .zip(longest)
-            .map(|(max_len, longest)| max_len / longest);
-        let limit = fitting.map_or(limit, |fitting| fitting.clamp(1, limit));
-        answer.next_page_token = cursor.cut_page(&mut answer.calls, limit);
+        if let Some(max_len) = context.max_page_len
+            && let Some(longest) = merge.calls().map(wire::Call::encoded_len).max()
+        {
+            merge.shorten(max_len / (longest + CALL_OVERHEAD));
+        }
+        let page = merge.into_page();
+        answer.calls = page.calls;
+        answer.next_page_token = page.next.as_ref().map(write_token).unwrap_or_default();
         Ok(answer.into())
     }
 
-    /// One more call than the page has, from each table of each node. They are in no order, and some are there twice.
+    /// Asks the nodes until a page is ready. The response has only the fields that say what is missing.
     async fn gather(
         &self,
-        context: &Context,
-        request: &wire::ListCallsRequest,
-    ) -> Result<wire::ListCallsResponse, ApiError> {
-        context.caller.check(Grant::SipRead)?;
-        let projects = read_scope(&context.caller, request.all_projects)?;
-        let query = query(request, hides_numbers(&context.caller))?;
-        let cursor = Cursor::read(&request.page_token)?;
-        let limit = PAGE_SIZE.of(request.limit);
-        let mut answer = wire::ListCallsResponse {
-            all_projects: request.all_projects,
-            listed_at: Some(timestamp(tandem_telemetry::now())),
-            ..Default::default()
+        listing: &Listing<'_>,
+        start: Cursor,
+        limit: usize,
+        order: Order,
+    ) -> Result<(Merge, wire::ListCallsResponse), ApiError> {
+        let mut answer = listing.empty_response();
+        let mut nodes = vec![self.plane.node_id()];
+        // Other nodes have only copies of this one's calls.
+        if !listing.context.is_forwarded && listing.request.node_id != self.plane.node_id() {
+            for (node, is_running) in self.forwarder.other_members() {
+                if is_running {
+                    nodes.push(node);
+                } else {
+                    listing.context.missing_nodes.add([node]);
+                    answer.unreachable_nodes += 1;
+                }
+            }
+        }
+        // A busy node needs seconds for a page of an export, which would otherwise go on without its records.
+        let timeout = if listing.has_ended_calls() && limit > MAX_QUICK_PAGE {
+            LONG_WORK_TIMEOUT
+        } else {
+            NODE_TIMEOUT
         };
-        // Live calls are only in memory.
-        let has_ended_calls = query.states.is_empty() || query.states.contains(&CallState::Ended);
-        let mut reader = if has_ended_calls {
+        let mut merge = Merge::new(start, limit, order, nodes.into_iter());
+        loop {
+            let requests = merge.next_round();
+            let mut asked = Vec::new();
+            for (node, request) in &requests {
+                asked.push(self.part(listing, *node, request, timeout));
+            }
+            let parts = join_all(asked).await;
+            for ((node, request), part) in requests.iter().zip(parts) {
+                let Some(part) = part else {
+                    merge.give_up(*node);
+                    answer.unreachable_nodes += 1;
+                    continue;
+                };
+                if answer.all_projects && !part.all_projects {
+                    answer.problems.push(OLDER_NODE.to_owned());
+                }
+                answer.problems.extend(part.problems);
+                let stops = cursor::read(&part.next_page_token)?;
+                merge.add(*node, request, part.calls, stops);
+            }
+            if requests.is_empty() || listing.is_late() {
+                break;
+            }
+        }
+        // Every voter reports a loss.
+        answer.problems.sort();
+        answer.problems.dedup();
+        Ok((merge, answer))
+    }
+
+    /// `None` if the node does not answer.
+    async fn part(
+        &self,
+        listing: &Listing<'_>,
+        node: u64,
+        part: &PartRequest,
+        timeout: Duration,
+    ) -> Option<wire::ListCallsResponse> {
+        if node == self.plane.node_id() {
+            // Boxed, so that the futures for all other nodes stay small.
+            return Some(Box::pin(self.own_part(listing, part)).await);
+        }
+        let counts = part.counts.unwrap_or_default();
+        // Release 0.3.0 sends one call more than this from each table.
+        let limit = counts[Table::Calls].max(counts[Table::Refused]).max(2) - 1;
+        let request = wire::ListCallsRequest {
+            limit: limit as u32,
+            page_token: write_token(part),
+            ..listing.request.clone()
+        };
+        let request = Request::protobuf(listing.context, &request);
+        let reply = self
+            .forwarder
+            .ask_node(node, (ADMIN_SERVICE, "ListCalls"), &request, timeout)
+            .await?;
+        let mut response: wire::ListCallsResponse = reply.read().ok()?;
+        response.calls = response.calls.into_iter().map(upgraded).collect();
+        Some(response)
+    }
+
+    /// The latest calls of each table of this node. They are in no order, and some are there twice.
+    async fn own_part(&self, listing: &Listing<'_>, part: &PartRequest) -> wire::ListCallsResponse {
+        let Listing {
+            context, projects, ..
+        } = *listing;
+        let since = listing.query.since;
+        let mut answer = listing.empty_response();
+        let mut reader = if listing.has_ended_calls() {
+            answer.problems.extend(self.records.losses(since));
             Some(self.records.reader(context).await)
         } else {
             None
         };
+        let mut stops = Positions::default();
         for table in Table::ALL {
             // One more shows whether a further page exists.
-            let found = self
-                .records
-                .search(
-                    reader.as_mut(),
-                    projects,
-                    table,
-                    &query,
-                    cursor.of(table),
-                    limit + 1,
-                )
-                .await;
-            // A full page has not come as far as the oldest records.
+            let limit = match part.counts {
+                Some(counts) => counts[table].min(PAGE_SIZE.max + 1),
+                None => PAGE_SIZE.of(listing.request.limit) + 1,
+            };
+            if limit == 0 {
+                continue;
+            }
+            let search = TableSearch {
+                projects,
+                table,
+                query: &listing.query,
+                before: part.positions[table].as_ref().map(Position::borrowed),
+                limit,
+                max_rows: part.counts.is_some().then_some(MAX_SEARCHED_ROWS),
+            };
+            let found = self.records.search(reader.as_mut(), &search).await;
+            let has_reached_oldest = distinct_calls(&found.calls) < limit && found.stop.is_none();
             if let Some(reader) = &mut reader
                 && table == Table::Calls
-                && found.len() <= limit
+                && has_reached_oldest
             {
-                let loss = eviction_loss(reader, projects, query.since).await;
+                let loss = eviction_loss(reader, projects, since).await;
                 answer.problems.extend(loss);
             }
+            stops[table] = found.stop.map(|(started, id)| Position::new(started, id));
             answer.calls.extend(
                 found
+                    .calls
                     .iter()
                     .map(|call| listed(call, table, &context.caller)),
             );
@@ -189,139 +285,63 @@ impl CallFinder {
         if let Some(reader) = reader {
             answer.problems.extend_from_slice(reader.problems());
         }
-        if has_ended_calls {
-            answer.problems.extend(self.records.losses(query.since));
+        if Table::ALL.iter().any(|table| stops[*table].is_some()) {
+            answer.next_page_token = write_token(&stops);
         }
-        if context.is_forwarded {
-            return Ok(answer);
-        }
-        // Other nodes have only copies of this one's calls.
-        if request.node_id != self.plane.node_id() {
-            let asked = Request::protobuf(context, request);
-            let method = (ADMIN_SERVICE, "ListCalls");
-            // A busy node needs seconds for a page of an export, which would otherwise go on without its records.
-            let replies = if has_ended_calls && limit > MAX_QUICK_PAGE {
-                let replies = self.forwarder.ask_all_nodes(method, &asked).await;
-                replies.into_iter().flatten().collect()
-            } else {
-                self.forwarder.ask_other_nodes(method, &asked).await
-            };
-            let lists: Vec<_> = replies
-                .into_iter()
-                .flat_map(Reply::read::<wire::ListCallsResponse>)
-                .collect();
-            let missing = self
-                .plane
-                .peers()
-                .others()
-                .len()
-                .saturating_sub(lists.len());
-            answer.unreachable_nodes = missing.try_into().unwrap_or(u32::MAX);
-            for list in lists {
-                if request.all_projects && !list.all_projects {
-                    answer.problems.push(OLDER_NODE.to_owned());
-                }
-                answer.calls.extend(list.calls.into_iter().map(upgraded));
-                answer.problems.extend(list.problems);
-            }
-        }
-        // Every voter reports a loss.
-        answer.problems.sort();
-        answer.problems.dedup();
-        Ok(answer)
+        answer
     }
+}
+
+/// A request for a list, whose requester and filters are checked.
+struct Listing<'a> {
+    context: &'a Context,
+    request: &'a wire::ListCallsRequest,
+    projects: ProjectScope,
+    query: CallQuery<'a>,
+    began: Instant,
+}
+
+impl<'a> Listing<'a> {
+    fn new(context: &'a Context, request: &'a wire::ListCallsRequest) -> Result<Self, ApiError> {
+        context.caller.check(Grant::SipRead)?;
+        Ok(Self {
+            context,
+            request,
+            projects: read_scope(&context.caller, request.all_projects)?,
+            query: query(request, hides_numbers(&context.caller))?,
+            began: Instant::now(),
+        })
+    }
+
+    /// Live calls are only in memory.
+    fn has_ended_calls(&self) -> bool {
+        let states = self.query.states;
+        states.is_empty() || states.contains(&CallState::Ended)
+    }
+
+    fn is_late(&self) -> bool {
+        self.began.elapsed() >= SEARCH_TIME
+    }
+
+    fn empty_response(&self) -> wire::ListCallsResponse {
+        wire::ListCallsResponse {
+            all_projects: self.request.all_projects,
+            listed_at: Some(timestamp(tandem_telemetry::now())),
+            ..Default::default()
+        }
+    }
+}
+
+/// A call that is in both databases counts once, as it does for the node that merges the parts.
+fn distinct_calls(calls: &[StoredCall]) -> usize {
+    let ids: BTreeSet<_> = calls.iter().map(|call| &call.record.id).collect();
+    ids.len()
 }
 
 /// Whether a text has the form of [`Scan::next_token`].
 #[must_use]
 pub fn is_page_token(text: &str) -> bool {
-    Cursor::read(text).is_ok()
-}
-
-/// Leaves the best record of each call, the latest call first.
-fn sort_and_dedup(calls: &mut Vec<wire::Call>) {
-    // A call may be listed twice: a second node has a copy, and after a partition a record of its own. The best
-    // record sorts first, and so survives `dedup_by`.
-    calls.sort_by_cached_key(|call| {
-        (
-            Reverse(Position::of(call)),
-            RecordDefects::new(call),
-            Reverse(Recency::new(call)),
-        )
-    });
-    calls.dedup_by(|one, other| one.call_id == other.call_id && one.started_at == other.started_at);
-}
-
-/// The last calls of earlier pages. Refused calls have their own position, because they get only half of each page.
-#[derive(Default, Serialize, Deserialize)]
-struct Cursor {
-    #[serde(rename = "a")]
-    admitted: Option<Position>,
-    #[serde(rename = "r")]
-    refused: Option<Position>,
-}
-
-/// The start of a call in Unix nanoseconds, and its id.
-#[derive(PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-struct Position(u64, String);
-
-impl Position {
-    fn of(call: &wire::Call) -> Self {
-        Self(
-            time(call.start_time.unwrap_or_default()).unix_nanos,
-            call.call_id.clone(),
-        )
-    }
-
-    fn borrowed(&self) -> CallPosition<'_> {
-        (Timestamp { unix_nanos: self.0 }, &self.1)
-    }
-}
-
-impl Cursor {
-    fn of(&self, table: Table) -> Option<CallPosition<'_>> {
-        let position = match table {
-            Table::Calls => &self.admitted,
-            Table::Refused => &self.refused,
-        };
-        position.as_ref().map(Position::borrowed)
-    }
-
-    fn read(token: &str) -> Result<Self, ApiError> {
-        Ok(read_token("page_token", token)?.unwrap_or_default())
-    }
-
-    /// Reduces the calls of all nodes to one page. Returns the token of the next page, which is empty after the last.
-    fn cut_page(mut self, calls: &mut Vec<wire::Call>, limit: usize) -> String {
-        sort_and_dedup(calls);
-        if calls.len() <= limit {
-            return String::new();
-        }
-        let admitted = calls.iter().filter(|call| !call.refused_at_once).count();
-        // Anybody can cause refused calls. They get half of the page, or the places that the others leave free, so that
-        // a network scan does not hide real calls.
-        let most_refused = (limit / 2).max(limit.saturating_sub(admitted));
-        let mut refused = 0;
-        calls.retain(|call| {
-            refused += usize::from(call.refused_at_once);
-            !call.refused_at_once || refused <= most_refused
-        });
-        calls.truncate(limit);
-        for call in calls {
-            self.advance(call);
-        }
-        write_token(&self)
-    }
-
-    /// Moves past a call. The other kind of calls keeps its position.
-    fn advance(&mut self, call: &wire::Call) {
-        let position = if call.refused_at_once {
-            &mut self.refused
-        } else {
-            &mut self.admitted
-        };
-        *position = Some(Position::of(call));
-    }
+    cursor::read::<Cursor>(text).is_ok()
 }
 
 fn query(request: &wire::ListCallsRequest, hides_numbers: bool) -> Result<CallQuery<'_>, ApiError> {
@@ -398,31 +418,4 @@ fn max_mos(wanted: Option<f32>) -> Result<Option<f32>, ApiError> {
 fn invalid(field: &'static str, value: &str, expected: &str) -> ApiError {
     ApiError::invalid(format!("{field}: {value:?} is unknown: write {expected}"))
         .with("field", field)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn call_with_records_at_two_nodes_is_listed_once() {
-        let record = |id: &str, reason: &str| wire::Call {
-            call_id: id.to_owned(),
-            reason: reason.to_owned(),
-            ..wire::Call::default()
-        };
-        let mut calls = vec![
-            record("SCL_2", "node-lost"),
-            record("SCL_1", "node-lost"),
-            record("SCL_2", "caller-hangup"),
-        ];
-        assert_eq!(Cursor::default().cut_page(&mut calls, 2), "");
-        assert_eq!(
-            calls,
-            [
-                record("SCL_2", "caller-hangup"),
-                record("SCL_1", "node-lost")
-            ]
-        );
-    }
 }

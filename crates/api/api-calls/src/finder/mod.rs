@@ -3,7 +3,9 @@
 //! A live call is in the memory of its gateway. An ended one stays there for a while, and is also in that node's database,
 //! and in a second node's or in PostgreSQL. After a failover, two nodes may each have a record of their own.
 
+mod cursor;
 mod list;
+mod merge;
 
 use std::cmp::Reverse;
 use std::time::Duration;
@@ -20,7 +22,7 @@ use tandem_control_plane::ControlPlane;
 use tandem_model::CallId;
 use tandem_wire::admin as wire;
 
-pub use self::list::{MAX_SCANNED, Scan, is_page_token};
+pub use self::list::{Scan, is_page_token};
 use crate::call_to_wire::{unknown, upgraded};
 use crate::call_view::{CallView, RecordDefects};
 use crate::records::Records;

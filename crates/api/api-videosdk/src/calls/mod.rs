@@ -14,7 +14,7 @@ use tandem_api_base::forward::other_nodes::{is_unknown_call, unknown_call};
 use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::rooms::{has_room, remove_caller};
 use tandem_api_base::{Answer, ApiError, Code, Handles};
-use tandem_api_calls::{CallFinder, CallService, CallView, MAX_SCANNED, Scan};
+use tandem_api_calls::{CallFinder, CallService, CallView, Scan};
 use tandem_call_log::CallRecord;
 use tandem_control_plane::ControlPlane;
 use tandem_model::{DispatchRuleId, RoomName, Timestamp};
@@ -111,7 +111,7 @@ impl Calls {
         let mut answer = Answer::from(page.select(scan.calls.iter(), show));
         answer.warnings.extend(scan.warnings);
         if scan.next_token.is_some() && scan.calls.len() < wanted {
-            answer.warnings.push(format!("partial answer: the search has stopped after {MAX_SCANNED} calls: set endDate for earlier ones"));
+            answer.warnings.push("partial answer: the search has stopped before the oldest calls: set endDate for earlier ones".to_owned());
         }
         Ok(answer)
     }

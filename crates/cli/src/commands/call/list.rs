@@ -14,6 +14,7 @@ use super::export::{self, Pages};
 use super::filter::Filter;
 use crate::CliError;
 use crate::age::{from_timestamp, now, span, to_timestamp};
+use crate::client::renewing::RenewingClient;
 use crate::client::{Received, field, methods, set_field};
 use crate::gaps::{Completeness, Gaps, warn_of_problems};
 use crate::output::rows::{self, RowFormat};
@@ -23,7 +24,7 @@ use crate::progress::Progress;
 use crate::style::Style;
 use crate::view::{View, poll};
 
-/// The size of the page if only one is read.
+/// The size of the page if only one is printed.
 const DEFAULT_LIMIT: u32 = 100;
 /// Polls overlap by this time, so that no call of a node with a slow clock is missed.
 const CLOCK_SKEW: TimeDelta = TimeDelta::seconds(5);
@@ -111,7 +112,7 @@ pub(super) fn run(args: &ListArgs, out: &mut dyn Write) -> Result<(), CliError> 
         if args.all {
             Progress::during("reading calls", || all_pages(view, &bulk))
         } else {
-            Ok(view.client()?.call(&methods::LIST_CALLS, &request)?)
+            full_page(view, &request)
         }
     };
     if args.follow {
@@ -135,19 +136,44 @@ pub(super) fn table(output: &Output, all_projects: bool) -> Table<Call> {
     Table::new(output.format(), COLUMNS, WIDE).with_column(all_projects.then_some(PROJECT))
 }
 
-/// Joins all pages into one response.
+/// Follows the tokens of short pages, which a node returns when its search has read enough for one request.
+fn full_page(
+    view: &View,
+    request: &ListCallsRequest,
+) -> Result<Received<ListCallsResponse>, CliError> {
+    let first = view.client()?.call(&methods::LIST_CALLS, request)?;
+    let limit = page_size(request);
+    if first.next_page_token.is_empty() || first.calls.len() >= limit as usize {
+        return Ok(first);
+    }
+    Progress::during("searching", || join_pages(view, request, first, limit))
+}
+
 fn all_pages(
     view: &View,
     request: &ListCallsRequest,
 ) -> Result<Received<ListCallsResponse>, CliError> {
-    let client = view.client()?;
+    let first = view.client()?.call(&methods::LIST_CALLS, request)?;
+    join_pages(view, request, first, u32::MAX)
+}
+
+/// Adds further pages to the first one, up to `limit` calls. The result keeps the time of the first page, so that `follow`
+/// misses no call that changes between two pages.
+fn join_pages(
+    view: &View,
+    request: &ListCallsRequest,
+    mut all: Received<ListCallsResponse>,
+    limit: u32,
+) -> Result<Received<ListCallsResponse>, CliError> {
+    let mut client = RenewingClient::new(&view.common.connection)?;
+    let page_size = page_size(request);
     let mut request = request.clone();
-    // The result keeps the time of the first page, so that `follow` misses no call that changes between two pages.
-    let mut all = client.call(&methods::LIST_CALLS, &request)?;
     let mut calls = field!(all.calls).into_items();
-    while !all.next_page_token.is_empty() {
+    while !all.next_page_token.is_empty() && calls.len() < limit as usize {
+        let missing = limit - calls.len() as u32;
+        request.limit = page_size.min(missing);
         request.page_token.clone_from(&all.next_page_token);
-        let page = client.call(&methods::LIST_CALLS, &request)?;
+        let page = client.current()?.call(&methods::LIST_CALLS, &request)?;
         calls.extend(field!(page.calls).into_items());
         set_field!(all.next_page_token, field!(page.next_page_token));
         // The result is incomplete if any page is.
@@ -162,6 +188,11 @@ fn all_pages(
     calls.sort_by_cached_key(|call| Reverse(time(&call.started_at)));
     set_field!(all.calls, calls.into_iter().collect());
     Ok(all)
+}
+
+/// A node takes 0 for its default.
+fn page_size(request: &ListCallsRequest) -> u32 {
+    NonZeroU32::new(request.limit).map_or(DEFAULT_LIMIT, NonZeroU32::get)
 }
 
 /// Prints the first page, oldest first, then each call whose state has changed since the last poll.

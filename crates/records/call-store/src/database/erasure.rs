@@ -7,7 +7,7 @@ use tandem_model::{CallId, ProjectId};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 
-use super::{StoredCall, Table, feed, key_values, read_key};
+use super::{StoredCall, Table, feed, key_values, read_key, room_index};
 use crate::StoreError;
 use crate::sql::{Dialect, Sql, Value};
 
@@ -106,9 +106,13 @@ fn delete(sql: &mut dyn Sql, keys: &[Vec<Value>]) -> Result<(), StoreError> {
         sql,
         new.iter().map(|row| feed::row_values(&read_key(row), 0)),
     )?;
-    for table in Table::ALL.map(Table::name) {
-        let delete = format!("DELETE FROM {table} WHERE started_ns = $1 AND call_id = $2");
-        sql.execute_each(&delete, keys)?;
+    for table in Table::ALL {
+        let delete = format!(
+            "DELETE FROM {} WHERE started_ns = $1 AND call_id = $2 RETURNING started_ns, room",
+            table.name()
+        );
+        let erased = sql.query_each(&delete, keys)?;
+        room_index::erase(sql, table, &erased)?;
     }
     // Deletes the traces of all erased calls, not only of these: earlier entries may have been applied a second time,
     // which inserts their traces again.

@@ -6,12 +6,15 @@ mod batch;
 mod blocks;
 mod calls;
 mod columns;
+mod condition;
 mod erasure;
 mod evictions;
 pub(crate) mod feed;
+mod index_builder;
 mod knowledge;
 mod open_calls;
 mod retention;
+mod room_index;
 mod salvage;
 mod scan;
 mod schema;
@@ -29,14 +32,16 @@ pub(crate) use self::erasure::{
     calls_of_number, erased_number, is_erasure, keys_of_number, tombstones,
 };
 pub(crate) use self::evictions::evicted_until;
+pub(crate) use self::index_builder::build_room_index;
 pub(crate) use self::knowledge::Knowledge;
 pub use self::open_calls::AbandonedCall;
 pub(crate) use self::open_calls::{Silence, abandoned, stored_keys};
 pub(crate) use self::retention::Sweep;
+pub(crate) use self::room_index::index_rooms;
 pub(crate) use self::salvage::salvage;
 pub(crate) use self::scan::Scan;
 pub(crate) use self::schema::migrate;
-pub use self::search::{CallName, Search};
+pub use self::search::{CallName, Search, SearchPage};
 pub(crate) use self::stats::{
     origins, read_copied_stats, read_stats, stats_of_origin, sum_by_step,
 };

@@ -11,7 +11,7 @@ use tandem_health::{Check, Incident};
 use tandem_model::{CallId, ProjectId, Timestamp};
 
 use super::space::{HEADROOM_PERCENT, TableSizes, database_size};
-use super::{Table, blocks, evictions, feed};
+use super::{Table, blocks, evictions, feed, room_index};
 use crate::config::{DAY, DEFAULT_MAX_BYTES};
 use crate::period::{HOUR, MINUTE, MINUTES_KEPT};
 use crate::sql::{Dialect, Sql};
@@ -223,6 +223,7 @@ impl Sweep {
         }
         for table in Table::ALL {
             blocks::remove_empty(sql, table)?;
+            room_index::remove_expired(sql, table)?;
         }
         shrink(sql)
     }

@@ -15,6 +15,7 @@ const SQLITE: &[&str] = &[
     include_str!("../../migrations/sqlite/8.sql"),
     include_str!("../../migrations/sqlite/9.sql"),
     include_str!("../../migrations/sqlite/10.sql"),
+    include_str!("../../migrations/sqlite/11.sql"),
 ];
 const POSTGRES: &[&str] = &[
     include_str!("../../migrations/postgres/1.sql"),

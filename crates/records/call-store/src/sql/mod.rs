@@ -89,9 +89,8 @@ impl Value {
 }
 
 impl From<&str> for Value {
-    /// PostgreSQL refuses NUL, and a peer's text must not be able to stop all later records.
     fn from(text: &str) -> Self {
-        Self::Text(text.replace('\0', "\u{FFFD}"))
+        Self::Text(storable(text))
     }
 }
 
@@ -167,6 +166,11 @@ impl Row {
             _ => Bytes::new(),
         }
     }
+}
+
+/// A text as it is stored. PostgreSQL refuses NUL, and a peer's text must not be able to stop all later records.
+pub(crate) fn storable(text: &str) -> String {
+    text.replace('\0', "\u{FFFD}")
 }
 
 /// `$1, $2, …` up to `count`.

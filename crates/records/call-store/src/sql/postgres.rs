@@ -47,6 +47,16 @@ impl Server {
         })
     }
 
+    pub(crate) fn is_running(&self) -> bool {
+        self.running.has_changed().is_ok()
+    }
+
+    /// Returns whether the node is still running. It returns at once when the node stops.
+    pub(crate) fn sleep(&self, duration: Duration) -> bool {
+        let _ = self.wait(duration, std::future::pending::<Result<(), StoreError>>());
+        self.is_running()
+    }
+
     async fn dial(&self) -> Result<(Client, JoinHandle<()>), StoreError> {
         // An error of the connection reaches the client's next request too.
         if self.config.get_ssl_mode() == SslMode::Disable {
@@ -96,6 +106,15 @@ pub(crate) struct Postgres {
 impl Postgres {
     pub(crate) fn is_open(&self) -> bool {
         !self.client.is_closed()
+    }
+
+    /// Runs a statement that PostgreSQL refuses in a transaction. The server does not cancel it after `timeout`.
+    pub(crate) fn run_without_transaction(
+        &mut self,
+        sql: &str,
+        timeout: Duration,
+    ) -> Result<(), StoreError> {
+        self.server.wait(timeout, self.client.batch_execute(sql))
     }
 
     /// Runs requests in the open transaction, or else in one of their own.

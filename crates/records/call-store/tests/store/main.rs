@@ -1,4 +1,4 @@
-//! Tests of the store. Those in `both` and `feed` run against SQLite and against PostgreSQL.
+//! Tests of the store. Those in `both`, `feed` and `search` run against SQLite and against PostgreSQL.
 
 #![expect(
     clippy::unwrap_used,
@@ -10,6 +10,7 @@ mod clocks;
 mod faults;
 mod feed;
 mod records;
+mod search;
 mod shared;
 mod support;
 mod traces;

@@ -1,0 +1,184 @@
+//! The conditions of a search, and the indexes that can serve them.
+
+use tandem_call_log::{CallQuery, Direction};
+use tandem_model::ProjectId;
+
+use crate::database::condition::Condition;
+use crate::sql::{Value, storable};
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) enum Party {
+    From,
+    To,
+}
+
+impl Party {
+    /// The expression that its index has.
+    pub(super) fn digits(self) -> &'static str {
+        match self {
+            Self::From => "ltrim(from_number, '+')",
+            Self::To => "ltrim(to_number, '+')",
+        }
+    }
+}
+
+/// A way to find calls by an index. Those that usually select fewer calls sort first.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) enum Index {
+    /// A name of one call, by the index with this suffix.
+    Name(&'static str),
+    Room(String),
+    NumberPrefix(Party),
+    Trunk,
+    Project,
+    /// All entries of the index have to be read.
+    NumberPart(Party),
+}
+
+impl Index {
+    /// The name in SQLite, after that of the table.
+    pub(super) fn suffix(&self) -> &'static str {
+        match self {
+            Self::Name(suffix) => suffix,
+            Self::Room(_) => "rooms",
+            Self::NumberPrefix(Party::From) | Self::NumberPart(Party::From) => "from",
+            Self::NumberPrefix(Party::To) | Self::NumberPart(Party::To) => "to",
+            Self::Trunk => "trunk",
+            Self::Project => "project",
+        }
+    }
+}
+
+/// A condition that an index can serve.
+#[derive(Clone, Debug)]
+pub(super) struct Key {
+    pub(super) index: Index,
+    pub(super) condition: Condition,
+}
+
+/// Conditions that all must hold.
+#[derive(Clone, Default, Debug)]
+pub(super) struct Filter {
+    condition: Condition,
+    /// Sorted by their indexes.
+    keys: Vec<Key>,
+}
+
+impl Filter {
+    /// Leaves out the times, the states and [`CallQuery::number`].
+    pub(super) fn new(query: &CallQuery<'_>) -> Self {
+        let mut filter = Self::default();
+        filter.require_text("direction", query.direction.map_or("", Direction::name));
+        filter.require_text("rule_id", query.rule);
+        filter.require_text("agent", query.agent);
+        if let Some(reason) = query.reason {
+            let values = [reason.code().into(), format!(" {reason} ").as_str().into()];
+            filter.require("(reason = ? OR instr(notices, ?) > 0)", values);
+        }
+        if let Some(statuses) = &query.statuses {
+            let limits = [statuses.start(), statuses.end()].map(|status| u64::from(*status).into());
+            filter.require("final_status BETWEEN ? AND ?", limits);
+        }
+        if let Some(mos) = query.max_mos {
+            filter.require("mos <= ?", [Value::Real(mos.into())]);
+        }
+        if let Some(node) = query.node {
+            filter.require("node_id = ?", [node.into()]);
+        }
+        if !query.room.is_empty() {
+            let condition = Condition::new("room = ?", [query.room.into()]);
+            filter.add_key(Index::Room(storable(query.room)), condition);
+        }
+        if !query.trunk.is_empty() {
+            let condition = Condition::new("trunk_id = ?", [Value::key(query.trunk)]);
+            filter.add_key(Index::Trunk, condition);
+        }
+        filter.require_number(Party::To, &query.to, query.hides_numbers);
+        filter.require_number(Party::From, &query.from, query.hides_numbers);
+        if !query.sip_call_id.is_empty() {
+            filter.require_name("sip_call_id", "sip_call_id", query.sip_call_id);
+            if query.hides_numbers {
+                filter.require("number_is_hidden = 0", []);
+            }
+        }
+        filter
+    }
+
+    /// All conditions, with those of the keys.
+    pub(super) fn condition(&self) -> &Condition {
+        &self.condition
+    }
+
+    /// The best key is the first.
+    pub(super) fn keys(&self) -> &[Key] {
+        &self.keys
+    }
+
+    /// Whether it asks for a name that only one call has, as a rule.
+    pub(super) fn has_name(&self) -> bool {
+        self.keys
+            .iter()
+            .any(|key| matches!(key.index, Index::Name(_)))
+    }
+
+    /// Each `?` stands for one of the values.
+    pub(super) fn require<const N: usize>(&mut self, condition: &str, values: [Value; N]) {
+        self.condition.require(&Condition::new(condition, values));
+    }
+
+    /// An empty text matches every call.
+    pub(super) fn require_text(&mut self, column: &str, text: &str) {
+        if !text.is_empty() {
+            self.require(&format!("{column} = ?"), [text.into()]);
+        }
+    }
+
+    pub(super) fn require_name(&mut self, index: &'static str, column: &str, name: &str) {
+        let condition = Condition::new(&format!("{column} = ?"), [Value::key(name)]);
+        self.add_key(Index::Name(index), condition);
+    }
+
+    pub(super) fn require_project(&mut self, project: ProjectId) {
+        let field = [project.to_field().as_str().into()];
+        if project.is_default() {
+            self.require("project = ?", field);
+        } else {
+            // A partial index is used only if the statement repeats its condition.
+            let condition = Condition::new("project = ? AND project <> ''", field);
+            self.add_key(Index::Project, condition);
+        }
+    }
+
+    /// As [`CallQuery::from`].
+    pub(super) fn require_number(&mut self, party: Party, part: &str, hides_numbers: bool) {
+        if part.is_empty() {
+            return;
+        }
+        let digits = party.digits();
+        if let Some(beginning) = part.strip_prefix('+') {
+            let after = format!("{beginning}{}", char::MAX);
+            let limits = [beginning.into(), after.as_str().into()];
+            let condition = Condition::new(&format!("{digits} BETWEEN ? AND ?"), limits);
+            self.add_key(Index::NumberPrefix(party), condition);
+        } else {
+            let condition = Condition::new(&format!("instr({digits}, ?) > 0"), [part.into()]);
+            self.add_key(Index::NumberPart(party), condition);
+        }
+        if hides_numbers {
+            let hiding_direction = match party {
+                Party::From => Direction::Inbound,
+                Party::To => Direction::Outbound,
+            };
+            self.require(
+                "(number_is_hidden = 0 OR direction <> ?)",
+                [hiding_direction.name().into()],
+            );
+        }
+    }
+
+    fn add_key(&mut self, index: Index, condition: Condition) {
+        self.condition.require(&condition);
+        let place = self.keys.partition_point(|key| key.index <= index);
+        self.keys.insert(place, Key { index, condition });
+    }
+}

@@ -1,0 +1,165 @@
+//! Searches with a bound on their work, and the index of rooms.
+
+use std::time::Duration;
+
+use tandem_call_log::{CallQuery, CallRecord};
+use tandem_call_store::{Search, Table};
+use tandem_model::{ProjectScope, RoomName, Timestamp};
+use tandem_test_kit::{PostgresServer, until_async};
+
+use crate::records::{call, failed, number_of, trunk};
+use crate::support::{Node, with_both_databases};
+
+with_both_databases!(
+    bounded_search_finds_every_match,
+    room_is_found_by_its_index,
+    damaged_row_does_not_end_the_list,
+);
+
+const MAX_ROWS: u64 = 100;
+/// More than the last block of SQLite leaves outside its index of rooms.
+const INDEXED_CALLS: u64 = 1_100;
+
+/// The numbers of the calls on each page.
+async fn pages(node: &Node, query: &CallQuery<'_>, limit: usize) -> Vec<Vec<u64>> {
+    let mut reader = node.reader().await;
+    let mut pages = Vec::new();
+    let mut next: Option<(Timestamp, String)> = None;
+    loop {
+        let before = next.as_ref().map(|(started, id)| (*started, id.as_str()));
+        let search = Search::new(Table::Calls, query, before, limit);
+        let page = reader
+            .search_page(ProjectScope::All, search, Some(MAX_ROWS))
+            .await;
+        assert_eq!(reader.problems(), [""; 0]);
+        let records: Vec<_> = page.calls.into_iter().map(|call| call.record).collect();
+        pages.push(records.iter().map(number_of).collect());
+        let last = records.get(limit - 1);
+        next = last
+            .map(|last| (last.times.started, last.id.to_string()))
+            .or(page.stop);
+        if next.is_none() {
+            return pages;
+        }
+    }
+}
+
+fn in_room(number: u64) -> CallRecord {
+    CallRecord {
+        room: RoomName::try_new(&format!("room-{number}")).ok(),
+        ..call(number)
+    }
+}
+
+/// Waits until the first page has the call of a room, and is the last.
+async fn await_index(node: &Node, number: u64) {
+    let query = CallQuery {
+        room: &format!("room-{number}"),
+        ..CallQuery::default()
+    };
+    let is_found = async || (pages(node, &query, 10).await == [[number]]).then_some(());
+    until_async("the room is indexed", is_found).await;
+}
+
+async fn bounded_search_finds_every_match(node: Node) {
+    let is_busy = |number: &u64| number % 250 == 7;
+    for number in 0..1_000 {
+        let status = if is_busy(&number) { 486 } else { 404 };
+        node.end(&failed(number, status));
+    }
+    let busy: Vec<_> = (0..1_000).rev().filter(is_busy).collect();
+    let trunk = trunk(1);
+    let status = || CallQuery {
+        statuses: Some(486..=486),
+        ..CallQuery::default()
+    };
+    let with_trunk = CallQuery {
+        trunk: trunk.as_str(),
+        ..status()
+    };
+    let with_number = |part: &str| CallQuery {
+        number: part.to_owned(),
+        ..status()
+    };
+    // All calls have these keys, so no index lifts the bound.
+    for query in [status(), with_trunk, with_number("+49"), with_number("930")] {
+        let pages = pages(&node, &query, 2).await;
+        assert_eq!(pages.concat(), busy);
+        assert!(pages.len() >= 9, "{pages:?}");
+    }
+    assert_eq!(pages(&node, &with_number("+49300000007"), 2).await, [[7]]);
+}
+
+async fn room_is_found_by_its_index(node: Node) {
+    (0..INDEXED_CALLS).for_each(|number| node.end(&in_room(number + 10)));
+    await_index(&node, 10).await;
+    // A long call is stored late, and is found before SQLite has indexed it.
+    node.end(&in_room(1));
+    await_index(&node, 1).await;
+}
+
+async fn damaged_row_does_not_end_the_list(node: Node) {
+    (0..5).for_each(|number| node.end(&call(number)));
+    node.reader().await;
+    let damage =
+        "UPDATE calls SET record = substr(record, 1, 3) WHERE sip_call_id = '3@carrier.test'";
+    match &node.postgres {
+        Some(postgres) => drop(postgres.query(damage)),
+        None => file(&node).execute_batch(damage).unwrap(),
+    }
+    let pages = pages(&node, &CallQuery::default(), 2).await;
+    assert_eq!(pages.concat(), [4, 2, 1, 0]);
+}
+
+fn file(node: &Node) -> rusqlite::Connection {
+    rusqlite::Connection::open(node.file("calls.db")).unwrap()
+}
+
+fn room_entries(node: &Node) -> i64 {
+    let count = "SELECT count(*) FROM calls_rooms";
+    file(node).query_row(count, [], |row| row.get(0)).unwrap()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn index_of_rooms_follows_the_records() {
+    let node = Node::start(None).await;
+    (0..INDEXED_CALLS).for_each(|number| node.end(&in_room(number)));
+    // The other calls are an hour old, and this one half an hour.
+    node.end(&in_room(1_800_000));
+    node.reader().await;
+    // As in a file of an earlier release.
+    let earlier = file(&node);
+    let forget = "DELETE FROM calls_rooms; DELETE FROM indexed_blocks";
+    let node = node
+        .restart_after(|_| earlier.execute_batch(forget).unwrap())
+        .await;
+    await_index(&node, 0).await;
+    assert_eq!(room_entries(&node), 1_101);
+
+    node.store().erase("49300000003".to_owned()).await.unwrap();
+    assert_eq!(room_entries(&node), 1_100);
+
+    let node = node
+        .restart_after(|config| config.retention.calls = Duration::from_secs(45 * 60))
+        .await;
+    let has_one = async || (room_entries(&node) == 1).then_some(());
+    until_async("the earlier entries of the block have expired", has_one).await;
+
+    let node = node
+        .restart_after(|config| config.retention.calls = Duration::from_secs(1))
+        .await;
+    let is_empty = async || (room_entries(&node) == 0).then_some(());
+    until_async("the entries have expired", is_empty).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL"]
+async fn interrupted_index_is_built_again() {
+    let node = Node::start(Some(PostgresServer::start())).await;
+    (0..2 * MAX_ROWS).for_each(|number| node.end(&in_room(number)));
+    await_index(&node, 0).await;
+    let interrupt =
+        "UPDATE pg_index SET indisvalid = false WHERE indexrelid = to_regclass('calls_room')";
+    assert_eq!(node.postgres.as_ref().unwrap().query(interrupt), "UPDATE 1");
+    await_index(&node.restart().await, 0).await;
+}
