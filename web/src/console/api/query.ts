@@ -27,8 +27,8 @@ export interface Query<T> {
 /** Repeating a request does not help if the request itself is wrong. */
 const isFinal = (error: Error) => error instanceof ApiError && ["invalid_argument", "malformed"].includes(error.code);
 
-/** When a query loads again: at each poll, at each poll or every 20 s unless paused, or at each new revision. */
-type Refresh = "always" | "live" | "slow" | "revision";
+/** When a query loads again: at each poll, at each poll or every 20 s unless paused, at each new revision, or never. */
+type Refresh = "always" | "live" | "slow" | "revision" | "once";
 
 /** Loads data, anew for other `inputs`. At most one request is open at a time; a failed one is repeated at each poll. */
 export function useQuery<T>(refresh: Refresh, load: () => Promise<T>, inputs: unknown[] = []): Query<T> {
@@ -45,6 +45,7 @@ export function useQuery<T>(refresh: Refresh, load: () => Promise<T>, inputs: un
         live: !isPaused.value,
         slow: !isPaused.value && performance.now() - loadedAt >= SLOW_INTERVAL_MS,
         revision: loadedRevision !== revision.value,
+        once: false,
       })[refresh];
     const update = async () => {
       const isNeeded = result.error ? !isFinal(result.error) : !result.data || isDue();

@@ -136,7 +136,7 @@ function TimeFields() {
 function useReasons(listed: Call[]): Options {
   const scope = projectScope();
   const load = () => admin("GetCallStats", {...scope, by: "reason", since: ago(REASONS_MS)});
-  const {data} = useQuery("revision", load, [scope]);
+  const {data} = useQuery("once", load, [scope]);
   const reasons = new Set([...(data?.groups.map(({key}) => key) ?? []), ...listed.map(({reason}) => reason)]);
   return [...reasons]
     .filter(Boolean)

@@ -9,6 +9,7 @@ import {CallSearch, requestOf} from "./CallSearch";
 import {CallTable} from "./CallTable";
 import {useExport} from "./Export";
 import {FeedCommand} from "./FeedCommand";
+import {fullPage} from "./fullPage";
 
 const PAGE_SIZE = 50;
 const LIVE_STATES = ["live", "ringing", "active"];
@@ -19,10 +20,14 @@ export function CallsPage() {
   const isFiltered = Object.values(filter).some(Boolean);
   // A search may read millions of stored calls, so it is repeated less often.
   const refresh = isFiltered && !LIVE_STATES.includes(filter.which ?? "") ? "slow" : "live";
-  const load = async () => admin("ListCalls", {...(await requestOf(filter)), page_token, limit: PAGE_SIZE});
+  const load = async () => {
+    const request = await requestOf(filter);
+    return fullPage((page) => admin("ListCalls", {...request, ...page}), page_token, PAGE_SIZE);
+  };
   const query = useQuery(refresh, load, [filter, page_token]);
   const exporting = useExport(() => requestOf({...chosen, number, sip_call_id}));
-  const empty = isFiltered ? "No call matches these filters." : "No calls yet.";
+  const none = isFiltered ? "No call matches these filters." : "No calls yet.";
+  const empty = query.data?.next_page_token ? "No match so far. The next page searches earlier calls." : none;
   return (
     <Page
       title="Calls"

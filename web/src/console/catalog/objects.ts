@@ -4,11 +4,15 @@ import {ApiError} from "../../shared/twirp";
 import {admin} from "../api/client";
 import type {CatalogObject, Settings} from "../api/messages";
 import {useQuery} from "../api/query";
+import {holder} from "../api/session";
 import {INBOUND_TRUNK, OUTBOUND_TRUNK, ROUTE_SET, type Kind} from "./kinds";
 import {loadLent, type Carrier} from "./lent";
+import {Replica, type Source} from "./replica";
 
 /** The largest page that a node returns. */
 const PAGE_SIZE = 1000;
+/** Each changed object costs a request, so beyond this number all are loaded again. */
+const MAX_CHANGES = 50;
 /** Stands for all accounts among the trunks of a rule. */
 export const ACCOUNTS_TRUNK = "accounts";
 /** Stands for a secret that the node has. Sending it back keeps the secret. */
@@ -21,17 +25,45 @@ export const idOf = (kind: Kind, object: CatalogObject): string => object[kind.n
 export const titleOf = (kind: Kind, object: CatalogObject): string =>
   object[kind.name].name || object.account?.user || idOf(kind, object);
 
-/** All objects of a kind at one revision, ordered by name. */
+const sourceFor = (kind: Kind): Source<CatalogObject> => ({
+  async loadAll() {
+    const objects = new Map<string, CatalogObject>();
+    let cursor = {at: "", page_token: ""};
+    do {
+      const page = await admin("GetObjects", {kind: kind.name, limit: PAGE_SIZE, ...cursor});
+      for (const object of page.objects) objects.set(idOf(kind, object), object);
+      cursor = {at: page.revision, page_token: page.next_page_token};
+    } while (cursor.page_token);
+    return {revision: cursor.at, objects};
+  },
+  async changesSince(from) {
+    try {
+      const diff = await admin("Diff", {kind: kind.name, from, limit: MAX_CHANGES});
+      return diff.next_page_token ? undefined : {revision: diff.to_revision, changes: diff.changes};
+    } catch (error) {
+      // The revision may be compacted, or ahead of this node. Loading all objects reports any other error.
+      if (error instanceof ApiError) return undefined;
+      throw error;
+    }
+  },
+  loadOne: async (id, at) => (await admin("GetObjects", {kind: kind.name, id, at})).objects[0],
+});
+
+/** By project and kind. They outlast the pages, so a return to a list loads only its changes. */
+const replicas = new Map<string, Replica<CatalogObject>>();
+const sorted = new WeakMap<Map<string, CatalogObject>, CatalogObject[]>();
+
+/** All objects of a kind at one revision, ordered by name. Callers share the array, and must not change it. */
 export async function loadObjects(kind: Kind) {
-  const objects: CatalogObject[] = [];
-  let cursor = {at: "", page_token: ""};
-  do {
-    const page = await admin("GetObjects", {kind: kind.name, limit: PAGE_SIZE, ...cursor});
-    objects.push(...page.objects);
-    cursor = {at: page.revision, page_token: page.next_page_token};
-  } while (cursor.page_token);
+  const key = `${holder.value.project} ${kind.name}`;
+  const replica = replicas.get(key) ?? new Replica(sourceFor(kind));
+  replicas.set(key, replica);
+  const objects = await replica.read();
   const {compare} = new Intl.Collator("en", {numeric: true});
-  return objects.sort((one, other) => compare(titleOf(kind, one), titleOf(kind, other)));
+  const byName = (one: CatalogObject, other: CatalogObject) => compare(titleOf(kind, one), titleOf(kind, other));
+  const list = sorted.get(objects) ?? [...objects.values()].sort(byName);
+  sorted.set(objects, list);
+  return list;
 }
 
 /** Has no `object` if the id is unknown or deleted. */

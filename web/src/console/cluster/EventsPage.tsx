@@ -6,8 +6,8 @@ import type {Call, HistoryEntry} from "../api/messages";
 import {useQuery} from "../api/query";
 import {blameTone, hasFailed} from "../blame";
 import {CallLink, failureCause} from "../calls/CallTable";
+import {loadLatestCalls} from "../calls/latest";
 import {authorOf, summarize} from "../history/Changes";
-import {projectScope} from "../projects/scope";
 import {bindParameter, link} from "../shell/location";
 import {Loaded, Missing} from "../ui/feedback";
 import {Age, Prose, timeOfDay} from "../ui/format";
@@ -55,7 +55,7 @@ function changeEvent(entry: HistoryEntry): FeedEvent {
 
 async function loadFeed() {
   const [{calls, ...gaps}, {entries}] = await Promise.all([
-    admin("ListCalls", {...projectScope(), limit: MAX_EVENTS}),
+    loadLatestCalls(MAX_EVENTS),
     admin("ListHistory", {limit: MAX_REVISIONS}),
   ]);
   const bySource: Record<string, FeedEvent[]> = {

@@ -3,6 +3,7 @@
 import {twirp} from "../../shared/twirp";
 import {admin} from "../api/client";
 import type {Call, Job, Participant} from "../api/messages";
+import {fullPage} from "../calls/fullPage";
 import {millisecondsOf} from "../ui/format";
 
 /** The most phones that a room's page lists. */
@@ -64,7 +65,7 @@ export async function loadParticipants(room: string, roomToken: string) {
 
 export async function loadPhonesAndAgents(room_name: string) {
   const [{calls}, {jobs}] = await Promise.all([
-    admin("ListCalls", {which: "live", room_name, limit: MAX_CALLS}),
+    fullPage((page) => admin("ListCalls", {which: "live", room_name, ...page}), undefined, MAX_CALLS),
     admin("ListAgents", {}),
   ]);
   const running = jobs.filter(({room, state}) => room?.name === room_name && state?.status === "JS_RUNNING");
