@@ -3,6 +3,7 @@
     with work_folder() as folder, Node(folder, {"rtp.media_timeout": "5s"}) as node:
         node.api("SIP/ListSIPInboundTrunk", {})
 """
+import ctypes
 import json
 import os
 import re
@@ -22,6 +23,7 @@ HTTP_PORT = 7880
 GRPC_PORT = 7882
 SIP_PORT = 5060
 WEBRTC_PORT = 7885
+LIBC = ctypes.CDLL(None)
 
 
 def binary(profile="debug"):
@@ -181,6 +183,12 @@ class Node(Api):
 
     def log_lines(self):
         return self.log_file.read_text(errors="replace").splitlines() if self.log_file.exists() else []
+
+    def processor_ms(self):
+        """Reads the clock of the node's process, because /proc counts in steps of 10 ms."""
+        clock = ctypes.c_int()
+        assert LIBC.clock_getcpuclockid(self.process.pid, ctypes.byref(clock)) == 0, f"{self} has ended"
+        return 1000 * time.clock_gettime(clock.value)
 
     def memory(self, field):
         """Returns bytes of /proc/PID/status: `VmRSS` is the resident memory, and `VmHWM` its peak."""
