@@ -453,6 +453,11 @@ const GROUPS: &[Group] = &[
                 "The cost of call records at 2,000 calls/s, and searches among ten million",
             ),
             Task::script(
+                "bench scale",
+                "loadtest/scale/run",
+                "Costs that could grow with gateways, records and trunks, each at two sizes; needs root or sudo",
+            ),
+            Task::script(
                 "bench webrtc",
                 "loadtest/webrtc-run",
                 "Rooms beside LiveKit and str0m",
