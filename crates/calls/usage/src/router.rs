@@ -5,11 +5,12 @@
 //! | has used half of a limit | all nodes, at once |
 //! | has used less | the collector at once, which passes them on once a minute, or when their sum reaches the half |
 //! | has no limit | the collector after some seconds, so that they outlast their node |
+//! | has just got its first limit | all nodes, at once |
 //!
 //! The *collector* is the reachable node with the lowest id, and a voter only if all are. It sends its own counts to the
 //! next node in that order.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 
 use tandem_consensus::NodeId;
 use tandem_membership::nodes::Incarnation;
@@ -115,12 +116,14 @@ pub(crate) fn headroom(
     })
 }
 
-/// The timers of the counts that are held back.
+/// Decides when the counts that are held back are sent.
 #[derive(Default)]
 pub(crate) struct Router {
     backup: Timer,
     summary: Timer,
     bypass: Timer,
+    /// The owners that had no limit when their counts were held back.
+    unlimited: HashSet<QuotaOwner>,
 }
 
 impl Router {
@@ -149,9 +152,12 @@ impl Router {
             // After a drop below the half, the others would go on rejecting calls because of the last urgent count.
             let is_needed_by_all =
                 requested.contains(&owner) || local_count.is_some_and(|count| count.was_urgent);
+            let was_unlimited = self.unlimited.remove(&owner);
             let report = match headroom(ledger, &owner, limits(&owner), now) {
                 Headroom::Low => &mut urgent,
                 Headroom::Ample if topology.always_broadcasts() => &mut urgent,
+                // No node knows the sum yet, and the limit is not enforced while the counts pass through the collector.
+                Headroom::Ample if was_unlimited => &mut broadcast,
                 Headroom::Unlimited if topology.is_mixed() => &mut urgent,
                 // Not urgent, or the nodes would keep asking each other for as long as the owner has calls.
                 Headroom::Ample | Headroom::Unlimited if is_needed_by_all => &mut broadcast,
@@ -162,11 +168,15 @@ impl Router {
                     }
                     &mut collect
                 }
-                Headroom::Unlimited if is_backup_due => &mut collect,
+                Headroom::Unlimited if is_backup_due => {
+                    self.unlimited.insert(owner.clone());
+                    &mut collect
+                }
                 Headroom::Unlimited => {
                     if local_count.is_some() {
                         self.backup.start(now);
                     }
+                    self.unlimited.insert(owner);
                     continue;
                 }
             };

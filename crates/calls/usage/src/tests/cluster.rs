@@ -210,6 +210,18 @@ fn new_limit_counts_earlier_calls_of_a_lost_node() {
 }
 
 #[test]
+fn first_limit_does_not_wait_for_the_collector() {
+    let mut cluster = Cluster::new(Quota::default());
+    cluster.dial(0..6);
+    cluster.quota = at_once(6);
+    for node in (0..6).map(node_of) {
+        cluster.ledger(node).review();
+        cluster.send(node);
+    }
+    assert_eq!(cluster.calls_known_at(node_of(20)), 6);
+}
+
+#[test]
 fn lowered_limit_is_exact() {
     let mut cluster = Cluster::new(daily(1_000));
     cluster.dial(0..6);
