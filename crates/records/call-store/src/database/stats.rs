@@ -350,8 +350,11 @@ fn select_steps(dialect: Dialect, selection: &str, step_seconds: u64) -> String 
         0 => "CAST(0 AS BIGINT)".to_owned(),
         seconds => format!("start_seconds - start_seconds % {seconds}"),
     };
-    // PostgreSQL's sum of BIGINT has another type.
-    let sum = |name| format!("CAST(sum({name}) AS BIGINT) AS {name}");
+    let aggregate = match dialect {
+        Dialect::Sqlite => "sum",
+        Dialect::Postgres => "sum_bigint",
+    };
+    let sum = |name| format!("{aggregate}({name}) AS {name}");
     let peak = sum("peak");
     let sums = SUM_COLUMNS.map(sum).join(", ");
     format!(
