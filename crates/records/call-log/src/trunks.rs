@@ -109,16 +109,46 @@ impl RegistrationStage {
 /// The state of all trunks that this node monitors. Only the gateway writes it. Clones share the state.
 #[derive(Clone, Default)]
 pub struct TrunkStates {
-    inner: Arc<Mutex<BTreeMap<TrunkId, TrunkState>>>,
+    inner: Arc<Mutex<States>>,
+}
+
+/// The counts follow each change, because the metrics read them every second.
+#[derive(Default)]
+struct States {
+    by_trunk: BTreeMap<TrunkId, TrunkState>,
+    targets: BTreeMap<TargetHealth, usize>,
+    registrations: BTreeMap<RegistrationStage, usize>,
+}
+
+impl States {
+    fn insert(&mut self, trunk: TrunkId, state: TrunkState) {
+        self.change_counts(&state, |count| *count += 1);
+        self.by_trunk.insert(trunk, state);
+    }
+
+    fn remove(&mut self, trunk: &TrunkId) {
+        if let Some(state) = self.by_trunk.remove(trunk) {
+            self.change_counts(&state, |count| *count -= 1);
+        }
+    }
+
+    fn change_counts(&mut self, state: &TrunkState, change: fn(&mut usize)) {
+        for target in &state.targets {
+            change(self.targets.entry(target.health).or_default());
+        }
+        if let Some(registration) = &state.registration {
+            change(self.registrations.entry(registration.stage).or_default());
+        }
+    }
 }
 
 impl TrunkStates {
     /// Sets the state of a trunk; `None` removes a trunk that is no longer monitored.
     pub fn set(&self, trunk: &TrunkId, state: Option<TrunkState>) {
         let mut states = self.lock();
-        match state {
-            Some(state) => drop(states.insert(trunk.clone(), state)),
-            None => drop(states.remove(trunk)),
+        states.remove(trunk);
+        if let Some(state) = state {
+            states.insert(trunk.clone(), state);
         }
     }
 
@@ -127,6 +157,7 @@ impl TrunkStates {
     pub fn list(&self) -> Vec<(TrunkId, TrunkState)> {
         let states = self.lock();
         states
+            .by_trunk
             .iter()
             .map(|(id, state)| (id.clone(), state.clone()))
             .collect()
@@ -136,7 +167,10 @@ impl TrunkStates {
     #[must_use]
     pub fn health(&self, trunk: &TrunkId) -> TargetHealth {
         let states = self.lock();
-        let targets = states.get(trunk).map_or(&[][..], |state| &state.targets);
+        let targets = states
+            .by_trunk
+            .get(trunk)
+            .map_or(&[][..], |state| &state.targets);
         let is_any = |health: &TargetHealth| targets.iter().any(|target| target.health == *health);
         let best_first = [TargetHealth::Up, TargetHealth::Unknown, TargetHealth::Down];
         let best = best_first.into_iter().find(is_any);
@@ -146,22 +180,16 @@ impl TrunkStates {
     /// The number of targets with this health.
     #[must_use]
     pub fn targets(&self, health: TargetHealth) -> usize {
-        let states = self.lock();
-        let targets = states.values().flat_map(|state| &state.targets);
-        targets.filter(|target| target.health == health).count()
+        self.lock().targets.get(&health).copied().unwrap_or(0)
     }
 
     /// The number of registrations in this stage.
     #[must_use]
     pub fn registrations(&self, stage: RegistrationStage) -> usize {
-        let states = self.lock();
-        let all = states
-            .values()
-            .filter_map(|state| state.registration.as_ref());
-        all.filter(|one| one.stage == stage).count()
+        self.lock().registrations.get(&stage).copied().unwrap_or(0)
     }
 
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<TrunkId, TrunkState>> {
+    fn lock(&self) -> MutexGuard<'_, States> {
         lock(&self.inner)
     }
 }
