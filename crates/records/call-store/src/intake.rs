@@ -17,8 +17,11 @@ const MAX_REFUSED: usize = 2_000;
 const MAX_FLOODED: usize = 200;
 
 /// Clones share the queue.
-#[derive(Clone, Default)]
-pub(crate) struct Intake(Arc<Mutex<Queue>>);
+#[derive(Clone)]
+pub(crate) struct Intake {
+    queue: Arc<Mutex<Queue>>,
+    wake_writer: Arc<dyn Fn() + Send + Sync>,
+}
 
 #[derive(Default)]
 struct Queue {
@@ -28,9 +31,19 @@ struct Queue {
     flooded: ProjectShares,
     /// The earliest start of an answered call whose change found the queue full.
     dropped_since: Option<Timestamp>,
+    /// Whether the end of an answered call is among the changes. Only the first one wakes the writer.
+    has_end: bool,
 }
 
 impl Intake {
+    /// `wake_writer` is called for the first end of an answered call after each [`Self::take`], and must not block.
+    pub(crate) fn new(wake_writer: impl Fn() + Send + Sync + 'static) -> Self {
+        Self {
+            queue: Arc::default(),
+            wake_writer: Arc::new(wake_writer),
+        }
+    }
+
     /// Empties the queue, and notes a gap if it has overflowed. The SIP threads cannot wait for the disk to do that.
     pub(crate) fn take(&self, gaps: &GapFiles) -> Vec<(RecordChange, Box<CallRecord>)> {
         let queue = std::mem::take(&mut *self.queue());
@@ -41,7 +54,7 @@ impl Intake {
     }
 
     fn queue(&self) -> MutexGuard<'_, Queue> {
-        lock(&self.0)
+        lock(&self.queue)
     }
 }
 
@@ -53,8 +66,14 @@ impl RecordSink for Intake {
             queue.dropped_since = queue.dropped_since.into_iter().chain(started).min();
             return report_dropped(1);
         }
+        let is_end = change == RecordChange::Ended && record.times.answered.is_some();
+        let is_first_end = is_end && !std::mem::replace(&mut queue.has_end, true);
         if let Some(change) = queue.admit(change, &record) {
             queue.changes.push((change, record));
+        }
+        drop(queue);
+        if is_first_end {
+            (self.wake_writer)();
         }
     }
 }

@@ -12,6 +12,7 @@ mod database;
 mod entries;
 mod error;
 mod feed;
+mod flush_schedule;
 mod gaps;
 mod intake;
 mod local;

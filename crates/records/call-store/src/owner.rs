@@ -92,10 +92,18 @@ impl StoreOwner {
         }
         let progress = Arc::new(Progress::new(server.is_some(), node.is_copied));
         let (commands, queued_commands) = bounded(MAX_COMMANDS);
+        let commands = Arc::new(commands);
         let (wake_local, local_woken) = bounded(1);
         let (wake_postgres, postgres_woken) = bounded(1);
 
-        let intake = Intake::default();
+        // Weak, because the writer has an intake too, and stops when the last sender of its commands is dropped.
+        let to_writer = Arc::downgrade(&commands);
+        let intake = Intake::new(move || {
+            if let Some(commands) = to_writer.upgrade() {
+                // If too many commands wait, the regular flush writes the end.
+                let _ = commands.try_send(Command::FlushEnd);
+            }
+        });
         node.calls.store_in(Box::new(intake.clone()));
         let entries = Entries::new(author.clone(), node.capture, config.retention);
         let writer = Writer::new(
@@ -206,7 +214,7 @@ impl StoreOwner {
     }
 
     async fn tell_writer(&self, command: Command) {
-        let commands = self.store.commands.clone();
+        let commands = Arc::clone(&self.store.commands);
         let _ = spawn_blocking(move || commands.send(command).is_ok()).await;
     }
 }

@@ -41,7 +41,7 @@ pub enum Scope {
 #[derive(Clone)]
 pub struct CallStore {
     pub(crate) author: Arc<Author>,
-    pub(crate) commands: Sender<Command>,
+    pub(crate) commands: Arc<Sender<Command>>,
     /// Wake the appliers.
     pub(crate) appliers: [Sender<()>; 2],
     pub(crate) progress: Arc<Progress>,

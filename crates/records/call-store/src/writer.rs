@@ -1,10 +1,11 @@
 //! The thread that appends to the outbox, the queue on disk from which the databases and the replica are fed.
 //!
 //! Five times a second it *flushes*: it takes the changes that the SIP threads have queued in the `Intake`, turns them
-//! into entries, and writes these in one transaction. Between flushes it serves commands.
+//! into entries, and writes these in one transaction. The end of an answered call brings a flush forward. Between
+//! flushes the thread serves commands.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use crossbeam_channel::{Receiver, RecvTimeoutError, Sender};
 use tandem_model::Timestamp;
@@ -16,13 +17,12 @@ use tokio::sync::oneshot;
 use crate::StoreError;
 use crate::database::is_erasure;
 use crate::entries::{Circumstances, Entries};
+use crate::flush_schedule::FlushSchedule;
 use crate::gaps::{GapCause, GapFiles};
 use crate::intake::Intake;
 use crate::outbox::{Outbox, OutboxFile, Positions};
 use crate::progress::{Progress, Storage, report_dropped};
 
-/// The longest time for which a record is only in memory.
-const FLUSH_INTERVAL: Duration = Duration::from_millis(200);
 /// The niceness of the thread, just below the priority of SIP. Otherwise a saturated node would go on answering calls, and
 /// not write their records.
 const NICENESS: i32 = -10;
@@ -34,6 +34,8 @@ const BACKLOG_BYTES: u64 = 256 << 20;
 pub(crate) enum Command {
     /// Writes the queued changes, and then these entries.
     Append(Append),
+    /// Asks for an early flush, because the end of an answered call is queued.
+    FlushEnd,
     /// Writes all that waits, also the traces that are not due yet, and then answers.
     Drain(oneshot::Sender<()>),
     /// Saves the positions, and ends the thread.
@@ -90,21 +92,24 @@ impl Writer {
         // On Linux this changes only the calling thread. Without the privilege, no other thread has a higher priority either.
         let _ = rustix::process::setpriority_process(None, NICENESS);
         self.store_gaps();
-        let mut due = Instant::now() + FLUSH_INTERVAL;
+        let mut schedule = FlushSchedule::new(Instant::now());
         loop {
-            match commands.recv_deadline(due) {
+            match commands.recv_deadline(schedule.due()) {
                 Ok(Command::Append(append)) => self.append(append),
-                Err(RecvTimeoutError::Timeout) => {}
+                // After a failure only the regular flush tries again, because each attempt may wait for a lock.
+                Ok(Command::FlushEnd) if self.failure().is_none() => {
+                    schedule.note_end(Instant::now())
+                }
+                Ok(Command::FlushEnd) | Err(RecvTimeoutError::Timeout) => {}
                 Ok(Command::Drain(done)) => {
                     self.flush(true);
                     let _ = done.send(());
                 }
                 Ok(Command::Stop) | Err(RecvTimeoutError::Disconnected) => return self.stop(),
             }
-            if Instant::now() >= due {
+            if Instant::now() >= schedule.due() {
                 self.flush(false);
-                // Counted from the end, so that commands get their turn between two flushes that wait for a lock.
-                due = Instant::now() + FLUSH_INTERVAL;
+                schedule.note_flush(Instant::now());
             }
         }
     }
