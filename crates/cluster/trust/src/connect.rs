@@ -2,7 +2,8 @@
 //!
 //! The TLS handshake accepts any certificate (see `tls.rs`), so each function here verifies the server's chain
 //! afterwards. `Trust::connect` and `Trust::secure` are for ordinary requests, `connect_to_voter` for renewing a
-//! certificate, and `connect_pinned` for a client without a certificate.
+//! certificate, and `connect_pinned` for a client without a certificate. The exception is `connect_unverified`, whose
+//! caller verifies the server by a shared secret.
 
 use std::io::{self, ErrorKind};
 use std::sync::Arc;
@@ -20,6 +21,7 @@ use tonic::transport::{Channel, Endpoint};
 
 use crate::anchors::Root;
 use crate::certificate::{Claims, NODE_NAME, now};
+use crate::channel_binding::ChannelBinding;
 use crate::guarded::{Guarded, refusal_of};
 use crate::peer::{Peer, Proof, Verifier, server_name};
 use crate::refusal::Refusal;
@@ -139,6 +141,19 @@ pub async fn connect_pinned(
         return Err(Refusal::OtherAuthority.into());
     };
     Ok((channel(stream).await?, certificate.claims))
+}
+
+/// Connects without a certificate, and accepts any server. Believe nothing that it says, and send it no secret, until it
+/// has given a proof that covers the returned binding. The channel does not connect again.
+///
+/// # Errors
+/// The server does not answer, or does not speak TLS 1.3.
+pub async fn connect_unverified(address: &str) -> io::Result<(Channel, ChannelBinding)> {
+    let stream = handshake(tls::client(None), NODE_NAME, dial(address).await?).await?;
+    let (_, session) = stream.get_ref();
+    let binding = ChannelBinding::from_session(session)
+        .ok_or_else(|| io::Error::other("the server does not speak TLS 1.3"))?;
+    Ok((channel(stream).await?, binding))
 }
 
 async fn dial(address: &str) -> io::Result<TcpStream> {

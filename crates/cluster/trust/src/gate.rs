@@ -26,7 +26,7 @@ use crate::refusal::Refusal;
 use crate::state::{PeerStatus, State};
 use crate::trust::Trust;
 
-/// The services that authenticate their callers by themselves: by a token, or by a pinned key.
+/// The services that authenticate their callers by themselves: by a token, a join secret or a pinned key.
 const OPEN_SERVICES: [&str; 2] = [
     "/tandem.internal.v1.Enrolment/",
     "/tandem.internal.v1.CertificatesService/",
@@ -204,6 +204,13 @@ pub fn check_voter<T>(request: &tonic::Request<T>) -> Result<(), Status> {
         Some(claims) if !claims.may_vote => Err(refused(&Refusal::NoVoter(claims.node))),
         Some(_) | None => Ok(()),
     }
+}
+
+/// Whether the caller's certificate names its node, and allows a vote. Unlike [`check_voter`], this is false without such
+/// certificates.
+#[must_use]
+pub fn is_certified_voter<T>(request: &tonic::Request<T>) -> bool {
+    claims(request).is_some_and(|claims| claims.may_vote)
 }
 
 /// The key that the caller has proved to hold. Its certificate may be expired, or of any authority.

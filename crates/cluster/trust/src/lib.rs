@@ -8,6 +8,7 @@
 mod anchors;
 mod authority;
 mod certificate;
+mod channel_binding;
 mod connect;
 mod directory;
 mod file_keys;
@@ -28,12 +29,17 @@ mod trust;
 pub use anchors::Anchors;
 pub use authority::AuthorityKey;
 pub use certificate::{Claims, NodeCertificate, now};
-pub use connect::{ConnectError, PeerStream, connect_pinned, connect_to_voter};
+pub use channel_binding::ChannelBinding;
+pub use connect::{ConnectError, PeerStream, connect_pinned, connect_to_voter, connect_unverified};
 pub use directory::Directory;
-pub use gate::{Gate, GateLayer, caller_key, check_sender, check_voter, is_open_to_strangers};
+pub use gate::{
+    Gate, GateLayer, caller_key, check_sender, check_voter, is_certified_voter,
+    is_open_to_strangers,
+};
 pub use identity::{CertificateFiles, InvalidFiles};
 pub use issued::{InvalidIssued, Issued, Signing, WrongClock};
 pub use key::{InvalidKey, NodeKey, PublicKey};
+pub use listen::Client;
 pub use refusal::Refusal;
 pub use state::MemberList;
 pub use tandem_catalog::trust::Fingerprint;

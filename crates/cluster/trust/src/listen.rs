@@ -5,6 +5,7 @@
 //! request, unless it has become a member by then.
 
 use std::io;
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -17,6 +18,7 @@ use tokio::time::timeout;
 use tokio_rustls::LazyConfigAcceptor;
 use tokio_rustls::server::TlsStream;
 
+use crate::channel_binding::ChannelBinding;
 use crate::guarded::{Guarded, refusal_of};
 use crate::peer::Peer;
 use crate::state::PeerStatus;
@@ -36,6 +38,21 @@ pub struct Client {
     pub(crate) connection: Connection,
     /// Signals that a request was refused. The client's next connection may have a better certificate.
     pub(crate) dismissal: Arc<Notify>,
+    binding: Option<ChannelBinding>,
+}
+
+impl Client {
+    /// The address that the connection comes from.
+    #[must_use]
+    pub fn ip(&self) -> IpAddr {
+        self.connection.peer().ip()
+    }
+
+    /// Identifies the TLS session; `None` if that is older than TLS 1.3.
+    #[must_use]
+    pub fn channel_binding(&self) -> Option<ChannelBinding> {
+        self.binding
+    }
 }
 
 /// A connection after its handshake.
@@ -74,6 +91,7 @@ impl Trust {
             peer: Arc::new(self.check_dates(self.verify(chain, Side::Client))),
             connection,
             dismissal: Arc::default(),
+            binding: ChannelBinding::from_session(session),
         };
         let is_stranger = matches!(
             self.state().peer_status(&client.peer),
