@@ -23,7 +23,9 @@ mod webhook;
 
 use tandem_model::{EventId, Revision, Timestamp, TrunkId};
 
+use crate::joining::JoinEvent;
 use crate::route_graph::check_deletions;
+use crate::trust::{TrustEvent, TrustState};
 use crate::validate::check_attributes;
 use crate::{Actor, Catalog, Command, Envelope, Event, Refusal, plan};
 
@@ -179,7 +181,7 @@ fn events_of(catalog: &Catalog, command: &Command, facts: &Facts) -> Result<Vec<
         Command::DeleteWebhook(id) => webhook::delete(catalog, id),
         Command::Joining(command) => {
             let events = command.decide(catalog.joining(), random, recorded_at)?;
-            Ok(events.into_iter().map(Event::Joining).collect())
+            Ok(with_unpinned_keys(events, catalog.trust()))
         }
         Command::Vault(command) => vault::events(catalog, command),
         Command::Trust(command) => {
@@ -252,4 +254,27 @@ fn first_free<I>(random: u128, name: impl Fn(u128) -> I, is_free: impl Fn(&I) ->
         .map(|step| name(random.wrapping_add(step)))
         .find(is_free)
         .expect("a catalog holds fewer objects than there are ids")
+}
+
+/// Adds the events that forget the keys of nodes which can no longer return. Otherwise each gateway that an autoscaler has
+/// ever started would stay in the catalog until the next rotation of the CA.
+fn with_unpinned_keys(events: Vec<JoinEvent>, trust: &TrustState) -> Vec<Event> {
+    let unpinned: Vec<_> = events
+        .iter()
+        .filter_map(|event| match event {
+            JoinEvent::EnrolmentDeleted(node) => Some(*node),
+            JoinEvent::TokenCreated(_)
+            | JoinEvent::TokenUpdated(_)
+            | JoinEvent::TokenDeleted(_)
+            | JoinEvent::EnrolmentSet(_)
+            | JoinEvent::NodeIdsTaken(_) => None,
+        })
+        .filter(|node| trust.pin(*node).is_some())
+        .map(|node| Event::Trust(TrustEvent::KeyUnpinned(node)))
+        .collect();
+    events
+        .into_iter()
+        .map(Event::Joining)
+        .chain(unpinned)
+        .collect()
 }

@@ -11,6 +11,7 @@ use tandem_model::{JoinTokenId, Timestamp};
 
 use super::enrol::Application;
 use super::enrolment::{Enrolment, JoinStage};
+use super::secret::SecretSpec;
 use super::state::{JoinEvent, Joining};
 use super::token::{JoinToken, TokenSpec, TokenState};
 use crate::Refusal;
@@ -19,6 +20,8 @@ use crate::Refusal;
 const MAX_TOKENS: usize = 1_000;
 /// How long an expired token stays in the list, so that a node which shows it learns the cause.
 const KEEP_EXPIRED: Duration = Duration::from_hours(30 * 24);
+/// How long the entry of a join secret stays at least. Its first node enrols only after it was listed.
+const KEEP_NEW_SECRET: Duration = Duration::from_hours(1);
 /// The most absent nodes that can return. Gateways that an autoscaler has stopped never return, and must not fill the
 /// catalog.
 const MAX_ABSENT: usize = 1_000;
@@ -28,6 +31,8 @@ const MAX_ABSENT: usize = 1_000;
 pub enum JoinCommand {
     /// Adds a token, and drops those that expired 30 days ago.
     CreateToken(Box<TokenSpec>),
+    /// Adds or updates the entry of a join secret, and drops the entries of older secrets whose nodes are all gone.
+    ListSecret(Box<SecretSpec>),
     /// Ends a token. The nodes that have joined with it stay.
     RevokeToken(JoinTokenId),
     /// Admits a node that shows a token.
@@ -61,6 +66,7 @@ impl JoinCommand {
     ) -> Result<Vec<JoinEvent>, Refusal> {
         Ok(match self {
             Self::CreateToken(spec) => create_token(state, spec, random, now)?,
+            Self::ListSecret(spec) => list_secret(state, spec, now),
             Self::RevokeToken(id) => revoke_token(state, id)?,
             Self::Enrol(application) => state
                 .enrol(application, now)
@@ -110,9 +116,17 @@ fn create_token(
         let mut enrolments = state.enrolments();
         enrolments.any(|one| one.token.as_ref() == Some(&token.id))
     };
+    // A secret is listed again by its next node, so only its revocation must stay.
+    let is_dispensable = |token: &JoinToken| {
+        if token.is_secret() {
+            !token.is_revoked
+        } else {
+            token.state(now) != TokenState::Valid
+        }
+    };
     let is_dropped = |token: &&Arc<JoinToken>| {
         (token.expires_at() < now.saturating_sub(KEEP_EXPIRED) && !is_needed(token))
-            || (is_full && token.state(now) != TokenState::Valid)
+            || (is_full && is_dispensable(token))
     };
     let dropped = state.tokens().filter(is_dropped);
     let dropped: Vec<_> = dropped
@@ -134,6 +148,27 @@ fn create_token(
     let mut events = vec![JoinEvent::TokenCreated(Arc::new(token))];
     events.extend(dropped);
     Ok(events)
+}
+
+fn list_secret(state: &Joining, spec: &SecretSpec, now: Timestamp) -> Vec<JoinEvent> {
+    let former = state.token(&spec.id).map(Arc::as_ref);
+    if former.is_some_and(|former| spec.is_listed_as(former)) {
+        return Vec::new();
+    }
+    let has_nodes = |id: &JoinTokenId| {
+        state
+            .enrolments()
+            .any(|one| one.stage != JoinStage::Absent && one.token.as_ref() == Some(id))
+    };
+    let unused = state
+        .tokens()
+        .filter(|other| other.is_secret() && other.id != spec.id)
+        .filter(|other| other.created_at < now.saturating_sub(KEEP_NEW_SECRET))
+        .filter(|other| !other.is_revoked && !has_nodes(&other.id))
+        .map(|other| JoinEvent::TokenDeleted(other.id.clone()));
+    let mut events = vec![JoinEvent::TokenCreated(Arc::new(spec.entry(former, now)))];
+    events.extend(unused);
+    events
 }
 
 fn revoke_token(state: &Joining, id: &JoinTokenId) -> Result<Vec<JoinEvent>, Refusal> {

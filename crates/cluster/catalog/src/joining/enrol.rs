@@ -12,7 +12,8 @@ use super::enrolment::{Enrolment, JoinStage};
 use super::state::{JoinEvent, Joining};
 use super::token::{JoinRole, JoinToken, SecretHash, TokenState};
 
-/// The most nodes that are members by token, or about to be. It bounds the harm of a leaked token with many uses.
+/// The most nodes of each role that are members by token or secret, or about to be. It bounds the harm of a leaked token
+/// with many uses, and gateways cannot take the places of voters.
 const MAX_ENROLLED: usize = 1_000;
 
 /// The request of a node to be admitted.
@@ -47,6 +48,11 @@ pub enum JoinRefusal {
     /// An operator has revoked the token.
     #[error("the join token {0} is revoked: create another with `tandem cluster token create`")]
     Revoked(JoinTokenId),
+    /// An operator has revoked the join secret.
+    #[error(
+        "the join secret {0} is revoked: add a new one to the voters' file, and give it to this node"
+    )]
+    SecretRevoked(JoinTokenId),
     /// The token's time is over.
     #[error("the join token {0} has expired: create another with `tandem cluster token create`")]
     Expired(JoinTokenId),
@@ -60,13 +66,18 @@ pub enum JoinRefusal {
         "the join token {0} is a gateway's and makes no voter: remove \"voter\" from node.roles, or use `tandem cluster token create --role voter`"
     )]
     NoVote(JoinTokenId),
+    /// A voter proves the secret of gateways.
+    #[error(
+        "the join secret {0} is for gateways and makes no voter: remove \"voter\" from node.roles, or use `tandem cluster token create --role voter`"
+    )]
+    SecretMakesNoVoter(JoinTokenId),
     /// The node has been removed for good.
     #[error(
         "this node was removed from the cluster: stop it, empty its data directory, and join with a valid token"
     )]
     Removed,
     /// The cluster is full.
-    #[error("{MAX_ENROLLED} nodes have joined by token, which is the most: remove some first")]
+    #[error("{MAX_ENROLLED} nodes have joined in this role, which is the most: remove some first")]
     Full,
     /// The token, or the node's first enrolment, names other regions.
     #[error(
@@ -121,7 +132,7 @@ impl Joining {
         }
         let is_voter = present.is_some_and(|present| present.role == JoinRole::Voter);
         if (application.needs_vote || is_voter) && token.spec.role == JoinRole::Gateway {
-            return Err(JoinRefusal::NoVote(token.id.clone()));
+            return Err(no_vote(token));
         }
         check_region(&application.region, &token.spec.regions)?;
         if let Some(known) = known {
@@ -130,7 +141,7 @@ impl Joining {
         if has_used && present.is_some() {
             return Ok(Vec::new());
         }
-        if present.is_none() && self.is_full() {
+        if present.is_none() && self.is_full(token.spec.role) {
             return Err(JoinRefusal::Full);
         }
 
@@ -157,10 +168,10 @@ impl Joining {
         Ok(events)
     }
 
-    fn is_full(&self) -> bool {
+    fn is_full(&self, role: JoinRole) -> bool {
         let present = self
             .enrolments()
-            .filter(|enrolment| enrolment.stage != JoinStage::Absent);
+            .filter(|enrolment| enrolment.stage != JoinStage::Absent && enrolment.role == role);
         present.count() >= MAX_ENROLLED
     }
 
@@ -175,6 +186,10 @@ impl Joining {
     /// [`JoinRefusal::OtherRegion`].
     pub fn check_region(&self, enrolment: &Enrolment, stated: &Region) -> Result<(), JoinRefusal> {
         check_region(stated, enrolment.region.as_slice())?;
+        // The regions of a secret can change, and that must not stop the gateways which have joined.
+        if enrolment.is_by_secret() && enrolment.region.is_some() {
+            return Ok(());
+        }
         let token = enrolment.token.as_ref().and_then(|id| self.token(id));
         token.map_or(Ok(()), |token| check_region(stated, &token.spec.regions))
     }
@@ -188,7 +203,16 @@ fn check_state(token: &JoinToken, has_used: bool, now: Timestamp) -> Result<(), 
         TokenState::UsedUp if has_used => Ok(()),
         TokenState::UsedUp => Err(JoinRefusal::UsedUp(id)),
         TokenState::Expired => Err(JoinRefusal::Expired(id)),
+        TokenState::Revoked if token.is_secret() => Err(JoinRefusal::SecretRevoked(id)),
         TokenState::Revoked => Err(JoinRefusal::Revoked(id)),
+    }
+}
+
+fn no_vote(token: &JoinToken) -> JoinRefusal {
+    if token.is_secret() {
+        JoinRefusal::SecretMakesNoVoter(token.id.clone())
+    } else {
+        JoinRefusal::NoVote(token.id.clone())
     }
 }
 

@@ -2,6 +2,7 @@
 
 use tandem_model::{JoinTokenId, Region};
 
+use super::secret::SecretSpec;
 use super::token::{JoinRole, SecretHash};
 
 /// A node to which the cluster has given an id.
@@ -25,6 +26,12 @@ pub struct Enrolment {
 }
 
 impl Enrolment {
+    /// Whether the node was last admitted by a join secret.
+    #[must_use]
+    pub fn is_by_secret(&self) -> bool {
+        self.token.as_ref().is_some_and(SecretSpec::is_id)
+    }
+
     /// Whether the node has become a member, and was not removed for its absence.
     #[must_use]
     pub fn has_joined(&self) -> bool {

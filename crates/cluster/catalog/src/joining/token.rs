@@ -14,6 +14,8 @@ const USES: RangeInclusive<u32> = 1..=1_000_000;
 /// In bytes. The journal keeps the description until it is compacted.
 const MAX_DESCRIPTION_LEN: usize = 256;
 const MAX_REGIONS: usize = 100;
+/// Tells the id of a join secret from that of a token.
+pub(super) const SECRET_ID_PREFIX: &str = "JS_";
 
 /// The SHA-256 of a random secret. A comparison need not take constant time, because the hash does not reveal the secret.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -125,6 +127,12 @@ pub enum TokenState {
 }
 
 impl JoinToken {
+    /// Whether this is the entry of a join secret.
+    #[must_use]
+    pub fn is_secret(&self) -> bool {
+        self.id.as_str().starts_with(SECRET_ID_PREFIX)
+    }
+
     /// The first moment at which the token is no longer valid.
     #[must_use]
     pub fn expires_at(&self) -> Timestamp {

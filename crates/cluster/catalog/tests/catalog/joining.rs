@@ -3,8 +3,10 @@
 use std::time::Duration;
 
 use tandem_catalog::joining::{
-    Application, JoinCommand, JoinEvent, JoinRefusal, JoinRole, JoinStage, SecretHash, TokenSpec,
+    Application, JoinCommand, JoinEvent, JoinRefusal, JoinRole, JoinStage, SecretHash, SecretSpec,
+    TokenSpec,
 };
+use tandem_catalog::trust::{Fingerprint, Pin, TrustCommand};
 use tandem_catalog::{Catalog, Command, Event};
 use tandem_model::{JoinTokenId, Region, Timestamp};
 
@@ -164,4 +166,102 @@ fn limits_of_a_token() {
             .refuses(&create(TokenSpec { ttl, ..spec(1) }))
             .starts_with("ttl is 0 s")
     );
+}
+
+fn secret(number: u128) -> SecretSpec {
+    SecretSpec {
+        id: SecretSpec::id_from(number),
+        role: JoinRole::Gateway,
+        regions: Vec::new(),
+    }
+}
+
+fn list(secret: &SecretSpec) -> Command {
+    Command::Joining(JoinCommand::ListSecret(Box::new(secret.clone())))
+}
+
+fn enrol_by_secret(secret: &SecretSpec, host: u16) -> Command {
+    Command::Joining(JoinCommand::Enrol(Box::new(Application {
+        token_secret: SecretSpec::HASH,
+        ..application(&secret.id, host)
+    })))
+}
+
+#[test]
+fn revocation_of_a_secret_outlasts_changes_of_the_list() {
+    let mut harness = Harness::default();
+    let mut leaked = secret(1);
+    harness.accepts(&list(&leaked));
+    assert_eq!(harness.accepts(&list(&leaked)), []);
+    let revoke = JoinCommand::RevokeToken(leaked.id.clone());
+    harness.accepts(&Command::Joining(revoke));
+
+    harness.wait(Duration::from_hours(2));
+    harness.accepts(&list(&secret(2)));
+    for _ in 0..999 {
+        token(&mut harness, 1);
+    }
+    leaked.regions = vec![Region::try_new("eu").expect("a region")];
+    harness.accepts(&list(&leaked));
+
+    let refusal = harness.refuses(&enrol_by_secret(&leaked, 1));
+    assert!(refusal.contains("is revoked"), "{refusal}");
+}
+
+#[test]
+fn new_secret_drops_old_secrets_without_nodes() {
+    let mut harness = Harness::default();
+    let [used, unused, recent, new] = [1, 2, 3, 4].map(secret);
+    harness.accepts(&list(&used));
+    harness.accepts(&enrol_by_secret(&used, 1));
+    harness.accepts(&list(&unused));
+    harness.wait(Duration::from_hours(2));
+
+    harness.accepts(&list(&recent));
+    harness.accepts(&list(&new));
+
+    let tokens = harness.catalog.joining().tokens();
+    let listed: Vec<_> = tokens.map(|token| token.id.clone()).collect();
+    assert_eq!(listed, [used.id, recent.id, new.id]);
+}
+
+#[test]
+fn gateways_are_bounded_and_leave_room_for_voters() {
+    let mut harness = Harness::default();
+    let gateways = secret(1);
+    harness.accepts(&list(&gateways));
+    for host in 1..=1_000 {
+        harness.accepts(&enrol_by_secret(&gateways, host));
+    }
+    let refusal = harness.refuses(&enrol_by_secret(&gateways, 1_001));
+    assert!(refusal.contains("which is the most"), "{refusal}");
+
+    let voters = SecretSpec {
+        role: JoinRole::Voter,
+        ..secret(2)
+    };
+    harness.accepts(&list(&voters));
+    harness.accepts(&enrol_by_secret(&voters, 1_001));
+}
+
+#[test]
+fn key_of_a_forgotten_node_is_unpinned() {
+    let mut harness = Harness::default();
+    let token = token(&mut harness, 1);
+    harness.accepts(&enrol(&token, 1));
+    harness.accepts(&Command::Trust(Box::new(TrustCommand::Pin {
+        node: 2,
+        pin: Pin {
+            key: Fingerprint([1; 32]),
+            former_key: None,
+            may_vote: false,
+            authority: None,
+        },
+        expected: None,
+    })));
+    assert!(harness.catalog.trust().pin(2).is_some());
+
+    harness.accepts(&Command::Joining(JoinCommand::Exclude(2)));
+
+    assert!(harness.catalog.trust().pin(2).is_none());
 }

@@ -28,6 +28,11 @@ impl Harness {
         Ok(events)
     }
 
+    /// Lets time pass before the next command.
+    pub(crate) fn wait(&mut self, duration: std::time::Duration) {
+        self.clock += u64::try_from(duration.as_nanos()).expect("a short time");
+    }
+
     /// Decides a command that must be accepted.
     pub(crate) fn accepts(&mut self, command: &Command) -> Vec<Event> {
         self.submit(command)
