@@ -3,6 +3,8 @@
 //! A key is either in the node's configuration, or stored in the replicated log. This API accepts only *management
 //! tokens*, and not those with which a participant joins a room.
 
+use std::collections::BTreeSet;
+
 use serde::Deserialize;
 use tandem_api_base::auth::{Caller, unverified};
 use tandem_api_base::keys::KeyRing;
@@ -49,6 +51,12 @@ impl VideoSdkKeys {
     #[must_use]
     pub fn with_store(self, stored: StoredKeys) -> Self {
         Self(self.0.with_store(stored))
+    }
+
+    /// See [`KeyRing::with_voter_keys`].
+    #[must_use]
+    pub fn with_voter_keys(self, names: BTreeSet<String>) -> Self {
+        Self(self.0.with_voter_keys(names))
     }
 
     /// The keys themselves.

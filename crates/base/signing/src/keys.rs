@@ -1,7 +1,7 @@
 //! Chooses the API key of a signature. Keys come from the node's configuration, and from *the log*: the cluster's
 //! replicated settings, where clients create and revoke them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -35,6 +35,8 @@ pub trait SigningKeyStore: Send + Sync {
 #[derive(Clone, Default)]
 pub struct SigningKeys {
     configured: Arc<BTreeMap<String, String>>,
+    /// The names of configured keys whose secrets only the voters have.
+    voter_keys: Arc<BTreeSet<String>>,
     /// The name of the default key, if the configuration has chosen one.
     preferred: Option<Arc<str>>,
     stored: Option<Arc<dyn SigningKeyStore>>,
@@ -74,8 +76,18 @@ impl SigningKeys {
     ) -> Self {
         Self {
             configured: Arc::new(secrets.into_iter().collect()),
+            voter_keys: Arc::default(),
             preferred: preferred.map(Arc::from),
             stored: None,
+        }
+    }
+
+    /// Adds the names of keys in the voters' configuration. They count as configured, and a voter signs for them.
+    #[must_use]
+    pub fn with_voter_keys(self, names: BTreeSet<String>) -> Self {
+        Self {
+            voter_keys: Arc::new(names),
+            ..self
         }
     }
 
@@ -123,7 +135,9 @@ impl SigningKeys {
             .or_else(|| {
                 self.configured
                     .keys()
-                    .find(|name| self.can_sign(name))
+                    .chain(self.voter_keys.iter())
+                    .filter(|name| self.can_sign(name))
+                    .min()
                     .cloned()
             })
             .or_else(|| self.stored.as_ref()?.oldest(project))
@@ -142,10 +156,9 @@ impl SigningKeys {
     }
 
     fn can_sign(&self, name: &str) -> bool {
+        let is_configured = self.configured.contains_key(name) || self.voter_keys.contains(name);
         // A copy of the key in the configuration must not outlive a revocation.
-        let is_configured =
-            self.configured.contains_key(name) && !self.lacks_role(name, Role::Viewer);
-        is_configured
+        (is_configured && !self.lacks_role(name, Role::Viewer))
             || self
                 .stored
                 .as_ref()
@@ -305,5 +318,16 @@ mod tests {
         assert!(matches!(sign(Some("revoked")), Err(SignError::Ended(_))));
         assert!(matches!(sign(Some("viewer")), Err(SignError::Ended(_))));
         assert!(matches!(sign(Some("gone")), Err(SignError::NoSecret(_))));
+    }
+
+    #[test]
+    fn key_of_the_voters_counts_as_configured() {
+        let keys = SigningKeys::new([("local".to_owned(), "secret".to_owned())], None)
+            .with_voter_keys(["admin".to_owned()].into())
+            .with_store(Store { marked: None });
+        assert_eq!(
+            keys.default_key(ProjectId::DEFAULT).as_deref(),
+            Some("admin")
+        );
     }
 }

@@ -349,7 +349,7 @@ fn check_webhooks(config: &Config, mistakes: &mut SettingErrors<'_>) {
     let keys = &config.api.keys;
     match &config.webhooks.api_key {
         // The log is not open yet, so only the form of its keys can be checked.
-        Some(key) if !keys.contains_key(key) && !ApiKeyId::is_generated(key) => {
+        Some(key) if !config.api.has_key(key) && !ApiKeyId::is_generated(key) => {
             let text = format!(
                 "webhooks.api_key is {key:?}: name a key of [api.keys] or of `tandem key list`"
             );

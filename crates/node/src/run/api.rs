@@ -35,8 +35,10 @@ pub(super) fn api_config(
         // These are the protocols offered by ALPN. gRPC runs only over HTTP/2.
         http_tls: server(config.http.tls, &[b"h2", b"http/1.1"])?,
         grpc_tls: server(config.grpc.tls, &[b"h2"])?,
-        keys: Keys::new(config.api.keys.iter().map(revealed)),
-        videosdk_keys: VideoSdkKeys::new(config.api.videosdk_keys.iter().map(revealed)),
+        keys: Keys::new(config.api.keys.iter().map(revealed))
+            .with_voter_keys(config.api.voter_keys.clone()),
+        videosdk_keys: VideoSdkKeys::new(config.api.videosdk_keys.iter().map(revealed))
+            .with_voter_keys(config.api.videosdk_voter_keys.clone()),
         oidc: oidc_config(config)?,
         access: config.api.access(&config.http, &config.metrics),
         max_body: config.http.max_body_bytes,

@@ -116,6 +116,8 @@ impl KeyList {
     fn configured(&self, name: &str, limits: &KeyLimits) -> wire::Key {
         let section = if self.ring.is_configured(name) {
             "[api.keys]"
+        } else if self.ring.voter_keys().contains(name) {
+            "api.voter_keys"
         } else {
             "[api.videosdk_keys]"
         };

@@ -1,6 +1,6 @@
 //! Verifies and signs the tokens of LiveKit's API with the API keys.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use jsonwebtoken::get_current_timestamp;
@@ -47,6 +47,15 @@ impl Keys {
         }
     }
 
+    /// See [`KeyRing::with_voter_keys`].
+    #[must_use]
+    pub fn with_voter_keys(self, names: BTreeSet<String>) -> Self {
+        Self {
+            ring: self.ring.with_voter_keys(names),
+            ..self
+        }
+    }
+
     /// The keys themselves.
     #[must_use]
     pub fn ring(&self) -> &KeyRing {
@@ -68,7 +77,8 @@ impl Keys {
             return Ok(caller);
         }
         let caller = self.verify(token)?;
-        if token.len() <= MAX_CACHED_TOKEN_LEN {
+        // The voters may change the secret of their key while this node runs.
+        if token.len() <= MAX_CACHED_TOKEN_LEN && !self.ring.is_voter_key(caller.key()) {
             let mut cached = self.lock();
             if cached.len() >= MAX_CACHED_TOKENS {
                 cached.clear();

@@ -15,10 +15,12 @@ use tandem_wire::internal::VerifyProofRequest;
 const MAX_PROOFS: usize = 8_192;
 /// How long a key of the file stays unconfirmed before the voters are asked again.
 const RETRY_INTERVAL: Duration = Duration::from_secs(10);
+/// How long the proof of a key in the voters' files counts before they are asked again. Its secret can change with their restart.
+const RECHECK_INTERVAL: Duration = Duration::from_secs(60);
 
 pub(super) struct Confirmations {
-    /// The hashes of genuine proofs. A secret never changes, so they stay genuine.
-    proofs: RecentMap<[u8; 32], ()>,
+    /// The hashes of genuine proofs, with the time of the voter's answer.
+    proofs: RecentMap<[u8; 32], Option<Instant>>,
     configured: HashMap<String, ConfiguredKey>,
 }
 
@@ -40,8 +42,23 @@ impl Default for Confirmations {
 }
 
 impl Confirmations {
-    pub(super) fn add_proof(&mut self, proof: &VerifyProofRequest) {
-        self.proofs.entry(hash(proof));
+    pub(super) fn note_proof(
+        &mut self,
+        proof: &VerifyProofRequest,
+        is_genuine: bool,
+        now: Instant,
+    ) {
+        if is_genuine {
+            *self.proofs.entry(hash(proof)) = Some(now);
+        } else {
+            self.proofs.remove(&hash(proof));
+        }
+    }
+
+    /// Whether a voter has found this proof genuine within the last minute.
+    pub(super) fn has_recent_proof(&self, proof: &VerifyProofRequest, now: Instant) -> bool {
+        let confirmed_at = self.proofs.get(&hash(proof)).copied().flatten();
+        confirmed_at.is_some_and(|at| now < at + RECHECK_INTERVAL)
     }
 
     pub(super) fn has_proof(&self, proof: &VerifyProofRequest) -> bool {
@@ -75,4 +92,24 @@ fn hash(proof: &VerifyProofRequest) -> [u8; 32] {
         .as_ref()
         .try_into()
         .expect("SHA-256 has 32 bytes")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn proof_ages_and_can_be_refuted() {
+        let mut confirmations = Confirmations::default();
+        let proof = VerifyProofRequest::default();
+        let start = Instant::now();
+        confirmations.note_proof(&proof, true, start);
+        assert!(confirmations.has_recent_proof(&proof, start));
+
+        let later = start + RECHECK_INTERVAL;
+        assert!(confirmations.has_proof(&proof) && !confirmations.has_recent_proof(&proof, later));
+
+        confirmations.note_proof(&proof, false, later);
+        assert!(!confirmations.has_proof(&proof));
+    }
 }

@@ -1,9 +1,9 @@
 //! Finds the secret and the role of an API key.
 //!
 //! A key *of the log*, or *stored* key, is created through the API and replicated to all nodes. A *configured* key is
-//! in the configuration file of one node.
+//! in the configuration file of one node. A gateway can accept the configured keys of the voters by name, without their secrets.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 use std::time::Instant;
 
@@ -66,6 +66,7 @@ impl From<KeyUseError> for ApiError {
 #[derive(Clone)]
 pub struct KeyRing {
     configured: Arc<BTreeMap<String, SigningKey>>,
+    voter_keys: Arc<BTreeSet<String>>,
     stored: Option<StoredKeys>,
     confirmations: Arc<Mutex<Confirmations>>,
 }
@@ -81,6 +82,7 @@ impl KeyRing {
         }
         Self {
             configured: Arc::new(configured),
+            voter_keys: Arc::default(),
             stored: None,
             confirmations: Arc::default(),
         }
@@ -93,6 +95,21 @@ impl KeyRing {
             stored: Some(stored),
             ..self
         }
+    }
+
+    /// Adds the names of keys in the voters' configuration. A gateway asks a voter to verify and to sign for them.
+    #[must_use]
+    pub fn with_voter_keys(self, names: BTreeSet<String>) -> Self {
+        Self {
+            voter_keys: Arc::new(names),
+            ..self
+        }
+    }
+
+    /// The names of [`Self::with_voter_keys`].
+    #[must_use]
+    pub fn voter_keys(&self) -> &BTreeSet<String> {
+        &self.voter_keys
     }
 
     /// The keys of the configuration, by ascending name.
@@ -114,6 +131,7 @@ impl KeyRing {
     pub fn role(&self, name: &str) -> Result<Role, KeyUseError> {
         match self.stored_key(name) {
             Some(key) => KeyUseError::check(&key, Role::Viewer).map(|()| key.spec.role),
+            None if self.is_voter_key(name) => Ok(Role::Admin),
             None if !self.is_configured(name) => Err(KeyUseError::Unknown),
             None if self.is_at_gateway() && !lock(&self.confirmations).has_key(name) => {
                 Ok(Role::Application)
@@ -146,14 +164,10 @@ impl KeyRing {
             return Ok(());
         };
         let request = proof_of(name, proof.clone());
-        if self.needs_voter(name) && !self.proves(name, &proof) {
-            if stored
-                .verify_at_voter(request.clone())
-                .await
-                .ok_or_else(|| no_voter(name))?
-            {
-                lock(&self.confirmations).add_proof(&request);
-            }
+        if self.needs_voter(name) && !self.is_confirmed(&request) {
+            let answer = stored.verify_at_voter(request.clone()).await;
+            let is_genuine = answer.ok_or_else(|| no_voter(name))?;
+            lock(&self.confirmations).note_proof(&request, is_genuine, Instant::now());
         } else if self.awaits_confirmation(name) && self.proves(name, &proof) {
             let is_confirmed = stored.verify_at_voter(request).await == Some(true);
             tracing::debug!(
@@ -223,10 +237,23 @@ impl KeyRing {
     }
 
     fn needs_voter(&self, name: &str) -> bool {
-        self.stored
-            .as_ref()
-            .zip(self.stored_key(name))
-            .is_some_and(|(stored, key)| stored.needs_voter(&key))
+        match self.stored.as_ref().zip(self.stored_key(name)) {
+            Some((stored, key)) => stored.needs_voter(&key),
+            None => self.is_voter_key(name),
+        }
+    }
+
+    /// The secret of a stored key never changes, so its proofs stay genuine.
+    fn is_confirmed(&self, request: &VerifyProofRequest) -> bool {
+        if self.stored_key(&request.key).is_some() {
+            return lock(&self.confirmations).has_proof(request);
+        }
+        lock(&self.confirmations).has_recent_proof(request, Instant::now())
+    }
+
+    /// Whether this gateway knows the key only by its name in [`Self::with_voter_keys`].
+    pub(crate) fn is_voter_key(&self, name: &str) -> bool {
+        self.voter_keys.contains(name) && !self.is_configured(name) && self.is_at_gateway()
     }
 
     fn awaits_confirmation(&self, name: &str) -> bool {

@@ -20,7 +20,7 @@ use tandem_api_videosdk::VideoSdkKeys;
 use tandem_control_plane::StoredKeys;
 use tandem_dns::ResolvedAddress;
 use tandem_http_client::HttpClient;
-use tandem_model::KeyLimits;
+use tandem_model::{KeyLimits, SigningKey};
 use tandem_rooms::Rtc;
 use tandem_signalling::{IceServers, RelayedParticipants, SignallingConfig};
 use tandem_signing::SigningKeys;
@@ -119,18 +119,29 @@ impl ApiConfig {
     pub(crate) fn callback_keys(&self, stored: StoredKeys) -> SigningKeys {
         let configured = self.keys.ring().configured();
         let secrets = configured.map(|key| (key.name().to_owned(), key.secret().to_owned()));
-        SigningKeys::new(secrets, self.livekit_webhooks.api_key.as_deref()).with_store(stored)
+        SigningKeys::new(secrets, self.livekit_webhooks.api_key.as_deref())
+            .with_voter_keys(self.keys.ring().voter_keys().clone())
+            .with_store(stored)
     }
 
     /// The limits of every configured key of both APIs.
     pub(crate) fn limits_by_key(&self) -> BTreeMap<String, KeyLimits> {
         let rings = [self.keys.ring(), self.videosdk_keys.ring()];
-        let keys = rings.into_iter().flat_map(KeyRing::configured);
-        keys.map(|key| {
-            let limits = self.access.keys.get(key.name()).cloned();
-            (key.name().to_owned(), limits.unwrap_or_default())
-        })
-        .collect()
+        let configured = rings
+            .into_iter()
+            .flat_map(KeyRing::configured)
+            .map(SigningKey::name);
+        let at_voters = rings
+            .into_iter()
+            .flat_map(KeyRing::voter_keys)
+            .map(String::as_str);
+        configured
+            .chain(at_voters)
+            .map(|name| {
+                let limits = self.access.keys.get(name).cloned();
+                (name.to_owned(), limits.unwrap_or_default())
+            })
+            .collect()
     }
 }
 

@@ -1,6 +1,6 @@
 //! The section `[api]`: keys, and the limits of keys and clients.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use schemars::JsonSchema;
@@ -28,6 +28,11 @@ pub struct Api {
     pub keys: BTreeMap<String, Secret>,
     /// Secrets by API key for the VideoSDK API, which has its own keys.
     pub videosdk_keys: BTreeMap<String, Secret>,
+    /// On a gateway: the names of keys in the voters' `keys`. The gateway accepts them without their secrets, and asks a voter
+    /// to verify tokens and to sign.
+    pub voter_keys: BTreeSet<String>,
+    /// The same for the voters' `videosdk_keys`.
+    pub videosdk_voter_keys: BTreeSet<String>,
     /// Limits for each IPv4 address and IPv6 /64, on this node; 0 means no limit.
     source_limits: SourceLimits,
     /// Limits of an API key, by its name in `keys` or `videosdk_keys`; 0 means no limit.
@@ -69,9 +74,18 @@ impl Api {
 
     /// Returns the names in `key_limits` that belong to no API key.
     pub(crate) fn limits_without_key(&self) -> impl Iterator<Item = &String> {
-        self.key_limits.keys().filter(|name| {
-            !self.keys.contains_key(*name) && !self.videosdk_keys.contains_key(*name)
-        })
+        self.key_limits
+            .keys()
+            .filter(|name| !self.has_key(name) && !self.has_videosdk_key(name))
+    }
+
+    /// Whether the file names this key, with its secret or as one of the voters.
+    pub(crate) fn has_key(&self, name: &str) -> bool {
+        self.keys.contains_key(name) || self.voter_keys.contains(name)
+    }
+
+    fn has_videosdk_key(&self, name: &str) -> bool {
+        self.videosdk_keys.contains_key(name) || self.videosdk_voter_keys.contains(name)
     }
 }
 

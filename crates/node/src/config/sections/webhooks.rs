@@ -96,7 +96,7 @@ impl Webhooks {
             .keys
             .iter()
             .map(|(name, secret)| (name.clone(), secret.reveal().to_owned()));
-        SigningKeys::new(secrets, self.api_key.as_deref())
+        SigningKeys::new(secrets, self.api_key.as_deref()).with_voter_keys(api.voter_keys.clone())
     }
 
     /// Returns the networks that URLs of API clients may lead to.
