@@ -20,7 +20,7 @@ pub struct Connection {
     /// API key [env: LIVEKIT_API_KEY]
     #[arg(long, value_name = "KEY", help_heading = "Connection")]
     api_key: Option<String>,
-    /// Secret of the API key [env: LIVEKIT_API_SECRET]
+    /// Secret of the API key [env: LIVEKIT_API_SECRET, or a file in LIVEKIT_API_SECRET_FILE]
     #[arg(long, value_name = "SECRET", help_heading = "Connection")]
     api_secret: Option<String>,
     /// Act in the project of this name or id, as the operator or with a role there [env: TANDEM_PROJECT]
@@ -75,12 +75,15 @@ impl Connection {
 
     /// Takes the missing options from a context, or without one from the environment.
     pub(crate) fn complete_from(&self, context: Option<Context>) -> Result<Context, ClientError> {
-        let defaults = context.unwrap_or_else(|| Context {
-            url: variable("LIVEKIT_URL").unwrap_or_else(|| DEFAULT_URL.to_owned()),
-            api_key: variable("LIVEKIT_API_KEY").unwrap_or_default(),
-            api_secret: variable("LIVEKIT_API_SECRET").unwrap_or_default(),
-            ..Context::default()
-        });
+        let defaults = match context {
+            Some(context) => context,
+            None => Context {
+                url: variable("LIVEKIT_URL").unwrap_or_else(|| DEFAULT_URL.to_owned()),
+                api_key: variable("LIVEKIT_API_KEY").unwrap_or_default(),
+                api_secret: self.secret_outside_contexts()?,
+                ..Context::default()
+            },
+        };
         let context = Context {
             name: defaults.name,
             session: defaults.session.filter(|_| self.api_key.is_none()),
@@ -92,6 +95,26 @@ impl Connection {
             return Err(ClientError::NoApiKey);
         }
         Ok(context)
+    }
+
+    /// Empty if neither an option nor the environment has one.
+    fn secret_outside_contexts(&self) -> Result<String, ClientError> {
+        if let Some(secret) = self
+            .api_secret
+            .clone()
+            .or_else(|| variable("LIVEKIT_API_SECRET"))
+        {
+            return Ok(secret);
+        }
+        let Some(path) = variable("LIVEKIT_API_SECRET_FILE") else {
+            return Ok(String::new());
+        };
+        let text = std::fs::read_to_string(&path).map_err(|error| {
+            ClientError::Connection(format!(
+                "LIVEKIT_API_SECRET_FILE {path}: {error}; use --api-key and --api-secret, or in the Helm chart a pod that votes"
+            ))
+        })?;
+        Ok(text.trim_end_matches(['\r', '\n']).to_owned())
     }
 }
 
