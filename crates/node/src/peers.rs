@@ -12,6 +12,7 @@ use tandem_membership::enrolment::{Admission, Reception};
 use tandem_membership::nodes::Nodes;
 use tandem_node::config::Config;
 use tandem_node::config::sections::{Cluster, Tls};
+use tandem_node::managed::accepted_secrets;
 use tandem_node::member;
 use tandem_peers::PeerServer;
 use tandem_tasks::{Spawner, TaskGroup};
@@ -40,19 +41,23 @@ impl ClusterPort {
         let Some(cluster) = &config.cluster else {
             return Ok(None);
         };
+        let secrets = Arc::new(accepted_secrets(config)?);
         let server = PeerServer::bind(cluster.listen)
             .await
             .with_context(|| format!("cluster.listen {}", cluster.listen))?;
         let address = server.address();
-        let reception = Reception::new(nodes.plane().clone(), joining.clone());
+        let reception =
+            Reception::new(nodes.plane().clone(), joining.clone(), Arc::clone(&secrets));
         let mut services = services
             .add_service(api.forward.clone())
-            .add_service(reception.server());
+            .add_service(reception.server())
+            .add_service(reception.relay_server());
         if let Some(rooms) = rooms.service() {
             services = services.add_service(rooms);
         }
         let tasks = TaskGroup::current();
         server.serve(nodes.peers(), services, &tasks);
+        tasks.spawn("reader of join secrets", secrets.follow_files());
         tasks.spawn(
             "failure detector",
             poll_nodes(Arc::clone(nodes), rooms.clone()),

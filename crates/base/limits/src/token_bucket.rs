@@ -14,7 +14,12 @@ impl Rate {
     #[must_use]
     pub const fn per_second(tokens: u32, burst: u32) -> Self {
         let tokens = if tokens == 0 { 1 } else { tokens as u64 };
-        let interval = Duration::from_nanos(1_000_000_000 / tokens);
+        Self::one_per(Duration::from_nanos(1_000_000_000 / tokens), burst)
+    }
+
+    /// One token in each `interval`, of which `burst` can be saved up.
+    #[must_use]
+    pub const fn one_per(interval: Duration, burst: u32) -> Self {
         Self {
             interval,
             depth: interval.saturating_mul(burst),

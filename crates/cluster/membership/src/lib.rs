@@ -5,7 +5,7 @@
 //! | [`nodes`] | Heartbeats and liveness |
 //! | [`certificates`] | The certificates of nodes, and the key of their CA |
 //! | [`vault_keys`] | The keys that seal secrets, which must not be in the log |
-//! | [`enrolment`] | Join tokens, and the removal of nodes that stay away |
+//! | [`enrolment`] | Join tokens and secrets, and the removal of nodes that stay away |
 //! | [`promotion`] | The keys that a learner needs before it votes |
 
 pub mod certificates;

@@ -9,7 +9,7 @@ use super::args::ConfigCommand;
 use crate::certificates::{expiry_warnings, sip_tls};
 use crate::config::sections::Oidc;
 use crate::config::{Config, ConfigError, load, warnings};
-use crate::managed::load_for_joining;
+use crate::managed::{accepted_secrets, load_for_joining};
 use crate::sounds::{load_recording_announcement, load_sounds};
 
 impl From<ConfigError> for CliError {
@@ -47,6 +47,7 @@ pub(super) fn run(command: &ConfigCommand, out: &mut dyn Write) -> Result<(), Cl
             if let Some(Err(error)) = config.oidc.as_ref().map(Oidc::http_client) {
                 return Err(CliError::Input(format!("oidc.ca: {error}")));
             }
+            accepted_secrets(&config).map_err(|error| CliError::Input(error.to_string()))?;
             load_sounds(&config)
                 .and_then(|_| load_recording_announcement(&config))
                 .map_err(|error| CliError::Input(format!("{error:#}")))?;

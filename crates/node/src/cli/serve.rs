@@ -5,13 +5,13 @@ use std::path::PathBuf;
 
 use clap::{ArgGroup, Args};
 use tandem_cli::CliError;
-use tandem_membership::enrolment::ClusterUrl;
+use tandem_membership::enrolment::{ClusterUrl, SecretFile};
 use tandem_model::Region;
 
 use crate::config::sections::Public;
 use crate::config::values::Secret;
 use crate::managed::{
-    Advertised, Entry, Invitation, Overrides, Prepared, TokenSource, prepare, warn,
+    Advertised, CredentialSource, Entry, Invitation, Overrides, Prepared, prepare, warn,
 };
 
 /// Options of `tandem serve`.
@@ -36,6 +36,9 @@ pub struct ServeArgs {
     /// File with the token, which is read whenever the token is needed; overrides --token
     #[arg(long, value_name = "FILE")]
     token_file: Option<PathBuf>,
+    /// File whose first secret is in the voters' `cluster.join_secret_file`, in place of a token; it is read whenever it is needed
+    #[arg(long, value_name = "FILE", requires = "join", conflicts_with_all = ["token", "token_file"])]
+    join_secret_file: Option<PathBuf>,
     /// Let a member of another cluster join with its records; a cluster that is restored from its backup needs no such option
     #[arg(long, requires = "join")]
     switch_cluster: bool,
@@ -73,8 +76,11 @@ impl ServeArgs {
                 "create or mount the file; without one, run `dev` for a trial, or `serve --init` for a new cluster",
             ));
         }
-        let file = self.token_file.map(TokenSource::File);
-        let token = file.or(self.token.map(TokenSource::Text));
+        let credential = self
+            .join_secret_file
+            .map(|path| CredentialSource::SecretFile(SecretFile::new("--join-secret-file", &path)))
+            .or(self.token_file.map(CredentialSource::TokenFile))
+            .or(self.token.map(CredentialSource::Token));
         if self.init && self.join.is_some() {
             warn(
                 "--init overrides --join: to add this node to a cluster, leave out --init, and use an empty data directory",
@@ -86,7 +92,7 @@ impl ServeArgs {
             _ if self.init => Entry::Found,
             Some(url) => Entry::Join(Invitation {
                 url,
-                token,
+                credential,
                 may_switch: self.switch_cluster,
             }),
             None => Entry::Configured,

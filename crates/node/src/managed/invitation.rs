@@ -1,4 +1,4 @@
-//! The URL and the token of `--join`, and the first enrolment with them.
+//! The URL and the token or join secret of `--join`, and the first enrolment with them.
 
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
@@ -8,7 +8,9 @@ use anyhow::{Context as _, Result};
 use tandem_cli::Terminal;
 use tandem_control_plane::Vault;
 use tandem_http_client::HttpClient;
-use tandem_membership::enrolment::{Applicant, ClusterUrl, Enrolled, JoinError, Token};
+use tandem_membership::enrolment::{
+    Applicant, ClusterUrl, Enrolled, JoinError, JoinSecret, LeaderClient, SecretFile, Token,
+};
 use tandem_tasks::Backoff;
 use tandem_trust::{Directory, Fingerprint};
 
@@ -26,32 +28,67 @@ pub struct Invitation {
     /// Any member.
     pub url: ClusterUrl,
     /// A member needs none to restart.
-    pub token: Option<TokenSource>,
+    pub credential: Option<CredentialSource>,
     /// Whether a member may move to the token's cluster even if that was not restored from a backup of its own
     /// (`--switch-cluster`).
     pub may_switch: bool,
 }
 
-/// Where the token is.
+/// Where the token or the join secret is. An operator may replace a file while the node runs.
 #[derive(Clone, Debug)]
-pub enum TokenSource {
+pub enum CredentialSource {
     /// In an option or in the environment.
-    Text(Secret),
-    /// In a file, which an operator may replace while the node runs.
-    File(PathBuf),
+    Token(Secret),
+    /// `--token-file`.
+    TokenFile(PathBuf),
+    /// `--join-secret-file`.
+    SecretFile(SecretFile),
+}
+
+/// The proof that a node may join.
+pub(super) enum Credential {
+    Token(Token),
+    Secret(JoinSecret),
+}
+
+impl Credential {
+    fn from_token_text(text: &str) -> Result<Self, String> {
+        text.parse()
+            .map(Self::Token)
+            .map_err(|error| error.to_string())
+    }
+
+    fn token(&self) -> Option<&Token> {
+        match self {
+            Self::Token(token) => Some(token),
+            Self::Secret(_) => None,
+        }
+    }
+
+    /// The CA that a token pins. A join secret pins none.
+    pub(super) fn authority(&self) -> Option<Fingerprint> {
+        self.token().map(|token| token.authority)
+    }
 }
 
 impl Invitation {
-    /// Reads the token as it is now.
-    pub(super) fn token(&self) -> Result<Token, JoinError> {
-        let text = match &self.token {
-            Some(TokenSource::Text(text)) => Ok(text.reveal().to_owned()),
-            Some(TokenSource::File(path)) => std::fs::read_to_string(path)
-                .map_err(|error| format!("--token-file {}: {error}", path.display())),
-            None => Err("there is no join token: set --token or --token-file".to_owned()),
+    /// Reads the token or the secret as it is now.
+    pub(super) fn credential(&self) -> Result<Credential, JoinError> {
+        let credential = match &self.credential {
+            Some(CredentialSource::Token(text)) => Credential::from_token_text(text.reveal()),
+            Some(CredentialSource::TokenFile(path)) => std::fs::read_to_string(path)
+                .map_err(|error| format!("--token-file {}: {error}", path.display()))
+                .and_then(|text| Credential::from_token_text(&text)),
+            Some(CredentialSource::SecretFile(file)) => file
+                .first_secret()
+                .map(Credential::Secret)
+                .map_err(|error| error.to_string()),
+            None => Err(
+                "there is no join token: set --token, --token-file or --join-secret-file"
+                    .to_owned(),
+            ),
         };
-        let token = text.map_err(JoinError::Refused)?.parse::<Token>();
-        token.map_err(|error| JoinError::Refused(error.to_string()))
+        credential.map_err(JoinError::Refused)
     }
 
     /// Enrols a new node, and stores its certificate and the vault key. Waits for as long as the cluster is unavailable.
@@ -88,36 +125,55 @@ impl Invitation {
             .install(&enrolled.issued)
             .context("the certificate of this node")?;
         let claims = enrolled.issued.certificate().claims.clone();
+        let authority = self
+            .credential()
+            .ok()
+            .and_then(|credential| credential.authority());
         let member = MemberFile {
             cluster: claims.cluster,
             node: claims.node,
             may_vote: claims.may_vote,
-            token_authority: self.token().ok().map(|token| token.authority.to_string()),
+            token_authority: authority.map(|authority| authority.to_string()),
         };
         NodeFiles::new(dir).store_membership(&member)?;
         Ok(member)
     }
 
-    /// Whether the token is for another cluster than the one with these CAs. Asks the member at the URL, and sends no secret.
+    /// Whether the token or secret is for another cluster than the one with these CAs. Asks the member at the URL, and sends no
+    /// secret.
     ///
     /// # Errors
-    /// The token cannot be read, or the member does not answer or does not fit the token.
+    /// The token or secret cannot be read, or the member does not answer or does not fit it.
     pub(super) async fn is_for_another_cluster(
         &self,
         http: &HttpClient,
         own: &[Fingerprint],
     ) -> Result<bool, JoinError> {
-        let authority = self.token()?.authority;
-        if own.contains(&authority) {
-            return Ok(false);
+        let credential = self.credential()?;
+        if let Some(pinned) = credential.authority() {
+            if own.contains(&pinned) {
+                return Ok(false);
+            }
+            self.url.connect(http, &[pinned]).await?;
         }
-        self.url.connect(http, &[authority]).await?;
         // A node that has missed a rotation does not know the token's CA either, but its cluster can still prove itself
         // by the node's own CAs.
         match self.url.connect(http, own).await {
             Ok(_) => Ok(false),
-            Err(JoinError::Untrusted(_)) => Ok(true),
+            Err(JoinError::Untrusted(_)) => self.connect(http, &credential).await.map(|_| true),
             Err(error) => Err(error),
+        }
+    }
+
+    /// Connects to a server that fits the token's CA, or knows the secret.
+    async fn connect(
+        &self,
+        http: &HttpClient,
+        credential: &Credential,
+    ) -> Result<LeaderClient, JoinError> {
+        match credential {
+            Credential::Token(token) => self.url.connect(http, &[token.authority]).await,
+            Credential::Secret(secret) => self.url.connect_with_secret(http, secret).await,
         }
     }
 
@@ -148,9 +204,9 @@ impl Invitation {
         http: &HttpClient,
         applicant: &Applicant<'_>,
     ) -> Result<Enrolled, JoinError> {
-        let token = self.token()?;
-        let mut leader = self.url.connect(http, &[token.authority]).await?;
-        leader.enrol(Some(&token), applicant).await
+        let credential = self.credential()?;
+        let mut leader = self.connect(http, &credential).await?;
+        leader.enrol(credential.token(), applicant).await
     }
 }
 

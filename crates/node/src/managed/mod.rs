@@ -6,6 +6,7 @@
 mod files;
 mod founding;
 mod invitation;
+mod join_secrets;
 mod overrides;
 mod own_address;
 mod prepare;
@@ -15,7 +16,8 @@ mod switch;
 
 pub use files::NodeFiles;
 pub use founding::found;
-pub use invitation::{Invitation, TokenSource};
+pub use invitation::{CredentialSource, Invitation};
+pub use join_secrets::accepted_secrets;
 pub use overrides::{Advertised, Overrides};
 pub use prepare::{Entry, Managed, Prepared, load_for_joining, load_for_restore, prepare};
 pub use presence::Presence;

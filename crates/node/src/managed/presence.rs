@@ -7,13 +7,15 @@ use anyhow::{Context as _, Result};
 use tandem_control_plane::{ControlPlane, Leader, Member};
 use tandem_failover_io::Replication;
 use tandem_http_client::HttpClient;
-use tandem_membership::enrolment::{Admission, Announced, Applicant, JoinError, LeaderClient};
+use tandem_membership::enrolment::{
+    Admission, Announced, Applicant, Enrolled, JoinError, LeaderClient,
+};
 use tandem_membership::nodes::Admission as Calls;
 use tandem_membership::nodes::Nodes;
 use tandem_trust::{Fingerprint, Trust};
 use tokio::time::{Instant, sleep, timeout_at};
 
-use super::invitation::RETRIES;
+use super::invitation::{Credential, Invitation, RETRIES};
 use super::prepare::Managed;
 use crate::config::Config;
 
@@ -153,7 +155,7 @@ impl Presence {
         let invitation = self.managed.invitation.as_ref()?;
         let own = self.trust.anchors().authorities();
         invitation.is_for_another_cluster(&self.http, &own).await.ok()?.then(|| {
-            JoinError::Refused(format!("its cluster does not answer, and its token is for the one at {}: start it again to join that", invitation.url))
+            JoinError::Refused(format!("its cluster does not answer, and its token or secret is for the one at {}: start it again to join that", invitation.url))
         })
     }
 
@@ -222,20 +224,37 @@ impl Presence {
             leader.enrol(None, &applicant).await,
             &self.managed.invitation,
         ) {
-            // The former token may be revoked, or the CA replaced.
-            (Err(JoinError::Refused(_)), Some(invitation)) if invitation.token.is_some() => {
-                let token = invitation.token()?;
-                // The server must satisfy the token's own pin, because the token may be that of another cluster.
-                self.connect(&[token.authority])
-                    .await?
-                    .enrol(Some(&token), &applicant)
-                    .await?
+            // The former token may be revoked, or the CA replaced. A join secret must always be proved again.
+            (Err(JoinError::Refused(_)), Some(invitation)) if invitation.credential.is_some() => {
+                self.enrol_with(invitation, &applicant).await?
             }
             (outcome, _) => outcome?,
         };
         tokio::task::block_in_place(|| self.trust.install(&enrolled.issued)).map_err(failed)?;
         tracing::info!("this node was removed while it was away, and has enrolled again");
         Ok(())
+    }
+
+    async fn enrol_with(
+        &self,
+        invitation: &Invitation,
+        applicant: &Applicant<'_>,
+    ) -> Result<Enrolled, JoinError> {
+        match invitation.credential()? {
+            // The server must satisfy the token's own pin, because the token may be that of another cluster.
+            Credential::Token(token) => {
+                let mut leader = self.connect(&[token.authority]).await?;
+                leader.enrol(Some(&token), applicant).await
+            }
+            // The voters of other regions may have other secrets.
+            Credential::Secret(secret) => {
+                let mut voter = invitation
+                    .url
+                    .connect_with_secret(&self.http, &secret)
+                    .await?;
+                voter.enrol(None, applicant).await
+            }
+        }
     }
 
     /// Asks the voters that this node knows and the URL of `--join` in turn.
@@ -261,7 +280,7 @@ fn explain_absence(error: JoinError) -> JoinError {
     match error {
         JoinError::Refused(cause) | JoinError::Untrusted(cause) => JoinError::Refused(format!(
             "this node was removed because it stayed away, and returns only with a valid token in --token or \
-             --token-file; its data directory can stay: {cause}"
+             --token-file, or with --join-secret-file; its data directory can stay: {cause}"
         )),
         JoinError::Unavailable(_) => error,
     }

@@ -25,7 +25,7 @@ const FORMER_DIR: &str = "former-cluster";
 /// How long a start waits to learn the cluster of an unknown token.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Whether the node has a token for another cluster than its own. If that cannot be found out now, the running node
+/// Whether the node has a token or join secret for another cluster than its own. If that cannot be found out now, the running node
 /// asks again while it cannot reach its cluster. A token of the node's own cluster is noted in the member file, so that
 /// the next start need not ask.
 pub(super) async fn is_invited_elsewhere(
@@ -34,11 +34,12 @@ pub(super) async fn is_invited_elsewhere(
     invitation: &Invitation,
 ) -> Result<bool> {
     // A member restarts without a valid token.
-    let Ok(token) = invitation.token() else {
+    let Ok(credential) = invitation.credential() else {
         return Ok(false);
     };
-    let token_authority = Some(token.authority.to_string());
-    if member.token_authority == token_authority {
+    let token_authority = credential.authority().map(|pinned| pinned.to_string());
+    let is_token = token_authority.is_some();
+    if is_token && member.token_authority == token_authority {
         return Ok(false);
     }
     let own = Directory::new(config.trust_dir())
@@ -52,6 +53,8 @@ pub(super) async fn is_invited_elsewhere(
     .await
     {
         Ok(Ok(true)) => return Ok(true),
+        // A secret does not say which cluster it is for, so no outcome is worth a note or a warning.
+        _ if !is_token => return Ok(false),
         Ok(Ok(false)) => {
             let member = MemberFile {
                 token_authority,
@@ -81,8 +84,8 @@ pub(super) async fn switch(
     let enrolled = invitation.enrol_into(config, &staging, needs_vote).await?;
     ensure!(
         invitation.may_switch || has_vault_key(config, &enrolled.vault_key)?,
-        "the token is for another cluster than this node's, and that one has another vault key, so it is not restored from \
-         a backup of this one: check --join and the token, choose an empty --data-dir to join as a new node, or add \
+        "the token or secret is for another cluster than this node's, and that one has another vault key, so it is not restored from \
+         a backup of this one: check --join, choose an empty --data-dir to join as a new node, or add \
          --switch-cluster to take this node's records there"
     );
     store_vault_key(config, &staging.join(KEY_FILE), &enrolled.vault_key)?;

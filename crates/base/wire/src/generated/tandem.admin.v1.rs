@@ -1529,16 +1529,18 @@ pub struct JoinTokenInfo {
     /// "gateway" or "voter".
     #[prost(string, tag = "2")]
     pub role: ::prost::alloc::string::String,
-    /// "valid", "used-up", "expired", "revoked", or "superseded" if the authority that it pins was replaced.
+    /// "valid", "used-up", "expired", "revoked", or "superseded" if the authority that it pins was replaced. A join secret
+    /// that is not revoked has "secret": it admits nodes for as long as the file of a voter has it.
     #[prost(string, tag = "3")]
     pub state: ::prost::alloc::string::String,
-    /// How many nodes may join with it, and how many have.
+    /// How many nodes may join with it, and how many have. A join secret has no limit, and `uses` is then 0.
     #[prost(uint32, tag = "4")]
     pub uses: u32,
     #[prost(uint32, tag = "5")]
     pub used: u32,
     #[prost(message, optional, tag = "6")]
     pub created_at: ::core::option::Option<crate::well_known::Timestamp>,
+    /// Absent for a join secret.
     #[prost(message, optional, tag = "7")]
     pub expires_at: ::core::option::Option<crate::well_known::Timestamp>,
     #[prost(string, tag = "8")]

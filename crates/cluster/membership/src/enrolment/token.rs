@@ -15,7 +15,7 @@ use tandem_trust::Fingerprint;
 
 use crate::enrolment::secret::Secret;
 
-const PREFIX: &str = "tdm1.";
+pub(super) const PREFIX: &str = "tdm1.";
 /// The checksum protects nothing. Without it, a token that was copied wrongly would look like a server with another
 /// certificate authority.
 const CHECKSUM_LEN: usize = 4;
@@ -87,9 +87,10 @@ impl FromStr for Token {
 /// Whether a token pins another authority than the one that signs now.
 ///
 /// Such a token admits no node: a holder of the former authority's key could pose as the cluster, and collect its secret.
+/// A join secret is never sent, so it outlasts every authority.
 #[must_use]
 pub fn is_superseded(token: &JoinToken, authority: Option<Fingerprint>) -> bool {
-    authority != Some(Fingerprint(token.spec.authority))
+    !token.is_secret() && authority != Some(Fingerprint(token.spec.authority))
 }
 
 #[cfg(test)]

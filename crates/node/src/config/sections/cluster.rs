@@ -33,12 +33,19 @@ pub struct Cluster {
     /// Allows `listen` beyond the loopback without certificates. Any program that reaches the port can then read and
     /// change everything.
     pub insecure: bool,
-    /// How long a node that has joined with a token and has no vote may stay away before it is removed. The leader's
+    /// On a voter: a file with the secrets that admit gateways, one on each line. Each has at least 32 characters, and may be
+    /// followed by regions, as in `SECRET us,ap`. The voter reads the file again every second.
+    #[schemars(length(min = 1))]
+    pub join_secret_file: Option<PathBuf>,
+    /// The same for secrets that admit voters. Such a voter replaces a member that had its address. Guard them like an admin's key.
+    #[schemars(length(min = 1))]
+    pub voter_secret_file: Option<PathBuf>,
+    /// How long a node that has joined with a token or secret and has no vote may stay away before it is removed. The leader's
     /// setting applies.
     #[serde(with = "Between::<{ 5 * SECOND }, { 365 * DAY }>")]
     pub remove_gateways_after: Duration,
     /// On SIGTERM, hands the node's calls and data on, and then leaves the cluster. For autoscaled gateways: it needs a node
-    /// that has joined with a token and is no voter.
+    /// that has joined with a token or secret and is no voter.
     pub leave_on_stop: bool,
     /// Whether the cluster provides this node's name and certificate. Set by `--init` and `--join`; not a key.
     #[serde(skip)]
@@ -64,6 +71,8 @@ impl Default for Cluster {
             advertised: None,
             advertised_http: None,
             insecure: false,
+            join_secret_file: None,
+            voter_secret_file: None,
             remove_gateways_after: Duration::from_hours(1),
             leave_on_stop: false,
             is_managed: false,

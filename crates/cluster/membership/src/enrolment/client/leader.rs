@@ -1,17 +1,21 @@
-//! A connection to the leader, which has proved that it belongs to the cluster.
+//! A connection to the leader, which has proved that it belongs to the cluster. A node with a join secret enrols at any voter
+//! that knows the secret, and that voter asks the leader.
 
 use std::time::Duration;
 
 use bytes::Bytes;
 use tandem_consensus::{Member, NodeId, SchemaLevel};
-use tandem_trust::{ConnectError, Fingerprint, Issued, PublicKey, connect_pinned};
+use tandem_trust::{
+    ConnectError, Fingerprint, Issued, PublicKey, connect_pinned, connect_unverified,
+};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::enrolment_client::EnrolmentClient;
 use tokio::time::timeout;
 use tonic::transport::Channel;
-use tonic::{Response, Status};
+use tonic::{Code, Response, Status};
 
 use crate::enrolment::error::JoinError;
+use crate::enrolment::join_secret::{JoinSecret, Prover};
 use crate::enrolment::leader::Announced;
 use crate::enrolment::secret::Secret;
 use crate::enrolment::token::Token;
@@ -26,6 +30,8 @@ const MAX_CLOCK_SKEW: Duration = Duration::from_secs(60);
 /// The leader's `Enrolment` service.
 pub struct LeaderClient {
     client: EnrolmentClient<Channel>,
+    /// The proof of a join secret on this connection; empty without one.
+    secret_proof: Bytes,
 }
 
 /// The answer to a valid token.
@@ -47,9 +53,7 @@ impl LeaderClient {
             let connected = connect_pinned(&address, authorities).await;
             let (channel, server) = connected.map_err(|error| not_connected(&address, &error))?;
             let mut client = EnrolmentClient::new(channel);
-            let found = answer(client.find_leader(wire::FindLeaderRequest {})).await;
-            let found =
-                found.map_err(|error| JoinError::Unavailable(format!("{address}: {error}")))?;
+            let found = find_leader(&mut client, &address).await?;
             check_clock(&address, found.time_unix_nanos)?;
             if !found.address.is_empty() {
                 address = found.address;
@@ -60,13 +64,61 @@ impl LeaderClient {
                 let text = format!("{address} claims to lead, but its certificate allows no vote");
                 return Err(JoinError::Untrusted(text));
             }
-            return Ok(Self { client });
+            return Ok(Self {
+                client,
+                secret_proof: Bytes::new(),
+            });
         }
         Err(JoinError::unavailable("the members name different leaders"))
     }
 
-    /// Shows a token, and has a key certified. With the same `node_secret`, a repeat gets the same id and takes no
-    /// further use of the token.
+    /// Connects to the member at `address`, or to its leader if the member has no join secrets. Both sides prove that they
+    /// know `secret`, which is not sent. The connection serves only for [`Self::enrol`], without a token.
+    ///
+    /// # Errors
+    /// [`JoinError::Unavailable`], or [`JoinError::Untrusted`] if either proof fails.
+    pub async fn connect_with_secret(
+        address: &str,
+        secret: &JoinSecret,
+    ) -> Result<Self, JoinError> {
+        let mut address = address.to_owned();
+        for hop in 0..MAX_HOPS {
+            let connected = connect_unverified(&address).await;
+            let (channel, binding) =
+                connected.map_err(|error| not_connected(&address, &error.into()))?;
+            let mut client = EnrolmentClient::new(channel);
+            let found = find_leader(&mut client, &address).await?;
+            let secret_proof = Bytes::from(secret.proof(Prover::Client, binding));
+            let answer = match exchange_proofs(&mut client, &address, secret_proof.clone()).await {
+                // The leader may be in a region with other secrets, and the next attempt may meet a voter of the right one.
+                Err(JoinError::Untrusted(text)) if hop > 0 => Err(JoinError::Unavailable(text)),
+                answer => answer,
+            };
+            match answer? {
+                Some(theirs) if secret.verify(Prover::Server, binding, &theirs) => {
+                    check_clock(&address, found.time_unix_nanos)?;
+                    return Ok(Self {
+                        client,
+                        secret_proof,
+                    });
+                }
+                Some(_) => {
+                    return Err(JoinError::Untrusted(format!(
+                        "{address} has not proved that it knows the join secret, so it is an impostor: check --join"
+                    )));
+                }
+                None if found.address.is_empty() => break,
+                None => address = found.address,
+            }
+        }
+        // The operator may be giving the setting to one voter after the other.
+        Err(JoinError::Unavailable(format!(
+            "{address} has no join secret: set cluster.join_secret_file on the voters, and give --join the address of one of them"
+        )))
+    }
+
+    /// Shows a token or the connection's join secret, and has a key certified. With the same `node_secret`, a repeat gets
+    /// the same id and takes no further use of the token.
     ///
     /// # Errors
     /// [`JoinError`].
@@ -86,6 +138,7 @@ impl LeaderClient {
             is_returning: applicant.is_returning,
             needs_vote: applicant.needs_vote,
             schema_level: SchemaLevel::own().number(),
+            secret_proof: self.secret_proof.clone(),
         };
         let reply = answer(self.client.enrol(request)).await?;
         Ok(Enrolled {
@@ -147,11 +200,51 @@ pub struct Applicant<'a> {
     pub region: &'a str,
 }
 
+async fn find_leader(
+    client: &mut EnrolmentClient<Channel>,
+    address: &str,
+) -> Result<wire::FindLeaderReply, JoinError> {
+    let found = answer(client.find_leader(wire::FindLeaderRequest {})).await;
+    found.map_err(|error| JoinError::Unavailable(format!("{address}: {error}")))
+}
+
+/// Returns the server's proof; `None` if the server has no join secrets, or its release knows none.
+async fn exchange_proofs(
+    client: &mut EnrolmentClient<Channel>,
+    address: &str,
+    proof: Bytes,
+) -> Result<Option<Bytes>, JoinError> {
+    let status = match in_time(client.prove_secret(wire::ProveSecretRequest { proof })).await {
+        Ok(reply) => return Ok(Some(reply.proof)),
+        Err(status) => status,
+    };
+    if matches!(
+        status.code(),
+        Code::FailedPrecondition | Code::Unimplemented
+    ) {
+        return Ok(None);
+    }
+    if status.code() == Code::PermissionDenied {
+        return Err(JoinError::Untrusted(format!(
+            "{address} does not accept this join secret: copy one from that voter's cluster.join_secret_file, and check that \
+             no proxy in between ends the TLS connection"
+        )));
+    }
+    Err(JoinError::Unavailable(format!(
+        "{address}: {}",
+        status.message()
+    )))
+}
+
 async fn answer<T>(
     call: impl Future<Output = Result<Response<T>, Status>>,
 ) -> Result<T, JoinError> {
+    Ok(in_time(call).await?)
+}
+
+async fn in_time<T>(call: impl Future<Output = Result<Response<T>, Status>>) -> Result<T, Status> {
     let answered = timeout(REQUEST_TIMEOUT, call).await;
-    let response = answered.map_err(|_| JoinError::unavailable("the cluster does not answer"))?;
+    let response = answered.map_err(|_| Status::unavailable("the cluster does not answer"))?;
     Ok(response?.into_inner())
 }
 

@@ -14,6 +14,7 @@ use tokio::time::timeout;
 
 use super::leader::LeaderClient;
 use crate::enrolment::error::JoinError;
+use crate::enrolment::join_secret::JoinSecret;
 
 /// The path at which a member's API names its port between nodes, as `host:port`.
 pub const ADDRESS_PATH: &str = "/v1/cluster/address";
@@ -29,6 +30,22 @@ pub struct ClusterUrl {
     hint: Option<Uri>,
     /// Host and port of the URL itself.
     address: String,
+}
+
+/// How a node recognises a server of its cluster.
+#[derive(Clone, Copy)]
+enum ServerCheck<'a> {
+    Authorities(&'a [Fingerprint]),
+    Secret(&'a JoinSecret),
+}
+
+impl ServerCheck<'_> {
+    async fn connect(self, address: &str) -> Result<LeaderClient, JoinError> {
+        match self {
+            Self::Authorities(authorities) => LeaderClient::connect(address, authorities).await,
+            Self::Secret(secret) => LeaderClient::connect_with_secret(address, secret).await,
+        }
+    }
 }
 
 impl ClusterUrl {
@@ -50,8 +67,30 @@ impl ClusterUrl {
         http: &HttpClient,
         authorities: &[Fingerprint],
     ) -> Result<LeaderClient, JoinError> {
+        self.connect_checked(http, ServerCheck::Authorities(authorities))
+            .await
+    }
+
+    /// Like [`Self::connect`], but the server must know the join secret: see [`LeaderClient::connect_with_secret`].
+    ///
+    /// # Errors
+    /// [`JoinError::Unavailable`] or [`JoinError::Untrusted`].
+    pub async fn connect_with_secret(
+        &self,
+        http: &HttpClient,
+        secret: &JoinSecret,
+    ) -> Result<LeaderClient, JoinError> {
+        self.connect_checked(http, ServerCheck::Secret(secret))
+            .await
+    }
+
+    async fn connect_checked(
+        &self,
+        http: &HttpClient,
+        check: ServerCheck<'_>,
+    ) -> Result<LeaderClient, JoinError> {
         let Some(hint) = &self.hint else {
-            return LeaderClient::connect(&self.address, authorities).await;
+            return check.connect(&self.address).await;
         };
         let request = Request::get(hint).body(Bytes::new());
         let request = request.map_err(JoinError::unavailable)?;
@@ -59,9 +98,9 @@ impl ClusterUrl {
         match timeout(HINT_TIMEOUT, fetched).await {
             Ok(Ok(response)) => {
                 let address = self.read_hint(response.status(), response.body())?;
-                LeaderClient::connect(address.as_str(), authorities).await
+                check.connect(address.as_str()).await
             }
-            Ok(Err(error)) => self.connect_directly(&error, authorities).await,
+            Ok(Err(error)) => self.connect_directly(&error, check).await,
             Err(_) => Err(JoinError::Unavailable(format!(
                 "{self} does not answer; in a private network, give --join a member's private address, such as 10.0.0.1:7883"
             ))),
@@ -84,16 +123,21 @@ impl ClusterUrl {
     async fn connect_directly(
         &self,
         cause: &RequestError,
-        authorities: &[Fingerprint],
+        check: ServerCheck<'_>,
     ) -> Result<LeaderClient, JoinError> {
-        let connected = LeaderClient::connect(&self.address, authorities).await;
+        let is_refused = matches!(cause, RequestError::Io(error) if error.kind() == ErrorKind::ConnectionRefused);
+        let connected = check.connect(&self.address).await;
         connected.map_err(|error| match error {
             JoinError::Untrusted(text) => JoinError::Untrusted(format!(
                 "{text} ({self} was tried as the port between nodes, because as an API {cause})"
             )),
             // Both attempts have met the same closed port.
-JoinError::Unavailable(_) if matches!(cause, RequestError::Io(error) if error.kind() == ErrorKind::ConnectionRefused) => JoinError::Unavailable(format!("{self}: {cause}: start that node; if it has --domain, name its port 7883")),
-JoinError::Unavailable(text) | JoinError::Refused(text) => JoinError::Unavailable(format!("{self}: {cause}; as the port between nodes: {text}")),
+            JoinError::Unavailable(_) if is_refused => JoinError::Unavailable(format!(
+                "{self}: {cause}: start that node; if it has --domain, name its port 7883"
+            )),
+            JoinError::Unavailable(text) | JoinError::Refused(text) => JoinError::Unavailable(
+                format!("{self}: {cause}; as the port between nodes: {text}"),
+            ),
         })
     }
 }

@@ -4,17 +4,20 @@
 //! that it has reached. Once it runs, it *announces* its address, and becomes a member of the Raft cluster.
 
 use std::sync::Arc;
+use std::time::Instant;
 
 use tandem_catalog::joining::{
-    Application, Enrolment, JoinCommand, JoinRefusal, JoinRole, JoinStage, SecretHash,
+    Application, Enrolment, JoinCommand, JoinRefusal, JoinRole, JoinStage, SecretHash, SecretSpec,
 };
 use tandem_catalog::{Actor, Command};
 use tandem_consensus::{Member, NodeId, SchemaLevel};
 use tandem_control_plane::ControlPlane;
+use tandem_health::{Check, Incident};
 use tandem_model::Region;
 use tandem_trust::{Fingerprint, Issued, PublicKey};
 use tokio::sync::RwLock;
 
+use super::change_budgets::ChangeBudgets;
 use super::requests::Requests;
 use crate::Membership;
 use crate::certificates::Certificates;
@@ -33,6 +36,7 @@ pub struct Admission {
     /// A removal is two changes. It excludes enrolments, so that it cannot remove a node that has returned in between.
     removal: Arc<RwLock<()>>,
     requests: Arc<Requests>,
+    budgets: Arc<ChangeBudgets>,
 }
 
 /// The answer to a node that announces itself.
@@ -40,7 +44,7 @@ pub struct Admission {
 pub enum Announced {
     /// It is a member, with the announced addresses and roles.
     Member,
-    /// It was removed because it stayed away, and must enrol again.
+    /// It must enrol again: it was removed because it stayed away, or its token was revoked before it became a member.
     NeedsToken,
 }
 
@@ -53,6 +57,7 @@ impl Admission {
             certificates: membership.certificates.clone(),
             removal: Arc::default(),
             requests: Arc::default(),
+            budgets: Arc::new(ChangeBudgets::new()),
         }
     }
 
@@ -82,8 +87,20 @@ impl Admission {
         self.record(JoinCommand::Found(Box::new(first))).await
     }
 
-    /// Checks a token against this node's catalog. This changes nothing and waits for nothing.
-    pub(super) fn check(&self, application: &Application) -> Result<(), JoinError> {
+    /// Puts a join secret into the list of tokens, unless it is there with these settings.
+    pub(super) async fn list_secret(&self, spec: &SecretSpec) -> Result<(), JoinError> {
+        let catalog = self.plane.catalog();
+        let entry = catalog.joining().token(&spec.id);
+        if entry.is_some_and(|entry| spec.is_listed_as(entry)) {
+            return Ok(());
+        }
+        self.budgets.take(Some(&spec.id), Instant::now())?;
+        self.record(JoinCommand::ListSecret(Box::new(spec.clone())))
+            .await
+    }
+
+    /// Checks a token against this node's catalog, and returns its role. This changes nothing and waits for nothing.
+    pub(super) fn check(&self, application: &Application) -> Result<JoinRole, JoinError> {
         let catalog = self.plane.catalog();
         let joining = catalog.joining();
         let token = joining.authenticate(application)?;
@@ -101,10 +118,15 @@ impl Admission {
         if !has_used && token.has_lost_its_key(catalog.api_keys(), tandem_telemetry::now()) {
             return Err(JoinRefusal::KeyEnded(token.id.clone()).into());
         }
-        joining.enrol(application, tandem_telemetry::now())?;
+        joining
+            .enrol(application, tandem_telemetry::now())
+            .inspect_err(report_if_full)?;
         self.plane
             .check_release(SchemaLevel::new(application.schema_level))
-            .map_err(|cause| JoinError::Refused(format!("this node cannot join, because {cause}")))
+            .map_err(|cause| {
+                JoinError::Refused(format!("this node cannot join, because {cause}"))
+            })?;
+        Ok(token.spec.role)
     }
 
     /// Gives an id and a certificate to a node that has passed [`Self::check`].
@@ -113,6 +135,8 @@ impl Admission {
         application: Application,
         key: &PublicKey,
     ) -> Result<Issued, JoinError> {
+        self.budgets
+            .take(Some(&application.token), Instant::now())?;
         let _no_removal = self.removal.read().await;
         let secret = application.node_secret;
         let token = application.token.clone();
@@ -158,7 +182,7 @@ impl Admission {
     ) -> Result<Announced, JoinError> {
         let node = enrolment.node;
         let _request = self.requests.open(node);
-        if enrolment.stage == JoinStage::Absent {
+        if enrolment.stage == JoinStage::Absent || self.is_admission_revoked(enrolment) {
             return Ok(Announced::NeedsToken);
         }
         if member.roles.voter && enrolment.role == JoinRole::Gateway {
@@ -177,8 +201,10 @@ impl Admission {
             // Without the invitation, this node would close the connection to one that is no member yet.
             let _invitation = self.plane.trust().map(|trust| trust.invite(node));
             self.check_reachable(node, &member).await?;
+            self.budgets
+                .take(enrolment.token.as_ref(), Instant::now())?;
             if known.is_none() {
-                self.vacate(&member.address).await?;
+                self.vacate(&member.address, enrolment).await?;
             }
             // An operator may have removed the node while it was being asked.
             self.check_not_removed(enrolment)?;
@@ -261,20 +287,42 @@ impl Admission {
 
     /// Removes the members at an address where a new node has answered. They would seem alive as long as the new node
     /// runs.
-    async fn vacate(&self, address: &str) -> Result<(), JoinError> {
+    async fn vacate(&self, address: &str, successor: &Enrolment) -> Result<(), JoinError> {
+        // The voters' secret is for machines that replace themselves without an operator, such as pods that lose their volumes.
+        let replaces_voters = successor.is_by_secret() && successor.role == JoinRole::Voter;
         let catalog = self.plane.catalog();
         let members = self.plane.status().members.into_iter();
         for (node, former) in members.filter(|(_, one)| one.member.address == address) {
             let enrolment = catalog.joining().enrolment(node);
-            let Some(enrolment) = enrolment.filter(|one| one.token.is_some() && !former.is_voter)
-            else {
-                return Err(JoinError::Unavailable(format!(
-                    "node {node} is a member at {address}: if it is gone for good, run `tandem cluster remove {node}`"
-                )));
-            };
-            self.remove_absent(enrolment).await?;
+            match enrolment.filter(|one| one.token.is_some() && !former.is_voter) {
+                Some(gateway) => self.remove_absent(gateway).await?,
+                None if replaces_voters => {
+                    self.plane.remove(node).await?;
+                    tracing::info!(
+                        node,
+                        successor = successor.node,
+                        "a voter was replaced by a new one at its address"
+                    );
+                }
+                None => {
+                    return Err(JoinError::Unavailable(format!(
+                        "node {node} is a member at {address}: if it is gone for good, run `tandem cluster remove {node}`"
+                    )));
+                }
+            }
         }
         Ok(())
+    }
+
+    /// A node that is no member yet is in no list, so an operator cannot remove it. The revocation of its token must stop it.
+    fn is_admission_revoked(&self, enrolment: &Enrolment) -> bool {
+        let catalog = self.plane.catalog();
+        let token = enrolment
+            .token
+            .as_ref()
+            .and_then(|id| catalog.joining().token(id));
+        token.is_some_and(|token| token.is_revoked)
+            && !self.plane.status().members.contains_key(&enrolment.node)
     }
 
     fn check_not_removed(&self, enrolment: &Enrolment) -> Result<(), JoinRefusal> {
@@ -282,5 +330,13 @@ impl Admission {
             return Err(JoinRefusal::Removed);
         }
         Ok(())
+    }
+}
+
+fn report_if_full(refusal: &JoinRefusal) {
+    if *refusal == JoinRefusal::Full {
+        Incident::new(Check::LimitReached, "members")
+            .with_remedy("Remove the nodes that you do not know from `tandem cluster status`, and revoke their token or secret.")
+            .raise(refusal);
     }
 }

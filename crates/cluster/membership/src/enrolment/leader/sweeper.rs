@@ -20,6 +20,9 @@ use crate::nodes::{HEARTBEAT_EXPIRY, Nodes};
 use crate::promotion;
 
 const INTERVAL: Duration = Duration::from_millis(500);
+/// How long a node that has proved a join secret may take to become a member, before it must prove one again. Otherwise a
+/// hostile node could stay enrolled, unseen in the list of members, and join after the secret was changed.
+const SECRET_ADMISSION_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Runs on every member, and acts only on the leader of a cluster that has its own certificate authority.
 pub struct Sweeper {
@@ -90,7 +93,7 @@ impl Sweeper {
         for enrolment in joining.enrolments() {
             let node = enrolment.node;
             let member = status.members.get(&node);
-            let is_overdue = self.absences.of(node) >= self.remove_after;
+            let is_overdue = self.absences.of(node) >= self.max_absence(enrolment);
             let Some(step) = next_step(enrolment, member, is_overdue) else {
                 continue;
             };
@@ -101,15 +104,27 @@ impl Sweeper {
         self.take_node_ids(joining, &status).await;
     }
 
-    /// The nodes without a sign of life. Removed ones are left out, so that their time begins anew when they return.
+    /// The nodes without a sign of life. Removed ones are left out, so that their time begins anew when they return. The
+    /// time of a node that has only proved a secret runs whatever it sends.
     fn away(&self, joining: &Joining) -> Vec<NodeId> {
         let senders = self.admission.requests().take_senders();
         joining
             .enrolments()
             .filter(|enrolment| enrolment.stage != JoinStage::Absent)
+            .filter(|enrolment| {
+                let is_present = senders.contains(&enrolment.node) || self.is_heard(enrolment.node);
+                !is_present || is_admitted_by_secret(enrolment)
+            })
             .map(|enrolment| enrolment.node)
-            .filter(|node| !senders.contains(node) && !self.is_heard(*node))
             .collect()
+    }
+
+    fn max_absence(&self, enrolment: &Enrolment) -> Duration {
+        if is_admitted_by_secret(enrolment) {
+            SECRET_ADMISSION_TIMEOUT
+        } else {
+            self.remove_after
+        }
     }
 
     fn is_heard(&self, node: NodeId) -> bool {
@@ -165,6 +180,10 @@ impl Sweeper {
             tracing::debug!(last, %error, "the ids of the members are left for the next round");
         }
     }
+}
+
+fn is_admitted_by_secret(enrolment: &Enrolment) -> bool {
+    enrolment.stage == JoinStage::Admitted && enrolment.is_by_secret()
 }
 
 fn next_step(
