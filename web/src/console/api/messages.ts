@@ -545,11 +545,12 @@ export interface VaultStatus {
 export interface JoinToken {
   id: string;
   role: string;
-  state: "valid" | "used-up" | "expired" | "revoked" | "key-ended" | "superseded";
+  state: "valid" | "used-up" | "expired" | "revoked" | "key-ended" | "superseded" | "secret";
   regions: string[];
+  /** 0 for a join secret, which has no limit and does not expire. */
   uses: number;
   used: number;
-  expires_at: string;
+  expires_at?: string;
   description: string;
 }
 

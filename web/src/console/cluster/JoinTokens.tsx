@@ -72,9 +72,12 @@ const COLUMNS: Column<JoinToken>[] = [
   {title: "Description", cell: ({description}) => description},
   {title: "Role", cell: ({role}) => role},
   {title: "Regions", cell: ({regions}) => regions.join(", ") || "all"},
-  {title: "State", cell: ({state}) => <Badge tone={state === "valid" ? "success" : "secondary"}>{state}</Badge>},
-  {title: "Used", cell: ({used, uses}) => `${number(used)} of ${number(uses)}`},
-  {title: "Expires", cell: ({expires_at}) => dateAndTime(expires_at)},
+  {
+    title: "State",
+    cell: ({state}) => <Badge tone={state === "valid" || state === "secret" ? "success" : "secondary"}>{state}</Badge>,
+  },
+  {title: "Used", cell: ({used, uses}) => (uses ? `${number(used)} of ${number(uses)}` : number(used))},
+  {title: "Expires", cell: ({expires_at}) => (expires_at ? dateAndTime(expires_at) : "never")},
   {title: "Actions", cell: (token) => admitsNodes(token) && <RevokeButton {...token} />},
 ];
 

@@ -17,6 +17,7 @@ pub(super) fn info(
 ) -> wire::JoinTokenInfo {
     let state = match token.state(now) {
         TokenState::Revoked => "revoked",
+        _ if token.is_secret() => "secret",
         TokenState::Expired => "expired",
         _ if token.has_lost_its_key(keys, now) => "key-ended",
         _ if is_superseded => "superseded",
@@ -27,10 +28,14 @@ pub(super) fn info(
         id: token.id.to_string(),
         role: token.spec.role.name().to_owned(),
         state: state.to_owned(),
-        uses: token.spec.uses,
+        uses: if token.is_secret() {
+            0
+        } else {
+            token.spec.uses
+        },
         used: token.used,
         created_at: Some(timestamp(token.created_at)),
-        expires_at: Some(timestamp(token.expires_at())),
+        expires_at: (!token.is_secret()).then(|| timestamp(token.expires_at())),
         description: token.spec.description.to_string(),
         regions: regions(token),
     }
@@ -51,12 +56,12 @@ pub(crate) fn join_change(event: &JoinEvent) -> wire::ObjectChange {
 }
 
 fn created(token: &JoinToken) -> wire::ObjectChange {
-    let mut fields = vec![
-        field("role", token.spec.role.name()),
-        field("uses", token.spec.uses),
-        field("expires_at", rfc3339(Some(token.expires_at()))),
-        field("description", &*token.spec.description),
-    ];
+    let mut fields = vec![field("role", token.spec.role.name())];
+    if !token.is_secret() {
+        fields.push(field("uses", token.spec.uses));
+        fields.push(field("expires_at", rfc3339(Some(token.expires_at()))));
+    }
+    fields.push(field("description", &*token.spec.description));
     if !token.spec.regions.is_empty() {
         fields.push(field("regions", regions(token)));
     }

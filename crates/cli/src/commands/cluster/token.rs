@@ -21,8 +21,10 @@ const TOKENS: &[Column<JoinTokenInfo>] = &[
     ("ID", |token| Cell::text(&token.id)),
     ("ROLE", |token| Cell::text(&token.role)),
     ("STATE", |token| Cell::text(&token.state)),
-    ("USED", |token| {
-        Cell::Text(format!("{}/{}", token.used, token.uses))
+    ("USED", |token| match token.uses {
+        // A join secret has no limit.
+        0 => Cell::Text(token.used.to_string()),
+        uses => Cell::Text(format!("{}/{uses}", token.used)),
     }),
     ("REGIONS", |token| Cell::text(&token.regions.join(","))),
     ("EXPIRES", |token| Cell::time(&token.expires_at)),
@@ -36,10 +38,10 @@ const WIDE: &[Column<JoinTokenInfo>] = &[("CREATED", |token| Cell::time(&token.c
 pub enum JoinTokenCommand {
     /// Create one for `tandem serve --join`, and print it; it cannot be shown again
     Create(CreateArgs),
-    /// List all, without their secrets
+    /// List all without their secrets, and the join secrets that nodes have used
     #[command(alias = "ls")]
     List(View),
-    /// End one; the nodes that have joined with it stay
+    /// End a token or a join secret; the nodes that have joined with it stay
     Revoke {
         /// Its id, or the token itself
         id: String,
