@@ -104,3 +104,20 @@ fn join_token_names_regions_and_ends_with_its_key() {
     hosts.serve(2, &["--join", &hosts.url(1), "--region", "us"]);
     hosts.wait_for_members(&[1, 2]);
 }
+
+#[test]
+fn gateway_accepts_a_key_of_the_voters_without_its_secret() {
+    let mut hosts = Hosts::founded();
+    let token = hosts.tandem("cluster token create");
+    hosts.found_with(1, "[api.keys]\ndevkey = \"secret\"\n");
+    let file = hosts.file("names.toml", "api.voter_keys = [\"devkey\"]\n");
+    hosts.start_joining(2, &token, &["--config", &file]);
+    hosts.wait_until_ready(2);
+    hosts.enter_at(2);
+
+    hosts.tandem("key create --role viewer --api-key devkey --api-secret secret");
+
+    let forged = hosts.try_tandem("rule list --api-key devkey --api-secret guessed");
+    let error = String::from_utf8_lossy(&forged.stderr);
+    assert!(error.contains("unauthenticated"), "{error}");
+}

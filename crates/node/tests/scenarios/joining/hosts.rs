@@ -41,7 +41,15 @@ impl Hosts {
     }
 
     pub(super) fn found(&mut self, host: u8) {
-        let file = self.file("init.toml", "[cluster]\nremove_gateways_after = \"5s\"\n");
+        self.found_with(host, "");
+    }
+
+    /// `settings` continue the section `[cluster]`.
+    pub(super) fn found_with(&mut self, host: u8, settings: &str) {
+        let file = self.file(
+            "init.toml",
+            &format!("[cluster]\nremove_gateways_after = \"5s\"\n{settings}"),
+        );
         self.serve(host, &["--init", "--config", &file]);
         self.wait_until_ready(host);
     }
@@ -64,6 +72,10 @@ impl Hosts {
 
     pub(super) fn url(&self, host: u8) -> String {
         format!("http://{}:7880", self.ip(host))
+    }
+
+    pub(super) fn cluster_address(&self, host: u8) -> String {
+        format!("{}:7883", self.ip(host))
     }
 
     pub(super) fn data(&self, host: u8) -> PathBuf {
@@ -89,6 +101,22 @@ impl Hosts {
     pub(super) fn start_joining(&mut self, host: u8, token: &str, more: &[&str]) {
         let url = self.url(self.entry);
         self.serve(host, &[&["--join", &url, "--token", token], more].concat());
+    }
+
+    /// Starts a node that joins with a secret, at the port between nodes of the host `entry`.
+    pub(super) fn start_joining_by_secret(
+        &mut self,
+        host: u8,
+        entry: u8,
+        secret: &str,
+        more: &[&str],
+    ) {
+        let file = self.file(&format!("secret-{host}"), secret);
+        let address = self.cluster_address(entry);
+        self.serve(
+            host,
+            &[&["--join", &address, "--join-secret-file", &file], more].concat(),
+        );
     }
 
     pub(super) fn join(&mut self, host: u8, token: &str) {

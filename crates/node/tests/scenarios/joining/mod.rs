@@ -1,7 +1,9 @@
-//! Nodes that join with a token: docs/joining.md.
+//! Nodes that join with a token or a secret: docs/joining.md and docs/autoscaling.md.
 
 mod gateway_rights;
 mod hosts;
+mod impostors;
+mod join_secrets;
 mod key_limits;
 mod promotion;
 mod refusals;

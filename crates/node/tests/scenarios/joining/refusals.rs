@@ -113,3 +113,16 @@ fn single_node_admits_nobody() {
     );
     hosts.expect_refusal(2, "is no member of a cluster that has its own CA");
 }
+
+#[test]
+fn revocation_stops_a_join_that_has_begun() {
+    let mut hosts = Hosts::founded();
+    let token = hosts.tandem("cluster token create");
+    let nowhere = hosts.ip(99).to_string();
+    hosts.start_joining(2, &token, &["--advertise", &nowhere]);
+    hosts.wait_for_output(2, "the leader cannot reach this node");
+
+    hosts.tandem(&format!("cluster token revoke {token}"));
+
+    hosts.expect_refusal(2, "is revoked");
+}
